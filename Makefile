@@ -31,7 +31,7 @@ MERMAID_VERSION := 11.12.0
 
 # What the generators and the slices need beyond the packages of scripts/setup.
 PROTOC_PACKAGES := protobuf-compiler libprotobuf-dev
-TEST_PACKAGES := $(PROTOC_PACKAGES) ocl-icd-libopencl1 pocl-opencl-icd prometheus pgbouncer iproute2 nftables jq openssl zstd exfatprogs exfat-fuse
+TEST_PACKAGES := $(PROTOC_PACKAGES) ocl-icd-libopencl1 pocl-opencl-icd prometheus prometheus-alertmanager pgbouncer iproute2 nftables jq openssl zstd exfatprogs exfat-fuse
 
 # It also reads a clone that belongs to another user.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)

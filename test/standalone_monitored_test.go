@@ -32,6 +32,7 @@ const quickNetwork = `{
 var never = map[string]bool{
 	"GuardRefusal": true, "SeveralLeaders": true, "HandlerPanicked": true, "ApiPanicked": true, "StateReverted": true,
 	"NothingScraped": true, "DatabaseDown": true, "NoLeaseHeld": true, "QueueDropping": true, "OutboxOld": true,
+	"NodeMissing": true, "NodesShareLabel": true,
 }
 
 // With a Prometheus that scrapes a whole network, every panel of every dashboard has data, every
@@ -71,6 +72,7 @@ func monitored(t *testing.T, prometheus string) {
 	} {
 		waitForSeries(t, prometheus, "spacemesh_"+series+" > 0")
 	}
+	waitForSeries(t, prometheus, "smeshery_api_gateway_node_info")
 	problems, err := monitoringtest.Panels(t.Context(), prometheus, began)
 	require.NoError(t, err)
 	for _, p := range problems {

@@ -2,4 +2,6 @@ apiVersion: v2
 name: smeshery-monitoring
 description: Alerts and dashboards for all Smeshery nodes of a cluster
 type: application
-version: 0.1.0
+# A release replaces these versions by its own.
+version: 0.2.0
+appVersion: 0.2.0

@@ -8,157 +8,128 @@ import (
 )
 
 func networkBoard() *dashboard.DashboardBuilder {
-	return board("network", "Network").
-		WithRow(row("Now")).
-		WithPanel(number("Epoch", units.NoUnit, query("max(smeshery_consensus_clock_epoch)"))).
-		WithPanel(number("Current layer", units.NoUnit, query("max(smeshery_consensus_clock_layer)"))).
-		WithPanel(number("Applied layer", units.NoUnit, query("max(smeshery_state_applied_layer)"))).
-		WithPanel(number("Layers behind", units.NoUnit,
-			query("max(smeshery_consensus_clock_layer) - max(smeshery_state_applied_layer)"),
-		).Description("Of state, behind the clock. One is normal.")).
-		WithPanel(number("Synced", units.NoUnit, query("max(smeshery_consensus_synced)"))).
-		WithPanel(number("Peers", units.NoUnit,
-			query("sum(smeshery_gossip_peers)"),
-		).Description("A standalone network has none.")).
-		WithRow(row("Problems")).
-		WithPanel(graph("Problems", units.Short,
-			query(orZero("max by (problem) ("+problems.NodeMetric+")")),
-			query(orZero("max by (problem) ("+problems.ProcessMetric+")")),
-		).Description("The runbook has an entry for each.")).
-		WithRow(row("Layers")).
-		WithPanel(graph("Layers", units.NoUnit,
-			named("clock", "max(smeshery_consensus_clock_layer)"),
-			named("processed", "max(smeshery_consensus_processed_layer)"),
-			named("verified", "max(smeshery_consensus_verified_layer)"),
-			named("applied", "max(smeshery_state_applied_layer)"),
-		)).
-		WithPanel(graph("Blocks and transactions", units.Short,
-			named("mempool", "sum(smeshery_state_mempool_transactions)"),
-			query(orZero(increase("smeshery_state_transactions_total", "outcome"))),
-		).Description("Transactions of applied blocks, and in the mempool.")).
-		WithPanel(graph("Applying a block, 95th percentile", units.Seconds,
-			query(quantile("smeshery_state_layer_seconds", "phase")),
-		)).
-		WithRow(row("Gossip")).
-		WithPanel(graph("Local messages by topic", units.OpsPerSecond,
-			query(perSecond(`smeshery_gossip_local_messages_total{outcome="published"}`, "topic")),
-		)).
-		WithPanel(stacked("Local messages by outcome", units.OpsPerSecond,
-			query(perSecond("smeshery_gossip_local_messages_total", "outcome")),
-		)).
-		WithPanel(graph("Validated ATXs, malfeasance proofs and PoET proofs", units.OpsPerSecond,
-			query(perSecond("smeshery_activation_objects_total", "object", "result")),
-		)).
-		WithPanel(graph("Blocks and transactions validated", units.OpsPerSecond,
-			query(orZero(perSecond("smeshery_state_validations_total", "kind", "result"))),
-		)).
-		WithPanel(graph("Requests of peers", units.OpsPerSecond,
-			query(perSecond("smeshery_gossip_requests_served_total", "protocol", "outcome")),
-		)).
-		WithPanel(graph("Objects fetched from peers", units.OpsPerSecond,
-			query(perSecond("smeshery_gossip_fetched_objects_total", "kind", "outcome")),
-		).Description("Failed: no peer provided the object in time.")).
-		WithRow(row("Peers")).
-		WithPanel(graph("Connections", units.Short,
-			query(orZero("sum by (direction) (smeshery_gossip_connections)")),
-		).Description("A standalone network has none.")).
-		WithPanel(graph("Traffic", units.BytesPerSecondSI,
-			query(orZero(perSecond("smeshery_gossip_traffic_bytes_total", "protocol", "direction"))),
-		)).
-		WithPanel(graph("Streams", units.Short, query(orZero("sum by (protocol) (smeshery_gossip_streams)")))).
-		WithPanel(graph("Messages of peers", units.OpsPerSecond,
-			query(orZero(perSecond("smeshery_gossip_peer_messages_total", "outcome"))),
-		).Description("Duplicates are normal: several peers relay each message.")).
-		WithPanel(graph("Validation of peers' messages, 95th percentile", units.Seconds,
-			query(orZero(quantile("smeshery_gossip_validation_seconds", "topic"))),
-		)).
-		WithPanel(graph("Peers that relay a topic", units.Short,
-			query(orZero("min by (topic) (smeshery_gossip_mesh_peers)")),
-		)).
-		WithPanel(graph("Dials and pings", units.OpsPerSecond,
-			named("dials {{outcome}}", orZero(perSecond("smeshery_gossip_dials_total", "outcome"))),
-			named("pings {{outcome}}", orZero(perSecond("smeshery_gossip_pings_total", "outcome"))),
-		)).
-		WithPanel(graph("Clock", units.Seconds,
-			named("offset", orZero("max(smeshery_gossip_clock_offset_seconds)")),
-			named("consensus to gossip", orZero("max(abs(smeshery_consensus_clock_offset_seconds))")),
-			named("activation to gossip", orZero("max(abs(smeshery_activation_clock_offset_seconds))")),
-		).Description("By how much the peers' clocks are ahead of the local one.")).
-		WithPanel(graph("Hostile or overloaded peers", units.Short,
-			named("unsent", orZero(increase("smeshery_gossip_unsent_messages_total"))),
-			named("below {{threshold}}", orZero("sum by (threshold) (smeshery_gossip_penalised_peers)")),
-			named("dropped {{protocol}}", orZero(increase("smeshery_gossip_dropped_requests_total", "protocol"))),
-		).Description(
-			"Peers with low gossip scores, requests above the limits of their protocol, and messages for " +
-				"peers that read too slowly.",
-		))
+	b := networkDetails.board()
+	addPosition(b)
+	addGossip(b)
+	addPeers(b)
+	return b
 }
 
-func consensusBoard() *dashboard.DashboardBuilder {
-	return board("consensus", "Consensus").
-		WithRow(row("Leadership")).
-		WithPanel(number("Leaders", units.NoUnit, query("sum(smeshery_consensus_leading)")).Description("Must be 1.")).
-		WithPanel(number("Identities", units.NoUnit, query("sum(smeshery_consensus_identities)"))).
-		WithPanel(number("Beacon", units.NoUnit,
-			named("current", `max(smeshery_consensus_beacon_known{epoch="current"})`),
-			named("next", `max(smeshery_consensus_beacon_known{epoch="next"})`),
-		).Description("1 if the epoch's beacon is known.")).
-		WithPanel(number("Skipped layers", units.NoUnit,
-			query("sum(increase(smeshery_consensus_layers_missed_total[$__range]))"),
-		).Description("In the selected time range.")).
-		WithRow(row("Proposals")).
-		WithPanel(graph("Proposals", units.Short,
-			named("built", increase("smeshery_consensus_proposals_built_total")),
-			named("late", increase("smeshery_consensus_proposals_late_total")),
-			named("not signed", increase("smeshery_consensus_proposals_unsigned_total")),
-		)).
-		WithPanel(graph("Delay of proposals, 95th percentile", units.Seconds,
-			named("delay", quantile("smeshery_consensus_proposals_delay_seconds")),
-		).Description("Must stay below hare's preround delay.")).
-		WithPanel(graph("Duties, 95th percentile", units.Seconds,
-			query(quantile("smeshery_consensus_duty_seconds", "duty")),
-		)).
-		WithPanel(graph("Failed duties", units.Short,
-			query(increase("smeshery_consensus_duties_failed_total", "duty")),
-		)).
-		WithRow(row("Hare")).
-		WithPanel(graph("Layers by outcome", units.Short,
-			query(increase("smeshery_consensus_hare_layers_total", "outcome")),
-		)).
-		WithPanel(graph("Blocks from hare outputs", units.Short,
-			query(increase("smeshery_consensus_hare_outputs_total", "made")),
-		)).
-		WithPanel(graph("Messages of local identities", units.OpsPerSecond,
-			named("published", perSecond("smeshery_consensus_hare_published_total")),
-			named("not signed", perSecond("smeshery_consensus_hare_unsigned_total")),
-		)).
-		WithPanel(graph("Delay of local messages after the round's start, 95th percentile", units.Seconds,
-			named("delay", quantile("smeshery_consensus_hare_publish_delay_seconds")),
-		)).
-		WithPanel(graph("Validated messages of peers", units.OpsPerSecond,
-			query(orZero(perSecond("smeshery_consensus_hare_messages_total", "result"))),
-		)).
-		WithPanel(graph("Certify messages", units.OpsPerSecond,
-			named("published", perSecond("smeshery_consensus_certify_published_total")),
-		)).
-		WithRow(row("Beacon and tortoise")).
-		WithPanel(graph("Beacon messages", units.OpsPerSecond,
-			named("published", perSecond("smeshery_consensus_beacon_messages_published_total")),
-			named("not signed", perSecond("smeshery_consensus_beacon_requests_unsigned_total")),
-		)).
-		WithPanel(graph("Layers processed", units.Short,
-			named("processed", increase("smeshery_consensus_layers_processed_total")),
-		)).
-		WithPanel(graph("Behind the clock", units.Short,
-			named("processed", "max(smeshery_consensus_clock_layer) - max(smeshery_consensus_processed_layer)"),
-			named("verified", "max(smeshery_consensus_clock_layer) - max(smeshery_consensus_verified_layer)"),
-			named("in state", "max(smeshery_consensus_clock_layer) - max(smeshery_consensus_in_state_layer)"),
-		)).
-		WithPanel(graph("Ballots validated", units.OpsPerSecond,
-			named("ballots", perSecond("smeshery_consensus_ballots_total")),
-		)).
-		WithPanel(graph("VRF verification", units.OpsPerSecond,
-			named("proofs", perSecond("smeshery_consensus_vrf_verifications_total")),
-			named("cores", perSecond("smeshery_consensus_vrf_verification_seconds_total")),
-		))
+func addPosition(b *dashboard.DashboardBuilder) {
+	b.WithRow(row("Now")).
+		WithPanel(number("Epoch", units.NoUnit, highest("smeshery_consensus_clock_epoch")).
+			shows("The epoch by the clock of each node.").
+			noLimit("All nodes of a network should agree.")).
+		WithPanel(number("Current layer", units.NoUnit, clockLayer()).
+			shows("The layer by the clock of each node.").
+			noLimit("All nodes of a network should agree.")).
+		WithPanel(number("Applied layer", units.NoUnit, appliedLayer()).
+			shows("The last layer that each node has applied to its state.").
+			noLimit("It should follow the current layer.")).
+		WithPanel(summary("Layers behind", units.NoUnit, worstHighest(behindClock(appliedLayer()))).
+			shows("By how many layers the state of the worst node is behind its clock. One is normal.").
+			badOn(layersBehindScale(), "more than a few. Balances and rewards are then outdated.")).
+		WithPanel(summary("Synced", units.NoUnit, worstLowest(synced())).
+			shows("Whether all selected nodes are synced and take part in consensus.").
+			badOn(noOrYes(), "No. A node that is not synced neither proposes nor votes.")).
+		WithPanel(summary("Peers", units.NoUnit, worstLowest(peers())).
+			shows("The peers of the node that has the fewest.").
+			badOn(peersScale(), "0, unless the network is standalone.")).
+		WithRow(row("Problems")).
+		WithPanel(graph("Problems", units.Short,
+			query(orZero(highest(problems.NodeMetric+" or "+problems.ProcessMetric, "problem")))).
+			shows("A line is at 1 while its problem is an alert.").
+			badFrom(aboveZero, "each line above 0. The runbook has an entry for each problem.")).
+		WithRow(row("Layers")).
+		WithPanel(graph("Layers", units.NoUnit,
+			named("clock", clockLayer()),
+			named("processed", ofLeader("smeshery_consensus_processed_layer", consensusLeads)),
+			named("verified", ofLeader("smeshery_consensus_verified_layer", consensusLeads)),
+			named("applied", appliedLayer())).
+			shows("The layer by the clock, and the last layers that were processed, verified and applied.").
+			noLimit("All lines should rise together. A flat line shows the step that is stuck.")).
+		WithPanel(graph("Blocks and transactions", units.Short,
+			named("mempool", highest("smeshery_state_mempool_transactions")),
+			query(orZero(increase("smeshery_state_transactions_total", "outcome")))).
+			shows("Transactions of applied blocks, and in the mempool.").
+			noLimit("A mempool that only grows means that no blocks are applied.")).
+		WithPanel(graph("Applying a block, 95th percentile", units.Seconds,
+			query(quantile("smeshery_state_layer_seconds", "phase"))).
+			shows("The duration of each phase of applying a block.").
+			noLimit("Together they must take much less time than a layer."))
+}
+
+func addGossip(b *dashboard.DashboardBuilder) {
+	b.WithRow(row("Gossip")).
+		WithPanel(graph("Local messages by topic", units.OpsPerSecond,
+			query(perSecond(`smeshery_gossip_local_messages_total{outcome="published"}`, "topic"))).
+			shows("The messages that the node has published.").
+			noLimit("A node whose identities are eligible should publish proposals.")).
+		WithPanel(stacked("Local messages by outcome", units.OpsPerSecond,
+			query(perSecond("smeshery_gossip_local_messages_total", "outcome"))).
+			shows("What became of the node's own messages.").
+			badLines("retried|expired", "retried messages, which the network did not accept, and expired votes.")).
+		WithPanel(graph("Validated ATXs, malfeasance proofs and PoET proofs", units.OpsPerSecond,
+			query(perSecond("smeshery_activation_objects_total", "object", "result"))).
+			shows("The objects that activation has validated, by result.").
+			noLimit("If most are rejected, the node's settings may differ from the network's.")).
+		WithPanel(graph("Blocks and transactions validated", units.OpsPerSecond,
+			query(orZero(perSecond("smeshery_state_validations_total", "kind", "result")))).
+			shows("The objects that state has validated, by result.").
+			noLimit("Anybody can send invalid transactions, but blocks should be accepted.")).
+		WithPanel(graph("Requests of peers", units.OpsPerSecond,
+			query(perSecond("smeshery_gossip_requests_served_total", "protocol", "outcome"))).
+			shows("The requests that peers have sent to the node, by outcome.").
+			badLines("failed", "failed requests, for which the database returned an error.")).
+		WithPanel(graph("Objects fetched from peers", units.OpsPerSecond,
+			query(perSecond("smeshery_gossip_fetched_objects_total", "kind", "outcome"))).
+			shows("The objects that the node has requested from peers, by outcome.").
+			badLines("failed", "objects that keep failing, because no peer provides them in time."))
+}
+
+func addPeers(b *dashboard.DashboardBuilder) {
+	offset := func(service string) string {
+		return orZero(highest("abs(smeshery_" + service + "_clock_offset_seconds)"))
+	}
+	b.WithRow(row("Peers")).
+		WithPanel(graph("Connections", units.Short, query(orZero(sum("smeshery_gossip_connections", "direction")))).
+			shows("The connections with peers. A standalone network has none.").
+			noLimit("Without inbound connections, other nodes probably cannot reach the node's port.")).
+		WithPanel(graph("Traffic", units.BytesPerSecondSI,
+			query(orZero(perSecond("smeshery_gossip_traffic_bytes_total", "protocol", "direction")))).
+			shows("The traffic with peers, by protocol.").
+			noLimit("Compare it with the bandwidth of the machine.")).
+		WithPanel(graph("Streams", units.Short, query(orZero(sum("smeshery_gossip_streams", "protocol")))).
+			shows("The open streams with peers, by protocol.").
+			noLimit("They should follow the number of peers.")).
+		WithPanel(graph("Messages of peers", units.OpsPerSecond,
+			query(orZero(perSecond("smeshery_gossip_peer_messages_total", "outcome")))).
+			shows("The gossip messages of peers, by outcome.").
+			noLimit("Duplicates are normal, because several peers relay each message. Silence is not.")).
+		WithPanel(graph("Validation of peers' messages, 95th percentile", units.Seconds,
+			query(orZero(quantile("smeshery_gossip_validation_seconds", "topic")))).
+			shows("The time until a message of a peer is validated.").
+			noLimit("Messages of hare must be validated well within a round.")).
+		WithPanel(graph("Peers that relay a topic", units.Short,
+			query(orZero(ofLeader("smeshery_gossip_mesh_peers", gossipLeads, "topic")))).
+			shows("The peers with which the node exchanges all messages of a topic.").
+			badBelow(1, "0, unless the network is standalone.")).
+		WithPanel(graph("Dials and pings", units.OpsPerSecond,
+			named("dials {{outcome}}", orZero(perSecond("smeshery_gossip_dials_total", "outcome"))),
+			named("pings {{outcome}}", orZero(perSecond("smeshery_gossip_pings_total", "outcome")))).
+			shows("The attempts to connect to peers, and the pings of the peers in the settings.").
+			noLimit("Many dials fail in an open network, but some must succeed.")).
+		WithPanel(graph("Clock", units.Seconds,
+			named("gossip to peers", offset("gossip")),
+			named("consensus to gossip", offset("consensus")),
+			named("activation to gossip", offset("activation"))).
+			shows("By how much the node's clock differs from the peers' clocks, and between its processes.").
+			badFrom(2, "more than two seconds. Proposals and votes are then too early or too late.")).
+		WithPanel(graph("Hostile or overloaded peers", units.Short,
+			named("unsent", orZero(increase("smeshery_gossip_unsent_messages_total"))),
+			named("below {{threshold}}", orZero(sum("smeshery_gossip_penalised_peers", "threshold"))),
+			named("dropped {{protocol}}", orZero(increase("smeshery_gossip_dropped_requests_total", "protocol")))).
+			shows("Peers with low gossip scores, requests above the limits of their protocol, and messages for "+
+				"peers that read too slowly.").
+			badLines("unsent|dropped", "lasting losses, which mean an attack or too little bandwidth."))
 }

@@ -6,166 +6,154 @@ import (
 )
 
 func busBoard() *dashboard.DashboardBuilder {
-	return board("bus", "Bus").
-		WithRow(row("Queues")).
-		WithPanel(graph("Length", units.Short,
-			each(onBus(), "sum by (subject) (smeshery_SERVICE_bus_queue_length)")...,
-		)).
-		WithPanel(graph("Bytes", units.BytesIEC, each(onBus(), "sum(smeshery_SERVICE_bus_queue_bytes)")...)).
-		WithPanel(graph("Oldest message", units.Seconds,
-			each(onBus(), "max by (subject) (smeshery_SERVICE_bus_queue_oldest_seconds)")...,
-		)).
-		WithPanel(graph("Dropped", units.OpsPerSecond,
-			each(onBus(), perSecond("smeshery_SERVICE_bus_queue_dropped_total", "subject"))...,
-		)).
-		WithPanel(graph("Refused as busy", units.OpsPerSecond,
-			each(onBus(), perSecond("smeshery_SERVICE_bus_queue_rejected_total", "subject"))...,
-		)).
-		WithRow(row("Calls")).
-		WithPanel(graph("Requests sent", units.OpsPerSecond,
-			each(callers(), orZero(perSecond("smeshery_SERVICE_bus_calls_total", "code")))...,
-		)).
-		WithPanel(graph("Failed requests", units.OpsPerSecond,
-			each(callers(), orZero(perSecond(`smeshery_SERVICE_bus_calls_total{code!="ok"}`, "subject", "code")))...,
-		)).
-		WithPanel(graph("Requests handled", units.OpsPerSecond,
-			each(servers(), perSecond("smeshery_SERVICE_bus_requests_total", "code"))...,
-		)).
-		WithPanel(graph("Request duration, 95th percentile", units.Seconds,
-			each(servers(), quantile("smeshery_SERVICE_bus_request_seconds", "subject"))...,
-		)).
-		WithPanel(graph("Panics of handlers", units.Short,
-			each(onBus(), orZero(increase("smeshery_SERVICE_bus_panics_total", "subject")))...,
-		)).
-		WithRow(row("Streams")).
-		WithPanel(graph("Messages", units.Short,
-			query("max by (stream) (smeshery_gossip_stream_messages)"),
-		).Description("GOSSIP_OUT and GOSSIP_ROUND have unpublished messages.")).
-		WithPanel(graph("Size", units.BytesIEC, query("max by (stream) (smeshery_gossip_stream_bytes)"))).
-		WithPanel(graph("Oldest message", units.Seconds,
-			query("max by (stream) (smeshery_gossip_stream_oldest_seconds)"),
-		)).
-		WithPanel(graph("Consumers", units.Short, query("max by (stream) (smeshery_gossip_stream_consumers)")))
+	b := busDetails.board()
+	addQueues(b)
+	addBusCalls(b)
+	addStreams(b)
+	return b
 }
 
-// callers are the services that send requests, servers those that handle them.
+func addQueues(b *dashboard.DashboardBuilder) {
+	b.WithRow(row("Queues")).
+		WithPanel(graph("Length", units.Short, each(onBus(), sum("smeshery_SERVICE_bus_queue_length", "subject"))...).
+			shows("The messages that wait for a handler.").
+			noLimit("A queue that does not become empty again has a handler that is too slow.")).
+		WithPanel(graph("Bytes", units.BytesIEC, each(onBus(), sum("smeshery_SERVICE_bus_queue_bytes"))...).
+			shows("The size of the messages that wait for a handler.").
+			noLimit("They count towards the memory of their process.")).
+		WithPanel(graph("Oldest message", units.Seconds,
+			each(onBus(), highest("smeshery_SERVICE_bus_queue_oldest_seconds", "subject"))...).
+			shows("The age of the oldest message in each queue.").
+			badFrom(15, "more than 15 seconds. A handler hangs or is too slow.")).
+		WithPanel(graph("Dropped", units.OpsPerSecond,
+			each(onBus(), perSecond("smeshery_SERVICE_bus_queue_dropped_total", "subject"))...).
+			shows("The messages that a full queue has dropped for newer ones.").
+			badFrom(aboveZero, "more than 0.")).
+		WithPanel(graph("Refused as busy", units.OpsPerSecond,
+			each(onBus(), perSecond("smeshery_SERVICE_bus_queue_rejected_total", "subject"))...).
+			shows("The messages that a full queue has rejected.").
+			badFrom(aboveZero, "more than 0 for longer than a minute."))
+}
+
+// callers are the services that send requests.
 func callers() []string {
 	return []string{"activation", "api_gateway", "consensus", "gossip", "post_worker"}
 }
+
+// servers are the services that handle requests.
 func servers() []string { return []string{"activation", "consensus", "state"} }
 
-func databaseBoard() *dashboard.DashboardBuilder {
-	return board("database", "Database").
-		WithRow(row("Server")).
-		WithPanel(number("Available", units.NoUnit,
-			query("min("+anyOf(onPostgres(), "smeshery_SERVICE_database_up")+")"),
-		).Description("1 if all services can reach it.")).
-		WithPanel(number("Size", units.BytesIEC, query("max(smeshery_state_database_size_bytes)"))).
-		WithPanel(number("Connections", units.PercentUnit,
-			query("max(smeshery_state_database_server_connections) / "+
-				"max(smeshery_state_database_server_connections_limit)"),
-		)).
-		WithPanel(number("Oldest transaction", units.Seconds,
-			query("max(smeshery_state_database_oldest_transaction_seconds)"),
-		)).
-		WithRow(row("Pools")).
-		WithPanel(graph("Connections used", units.PercentUnit,
-			each(onPostgres(), `sum(smeshery_SERVICE_database_connections{state="used"}) / `+
-				`sum(smeshery_SERVICE_database_connections_limit)`)...,
-		)).
-		WithPanel(graph("Connections", units.Short,
-			each(onPostgres(), "sum by (state) (smeshery_SERVICE_database_connections)")...,
-		)).
-		WithPanel(graph("Wait for a connection, mean", units.Seconds,
-			each(onPostgres(), "sum(rate(smeshery_SERVICE_database_acquire_seconds_total"+rate+
-				")) / sum(rate(smeshery_SERVICE_database_acquires_total"+rate+"))")...,
-		)).
-		WithPanel(graph("Waits for a connection", units.OpsPerSecond,
-			each(onPostgres(), perSecond("smeshery_SERVICE_database_acquire_waits_total"))...,
-		)).
-		WithRow(row("Queries")).
-		WithPanel(graph("Queries and batches", units.OpsPerSecond,
-			each(onPostgres(), perSecond("smeshery_SERVICE_database_query_seconds_count"))...,
-		)).
-		WithPanel(graph("Duration, 95th percentile", units.Seconds,
-			each(onPostgres(), quantile("smeshery_SERVICE_database_query_seconds"))...,
-		)).
-		WithPanel(graph("Errors", units.OpsPerSecond,
-			each(onPostgres(), orZero(perSecond("smeshery_SERVICE_database_query_errors_total", "class")))...,
-		).Description("By class of SQLSTATE.")).
-		WithRow(row("Outboxes")).
-		WithPanel(graph("Pending rows", units.Short, each(outboxes(), "max(smeshery_SERVICE_outbox_pending_rows)")...)).
-		WithPanel(graph("Oldest row", units.Seconds,
-			each(outboxes(), "max(smeshery_SERVICE_outbox_oldest_seconds)")...,
-		)).
-		WithPanel(graph("Published", units.OpsPerSecond,
-			each(outboxes(), perSecond("smeshery_SERVICE_outbox_published_total"))...,
-		)).
-		WithPanel(graph("Failed attempts", units.OpsPerSecond,
-			each(outboxes(), perSecond("smeshery_SERVICE_outbox_failed_total"))...,
-		)).
-		WithRow(row("Disk space")).
-		WithPanel(stacked("Tables by service", units.BytesIEC,
-			each([]string{"activation", "consensus", "poet", "state"},
-				"max(smeshery_SERVICE_database_schema_bytes)")...,
-		)).
-		WithPanel(graph("Free disk space", units.BytesIEC,
-			query("min by (directory) (smeshery_process_disk_free_bytes)"),
-		)).
-		WithPanel(graph("Processes that cannot work", units.Short,
-			named("{{component}}: {{cause}}", "sum by (component, cause) (smeshery_process_unable)"),
-		)).
-		WithPanel(graph("Dropped lines of logs", units.Short,
-			query("sum(increase(smeshery_process_log_lines_dropped_total[5m]))"),
-		)).
-		WithPanel(graph("Certificates that expire within four weeks", units.Short,
-			query(orZero("count by (certificate) (smeshery_process_certificate_remaining_seconds < 28 * 86400)")),
-		)).
-		WithPanel(graph("Hit rate of the account cache", units.PercentUnit,
-			named("hits", orZero("sum(rate(smeshery_state_cache_hits_total"+rate+")) / "+
-				"(sum(rate(smeshery_state_cache_hits_total"+rate+")) + "+
-				"sum(rate(smeshery_state_cache_misses_total"+rate+")))")),
-		).Description("Share of reads from the cache."))
+func addBusCalls(b *dashboard.DashboardBuilder) {
+	const faults = "unavailable|internal|late|failed"
+	b.WithRow(row("Calls")).
+		WithPanel(graph("Requests sent", units.OpsPerSecond,
+			each(callers(), orZero(perSecond("smeshery_SERVICE_bus_calls_total", "code")))...).
+			shows("The requests of each service to other services, by the code of the reply.").
+			badLines(faults, "requests that were late or failed, or that no service received.")).
+		WithPanel(graph("Failed requests", units.OpsPerSecond,
+			each(callers(), orZero(perSecond(`smeshery_SERVICE_bus_calls_total{code!="ok"}`, "subject", "code")))...).
+			shows("The requests whose reply was not ok, by subject.").
+			badLines(faults, "requests that keep being late or failing, or that no service receives.")).
+		WithPanel(graph("Requests handled", units.OpsPerSecond,
+			each(servers(), perSecond("smeshery_SERVICE_bus_requests_total", "code"))...).
+			shows("The requests that each service has handled, by the code of its reply.").
+			badLines(faults, "requests that were late or failed.")).
+		WithPanel(graph("Request duration, 95th percentile", units.Seconds,
+			each(servers(), quantile("smeshery_SERVICE_bus_request_seconds", "subject"))...).
+			shows("The time from the arrival of a request until its reply, including the queue.").
+			noLimit("If all subjects become slower together, look at the database.")).
+		WithPanel(graph("Panics of handlers", units.Short,
+			each(onBus(), orZero(increase("smeshery_SERVICE_bus_panics_total", "subject")))...).
+			shows("The handlers that have panicked.").
+			badFrom(aboveZero, "more than 0. It is a bug, so please report it with the log."))
+}
+
+func addStreams(b *dashboard.DashboardBuilder) {
+	b.WithRow(row("Streams")).
+		WithPanel(graph("Messages", units.Short, query(highest("smeshery_gossip_stream_messages", "stream"))).
+			shows("The messages in each stream of NATS.").
+			noLimit("GOSSIP_OUT and GOSSIP_ROUND have the unpublished messages, and should be nearly empty.")).
+		WithPanel(graph("Size", units.BytesIEC, query(highest("smeshery_gossip_stream_bytes", "stream"))).
+			shows("The size of each stream.").
+			noLimit("It should not grow from epoch to epoch.")).
+		WithPanel(graph("Oldest message", units.Seconds,
+			query(highest("smeshery_gossip_stream_oldest_seconds", "stream"))).
+			shows("The age of the oldest message in each stream.").
+			noLimit("In GOSSIP_OUT and GOSSIP_ROUND, more than a minute means that the node does not publish.")).
+		WithPanel(graph("Consumers", units.Short, query(highest("smeshery_gossip_stream_consumers", "stream"))).
+			shows("The consumers of each stream.").
+			noLimit("It should change only when processes start or stop."))
 }
 
 func apiBoard() *dashboard.DashboardBuilder {
-	return board("api", "API and processes").
-		WithRow(row("Calls")).
+	b := apiDetails.board()
+	addAPICalls(b)
+	addConnections(b)
+	addProcesses(b)
+	return b
+}
+
+func addAPICalls(b *dashboard.DashboardBuilder) {
+	b.WithRow(row("Calls")).
 		WithPanel(graph("gRPC calls", units.OpsPerSecond,
-			query(orZero(perSecond("smeshery_api_gateway_calls_total", "listener", "code"))),
-		)).
+			query(orZero(perSecond("smeshery_api_gateway_calls_total", "listener", "code")))).
+			shows("The gRPC calls that have ended, by their code.").
+			badLines("Internal|Unknown|Unavailable|DataLoss", "codes that mean a fault of the node.")).
 		WithPanel(graph("gRPC, 95th percentile", units.Seconds,
-			query(orZero(quantile("smeshery_api_gateway_call_seconds", "method"))),
-		)).
-		WithPanel(graph("Open streams", units.Short, named("streams", "sum(smeshery_api_gateway_open_streams)"))).
+			query(orZero(quantile("smeshery_api_gateway_call_seconds", "method")))).
+			shows("The duration of gRPC calls. A stream counts until it ends.").
+			badFrom(5, "more than five seconds, except for streams.")).
+		WithPanel(graph("Open streams", units.Short, named("streams", sum("smeshery_api_gateway_open_streams"))).
+			shows("The gRPC streams that clients have open.").
+			noLimit("A line that only rises is a client that does not close its streams.")).
 		WithPanel(graph("Rejected calls", units.OpsPerSecond,
-			query(orZero(perSecond("smeshery_api_gateway_rejected_calls_total", "reason"))),
-		)).
+			query(orZero(perSecond("smeshery_api_gateway_rejected_calls_total", "reason")))).
+			shows("The calls that the budget has rejected, by the resource that was exhausted.").
+			badFrom(aboveZero, "more than 0, if the clients are your own.")).
 		WithPanel(graph("HTTP requests", units.OpsPerSecond,
-			query(orZero(perSecond("smeshery_api_gateway_http_request_seconds_count", "code"))),
-		)).
+			query(orZero(perSecond("smeshery_api_gateway_http_request_seconds_count", "code")))).
+			shows("The requests to the JSON API, by HTTP status.").
+			badLines(serverErrors, "a status from 500 on.")).
 		WithPanel(graph("HTTP, 95th percentile", units.Seconds,
-			query(orZero(quantile("smeshery_api_gateway_http_request_seconds", "handler"))),
-		)).
-		WithPanel(graph("Panics", units.Short, named("panics", increase("smeshery_api_gateway_panics_total")))).
-		WithRow(row("Connections")).
+			query(orZero(quantile("smeshery_api_gateway_http_request_seconds", "handler")))).
+			shows("The duration of requests to the JSON API.").
+			badFrom(5, "more than five seconds, except for streams.")).
+		WithPanel(graph("Panics", units.Short, named("panics", increase("smeshery_api_gateway_panics_total"))).
+			shows("The handlers of the API that have panicked.").
+			badFrom(aboveZero, "more than 0. It is a bug, so please report it with the log."))
+}
+
+func addConnections(b *dashboard.DashboardBuilder) {
+	listening := []string{"api_gateway", "activation", "poet"}
+	b.WithRow(row("Connections")).
 		WithPanel(graph("Open", units.Short,
-			named("API {{listener}}", orZero("sum by (listener) (smeshery_api_gateway_open_connections)")),
-			named("post-services {{listener}}", orZero("sum by (listener) (smeshery_activation_open_connections)")),
-			named("PoET {{listener}}", orZero("sum by (listener) (smeshery_poet_open_connections)")),
-		)).
+			each(listening, orZero(sum("smeshery_SERVICE_open_connections", "listener")))...).
+			shows("The connections of the API's clients, of post-services to activation, and of the PoET's clients.").
+			noLimit("The next panel shows whether they reach a limit.")).
 		WithPanel(graph("Closed because of a limit", units.OpsPerSecond,
-			named("API {{listener}} {{reason}}",
-				orZero(perSecond("smeshery_api_gateway_closed_connections_total", "listener", "reason"))),
-			named("post-services {{listener}} {{reason}}",
-				orZero(perSecond("smeshery_activation_closed_connections_total", "listener", "reason"))),
-			named("PoET {{listener}} {{reason}}",
-				orZero(perSecond("smeshery_poet_closed_connections_total", "listener", "reason"))),
-		)).
-		WithRow(row("Processes")).
-		WithPanel(graph("Cores used", units.Short, named("{{instance}}", "rate(process_cpu_seconds_total"+rate+")"))).
-		WithPanel(graph("Memory", units.BytesIEC, named("{{instance}}", "process_resident_memory_bytes"))).
-		WithPanel(graph("Goroutines", units.Short, named("{{instance}}", "go_goroutines"))).
-		WithPanel(graph("Open files", units.PercentUnit, named("{{instance}}", "process_open_fds / process_max_fds"))).
-		WithPanel(graph("Versions", units.Short, query("count by (version) (smeshery_build_info)")))
+			each(listening, orZero(perSecond("smeshery_SERVICE_closed_connections_total", "listener", "reason")))...).
+			shows("The connections that the node has closed because of a limit.").
+			badFrom(aboveZero, "more than 0, if the clients are your own."))
+}
+
+func addProcesses(b *dashboard.DashboardBuilder) {
+	perProcess := func(title, unit, expr string) *panel {
+		return graph(title, unit, named("{{instance}}", ofOurProcesses(expr)))
+	}
+	b.WithRow(row("Processes")).
+		WithPanel(perProcess("Cores used", units.Short, "rate(process_cpu_seconds_total"+rate+")").
+			shows("The cores that each process of Smeshery uses.").
+			noLimit("A flat top means that the process has reached the limit of its machine or its container.")).
+		WithPanel(perProcess("Memory", units.BytesIEC, "process_resident_memory_bytes").
+			shows("The resident memory of each process of Smeshery.").
+			noLimit("Compare it with the limit of the machine or the container.")).
+		WithPanel(perProcess("Goroutines", units.Short, "go_goroutines").
+			shows("The goroutines of each process of Smeshery.").
+			noLimit("They grow with identities and peers. A line that rises without them is a leak.")).
+		WithPanel(perProcess("Open files", units.PercentUnit, "process_open_fds / process_max_fds").
+			shows("The open files and connections of each process of Smeshery, as a share of its limit.").
+			badFrom(0.9, "more than 90%. At the limit, the process can open no file and no connection.")).
+		WithPanel(graph("Versions", units.Short, query(count(buildInfo, "version"))).
+			shows("The processes that run each release.").
+			noLimit("Except during an upgrade, a node should run one release."))
 }

@@ -6,163 +6,184 @@ import (
 )
 
 func identitiesBoard() *dashboard.DashboardBuilder {
-	return board("identities", "Identities").
-		WithRow(row("Leases")).
-		WithPanel(number("Identities held", units.NoUnit, query("sum(smeshery_activation_identities)"))).
-		WithPanel(number("Leases missing", units.NoUnit,
-			query("sum(smeshery_activation_lease_requested) - sum(smeshery_activation_lease_held)"),
-		).Description("Required, but not held.")).
-		WithPanel(number("ATXs published", units.NoUnit,
-			query("sum(increase(smeshery_activation_atxs_published_total[$__range]))"),
-		).Description("In the selected time range.")).
-		WithPanel(number("Refusals of the guard", units.NoUnit,
-			query(`sum(increase(smeshery_activation_signatures_total{outcome="refused"}[$__range]))`),
-		).Description("In the selected time range. More than 0 is a prevented equivocation.")).
+	b := identitiesDetails.board()
+	addLeasesAndIncome(b)
+	addProgress(b)
+	addGuard(b)
+	return b
+}
+
+func addLeasesAndIncome(b *dashboard.DashboardBuilder) {
+	missing := sum("clamp_min(smeshery_activation_lease_requested - smeshery_activation_lease_held, 0)")
+	refusals := inTimeRange(`smeshery_activation_signatures_total{outcome="refused"}`)
+	lost := sum(highest("smeshery_api_gateway_income_lost_smh", "epoch", "cause"), "cause")
+	b.WithRow(row("Leases")).
+		WithPanel(number("Identities held", units.NoUnit, sum("smeshery_activation_identities")).
+			shows("The identities for which each node holds a lease, and so may sign.").
+			noLimit("It should be the number of the node's keys.")).
+		WithPanel(summary("Leases missing", units.NoUnit, worstHighest(orZero(missing))).
+			shows("The leases that the worst node requests, but does not hold.").
+			badFrom(1, "more than 0 for longer than a restart. These identities sign nothing.")).
+		WithPanel(number("ATXs published", units.NoUnit, inTimeRange("smeshery_activation_atxs_published_total")).
+			shows("The ATXs of each node in the selected time range.").
+			noLimit("Each identity should publish one in an epoch.")).
+		WithPanel(summary("Refusals of the guard", units.NoUnit, worstHighest(orZero(refusals))).
+			shows("The signatures that the guard of the worst node has refused, in the selected time range.").
+			badFrom(1, "more than 0. Each refusal is a prevented equivocation.")).
 		WithRow(row("Income")).
 		WithPanel(graph("Income in SMH", units.Short,
-			query("max by (epoch, part) (smeshery_api_gateway_income_smh)"),
-		).Description("Of the epochs around now.")).
-		WithPanel(stacked("Lost SMH by cause", units.Short,
-			query("sum by (cause) (max by (epoch, cause) (smeshery_api_gateway_income_lost_smh)) or vector(0)"),
-		).Description("In these epochs.")).
-		WithPanel(graph("Ticks of PoETs", units.Short,
-			query("max by (poet) (smeshery_api_gateway_poet_ticks)"),
-		).Description("Of the last proof of each.")).
-		WithRow(row("Progress")).
-		WithPanel(stacked("Steps", units.Short, query("sum by (step) (smeshery_activation_identity_steps)"))).
+			query(highest("smeshery_api_gateway_income_smh", "epoch", "part"))).
+			shows("What the epochs around now are expected to pay, have paid, and have lost.").
+			badLines("lost", "lost income. The next panel has its causes.")).
+		WithPanel(stacked("Lost SMH by cause", units.Short, query(orZero(lost))).
+			shows("What was lost in the epochs around now.").
+			badFrom(aboveZero, "more than 0.")).
+		WithPanel(graph("Ticks of PoETs", units.Short, query(highest("smeshery_api_gateway_poet_ticks", "poet"))).
+			shows("The ticks in the last proof of each PoET.").
+			noLimit("A PoET with fewer ticks than the others gives its identities less weight."))
+}
+
+func poetRequests(title string) *panel {
+	requests := increase("smeshery_activation_poet_requests_total", "operation", "outcome")
+	return graph(title, units.Short, query(requests)).
+		shows("The attempts of the node's identities to register at PoETs, and to get their proofs.").
+		badLines("failed", "requests that keep failing. An identity for which all PoETs fail loses an epoch.")
+}
+
+func addProgress(b *dashboard.DashboardBuilder) {
+	b.WithRow(row("Progress")).
+		WithPanel(stacked("Steps", units.Short, query(sum("smeshery_activation_identity_steps", "step"))).
+			shows("The identities at each step towards their next ATX.").
+			noLimit("Identities that stay behind when the others move on are stuck.")).
 		WithPanel(graph("ATXs published", units.Short,
-			named("published", increase("smeshery_activation_atxs_published_total")),
-		)).
+			named("published", increase("smeshery_activation_atxs_published_total"))).
+			shows("The ATXs of the node's identities.").
+			noLimit("They should appear in each cycle gap.")).
 		WithPanel(graph("Failed attempts at ATXs", units.Short,
-			query(increase("smeshery_activation_rounds_failed_total", "reason")),
-		)).
+			query(increase("smeshery_activation_rounds_failed_total", "reason"))).
+			shows("The attempts to publish an ATX that have failed, by reason.").
+			badFrom(aboveZero, "more than 0. The node's status has the error.")).
 		WithPanel(graph("Time left", units.Seconds,
-			named("to publish", "min(smeshery_activation_publish_ends_seconds)"),
-			named("to register", "min(smeshery_activation_registration_closes_seconds)"),
-		).Description(
-			"To publish: the shortest of all identities with an ATX under way. To register: until the next " +
-				"round begins.",
-		)).
-		WithPanel(graph("Requests to PoETs", units.Short,
-			query(increase("smeshery_activation_poet_requests_total", "operation", "outcome")),
-		)).
+			named("to publish", lowest("smeshery_activation_publish_ends_seconds")),
+			named("to register", lowest("smeshery_activation_registration_closes_seconds"))).
+			shows("To publish: the shortest time of all identities with an ATX under way. To register: the time " +
+				"until the next round begins.").
+			noLimit("The line to publish should jump up or end long before it reaches 0.")).
+		WithPanel(poetRequests("Requests to PoETs")).
 		WithPanel(stacked("Verification", units.Short,
-			query(perSecond("smeshery_activation_verify_seconds_total", "kind")),
-		).Description("Used cores, by kind.")).
-		WithRow(row("Guard and leases")).
+			query(perSecond("smeshery_activation_verify_seconds_total", "kind"))).
+			shows("The cores that are used to verify objects, by kind.").
+			noLimit("Compare them with what the machine has."))
+}
+
+func addGuard(b *dashboard.DashboardBuilder) {
+	holders := append([]string{"activation"}, leased()...)
+	b.WithRow(row("Guard and leases")).
 		WithPanel(stacked("Signatures", units.OpsPerSecond,
-			query(perSecond(`smeshery_activation_signatures_total{outcome="signed"}`, "slot")),
-		)).
+			query(perSecond(`smeshery_activation_signatures_total{outcome="signed"}`, "slot"))).
+			shows("The signatures of the node's identities, by kind.").
+			noLimit("A node whose identities are eligible should sign.")).
 		WithPanel(graph("Refused or failed signatures", units.Short,
-			query(increase(`smeshery_activation_signatures_total{outcome!="signed"}`, "slot", "outcome")),
-		)).
+			query(increase(`smeshery_activation_signatures_total{outcome!="signed"}`, "slot", "outcome"))).
+			shows("The requests for signatures that were not signed, by outcome.").
+			badFrom(aboveZero, "more than 0, except while leases move to another process.")).
 		WithPanel(graph("Latency of the guard, 95th percentile", units.Seconds,
-			named("guard", quantile("smeshery_activation_guard_seconds")),
-		)).
+			named("guard", quantile("smeshery_activation_guard_seconds"))).
+			shows("The time from a request for signatures until its records are stored.").
+			noLimit("It delays each proposal and vote, and rises if Postgres or the disk with the keys is slow.")).
 		WithPanel(graph("Audit events", units.OpsPerSecond,
-			named("events", perSecond("smeshery_activation_audit_total")),
-		)).
-		WithPanel(graph("Leases held", units.Short,
-			each(append([]string{"activation"}, leased()...), "sum(smeshery_SERVICE_lease_held)")...,
-		)).
+			named("events", perSecond("smeshery_activation_audit_total"))).
+			shows("The events that are written to the audit.").
+			noLimit("The console lists the actions of operators.")).
+		WithPanel(graph("Leases held", units.Short, each(holders, sum("smeshery_SERVICE_lease_held"))...).
+			shows("The leases of each service. Activation has one for each identity.").
+			badBelow(1, "0, because the service then does no work. A node without identities needs none for them.")).
 		WithPanel(graph("Lease changes", units.Short,
-			each(append([]string{"activation"}, leased()...),
-				increase("smeshery_SERVICE_lease_changes_total", "event"))...,
-		))
+			each(holders, increase("smeshery_SERVICE_lease_changes_total", "event"))...).
+			shows("The leases that were acquired, resigned and lost.").
+			badLines("lost", "lost leases. Their renewal was late, and the duties were interrupted."))
 }
 
 func postBoard() *dashboard.DashboardBuilder {
-	return board("post", "PoST work").
-		WithRow(row("Tasks")).
-		WithPanel(stacked("Open tasks", units.Short, query("sum by (kind, state) (smeshery_activation_tasks_open)"))).
-		WithPanel(graph("Oldest task", units.Seconds,
-			query("max by (kind, state) (smeshery_activation_tasks_oldest_seconds)"),
-		)).
-		WithPanel(graph("Events of tasks", units.Short,
-			query("sum by (kind, event) (increase(smeshery_activation_tasks_total"+rate+
-				")) > 0 or sum by (event) (increase(smeshery_activation_tasks_total"+rate+"))"),
-		)).
-		WithPanel(graph("Progress of open tasks", units.Short,
-			named("{{kind}} done", "sum by (kind) (smeshery_activation_tasks_done_units)"),
-			named("{{kind}} total", "sum by (kind) (smeshery_activation_tasks_total_units)"),
-		).Description("Units of started tasks.")).
-		WithRow(row("Workers")).
-		WithPanel(graph("Running", units.Short, query("sum by (kind) (smeshery_post_worker_tasks_running)"))).
-		WithPanel(graph("Attempts", units.Short,
-			query(increase("smeshery_post_worker_tasks_total", "kind", "outcome")),
-		)).
-		WithPanel(graph("Duration of attempts, 95th percentile", units.Seconds,
-			query(quantile("smeshery_post_worker_task_seconds", "kind")),
-		)).
-		WithPanel(graph("Initialized labels", units.OpsPerSecond,
-			named("labels", perSecond("smeshery_post_worker_labels_total")),
-			named("repaired", perSecond("smeshery_post_worker_repaired_labels_total")),
-		)).
-		WithPanel(graph("GPU workers", units.Short,
-			named("connected", orZero("max(smeshery_post_worker_gpu_workers)")),
-			query(orZero("max by (worker, reason) (smeshery_post_worker_gpu_worker_dropped)")),
-		)).
-		WithPanel(graph("Data read for proofs", units.BytesPerSecondSI,
-			named("read", perSecond("smeshery_post_worker_scanned_bytes_total")),
-		)).
-		WithPanel(graph("Identities without PoST data", units.Short,
-			named("identities", "max(smeshery_activation_post_data_unavailable)"),
-		).Description("It is missing or damaged; see PostDataUnavailable.")).
-		WithPanel(graph("PoST data on disks", units.Short,
-			query(orZero("sum by (state) (smeshery_post_worker_spaces)")),
-		).Description("Number of identities.")).
-		WithRow(row("Post-services")).
-		WithPanel(graph("Connected", units.Short,
-			named("connected", orZero("sum(smeshery_activation_post_services)")),
-			named("without a key", orZero("sum(smeshery_activation_unknown_post_services)")),
-		)).
-		WithPanel(graph("Proofs", units.Short,
-			query(orZero(increase("smeshery_activation_post_service_proofs_total", "outcome"))),
-		)).
-		WithPanel(graph("Fallbacks to other post-services or workers", units.Short,
-			query(orZero(increase("smeshery_activation_post_service_fallbacks_total", "to"))),
-		))
+	b := postDetails.board()
+	addTasks(b)
+	addWorkers(b)
+	addPostServices(b)
+	return b
 }
 
-// poetBoard groups by the label that the chart gives each PoET of a network.
-func poetBoard() *dashboard.DashboardBuilder {
-	return board("poet", "PoET").
-		WithRow(row("Rounds")).
-		WithPanel(number("Open round", units.NoUnit, query("max by (network_service) (smeshery_poet_open_round)"))).
-		WithPanel(number("Current round", units.NoUnit, query("max by (network_service) (smeshery_poet_work_round)"))).
-		WithPanel(number("Members of the open round", units.NoUnit,
-			query("max by (network_service) (smeshery_poet_members)"),
-		)).
-		WithPanel(number("Registration closes in", units.Seconds,
-			query("min by (network_service) (smeshery_poet_registration_closes_seconds)"),
-		)).
-		WithPanel(number("Rounds proved", units.NoUnit,
-			query("sum(increase(smeshery_poet_rounds_proved_total[$__range]))"),
-		).Description("In the selected time range.")).
-		WithRow(row("Work")).
-		WithPanel(graph("Leaves", units.Short, query("max by (network_service) (smeshery_poet_leaves)"))).
-		WithPanel(graph("Leaves per second", units.OpsPerSecond,
-			query("max by (network_service) (clamp_min(deriv(smeshery_poet_leaves"+rate+"), 0))"),
-		)).
-		WithPanel(graph("Members", units.Short, query("max by (network_service) (smeshery_poet_members)"))).
-		WithRow(row("Requests")).
-		WithPanel(graph("Requests", units.OpsPerSecond,
-			query(perSecond("smeshery_poet_request_seconds_count", "operation", "status")),
-		)).
-		WithPanel(graph("Duration, 95th percentile", units.Seconds,
-			query(quantile("smeshery_poet_request_seconds", "operation")),
-		)).
-		WithPanel(graph("Requests of local identities", units.Short,
-			query(increase("smeshery_activation_poet_requests_total", "operation", "outcome")),
-		)).
-		WithRow(row("Bootstrap server and certifier, if you run them")).
-		WithPanel(graph("Overdue documents", units.Seconds,
-			query(orZero("max by (document) (smeshery_bootstrap_overdue_seconds)")),
-		)).
-		WithPanel(graph("Requests for documents", units.OpsPerSecond,
-			query(orZero(perSecond("smeshery_bootstrap_requests_total", "document", "status"))),
-		)).
-		WithPanel(graph("Requests for certificates", units.OpsPerSecond,
-			query(orZero(perSecond("certifier_requests_total", "status"))),
-		))
+// addTasks takes the highest gauges and not their sums, because each replica of activation counts all tasks.
+func addTasks(b *dashboard.DashboardBuilder) {
+	const events = "smeshery_activation_tasks_total"
+	b.WithRow(row("Tasks")).
+		WithPanel(stacked("Open tasks", units.Short, query(highest("smeshery_activation_tasks_open", "kind", "state"))).
+			shows("The tasks that wait or run.").
+			noLimit("If tasks wait while none of their kind runs, no worker can take them.")).
+		WithPanel(graph("Oldest task", units.Seconds,
+			query(highest("smeshery_activation_tasks_oldest_seconds", "kind", "state"))).
+			shows("The age of the oldest task of each kind.").
+			noLimit("An initialization may wait for months, but a proof must end within the cycle gap.")).
+		WithPanel(graph("Events of tasks", units.Short, query(orZero(increase(events, "kind", "event")+" > 0"))).
+			shows("What has happened to tasks.").
+			badLines("failed|invalid|lost|late", "tasks that failed, were late, lost their worker, or had an "+
+				"invalid result.")).
+		WithPanel(graph("Progress of open tasks", units.Short,
+			named("{{kind}} done", highest("smeshery_activation_tasks_done_units", "kind")),
+			named("{{kind}} total", highest("smeshery_activation_tasks_total_units", "kind"))).
+			shows("The progress of the tasks that have started, in labels or in bytes.").
+			noLimit("A line done that stays flat below its total is a stalled task."))
+}
+
+func addWorkers(b *dashboard.DashboardBuilder) {
+	b.WithRow(row("Workers")).
+		WithPanel(graph("Running", units.Short, query(sum("smeshery_post_worker_tasks_running", "kind"))).
+			shows("The tasks on which workers are working.").
+			noLimit("It should be above 0 while tasks are open.")).
+		WithPanel(graph("Attempts", units.Short,
+			query(increase("smeshery_post_worker_tasks_total", "kind", "outcome"))).
+			shows("The attempts at tasks that have ended, by outcome.").
+			badLines("failed|retry", "attempts that fail, or are retried again and again.")).
+		WithPanel(graph("Duration of attempts, 95th percentile", units.Seconds,
+			query(quantile("smeshery_post_worker_task_seconds", "kind"))).
+			shows("The duration of attempts at tasks.").
+			noLimit("All proofs of a disk together must fit into the cycle gap.")).
+		WithPanel(graph("Initialized labels", units.OpsPerSecond,
+			named("labels", perSecond("smeshery_post_worker_labels_total")),
+			named("repaired", perSecond("smeshery_post_worker_repaired_labels_total"))).
+			shows("The labels that are written, and the wrong labels that are written again.").
+			badLines("repaired", "repaired labels, because a GPU or a disk has corrupted them.")).
+		WithPanel(graph("GPU workers", units.Short,
+			named("connected", orZero(highest("smeshery_post_worker_gpu_workers"))),
+			named("dropped {{worker}} {{reason}}",
+				orZero(highest("smeshery_post_worker_gpu_worker_dropped", "worker", "reason")))).
+			shows("The GPU workers that are connected, and a line at 1 for each worker that is not used.").
+			badLines("dropped", "each dropped worker.")).
+		WithPanel(graph("Data read for proofs", units.BytesPerSecondSI,
+			named("read", perSecond("smeshery_post_worker_scanned_bytes_total"))).
+			shows("How fast PoST data is read for proofs.").
+			noLimit("During a cycle gap it should be near the speed of the disks.")).
+		WithPanel(graph("Identities without PoST data", units.Short,
+			named("identities", highest("smeshery_activation_post_data_unavailable"))).
+			shows("The identities whose PoST data is missing or damaged.").
+			badFrom(1, "more than 0. These identities cannot make their next proof.")).
+		WithPanel(graph("PoST data on disks", units.Short, query(orZero(sum("smeshery_post_worker_spaces", "state")))).
+			shows("The identities whose PoST data is complete or partial.").
+			noLimit("The complete ones should only fall when you delete data."))
+}
+
+func addPostServices(b *dashboard.DashboardBuilder) {
+	b.WithRow(row("Post-services")).
+		WithPanel(graph("Connected", units.Short,
+			named("connected", orZero(sum("smeshery_activation_post_services"))),
+			named("without a key", orZero(sum("smeshery_activation_unknown_post_services")))).
+			shows("The post-services that are connected to the node.").
+			badLines("without a key", "post-services for identities whose keys the node does not have.")).
+		WithPanel(graph("Proofs", units.Short,
+			query(orZero(increase("smeshery_activation_post_service_proofs_total", "outcome")))).
+			shows("The proofs that were requested from post-services, by outcome.").
+			badLines("wrong|gone|dropped", "proofs that were wrong or too late, and post-services that disconnected.")).
+		WithPanel(graph("Fallbacks to other post-services or workers", units.Short,
+			query(orZero(increase("smeshery_activation_post_service_fallbacks_total", "to")))).
+			shows("The post-services that did not prove, by what the node used instead.").
+			badFrom(aboveZero, "more than 0."))
 }

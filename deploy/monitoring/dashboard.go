@@ -2,7 +2,6 @@ package monitoring
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -12,7 +11,7 @@ import (
 // Dashboards returns all dashboards, which the SDK has validated.
 func Dashboards() (all []dashboard.Dashboard, _ error) {
 	for _, b := range []*dashboard.DashboardBuilder{
-		networkBoard(), consensusBoard(), identitiesBoard(), postBoard(), poetBoard(), busBoard(),
+		overviewBoard(), networkBoard(), consensusBoard(), identitiesBoard(), postBoard(), poetBoard(), busBoard(),
 		databaseBoard(), apiBoard(),
 	} {
 		d, err := b.Build()
@@ -62,30 +61,5 @@ func anyOf(services []string, expr string) string {
 	for i, s := range services {
 		parts[i] = `label_replace(` + strings.ReplaceAll(expr, "SERVICE", s) + `, "service", "` + s + `", "", "")`
 	}
-	return strings.Join(parts, "\nor ")
-}
-
-// orZero returns 0 if an expression has no series, since nothing has happened yet.
-func orZero(expr string) string { return "(" + expr + ") or on() vector(0)" }
-
-// selector matches a metric with its label matchers.
-var selector = regexp.MustCompile(`\b((?:smeshery|certifier|go|process)_[a-z0-9_]+)(\{[^}]*\})?`)
-
-// Narrow restricts an expression to the networks that are selected on the dashboard.
-func Narrow(expr string) string {
-	return selector.ReplaceAllStringFunc(expr, func(s string) string {
-		name, labels, has := strings.Cut(s, "{")
-		if !has {
-			return name + `{network=~"$network"}`
-		}
-		return name + `{network=~"$network", ` + labels
-	})
-}
-
-// Metrics returns the names of the metrics in an expression.
-func Metrics(expr string) (names []string) {
-	for _, m := range selector.FindAllStringSubmatch(expr, -1) {
-		names = append(names, m[1])
-	}
-	return names
+	return firstOf(parts...)
 }

@@ -10,6 +10,16 @@ import (
 // condition Ready. Only its leader has it.
 const OperatorResources = "smeshery_operator_resources"
 
+// The problems that inhibit others, or are inhibited.
+const (
+	nothingScraped        = "NothingScraped"
+	nodeMissing           = "NodeMissing"
+	gatewayMissing        = "GatewayMissing"
+	networkServiceMissing = "NetworkServiceMissing"
+	processDown           = "ProcessDown"
+	operatorMissing       = "OperatorMissing"
+)
+
 // External returns the problems that only Prometheus finds.
 func External() problems.Group {
 	g := problems.Group{Title: "What a node cannot see itself"}
@@ -25,20 +35,31 @@ var external = []struct {
 	problems.Problem
 }{
 	{
-		"absent(smeshery_build_info)",
+		"absent(" + buildInfo + ")",
 		problems.Problem{
-			Name: "NothingScraped", For: time.Minute, Severity: problems.Critical,
+			Name: nothingScraped, For: time.Minute, Severity: problems.Critical,
 			Summary:    "No Smeshery process is scraped",
-			Meaning:    "Either no process is running, or Prometheus does not scrape it. No other alert can fire.",
+			Meaning:    "Either no process is running, or Prometheus does not scrape it. No problem is noticed.",
 			Diagnosis:  "Targets in Prometheus; the admin address of the processes (`/metrics`).",
 			Resolution: "Start it, or fix the scrape configuration.",
 		},
 	},
 	{
-		"count by (network) (smeshery_build_info)\n" +
-			"unless on (network) (smeshery_api_gateway_status_age_seconds < 120)",
+		missingNodes(memory),
 		problems.Problem{
-			Name: "GatewayMissing", For: 2 * time.Minute, Severity: problems.Critical,
+			Name: nodeMissing, For: 2 * time.Minute, Severity: problems.Critical,
+			Summary: "No process of the node{{ with $labels.network }} {{ . }}{{ end }} is scraped",
+			Meaning: "The node was scraped earlier, and is not scraped now. If it is not running, each layer costs " +
+				"all rewards.",
+			Diagnosis: "Targets in Prometheus; the node's machine, or its pods.",
+			Resolution: "Start the node, or let Prometheus reach it. If you removed the node, silence the alert: it " +
+				"ends after 14 days, which is an epoch of mainnet.",
+		},
+	},
+	{
+		uncheckedNodes(),
+		problems.Problem{
+			Name: gatewayMissing, For: 2 * time.Minute, Severity: problems.Critical,
 			Summary: "No gateway checks the node",
 			Meaning: "No process of api-gateway is scraped, or none has computed the status for two minutes. The " +
 				"alert NodeProblem cannot fire, so problems of identities, layers and leases go unnoticed.",
@@ -51,7 +72,7 @@ var external = []struct {
 		`max by (network, network_service) (last_over_time(smeshery_build_info{network_service!=""}[14d]))` + "\n" +
 			"unless on (network, network_service) smeshery_build_info",
 		problems.Problem{
-			Name: "NetworkServiceMissing", For: 5 * time.Minute, Severity: problems.Critical,
+			Name: networkServiceMissing, For: 5 * time.Minute, Severity: problems.Critical,
 			Summary: "The network's service {{ $labels.network_service }} is not running",
 			Meaning: "A bootnode, a PoET, the certifier or the bootstrap server was scraped earlier, and is not " +
 				"scraped now, so it cannot report its own problems. The chart sets the label `network_service`. " +
@@ -62,7 +83,18 @@ var external = []struct {
 		},
 	},
 	{
-		"changes(process_start_time_seconds[30m]) > 3",
+		downProcesses(),
+		problems.Problem{
+			Name: processDown, For: 10 * time.Minute, Severity: problems.Warning,
+			Summary: "{{ $labels.instance }} does not reply to Prometheus",
+			Meaning: "A process of Smeshery is still a target of Prometheus, but cannot be scraped. It does not run, " +
+				"or its problems go unnoticed.",
+			Diagnosis:  "The error of the target in Prometheus; the log of the process.",
+			Resolution: "Start the process, or let Prometheus reach it. If you removed it, remove its target too.",
+		},
+	},
+	{
+		ofOurProcesses("changes(process_start_time_seconds[30m]) > 3"),
 		problems.Problem{
 			Name: "ProcessRestarting", Severity: problems.Warning,
 			Summary:    "{{ $labels.instance }} was started {{ $value | humanize }} times in half an hour",
@@ -72,7 +104,19 @@ var external = []struct {
 		},
 	},
 	{
-		"sum by (network) (smeshery_consensus_leading) > 1",
+		nodesPerLabel() + " > 1",
+		problems.Problem{
+			Name: "NodesShareLabel", For: 10 * time.Minute, Severity: problems.Warning,
+			Summary: "Prometheus takes {{ $value | humanize }} nodes for one",
+			Meaning: "Gateways with different databases have the same label `network`, or have none. The dashboards " +
+				"mix these nodes, alerts do not say which node they mean, and a problem of one node can inhibit " +
+				"the alerts of another.",
+			Diagnosis:  "`" + nodeInfo + "` has a label `node_id` for each node.",
+			Resolution: "In the scrape configuration, give the targets of each node their own value of `network`.",
+		},
+	},
+	{
+		sum(consensusLeads) + " > " + expectedLeaders(),
 		problems.Problem{
 			Name: "SeveralLeaders", For: 30 * time.Second, Severity: problems.Critical,
 			Summary: "{{ $value | humanize }} processes act as leader of consensus",
@@ -87,7 +131,7 @@ var external = []struct {
 		"(max by (network) (last_over_time(" + OperatorResources + "[14d])) > 0)\n" +
 			"unless on (network) " + OperatorResources,
 		problems.Problem{
-			Name: "OperatorMissing", For: 5 * time.Minute, Severity: problems.Critical,
+			Name: operatorMissing, For: 5 * time.Minute, Severity: problems.Critical,
 			Summary: "No operator leads",
 			Meaning: "No workers start, and a storage worker whose pod is lost is not replaced.",
 			Diagnosis: "`kubectl logs deployment/RELEASE-operator`; it is not ready while it cannot reach " +

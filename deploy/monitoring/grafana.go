@@ -1,6 +1,8 @@
 package monitoring
 
 import (
+	"strings"
+
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
 	"github.com/grafana/grafana-foundation-sdk/go/cog/variants"
 	"github.com/grafana/grafana-foundation-sdk/go/common"
@@ -24,12 +26,12 @@ func board(name, title string) *dashboard.DashboardBuilder {
 	return dashboard.NewDashboardBuilder("Smeshery / "+title).Uid(uidPrefix+name).Tags(tags).
 		Tooltip(dashboard.DashboardCursorSyncCrosshair).Refresh("30s").Timezone("utc").Time("now-6h", "now").
 		Link(dashboard.NewDashboardLinkBuilder("Smeshery").Type(dashboard.DashboardLinkTypeDashboards).Tags(tags).
-			AsDropdown(true).IncludeVars(true).KeepTime(true)).
+			AsDropdown(name != overview).IncludeVars(true).KeepTime(true)).
 		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Data source").Type("prometheus")).
-		WithVariable(dashboard.NewQueryVariableBuilder("network").Label("Network").Datasource(source()).
-			Query(dashboard.StringOrMap{String: new("label_values(smeshery_build_info, network)")}).
+		WithVariable(dashboard.NewQueryVariableBuilder("network").Label("Node").Datasource(source()).
+			Query(dashboard.StringOrMap{String: new("label_values(" + buildInfo + ", network)")}).
 			Multi(true).IncludeAll(true).AllValue(".*").
-			Refresh(dashboard.VariableRefreshOnDashboardLoad).Sort(dashboard.VariableSortAlphabeticalAsc).
+			Refresh(dashboard.VariableRefreshOnTimeRangeChanged).Sort(dashboard.VariableSortAlphabeticalAsc).
 			Current(dashboard.VariableOption{
 				Text:  dashboard.StringOrArrayOfString{String: new("All")},
 				Value: dashboard.StringOrArrayOfString{String: new("$__all")},
@@ -38,17 +40,32 @@ func board(name, title string) *dashboard.DashboardBuilder {
 
 func row(title string) *dashboard.RowBuilder { return dashboard.NewRowBuilder(title) }
 
-// number returns a panel with the last value of each query.
-func number(title, unit string, queries ...*prometheus.DataqueryBuilder) *stat.PanelBuilder {
+// tiles returns a panel with the present value of each series. Its query is instant, because the last value of a range
+// would still be shown for a node that has died since.
+func tiles(title, unit string, q *prometheus.DataqueryBuilder) *stat.PanelBuilder {
 	return stat.NewPanelBuilder().Title(title).Unit(unit).Span(4).Height(4).
-		Datasource(source()).Targets(targets(queries)).
-		ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"})).
-		Orientation(common.VizOrientationAuto).
-		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdFixed).FixedColor("blue"))
+		Datasource(source()).WithTarget(q.Instant().RefId("A")).
+		ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"last"})).
+		Orientation(common.VizOrientationAuto).GraphMode(common.BigValueGraphModeNone).
+		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdFixed).FixedColor(blue))
 }
 
-// graph returns a panel with lines over time. Its axis begins at 0, unless a value is negative.
-func graph(title, unit string, queries ...*prometheus.DataqueryBuilder) *timeseries.PanelBuilder {
+// number returns a panel with a value for each node.
+func number(title, unit, perNode string) *panel {
+	return &panel{builder: tiles(title, unit, query(perNode))}
+}
+
+// summary returns a panel with one value for all selected nodes. worst is from worstHighest or worstLowest.
+func summary(title, unit, worst string) *panel {
+	const text = "Unknown"
+	names := map[string]dashboard.ValueMappingResult{unknown: {Text: new(text)}}
+	return &panel{
+		builder: tiles(title, unit, query(worst).LegendFormat("worst node")).
+			Mappings([]dashboard.ValueMapping{valueMapping(names)}).NoValue(text),
+	}
+}
+
+func lines(title, unit string, queries []*prometheus.DataqueryBuilder) *timeseries.PanelBuilder {
 	return timeseries.NewPanelBuilder().Title(title).Unit(unit).Span(8).Height(8).
 		Datasource(source()).Targets(targets(queries)).
 		AxisSoftMin(0).FillOpacity(5).ShowPoints(common.VisibilityModeNever).
@@ -58,16 +75,45 @@ func graph(title, unit string, queries ...*prometheus.DataqueryBuilder) *timeser
 			Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderDescending))
 }
 
-// stacked returns a graph whose series add up.
-func stacked(title, unit string, queries ...*prometheus.DataqueryBuilder) *timeseries.PanelBuilder {
-	return graph(title, unit, queries...).FillOpacity(40).
-		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A"))
+// graph returns a panel with lines over time. Its axis begins at 0, unless a value is negative.
+func graph(title, unit string, queries ...*prometheus.DataqueryBuilder) *panel {
+	return &panel{builder: lines(title, unit, queries)}
 }
 
-// named returns a query in PromQL. expr must not use the label network, which Narrow adds. It may use Grafana's
-// variables, such as $__rate_interval.
+// stacked returns a graph whose series add up.
+func stacked(title, unit string, queries ...*prometheus.DataqueryBuilder) *panel {
+	stacking := common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A")
+	return &panel{builder: lines(title, unit, queries).FillOpacity(40).Stacking(stacking)}
+}
+
+// showThresholds makes a graph draw its thresholds as lines, and makes tiles take their colors from them.
+func showThresholds(p *dashboard.Panel) {
+	defaults := &p.FieldConfig.Defaults
+	if style, isGraph := defaults.Custom.(*timeseries.FieldConfig); isGraph {
+		style.ThresholdsStyle = &common.GraphThresholdsStyleConfig{Mode: common.GraphThresholdsStyleModeDashed}
+		return
+	}
+	defaults.Color = &dashboard.FieldColor{Mode: dashboard.FieldColorModeIdThresholds}
+	// The color below the first step is for the value unknown and for a query without data, so it must not be green.
+	if steps := defaults.Thresholds.Steps; steps[0].Color == green {
+		defaults.Thresholds.Steps = append(colored(red, step(0, green)).steps, steps[1:]...)
+	}
+}
+
+// linesInRed returns an override for the lines whose legends have one of some words after the node.
+func linesInRed(words string) dashboard.DashboardFieldConfigSourceOverrides {
+	color := dashboard.FieldColor{Mode: dashboard.FieldColorModeIdFixed, FixedColor: new(red)}
+	return dashboard.DashboardFieldConfigSourceOverrides{
+		Matcher:    dashboard.MatcherConfig{Id: "byRegexp", Options: "/(^| )(" + words + ")( |$)/"},
+		Properties: []dashboard.DynamicConfigValue{{Id: "color", Value: color}},
+	}
+}
+
+// named returns a query in PromQL, whose legend begins with the node. expr must have no matcher for the label network,
+// which Narrow adds. It may use Grafana's variables, such as $__rate_interval.
 func named(legend, expr string) *prometheus.DataqueryBuilder {
-	return prometheus.NewDataqueryBuilder().Datasource(source()).Expr(Narrow(expr)).LegendFormat(legend).
+	return prometheus.NewDataqueryBuilder().Datasource(source()).Expr(Narrow(expr)).
+		LegendFormat(strings.TrimSpace("{{network}} " + legend)).
 		Range().EditorMode(prometheus.QueryEditorModeCode)
 }
 
@@ -78,7 +124,9 @@ func query(expr string) *prometheus.DataqueryBuilder { return named(legendOf(exp
 func targets(queries []*prometheus.DataqueryBuilder) []cog.Builder[variants.Dataquery] {
 	out := make([]cog.Builder[variants.Dataquery], len(queries))
 	for i, q := range queries {
-		out[i] = q.RefId(string(rune('A' + i)))
+		out[i] = q.RefId(refID(i))
 	}
 	return out
 }
+
+func refID(index int) string { return string(rune('A' + index)) }

@@ -14,6 +14,7 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	grafana "github.com/grafana/grafana-foundation-sdk/go/prometheus"
 	"github.com/grafana/grafana-foundation-sdk/go/stat"
+	"github.com/grafana/grafana-foundation-sdk/go/table"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
@@ -56,7 +57,8 @@ func everyMetric(t *testing.T) []inventory.Metric {
 }
 
 func TestMetrics_Exist(t *testing.T) {
-	known := map[string]bool{monitoring.OperatorResources: true} // of another module, which tests it
+	// The operator is another module, which tests its metric. The other two are Prometheus's own.
+	known := map[string]bool{monitoring.OperatorResources: true, "up": true, "ALERTS": true}
 	for _, m := range everyMetric(t) {
 		known[m.Name] = true
 	}
@@ -75,19 +77,26 @@ func TestMetrics_Exist(t *testing.T) {
 	}
 	require.True(t, exists("smeshery_state_applied_layer"))
 	require.False(t, exists("smeshery_state_no_such_thing"))
-	all, err := monitoring.Dashboards()
+	for _, q := range append(panelQueries(t), ruleQueries()...) {
+		require.NotEmpty(t, monitoring.Metrics(q.Expr), q.Where)
+		for _, name := range monitoring.Metrics(q.Expr) {
+			require.True(t, exists(name), "%s: no metric %s", q.Where, name)
+		}
+	}
+}
+
+func panelQueries(t *testing.T) []monitoringtest.Query {
+	all, err := monitoringtest.Queries()
 	require.NoError(t, err)
-	for where, expr := range monitoringtest.Queries(all) {
-		require.NotEmpty(t, monitoring.Metrics(expr), where)
-		for _, name := range monitoring.Metrics(expr) {
-			require.True(t, exists(name), "%s: no metric %s", where, name)
-		}
-	}
+	return all
+}
+
+// ruleQueries returns the expressions of the alerts, as queries without a panel.
+func ruleQueries() (all []monitoringtest.Query) {
 	for _, a := range monitoring.Alerts() {
-		for _, name := range monitoring.Metrics(a.Expr) {
-			require.True(t, exists(name), "%s: no metric %s", a.Name, name)
-		}
+		all = append(all, monitoringtest.Query{Where: a.Name, Dataquery: grafana.Dataquery{Expr: a.Expr}})
 	}
+	return all
 }
 
 // queried records the queries of checks.
@@ -190,6 +199,7 @@ func submatches(pattern string, in []byte) (out []string) {
 func TestDashboards_AreImportable(t *testing.T) {
 	cog.NewRuntime().RegisterDataqueryVariant(grafana.VariantConfig())
 	cog.NewRuntime().RegisterPanelcfgVariant(stat.VariantConfig())
+	cog.NewRuntime().RegisterPanelcfgVariant(table.VariantConfig())
 	cog.NewRuntime().RegisterPanelcfgVariant(timeseries.VariantConfig())
 	files, err := filepath.Glob("dashboards/*.json")
 	require.NoError(t, err)
@@ -215,33 +225,10 @@ func TestNarrow(t *testing.T) {
 		`rate(smeshery_a_total{x="y"}[5m])`: `rate(smeshery_a_total{network=~"$network", x="y"}[5m])`,
 		`go_goroutines / process_max_fds`: `go_goroutines{network=~"$network"} / ` +
 			`process_max_fds{network=~"$network"}`,
-		`label_replace(x, "s", "a", "", "")`: `label_replace(x, "s", "a", "", "")`,
+		`label_replace(up, "s", "a", "", "")`: `label_replace(up{network=~"$network"}, "s", "a", "", "")`,
+		`sum by (a) (x) or on (b) y[$__range]`: `sum by (a) (x{network=~"$network"}) or on (b) ` +
+			`y{network=~"$network"}[$__range]`,
 	} {
 		require.Equal(t, want, monitoring.Narrow(in))
-	}
-}
-
-func TestRules_PassPromtool_WithTools(t *testing.T) {
-	out, err := monitoringtest.Promtool(t.Context(), "check", "rules", "rules/smeshery.rules.yml")
-	require.NoError(t, err, out)
-	require.Contains(t, out, "SUCCESS")
-}
-
-func TestRules_PassTheirTests_WithTools(t *testing.T) {
-	cases, err := filepath.Glob("rules/*.test.yml")
-	require.NoError(t, err)
-	require.NotEmpty(t, cases)
-	for _, name := range cases {
-		out, err := monitoringtest.Promtool(t.Context(), "test", "rules", name)
-		require.NoError(t, err, out)
-	}
-}
-
-func TestRules_AllHaveATestWithMainnetsTimes(t *testing.T) {
-	cases, err := os.ReadFile("rules/smeshery.mainnet.test.yml")
-	require.NoError(t, err)
-	firing := submatches(`labels: '\{alertname="(\w+)"\}', value: 1`, cases)
-	for _, a := range monitoring.Alerts() {
-		require.Contains(t, firing, a.Name, "add its healthy series and a fault to rules/smeshery.mainnet.test.yml")
 	}
 }

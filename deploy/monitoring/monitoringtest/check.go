@@ -7,16 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
-	"math"
 	"net/http"
 	"net/url"
-	"strconv"
-	"strings"
-	"time"
-
-	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
-	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
 )
@@ -102,52 +94,6 @@ func query(ctx context.Context, address string) (response, error) {
 	return a, nil
 }
 
-// expand replaces Grafana's variables in a panel's expression, for a time range.
-func expand(expr string, window time.Duration) string {
-	span := strconv.Itoa(int(window.Seconds())) + "s"
-	return strings.NewReplacer("$network", ".*", "$__rate_interval", "30s", "$__range", span).Replace(expr)
-}
-
-// Panels runs the queries of all dashboards for the time since from, and returns those that fail
-// or return no data.
-func Panels(ctx context.Context, prometheus string, from time.Time) ([]Problem, error) {
-	all, err := monitoring.Dashboards()
-	if err != nil {
-		return nil, err
-	}
-	now := time.Now()
-	var problems []Problem
-	for where, expr := range Queries(all) {
-		expr = expand(expr, now.Sub(from))
-		values := url.Values{
-			"query": {expr}, "step": {"1"},
-			"start": {strconv.FormatInt(from.Unix(), 10)}, "end": {strconv.FormatInt(now.Unix(), 10)},
-		}
-		a, err := query(ctx, prometheus+"/api/v1/query_range?"+values.Encode())
-		switch {
-		case ctx.Err() != nil:
-			return nil, context.Cause(ctx)
-		case err != nil:
-			problems = append(problems, Problem{where, expr, err.Error()})
-		case !hasNumber(&a):
-			problems = append(problems, Problem{where, expr, "no data"})
-		}
-	}
-	return problems, nil
-}
-
-func hasNumber(a *response) bool {
-	for i := range a.Data.Result {
-		for _, v := range a.Data.Result[i].Values {
-			text, _ := v[1].(string)
-			if f, err := strconv.ParseFloat(text, 64); err == nil && !math.IsNaN(f) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // Rules evaluates the expressions of all alerts, and reads the health of the rules that
 // Prometheus has loaded. firing are the names of the problems of firing alerts.
 func Rules(ctx context.Context, prometheus string) (problems []Problem, firing []string, err error) {
@@ -184,30 +130,4 @@ func Rules(ctx context.Context, prometheus string) (problems []Problem, firing [
 func Series(ctx context.Context, prometheus, selector string) (int, error) {
 	a, err := query(ctx, prometheus+"/api/v1/query?"+url.Values{"query": {selector}}.Encode())
 	return len(a.Data.Result), err
-}
-
-// Queries yields the expression of each query, after the titles of its dashboard and its panel.
-func Queries(all []dashboard.Dashboard) iter.Seq2[string, string] {
-	return func(yield func(where, expr string) bool) {
-		for i := range all {
-			if !yieldQueries(&all[i], yield) {
-				return
-			}
-		}
-	}
-}
-
-// yieldQueries yields the queries of one dashboard, and reports whether the caller asks for more.
-func yieldQueries(board *dashboard.Dashboard, yield func(where, expr string) bool) bool {
-	for _, p := range board.Panels {
-		if p.Panel == nil {
-			continue // a row has no queries
-		}
-		for _, target := range p.Panel.Targets {
-			if !yield(*board.Title+" / "+*p.Panel.Title, target.(prometheus.Dataquery).Expr) {
-				return false
-			}
-		}
-	}
-	return true
 }

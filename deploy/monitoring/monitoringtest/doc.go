@@ -1,6 +1,6 @@
-// Package monitoringtest runs the queries of dashboards and alerts in a Prometheus that scrapes live
-// processes, to find panels without data and rules that do not evaluate.
+// Package monitoringtest runs the queries of dashboards and alerts in a real Prometheus, and sends alerts to a real
+// Alertmanager.
 //
-// Start starts a Prometheus on a random port of the loopback address. Panels and Rules work with
-// any Prometheus.
+// Start starts a Prometheus that scrapes live processes, and StartWithSamples a Prometheus with made-up series. Servers
+// listen on a random port of the loopback address. Panels, Rules and Evaluate work with any Prometheus.
 package monitoringtest

@@ -10,6 +10,8 @@ tests:
       - {series: 'smeshery_build_info{network_service="poet-main",instance="a"}', values: '1x999 stale'}
       - {series: 'smeshery_build_info{network_service="poet-main",instance="b"}', values: '_x1000 1x1020'}
       - {series: 'smeshery_api_gateway_status_age_seconds', values: '70x2020'}
+      - {series: 'smeshery_api_gateway_node_info{node_id="1"}', values: '1x2020'}
+      - {series: 'up', values: '1x998 0 1x1020'}
       - {series: 'smeshery_consensus_leading{instance="a"}', values: '1x999 0x1020'}
       - {series: 'smeshery_consensus_leading{instance="b"}', values: '0x999 1x1020'}
       - {series: 'process_start_time_seconds', values: '1x999 600000x1020'}
@@ -17,7 +19,7 @@ tests:
     promql_expr_test:
       - {expr: 'count_over_time(ALERTS{alertstate="firing"}[15d])', eval_time: 14d, exp_samples: []}
 
-  - name: faults at the start of the gap, and an operator that has been missing since the last one
+  - name: faults at the start of the gap, and an operator and a node that have been missing since the last one
     interval: 5m
     input_series:
       - {series: 'smeshery_build_info', values: '1x2750'}
@@ -30,13 +32,21 @@ tests:
       - {series: 'process_start_time_seconds', values: '1x2735 820800+300x14'}
       - {series: 'smeshery_operator_resources{network="a",kind="Identity",reason="Ready"}', values: '1920x2 stale'}
       - {series: 'smeshery_operator_resources{network="b",kind="Identity",reason="Failed"}', values: '0x2735 16x14'}
+      - {series: 'smeshery_api_gateway_status_age_seconds{network="c"}', values: '5x2 stale'}
+      - {series: 'smeshery_api_gateway_node_info{node_id="1"}', values: '1x2750'}
+      - {series: 'smeshery_api_gateway_node_info{node_id="2"}', values: '_x2736 1x14'}
+      - {series: 'smeshery_consensus_leading{instance="c"}', values: '_x2736 1x14'}
+      - {series: 'up', values: '1x2735 0x14'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 228h30m
         exp_samples:
           - {labels: '{alertname="NodeProblem"}', value: 1}
           - {labels: '{alertname="ProcessProblem"}', value: 1}
+          - {labels: '{alertname="NodeMissing"}', value: 1}
           - {labels: '{alertname="GatewayMissing"}', value: 1}
+          - {labels: '{alertname="ProcessDown"}', value: 1}
+          - {labels: '{alertname="NodesShareLabel"}', value: 1}
           - {labels: '{alertname="NetworkServiceMissing"}', value: 1}
           - {labels: '{alertname="ProcessRestarting"}', value: 1}
           - {labels: '{alertname="SeveralLeaders"}', value: 1}
@@ -52,3 +62,4 @@ tests:
         eval_time: 228h30m
         exp_samples:
           - {labels: '{alertname="NothingScraped"}', value: 1}
+          - {labels: '{alertname="NodeMissing"}', value: 1}

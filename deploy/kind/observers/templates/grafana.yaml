@@ -43,7 +43,7 @@ spec:
             - {name: GF_AUTH_ANONYMOUS_ENABLED, value: "true"}
             - {name: GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION, value: "true"}
             - {name: GF_ANALYTICS_REPORTING_ENABLED, value: "false"}
-            - {name: GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH, value: /dashboards/consensus.json}
+            - {name: GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH, value: /dashboards/overview.json}
           securityContext: {{ include "restricted" . }}
           resources: {requests: {cpu: 5m}}
           volumeMounts:

@@ -1,9 +1,3 @@
-apiVersion: monitoring.coreos.com/v1
-kind: PrometheusRule
-metadata:
-  name: {{ .Release.Name }}-rules
-  labels: {{ toJson .Values.ruleLabels }}
-spec: {{- .Files.Get "rules/smeshery.rules.yml" | nindent 2 }}
 {{- range $path, $_ := .Files.Glob "dashboards/*.json" }}
 ---
 apiVersion: v1

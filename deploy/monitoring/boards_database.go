@@ -1,0 +1,117 @@
+package monitoring
+
+import (
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/units"
+)
+
+func databaseBoard() *dashboard.DashboardBuilder {
+	b := databaseDetails.board()
+	addServer(b)
+	addPools(b)
+	addOutboxes(b)
+	addDiskSpace(b)
+	return b
+}
+
+func addServer(b *dashboard.DashboardBuilder) {
+	const prefix = "smeshery_state_database_"
+	available := lowest(anyOf(onPostgres(), "smeshery_SERVICE_database_up"))
+	connections := highest(prefix + "server_connections / " + prefix + "server_connections_limit")
+	oldest := highest(prefix + "oldest_transaction_seconds")
+	b.WithRow(row("Server")).
+		WithPanel(summary("Available", units.NoUnit, worstLowest(available)).
+			shows("Whether all services of all selected nodes reach Postgres.").
+			badOn(noOrYes(), "No. Without Postgres, a node stores nothing and signs nothing.")).
+		WithPanel(number("Size", units.BytesIEC, highest(prefix+"size_bytes")).
+			shows("The size of each node's database.").
+			noLimit("Compare its growth with the free disk space.")).
+		WithPanel(summary("Connections", units.PercentUnit, worstHighest(connections)).
+			shows("The connections to the server of the worst node, as a share of its limit.").
+			badFrom(0.9, "more than 90%. Services that restart may then be refused.")).
+		WithPanel(summary("Oldest transaction", units.Seconds, worstHighest(oldest)).
+			shows("The age of the oldest open transaction of the worst node.").
+			badFrom(300, "more than five minutes, except for a backup. It may hold locks, and prevents vacuum."))
+}
+
+func addPools(b *dashboard.DashboardBuilder) {
+	const prefix = "smeshery_SERVICE_database_"
+	used := highest(prefix + `connections{state="used"} / ignoring (state) ` + prefix + "connections_limit")
+	meanWait := perSecond(prefix+"acquire_seconds_total") + " / " + perSecond(prefix+"acquires_total")
+	b.WithRow(row("Pools")).
+		WithPanel(graph("Connections used", units.PercentUnit, each(onPostgres(), used)...).
+			shows("The share of its pool that the busiest process of each service uses.").
+			badFrom(1, "100% for longer than a minute. Queries then wait, so duties are slow.")).
+		WithPanel(graph("Connections", units.Short, each(onPostgres(), sum(prefix+"connections", "state"))...).
+			shows("The connections in the pools of each service.").
+			noLimit("Together they must stay below the limit of the server.")).
+		WithPanel(graph("Wait for a connection, mean", units.Seconds, each(onPostgres(), meanWait)...).
+			shows("How long a query waits for a connection.").
+			noLimit("If it exceeds the duration of the queries, the pool is too small.")).
+		WithPanel(graph("Waits for a connection", units.OpsPerSecond,
+			each(onPostgres(), perSecond(prefix+"acquire_waits_total"))...).
+			shows("The queries that found no idle connection.").
+			noLimit("Some waits are normal, because a pool opens connections on demand.")).
+		WithRow(row("Queries")).
+		WithPanel(graph("Queries and batches", units.OpsPerSecond,
+			each(onPostgres(), perSecond(prefix+"query_seconds_count"))...).
+			shows("The queries of each service.").
+			noLimit("They rise while the node catches up, and when ATXs arrive.")).
+		WithPanel(graph("Duration, 95th percentile", units.Seconds,
+			each(onPostgres(), quantile(prefix+"query_seconds"))...).
+			shows("The duration of queries, including the reading of their rows.").
+			noLimit("If all services become slower together, the server or its disk is overloaded.")).
+		WithPanel(graph("Errors", units.OpsPerSecond,
+			each(onPostgres(), orZero(perSecond(prefix+"query_errors_total", "class")))...).
+			shows("The queries that have failed, by the class of their SQLSTATE.").
+			badLines("connection|53|57|58|XX", "lost connections, and the classes 53 (out of resources), 57 (shut "+
+				"down or canceled), 58 and XX (corruption)."))
+}
+
+func addOutboxes(b *dashboard.DashboardBuilder) {
+	const prefix = "smeshery_SERVICE_outbox_"
+	b.WithRow(row("Outboxes")).
+		WithPanel(graph("Pending rows", units.Short, each(outboxes(), highest(prefix+"pending_rows"))...).
+			shows("The messages that a service has stored, but not yet passed to NATS.").
+			noLimit("It should return to 0 within seconds.")).
+		WithPanel(graph("Oldest row", units.Seconds, each(outboxes(), highest(prefix+"oldest_seconds"))...).
+			shows("The age of the oldest message that has not been passed to NATS.").
+			badFrom(30, "more than 30 seconds. The node's ATXs and proposals then reach no peer.")).
+		WithPanel(graph("Published", units.OpsPerSecond, each(outboxes(), perSecond(prefix+"published_total"))...).
+			shows("The messages that NATS has stored.").
+			noLimit("It must be above 0 while rows are pending.")).
+		WithPanel(graph("Failed attempts", units.OpsPerSecond, each(outboxes(), perSecond(prefix+"failed_total"))...).
+			shows("The attempts to pass messages to NATS that have failed.").
+			badFrom(aboveZero, "more than 0, except while NATS restarts."))
+}
+
+func addDiskSpace(b *dashboard.DashboardBuilder) {
+	const gibibyte = 1 << 30
+	owners := []string{"activation", "consensus", "poet", "state"}
+	expiring := count("smeshery_process_certificate_remaining_seconds < 28 * 86400", "certificate")
+	hits := perSecond("smeshery_state_cache_hits_total")
+	hitRate := hits + " / (" + hits + " + " + perSecond("smeshery_state_cache_misses_total") + ")"
+	b.WithRow(row("Disk space")).
+		WithPanel(stacked("Tables by service", units.BytesIEC,
+			each(owners, highest("smeshery_SERVICE_database_schema_bytes"))...).
+			shows("The size of the tables and indexes of each service.").
+			noLimit("Compare their growth with the free disk space.")).
+		WithPanel(graph("Free disk space", units.BytesIEC,
+			query(lowest("smeshery_process_disk_free_bytes", "directory"))).
+			shows("The free space on the file system of each directory of the node.").
+			badBelow(gibibyte, "less than 1 GiB. Postgres, streams and PoET rounds stop on a full disk.")).
+		WithPanel(graph("Processes that cannot work", units.Short,
+			named("{{component}}: {{cause}}", sum("smeshery_process_unable", "component", "cause"))).
+			shows("The processes that cannot write to their disk, reach no NATS server, or hang.").
+			badFrom(1, "more than 0.")).
+		WithPanel(graph("Dropped lines of logs", units.Short,
+			named("lines", increase("smeshery_process_log_lines_dropped_total"))).
+			shows("The lines that were dropped, because the reader or the disk of the log was too slow.").
+			badFrom(aboveZero, "more than 0. The node works on, but these lines are lost.")).
+		WithPanel(graph("Certificates that expire within four weeks", units.Short, query(orZero(expiring))).
+			shows("The TLS certificates that expire soon, or have expired.").
+			badFrom(1, "more than 0. Renew them.")).
+		WithPanel(graph("Hit rate of the account cache", units.PercentUnit, named("hits", orZero(hitRate))).
+			shows("The share of the reads of accounts that need no query.").
+			noLimit("It is low after a start, and while there are few transactions."))
+}
