@@ -43,8 +43,8 @@ func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 		repeats:  telemetry.RepeatsOf(n.log),
 		reported: make(map[string]bool),
 	}
-	c.process.MustRegister(c.tracker, c.unable, telemetry.NewDisks(dirs), telemetry.DroppedLines(), mtls.Metrics())
-	c.process.MustRegister(c.repeats)
+	c.process.MustRegister(c.tracker, c.unable, c.repeats, telemetry.DroppedLines(), mtls.Metrics())
+	c.process.MustRegister(telemetry.NewDisks(dirs, n.cfg.needsWriting()...))
 	return c
 }
 
@@ -55,6 +55,16 @@ func (c *Config) needSpace() map[string]string {
 		return nil
 	}
 	return map[string]string{"data": c.DataDir, "poet": c.poet().Dir}
+}
+
+// needsWriting returns the directories without which the servers of this process fail. Activation and the PoET check
+// their own.
+func (c *Config) needsWriting() []string {
+	hasOwnServer := c.DatabaseURL == "" || c.NATS.URL == ""
+	if hasOwnServer {
+		return []string{"data"}
+	}
+	return nil
 }
 
 func (c *selfCheck) run(ctx context.Context) error {
@@ -89,15 +99,21 @@ func (c *selfCheck) report(found []problems.Finding) {
 		r := contract.ProblemReport{Replica: c.replica}
 		for _, f := range found {
 			forWholeProcess := f.Service == "" && i == 0 // the first service reports these
-			if f.Service == name || forWholeProcess {
+			switch {
+			case f.Service != name && !forWholeProcess:
+			case c.tracker.IsDue(f):
 				r.Findings = append(r.Findings, c.describe(f))
+			default:
+				r.Pending = append(r.Pending, c.describe(f))
 			}
 		}
 		r.Findings = r.Findings[:min(len(r.Findings), contract.MaxProblemFindings)]
-		if len(r.Findings) > 0 || c.reported[name] {
+		r.Pending = r.Pending[:min(len(r.Pending), contract.MaxProblemFindings)]
+		hasProblems := len(r.Findings)+len(r.Pending) > 0
+		if hasProblems || c.reported[name] {
 			_ = bus.Notify(services[name].bus, contract.Problems(name), r) // the next check repeats it, or it expires
 		}
-		c.reported[name] = len(r.Findings) > 0
+		c.reported[name] = hasProblems
 	}
 }
 
@@ -108,7 +124,6 @@ func (c *selfCheck) describe(f problems.Finding) contract.ProblemFinding {
 		lastError = c.repeats.LastError(service, message)
 	}
 	return contract.ProblemFinding{
-		Problem: f.Name, Subject: f.Subject, Value: f.Value, Pending: !c.tracker.IsDue(f),
-		Error: strings.ToValidUTF8(lastError, "?"),
+		Problem: f.Name, Subject: f.Subject, Value: f.Value, Error: strings.ToValidUTF8(lastError, "?"),
 	}
 }

@@ -55,7 +55,7 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 		return series
 	}
 	require.Empty(t, exported(40), "it has not lasted yet")
-	require.True(t, (<-reports).Findings[0].Pending)
+	require.Len(t, (<-reports).Pending, 1)
 	n.log.Warn("publishing the outbox failed; retrying", "err", "of the process")
 	n.logOf(contract.StateService).Warn("publishing the outbox failed; retrying", "err", "no stream")
 	require.Len(t, exported(100), 1)

@@ -1,7 +1,6 @@
 package monitoring
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,9 +10,9 @@ import (
 )
 
 const (
-	// shortestWait is Alertmanager's default. It is for the alerts that have no cause.
+	// shortestWait is Alertmanager's default. It is for the alerts whose cause cannot come later.
 	shortestWait = 30 * time.Second
-	// findingSpread is by how much later than a consequence its cause can reach Alertmanager, apart from their delays.
+	// findingSpread is by how much later than a consequence its cause can reach Alertmanager.
 	// An idle gateway reads the status about once in a minute, and then a scrape and an evaluation must follow.
 	findingSpread = 2 * time.Minute
 )
@@ -126,39 +125,16 @@ func externalInhibitions() []inhibitRule {
 	}
 }
 
-// waitingRoutes returns the routes that hold each consequence back until its cause can have arrived.
+// waitingRoutes returns the route that holds the problems of processes back until their causes can have arrived. The
+// problems of a gateway need none: it exports a cause together with its first consequence, whatever their delays are.
 func waitingRoutes() []route {
-	var longestDelay time.Duration
-	byWait := make(map[time.Duration][]string)
+	var names []string
 	for _, p := range problems.All() {
-		if len(p.CanCause) > 0 {
-			longestDelay = max(longestDelay, p.For)
-		}
-		if wait := waitForCauses(p); wait > 0 {
-			byWait[wait] = append(byWait[wait], p.Name)
+		inhibitsIt := func(cause *problems.Problem) bool { return !cause.Partial && cause.Explains(p) }
+		if p.Check != nil && slices.ContainsFunc(problems.All(), inhibitsIt) {
+			names = append(names, p.Name)
 		}
 	}
-	// The status names a cause at once, but the alert of that cause waits for its delay.
-	routes := []route{{Matchers: []string{`cause=~".+"`}, GroupWait: longestDelay + findingSpread}}
-	for _, wait := range slices.Sorted(maps.Keys(byWait)) {
-		routes = append(routes, route{Matchers: []string{isOneOf("problem", byWait[wait])}, GroupWait: wait})
-	}
-	return routes
-}
-
-// waitForCauses returns how long an alert without the label cause must wait for a cause; 0 if its problem has none.
-func waitForCauses(consequence *problems.Problem) (wait time.Duration) {
-	for _, cause := range problems.All() {
-		if !cause.Explains(consequence) {
-			continue
-		}
-		wait = max(wait, findingSpread)
-		// A process reports a cause to the gateway only after its delay, and never labels a consequence.
-		reportedLate := cause.Check != nil
-		neverLabeled := consequence.Check != nil && !cause.Partial
-		if reportedLate || neverLabeled {
-			wait = max(wait, cause.For-consequence.For+findingSpread)
-		}
-	}
-	return wait
+	matchers := []string{is("alertname", processProblem), isOneOf("problem", names)}
+	return []route{{Matchers: matchers, GroupWait: findingSpread}}
 }

@@ -253,14 +253,9 @@ func TestAlertmanager_AConsequenceWaitsForItsCause_WithTools(t *testing.T) {
 	early, causes := make(map[string]firing), make(map[string]firing)
 	sent := make(map[string]bool)
 	eachPair(t, func(node string, cause, consequence *problems.Problem) {
-		lead := max(0, cause.For-consequence.For) + spread
 		ofGateway := alertOf("NodeProblem", node, consequence)
-		early[node+", folded"] = firing{ofGateway.with("cause", cause.Name), lead}
-		if cause.Check != nil {
-			early[node+", not folded yet"] = firing{ofGateway.with("network", node+" later"), lead}
-		}
 		if consequence.Check != nil && !cause.Partial {
-			early[node+", in a process"] = firing{alertOf("ProcessProblem", node, consequence), lead}
+			early[node+", in a process"] = firing{alertOf("ProcessProblem", node, consequence), spread}
 		}
 		// If no cause appears, the consequence must be sent after all.
 		early[node+", alone"] = firing{ofGateway.with("network", node+" alone"), longAgo}

@@ -104,6 +104,15 @@ func addDiskSpace(b *dashboard.DashboardBuilder) {
 			named("{{component}}: {{cause}}", sum("smeshery_process_unable", "component", "cause"))).
 			shows("The processes that cannot write to their disk, reach no NATS server, or hang.").
 			badFrom(1, "more than 0.")).
+		WithPanel(graph("Directories that cannot be written", units.Short,
+			query(sum("smeshery_process_disk_read_only", "directory"))).
+			shows("The processes whose directory is on a read-only file system, or belongs to another user.").
+			badFrom(1, "more than 0.")).
+		WithPanel(graph("Work that keeps failing", units.Seconds,
+			named("{{component}}: {{operation}}",
+				orZero(highest("smeshery_process_failing_seconds", "component", "operation")))).
+			shows("For how long each operation has failed again and again. The status has its last error.").
+			badFrom(1, "more than 0.")).
 		WithPanel(graph("Dropped lines of logs", units.Short,
 			named("lines", increase("smeshery_process_log_lines_dropped_total"))).
 			shows("The lines that were dropped, because the reader or the disk of the log was too slow.").

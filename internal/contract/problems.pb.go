@@ -11,6 +11,8 @@ type ProblemReport struct {
 	// Replica names the process.
 	Replica  string           `json:"replica,omitzero"`
 	Findings []ProblemFinding `json:"findings,omitzero"`
+	// Pending has the findings that have not lasted for their delay. They are shown only as causes of other problems.
+	Pending []ProblemFinding `json:"pending,omitzero"`
 }
 
 // MaxProblemFindings limits ProblemReport.Findings.
@@ -20,6 +22,7 @@ const MaxProblemFindings = 64
 func (m *ProblemReport) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "replica", MaxLen: 256}, &m.Replica, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "findings", MaxCount: 64}, &m.Findings, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "pending", MaxCount: 64}, &m.Pending, protobuf.Nested)
 }
 
 // ProblemFinding is a finding of package problems.
@@ -30,8 +33,6 @@ type ProblemFinding struct {
 	Value   float64 `json:"value,omitzero"`
 	// Error is the last error that the process has logged about it; optional.
 	Error string `json:"error,omitzero"`
-	// Pending is set until it has lasted for its delay. It is then shown only as the cause of other problems.
-	Pending bool `json:"pending,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -40,7 +41,6 @@ func (m *ProblemFinding) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "subject", MaxLen: 256}, &m.Subject, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "value"}, &m.Value, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "error", MaxLen: 2048}, &m.Error, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "pending"}, &m.Pending, protobuf.Bool)
 }
 
 // WebhookState is what the gateway that calls the webhook has sent.
@@ -69,6 +69,8 @@ type SentProblem struct {
 	Critical bool   `json:"critical,omitzero"`
 	// Size is the number of identities, disks or processes that had it.
 	Size uint32 `json:"size,omitzero"`
+	// DueCritical is the number of critical problems among it and its consequences.
+	DueCritical uint32 `json:"due_critical,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -77,4 +79,5 @@ func (m *SentProblem) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "summary", MaxLen: 1024}, &m.Summary, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "critical"}, &m.Critical, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "size"}, &m.Size, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "due_critical"}, &m.DueCritical, protobuf.Uint)
 }

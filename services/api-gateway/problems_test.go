@@ -35,7 +35,7 @@ func TestProblems_AreExportedWithoutClients_Integration(t *testing.T) {
 		for _, f := range families {
 			for _, m := range f.Metric {
 				if f.GetName() == problems.NodeMetric {
-					series = append(series, fmt.Sprint(m.Label[1].GetValue(), " ", m.Label[0].GetValue()))
+					series = append(series, fmt.Sprint(m.Label[2].GetValue(), " ", m.Label[1].GetValue()))
 				}
 			}
 		}

@@ -41,7 +41,7 @@ func (s *Service) validate(
 	if err != nil {
 		if !errors.Is(ctx.Err(), context.Canceled) { // gossip is stopping
 			s.deps.Log.Warn("gossip validation failed", telemetry.KeyTopic, topic, telemetry.KeyPeer, peer,
-				telemetry.KeyErr, err)
+				telemetry.KeyReason, err) // a flood fills the queues
 		}
 		return validation.Result{}
 	}

@@ -4,7 +4,7 @@ import "time"
 
 var apiProblems = []*Problem{
 	{
-		Name: "ApiErrors", For: time.Minute, Severity: Warning, Past: true,
+		Name: "ApiErrors", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
 		Check: func(m Metrics) Values {
 			calls := metric("api_gateway_calls_total").by("method")
 			failed := m.Rise(calls.where("code", "Internal|Unknown|Unavailable|DataLoss"), 5*time.Minute)
@@ -16,7 +16,7 @@ var apiProblems = []*Problem{
 		Resolution: "Restore the service behind it, or Postgres.",
 	},
 	{
-		Name: "ApiSlow", For: 5 * time.Minute, Severity: Warning, Past: true,
+		Name: "ApiSlow", For: 5 * time.Minute, Severity: Warning, Window: 5 * time.Minute,
 		Check: func(m Metrics) Values {
 			calls := metric("api_gateway_call_seconds").by("method").except("method", ".*(Stream|Watch).*")
 			return m.Rise(calls.over(5), 5*time.Minute).per(m.Rise(calls, 5*time.Minute)).above(0.05)
@@ -37,7 +37,7 @@ var apiProblems = []*Problem{
 			"the chart.",
 	},
 	{
-		Name: "ApiPanicked", Severity: Critical, Past: true,
+		Name: "ApiPanicked", Severity: Critical, Window: 15 * time.Minute,
 		Check:      rises(metric("api_gateway_panics_total"), 0, 15*time.Minute),
 		CanCause:   []string{"ApiErrors"},
 		Summary:    "A handler of the API panicked",

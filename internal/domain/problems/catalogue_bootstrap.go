@@ -15,7 +15,7 @@ var bootstrapProblems = []*Problem{
 			"published one: check the PoETs and the identities. The document is then published for the next epoch.",
 	},
 	{
-		Name: "BootstrapFallbackPublished", Severity: Warning, Past: true,
+		Name: "BootstrapFallbackPublished", Severity: Warning, Window: time.Hour,
 		Check:   rises(metric("bootstrap_published_total").by("document").where("reason", "fallback"), 0, time.Hour),
 		Summary: "The bootstrap server has published a fallback: {subject}",
 		Meaning: "This node had no result of the beacon protocol, or the network made no block for a whole epoch. " +
@@ -24,7 +24,7 @@ var bootstrapProblems = []*Problem{
 		Resolution: "The network continues by itself. If this repeats, find out why the protocols fail.",
 	},
 	{
-		Name: "BootstrapRequestsFailing", For: time.Minute, Severity: Warning, Past: true,
+		Name: "BootstrapRequestsFailing", For: time.Minute, Severity: Warning, Window: 10 * time.Minute,
 		Check:      rises(metric("bootstrap_requests_total").by("document").where("status", "5.."), 0, 10*time.Minute),
 		Summary:    "The bootstrap server cannot send {subject}",
 		Meaning:    "Nodes cannot download the active set or the checkpoint.",

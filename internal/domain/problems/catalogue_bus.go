@@ -5,7 +5,7 @@ import "time"
 var busProblems = []*Problem{
 	NATSDown,
 	{
-		Name: "QueueDropping", Severity: Warning, Past: true,
+		Name: "QueueDropping", Severity: Warning, Window: 5 * time.Minute,
 		Check:   rises(metric("*_bus_queue_dropped_total").by("subject"), 0, 5*time.Minute),
 		Summary: "{service} dropped {count} messages of {subject}",
 		Meaning: "Gossip messages arrived faster than they were validated, so the oldest were dropped. Required " +
@@ -16,7 +16,7 @@ var busProblems = []*Problem{
 			"find the peer that floods.",
 	},
 	{
-		Name: "QueueRefusing", For: time.Minute, Severity: Warning, Past: true,
+		Name: "QueueRefusing", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
 		Check:      rises(metric("*_bus_queue_rejected_total").by("subject"), 0, 5*time.Minute),
 		Summary:    "{service} returned busy {count} times on {subject}",
 		Meaning:    "A queue that must not drop messages is full, so callers must retry.",
@@ -34,7 +34,7 @@ var busProblems = []*Problem{
 		Resolution: "Fix the cause; restart the process if the handler does not return.",
 	},
 	{
-		Name: "CallsFailing", For: 2 * time.Minute, Severity: Warning, Past: true,
+		Name: "CallsFailing", For: 2 * time.Minute, Severity: Warning, Window: 5 * time.Minute,
 		Check: rises(
 			metric("*_bus_calls_total").by("subject").where("code", "unavailable|internal|late|failed"),
 			5, 5*time.Minute),
@@ -45,7 +45,7 @@ var busProblems = []*Problem{
 		Resolution: "Restart the service with whose name the subject begins, or fix the reason in its log.",
 	},
 	{
-		Name: "HandlerPanicked", Severity: Critical, Past: true,
+		Name: "HandlerPanicked", Severity: Critical, Window: 15 * time.Minute,
 		Check:      rises(metric("*_bus_panics_total").by("subject"), 0, 15*time.Minute),
 		CanCause:   []string{"CallsFailing"},
 		Summary:    "A handler of {subject} in {service} panicked",
@@ -65,7 +65,7 @@ var busProblems = []*Problem{
 	},
 	ClockWrong,
 	{
-		Name: "VoteExpired", Severity: Warning, Past: true,
+		Name: "VoteExpired", Severity: Warning, Window: 15 * time.Minute,
 		Check: rises(
 			metric("gossip_local_messages_total").by("topic").where("outcome", "expired"),
 			0, 15*time.Minute),

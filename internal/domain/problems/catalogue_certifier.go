@@ -9,7 +9,7 @@ func certified(status string) Query {
 
 var certifierProblems = []*Problem{
 	{
-		Name: "CertifierFailing", For: time.Minute, Severity: Warning, Past: true,
+		Name: "CertifierFailing", For: time.Minute, Severity: Warning, Window: 10 * time.Minute,
 		Check:   rises(certified("5.."), 0, 10*time.Minute),
 		Logs:    []string{"certifying failed"},
 		Summary: "The certifier returns internal errors",

@@ -38,7 +38,7 @@ var databaseProblems = []*Problem{
 		Resolution: "Terminate it with `pg_terminate_backend`, unless it is a backup; services retry.",
 	},
 	{
-		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Past: true,
+		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
 		Check: rises(
 			metric("*_database_query_errors_total").by("class").where("class", "connection|53|57|58|XX"),
 			0, 5*time.Minute),

@@ -8,13 +8,19 @@ import (
 // RecentLayers is the number of past layers that count for EligibilitiesLost and LayersEmpty.
 const RecentLayers = 16
 
+// The times of mainnet, which bound those of other networks well enough for the Window of a problem.
+const (
+	recentLayersTime = RecentLayers * 5 * time.Minute
+	mainnetEpoch     = 14 * 24 * time.Hour
+)
+
 // beaconLayers is how many layers before an epoch its beacon is expected. A bootstrap document cannot come much
 // earlier, because it also has the active set.
 const beaconLayers = 12
 
 var dutiesProblems = []*Problem{
 	{
-		Name: "LayersMissed", Severity: Warning, Past: true,
+		Name: "LayersMissed", Severity: Warning, Window: 15 * time.Minute,
 		Check:    rises(metric("consensus_layers_missed_total"), 0, 15*time.Minute),
 		CanCause: []string{"EligibilitiesLost"},
 		Summary:  "{count} layers were skipped",
@@ -25,7 +31,7 @@ var dutiesProblems = []*Problem{
 		Resolution: "Reduce the load of the machine or of Postgres; fix time synchronisation.",
 	},
 	{
-		Name: "DutyFailed", Severity: Warning, Past: true,
+		Name: "DutyFailed", Severity: Warning, Window: 10 * time.Minute,
 		Check:    rises(metric("consensus_duties_failed_total").by("duty"), 0, 10*time.Minute),
 		CanCause: []string{"ProposalInvalid", "EligibilitiesLost"},
 		Logs:     []string{"layer duty failed"},
@@ -38,7 +44,7 @@ var dutiesProblems = []*Problem{
 	},
 	EligibilitiesLost,
 	{
-		Name: "ProposalsLate", Severity: Warning, Past: true,
+		Name: "ProposalsLate", Severity: Warning, Window: 10 * time.Minute,
 		Check:    rises(metric("consensus_proposals_late_total"), 0, 10*time.Minute),
 		CanCause: []string{"ProposalsRefused"},
 		Summary:  "Proposals were late",
@@ -48,7 +54,7 @@ var dutiesProblems = []*Problem{
 		Resolution: "Check the load of the machine, and the speed of the disks with the keys and the database.",
 	},
 	{
-		Name: "ProposalInvalid", Severity: Critical, Past: true,
+		Name: "ProposalInvalid", Severity: Critical, Window: 15 * time.Minute,
 		Check:     rises(metric("consensus_proposals_invalid_total"), 0, 15*time.Minute),
 		CanCause:  []string{"EligibilitiesLost"},
 		Logs:      []string{"local proposal invalid"},
@@ -71,7 +77,7 @@ var dutiesProblems = []*Problem{
 			"what this node sends. If all is right, report it with the log.",
 	},
 	{
-		Name: "HareFailed", Severity: Warning, Past: true,
+		Name: "HareFailed", Severity: Warning, Window: 15 * time.Minute,
 		Check:    rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute),
 		CanCause: []string{"EligibilitiesLost"},
 		Logs:     []string{"hare failed"},
@@ -83,7 +89,7 @@ var dutiesProblems = []*Problem{
 		Resolution: "Check the peers and the delay; in a standalone network, the CPU and the guard.",
 	},
 	{
-		Name: "HareOutputLost", Severity: Critical, Past: true,
+		Name: "HareOutputLost", Severity: Critical, Window: 15 * time.Minute,
 		Check:    rises(metric("consensus_hare_outputs_total").where("made", "none"), 0, 15*time.Minute),
 		CanCause: []string{"EligibilitiesLost"},
 		Logs:     []string{"making a block of hare's output failed"},
@@ -142,7 +148,7 @@ var dutiesProblems = []*Problem{
 // Problems that the gateway finds, or refers to.
 var (
 	EligibilitiesLost = &Problem{
-		Name: "EligibilitiesLost", Severity: Warning, Partial: true, Past: true,
+		Name: "EligibilitiesLost", Severity: Warning, Partial: true, Window: recentLayersTime,
 		Summary: "{count} identities lost eligibilities in the last 16 layers",
 		Meaning: "The identities could propose in a layer, and got no reward for it.",
 		Diagnosis: "The status names the reason of each loss: `smeshery node status`, or the page of the identity. " +

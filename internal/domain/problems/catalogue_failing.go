@@ -1,6 +1,9 @@
 package problems
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 // failingWork has the operations whose log shows that they fail again and again. The subject of a finding is a service
 // and a message of its log. These problems need no list of causes: they cover all work that is retried.
@@ -18,23 +21,26 @@ const (
 // Problems of work that keeps failing.
 var (
 	LayerWorkFailing = &Problem{
-		Name: "LayerWorkFailing", Severity: Warning, Past: true,
-		Check:     exceeds(failingWork.where("component", layerServices), 0),
-		CanCause:  []string{"DutyFailed", "LayerNotProcessed", "HareOutputLost", "BeaconMissing", "NotSynced"},
+		Name: "LayerWorkFailing", Severity: Warning, Window: 15 * time.Minute,
+		Check: exceeds(failingWork.where("component", layerServices), 0),
+		CanCause: []string{
+			"DutyFailed", "HareOutputLost", "NotSynced", "CatchingUp", "LayerNotProcessed", "StateBehind",
+			"LayerNotApplied", "BeaconMissing", "NoBlocks",
+		},
 		Summary:   failingSummary,
 		Meaning:   "Consensus or state retries a part of its work without success. Layers may be lost meanwhile.",
 		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
 	}
 	SyncFailing = &Problem{
-		Name: "SyncFailing", Severity: Warning, Past: true,
+		Name: "SyncFailing", Severity: Warning, Window: 15 * time.Minute,
 		Check:     exceeds(failingWork.where("component", syncServices), 0),
-		CanCause:  []string{"NotSynced"},
+		CanCause:  []string{"NotSynced", "CatchingUp"},
 		Summary:   failingSummary,
 		Meaning:   "Gossip retries a part of its work without success, so the node may fall behind the network.",
 		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
 	}
 	WorkFailing = &Problem{
-		Name: "WorkFailing", Severity: Warning, Past: true, Partial: true,
+		Name: "WorkFailing", Severity: Warning, Partial: true, Window: 15 * time.Minute,
 		Check:     exceeds(failingWork.except("component", layerServices+"|"+syncServices), 0),
 		Summary:   failingSummary,
 		Meaning:   "A service retries a part of its work without success, and no other problem describes that.",

@@ -16,7 +16,7 @@ var identitiesProblems = []*Problem{
 	ChainBroken,
 	IdentityMalicious,
 	{
-		Name: "SigningRecordsRepaired", Severity: Warning, Past: true,
+		Name: "SigningRecordsRepaired", Severity: Warning, Window: 10 * time.Minute,
 		Check:   rises(metric("activation_signing_records_repaired_total"), 0, 10*time.Minute),
 		Summary: "{count} signing records were repaired from their other copy",
 		Meaning: "Postgres or the file beside the keys lacked signatures. That follows a restore, a fail-over that " +
@@ -30,7 +30,7 @@ var identitiesProblems = []*Problem{
 	IdleKeyMissing,
 	KeyNotCopied,
 	{
-		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning, Past: true,
+		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning, Window: 10 * time.Minute,
 		Check:      rises(metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
 		Summary:    "Signatures were requested from a process without the identity's lease",
 		Meaning:    "This happens once after a change of leases. If it continues, the caller uses outdated rows.",
@@ -64,7 +64,7 @@ var identitiesProblems = []*Problem{
 // Problems that the gateway finds, or refers to.
 var (
 	GuardRefusal = &Problem{
-		Name: "GuardRefusal", Severity: Critical, Partial: true, Past: true,
+		Name: "GuardRefusal", Severity: Critical, Partial: true, Window: 10 * time.Minute,
 		CanCause: []string{"EligibilitiesLost"},
 		Summary:  "The guard refused {count} signatures of kind {subject}",
 		Meaning: "A second, different signature was requested for a slot. Signing it would have been " +
@@ -150,7 +150,7 @@ var (
 			"while this problem lasts.",
 	}
 	SmeshingStopped = &Problem{
-		Name: "SmeshingStopped", For: 10 * time.Minute, Severity: Warning,
+		Name: "SmeshingStopped", For: 10 * time.Minute, Severity: Warning, Partial: true,
 		CanCause: []string{"ATXMissed"},
 		Summary:  "Smeshing is stopped",
 		Meaning: "The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the " +
@@ -212,7 +212,7 @@ var (
 			"workers help; any worker with the data's disk can run the task.",
 	}
 	ATXMissed = &Problem{
-		Name: "ATXMissed", Severity: Critical, Partial: true, Past: true,
+		Name: "ATXMissed", Severity: Critical, Partial: true, Window: time.Hour,
 		CanCause: []string{"ATXMissedEarlier"},
 		Summary:  "{count} identities missed the deadline of their ATX",
 		Meaning: "These identities have no ATX for the epoch, so they do not participate in it. They retry for " +
@@ -222,7 +222,7 @@ var (
 			"they failed: `smeshery identity info` shows the history of each.",
 	}
 	ATXMissedEarlier = &Problem{
-		Name: "ATXMissedEarlier", Severity: Warning, Partial: true, Past: true,
+		Name: "ATXMissedEarlier", Severity: Warning, Partial: true, Window: 2 * mainnetEpoch,
 		CanCause: []string{"NoBlocks", "BeaconMissing", "NextBeaconMissing"},
 		Summary:  "{count} identities have no ATX for an epoch",
 		Meaning: "These identities missed the deadline of their ATX more than an hour ago, so they do not " +

@@ -52,7 +52,7 @@ var layersProblems = []*Problem{
 			"configuration and its clock with the network's. If they agree, report it with the log.",
 	},
 	{
-		Name: "StateReverted", Severity: Warning, Past: true,
+		Name: "StateReverted", Severity: Warning, Window: 15 * time.Minute,
 		Check:   rises(metric("state_reverts_total"), 0, 15*time.Minute),
 		Summary: "Applied layers were reverted",
 		Meaning: "The network decided differently about applied blocks than this node. A single time is normal " +
@@ -62,7 +62,7 @@ var layersProblems = []*Problem{
 			"up the data directory, and report it.",
 	},
 	{
-		Name: "StateLostLayers", Severity: Warning, Past: true,
+		Name: "StateLostLayers", Severity: Warning, Window: 15 * time.Minute,
 		Check:   rises(metric("consensus_layers_lost_total"), 0, 15*time.Minute),
 		Summary: "State had lost {count} applied layers, which were applied again",
 		Meaning: "Another client than consensus reverted state, or its tables were restored from an older backup. " +
@@ -101,8 +101,8 @@ var (
 		Resolution: "Restore the machine's connection, or correct `bootnodes` and `direct` in the settings.",
 	}
 	LayersEmpty = &Problem{
-		Name: "LayersEmpty", Severity: Warning, Past: true,
-		CanCause: []string{"HareFailed"},
+		Name: "LayersEmpty", Severity: Warning, Window: recentLayersTime,
+		CanCause: []string{"HareFailed", "EligibilitiesLost"},
 		Summary:  "{count} of the last 16 layers had proposals and no block",
 		Meaning: "Hare repeatedly fails or agrees on no proposal, or its blocks are voted down. No identity is " +
 			"rewarded for these layers.",

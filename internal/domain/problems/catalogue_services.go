@@ -26,7 +26,7 @@ var servicesProblems = []*Problem{
 		Advice: adviseOnUnableProcess,
 	},
 	{
-		Name: "LogLinesDropped", Severity: Warning, Past: true,
+		Name: "LogLinesDropped", Severity: Warning, Window: 10 * time.Minute,
 		Check:   rises(metric("process_log_lines_dropped_total"), 0, 10*time.Minute),
 		Summary: "A process has dropped {count} lines of its log",
 		Meaning: "The reader of the log, or the disk with the log file, is too slow. The node works on, because " +
@@ -35,7 +35,7 @@ var servicesProblems = []*Problem{
 		Resolution: "Restart that reader, or use a higher `--log-level`. The dropped lines are lost.",
 	},
 	{
-		Name: "LeaseFlapping", Severity: Critical, Past: true,
+		Name: "LeaseFlapping", Severity: Critical, Window: 15 * time.Minute,
 		Check:    rises(metric("*_lease_changes_total").where("event", "lost"), 2, 15*time.Minute),
 		CanCause: []string{"SigningWithoutLease", "DutyFailed", "TaskRequeued"},
 		Summary:  "{service} lost leases {count} times in 15 minutes",
@@ -46,7 +46,7 @@ var servicesProblems = []*Problem{
 		Resolution: "Reduce the load of Postgres or of the machine. Until then run a single process of the service.",
 	},
 	{
-		Name: "LeaseRenewalFailing", For: 30 * time.Second, Severity: Warning, Past: true,
+		Name: "LeaseRenewalFailing", For: 30 * time.Second, Severity: Warning, Window: 5 * time.Minute,
 		Check:      rises(metric("*_lease_renewals_failed_total"), 2, 5*time.Minute),
 		CanCause:   []string{"LeaseFlapping"},
 		Logs:       []string{"lease renewal failed"},

@@ -29,7 +29,7 @@ var workProblems = []*Problem{
 	gpuWorkerDropped,
 	gpuWorkerWrong,
 	{
-		Name: "TaskRequeued", Severity: Warning, Partial: true, Past: true,
+		Name: "TaskRequeued", Severity: Warning, Partial: true, Window: 15 * time.Minute,
 		Check:      rises(metric("activation_tasks_total").by("kind").where("event", "lost"), 0, 15*time.Minute),
 		Summary:    "A task of kind {subject} lost its worker",
 		Meaning:    "The heartbeats of a worker timed out, so its task was requeued. Late results are discarded.",
@@ -38,7 +38,7 @@ var workProblems = []*Problem{
 	},
 	TaskFailed,
 	{
-		Name: "TaskResultInvalid", Severity: Critical, Partial: true, Past: true,
+		Name: "TaskResultInvalid", Severity: Critical, Partial: true, Window: time.Hour,
 		Check:    rises(metric("activation_tasks_total").by("kind").where("event", "invalid"), 0, time.Hour),
 		CanCause: []string{"TaskFailing"},
 		Logs:     []string{"invalid result of a worker refused"},
@@ -50,7 +50,7 @@ var workProblems = []*Problem{
 			"replace the NATS key of the post-workers.",
 	},
 	{
-		Name: "TaskExpired", Severity: Warning, Partial: true, Past: true,
+		Name: "TaskExpired", Severity: Warning, Partial: true, Window: 15 * time.Minute,
 		Check:     rises(metric("activation_tasks_total").by("kind").where("event", "late"), 0, 15*time.Minute),
 		Summary:   "Tasks of kind {subject} missed their deadline",
 		Meaning:   "The deadline passed before a worker completed the task.",
@@ -60,7 +60,7 @@ var workProblems = []*Problem{
 	},
 	PostServiceProofsFailing,
 	{
-		Name: "PostServiceUnproven", Severity: Warning, Partial: true, Past: true,
+		Name: "PostServiceUnproven", Severity: Warning, Partial: true, Window: time.Hour,
 		Check:   rises(metric("activation_post_service_fallbacks_total").by("to"), 0, time.Hour),
 		Summary: "A post-service returned no proof; the node fell back to another {subject}",
 		Meaning: "Any client of the plain post listener can connect for an identity. This one does not have its " +
@@ -199,7 +199,7 @@ var (
 		Advice: adviseOnMissingWorker,
 	}
 	TaskFailed = &Problem{
-		Name: "TaskFailed", Severity: Warning, Partial: true, Past: true,
+		Name: "TaskFailed", Severity: Warning, Partial: true, Window: 15 * time.Minute,
 		CanCause:  []string{"StepFailing"},
 		Logs:      []string{"task failed"},
 		Summary:   "Tasks of kind {subject} failed",
@@ -244,7 +244,7 @@ var (
 			"The copy resumes by itself.",
 	}
 	PostServiceProofsFailing = &Problem{
-		Name: "PostServiceProofsFailing", Severity: Warning, Partial: true, Past: true,
+		Name: "PostServiceProofsFailing", Severity: Warning, Partial: true, Window: time.Hour,
 		Check: rises(
 			metric("activation_post_service_proofs_total").by("outcome").except("outcome", "done"),
 			0, time.Hour),

@@ -36,8 +36,9 @@ type Problem struct {
 	// Transient is set if a healthy node also has the problem for a short time, as during a restart. Until it has
 	// lasted for its delay, it is only a notice.
 	Transient bool
-	// Past is set if the problem reports recent events, and so outlasts their cause.
-	Past bool
+	// Window is for how long the problem reports an event, and so outlasts its cause. It is 0 for a problem that
+	// describes the present.
+	Window time.Duration
 	// Logs are the messages of the log whose attribute "err" has the error behind the problem.
 	Logs []string
 	// Summary is one line. It may have {service} and {subject} of a finding, and its value as {count},

@@ -6,52 +6,63 @@ import (
 	"sync"
 )
 
-// Consequences returns the problems that can follow from p, directly or through others, in the order of the catalogue.
-func (p *Problem) Consequences() (all []*Problem) {
-	for _, other := range All() {
-		if p.Explains(other) {
-			all = append(all, other)
-		}
-	}
-	return all
-}
+// Explains reports whether a problem can follow from p, even if no problem between them is present.
+//
+// That holds for all that p can cause, directly or through others, with two exceptions. A warning about the whole node
+// may last for months without any harm, so it explains only its direct consequences. And a problem of some identities
+// does not reach the problems of identities by way of a problem of the whole node.
+func (p *Problem) Explains(other *Problem) bool { return explained()[p][other] }
 
-// Explains reports whether a problem can follow from p, directly or through others.
-func (p *Problem) Explains(other *Problem) bool { return reachable()[p][other] }
-
-// reachable has the consequences of each problem.
-var reachable = sync.OnceValue(func() map[*Problem]map[*Problem]bool {
+var explained = sync.OnceValue(func() map[*Problem]map[*Problem]bool {
 	all := make(map[*Problem]map[*Problem]bool)
 	for _, cause := range All() {
-		found := make(map[*Problem]bool)
-		for open := slices.Clone(cause.CanCause); len(open) > 0; open = open[1:] {
-			if next := Named(open[0]); !found[next] {
-				found[next] = true
-				open = append(open, next.CanCause...)
-			}
-		}
-		all[cause] = found
+		isLastingWarning := cause.Severity == Warning && !cause.Transient && !cause.Partial
+		all[cause] = cause.reach(func(between *Problem) bool {
+			return !isLastingWarning && (between.Partial || !cause.Partial)
+		})
 	}
 	return all
 })
 
+// reach returns the direct consequences of p, and those that follow through the problems that it may pass.
+func (p *Problem) reach(mayPass func(*Problem) bool) map[*Problem]bool {
+	found := make(map[*Problem]bool)
+	for open := slices.Clone(p.CanCause); len(open) > 0; open = open[1:] {
+		next := Named(open[0])
+		if !found[next] && mayPass(next) {
+			open = append(open, next.CanCause...)
+		}
+		found[next] = true
+	}
+	return found
+}
+
+// Consequences returns the problems that p explains, in the order of the catalogue.
+func (p *Problem) Consequences() []*Problem {
+	return slices.DeleteFunc(All(), func(other *Problem) bool { return !p.Explains(other) })
+}
+
+// ExplainsLog reports whether a message of the log belongs to the problem, or to a problem that it explains.
+func (p *Problem) ExplainsLog(message string) bool {
+	for other := range explained()[p] {
+		if slices.Contains(other.Logs, message) {
+			return true
+		}
+	}
+	return slices.Contains(p.Logs, message)
+}
+
 // CausesFirst is a comparison that sorts each problem after all that can cause it.
 func CausesFirst(a, b *Problem) int { return cmp.Compare(causeCounts()[a], causeCounts()[b]) }
 
-// causeCounts has the number of problems that can cause each problem. A consequence has all causes of its cause, and
-// one more.
+// causeCounts has the number of problems that can lead to each problem. Whatever leads to a cause also leads to its
+// consequence, and so does the cause itself. So a consequence always has the higher number.
 var causeCounts = sync.OnceValue(func() map[*Problem]int {
 	counts := make(map[*Problem]int)
-	for _, consequences := range reachable() {
-		for p := range consequences {
+	for _, cause := range All() {
+		for p := range cause.reach(func(*Problem) bool { return true }) {
 			counts[p]++
 		}
 	}
 	return counts
 })
-
-// ExplainsLog reports whether a message of the log belongs to the problem, or to one of its consequences.
-func (p *Problem) ExplainsLog(message string) bool {
-	hasMessage := func(other *Problem) bool { return slices.Contains(other.Logs, message) }
-	return hasMessage(p) || slices.ContainsFunc(p.Consequences(), hasMessage)
-}

@@ -20,11 +20,21 @@ func TestTree_NamesOnlyProblemsAndHasNoCycle(t *testing.T) {
 		}
 	}
 	for _, p := range problems.All() {
-		require.False(t, p.Explains(p), "%s can cause itself", p.Name)
-		for _, consequence := range p.Consequences() {
-			require.Negative(t, problems.CausesFirst(p, consequence))
+		for _, name := range p.CanCause { // all problems of a cycle have the same causes
+			require.Negative(t, problems.CausesFirst(p, problems.Named(name)), "%s and %s", p.Name, name)
 		}
 	}
+}
+
+func TestTree_LastingWarningsExplainLittle(t *testing.T) {
+	explains := func(cause, consequence string) bool {
+		return problems.Named(cause).Explains(problems.Named(consequence))
+	}
+	require.True(t, explains("BootstrapServerFailing", "BeaconMissing"))
+	require.False(t, explains("BootstrapServerFailing", "NoBlocks"))
+	require.False(t, explains("CertificateExpired", "ATXMissed"))
+	require.True(t, explains("PoetFailing", "ATXMissed"))
+	require.False(t, explains("PoetFailing", "EligibilitiesLost"))
 }
 
 func TestCatalogue_TransientProblemsHaveADelay(t *testing.T) {

@@ -15,20 +15,22 @@ import (
 // disks collects the free space of file systems.
 type disks struct {
 	paths                map[string]string
+	written              []string
 	free, size, readOnly *prometheus.Desc
 }
 
 // NewDisks returns a collector for the free space of the file systems of directories. The keys
-// of paths are labels. Directories that do not exist or do not respond are omitted.
-func NewDisks(paths map[string]string) prometheus.Collector {
+// of paths are labels. Directories that do not exist or do not respond are omitted. For the labels in written,
+// it also reports whether the directory can be written.
+func NewDisks(paths map[string]string, written ...string) prometheus.Collector {
 	desc := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc("smeshery_process_disk_"+name, help, []string{"directory"}, nil)
 	}
 	return &disks{
-		paths:    paths,
+		paths: paths, written: written,
 		free:     desc("free_bytes", "Space available to the process on the file system of a directory."),
 		size:     desc("size_bytes", "Size of the file system of a directory."),
-		readOnly: desc("read_only", "1 if the process cannot create files in a directory."),
+		readOnly: desc("read_only", "1 if the process needs to create files in a directory, and cannot."),
 	}
 }
 
@@ -52,7 +54,7 @@ func (d *disks) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(d.free, prometheus.GaugeValue, float64(s.free), name)
 		ch <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(s.size), name)
 		readOnly := 0.0
-		if s.readOnly {
+		if s.readOnly && slices.Contains(d.written, name) {
 			readOnly = 1
 		}
 		ch <- prometheus.MustNewConstMetric(d.readOnly, prometheus.GaugeValue, readOnly, name)

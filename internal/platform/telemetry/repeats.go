@@ -22,9 +22,9 @@ const (
 
 	// maxEvents bounds the memory. Only libraries make messages without end, and the excess shares one limit.
 	maxEvents = 1024
-	// memory is how long an event is remembered after it was last logged.
-	memory   = 15 * time.Minute
-	maxError = 500
+	// forgetAfter is how long an event is remembered after it was last logged.
+	forgetAfter = 15 * time.Minute
+	maxError    = 500
 )
 
 // Repeats follows the warnings and errors of a process. It keeps a repeated message from flooding the log, and finds
@@ -100,7 +100,7 @@ func errorOf(record *slog.Record) (text string) {
 // historyOf adds the event if it is new. The caller holds r.mu.
 func (r *Repeats) historyOf(e event, now time.Time) *history {
 	if r.events[e] == nil && len(r.events) >= maxEvents {
-		maps.DeleteFunc(r.events, func(_ event, h *history) bool { return now.Sub(h.lastLogged) > memory })
+		maps.DeleteFunc(r.events, func(_ event, h *history) bool { return now.Sub(h.lastLogged) > forgetAfter })
 	}
 	if r.events[e] == nil && len(r.events) >= maxEvents {
 		e = excess
@@ -119,7 +119,7 @@ func (r *Repeats) LastError(service string, messages ...string) (text string) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	newest := time.Now().Add(-memory)
+	newest := time.Now().Add(-forgetAfter)
 	for e, h := range r.events {
 		isOfService := service == "" || e.service == service
 		isNewer := h.lastError != "" && h.lastLogged.After(newest)

@@ -42,7 +42,7 @@ func TestRepeats_MessagesWithoutEndShareALimit(t *testing.T) {
 		}
 		require.Equal(t, maxEvents+burstLines, strings.Count(out.String(), "\n"))
 
-		time.Sleep(memory + time.Second)
+		time.Sleep(forgetAfter + time.Second)
 		log.Warn("later")
 		require.Len(t, RepeatsOf(log).events, 1)
 	})

@@ -38,9 +38,10 @@ func (s *streak) hasEnded(now time.Time) bool {
 	case s.attempts == 0, silence < 0: // the clock may have been set back
 		return true
 	case s.attempts == 1: // its pace is not known yet
-		return silence > memory
+		return silence > forgetAfter
 	default:
-		return silence > max(s.pause*5/2, minSilence) // a pause may double, and has a random part
+		longestNextPause := s.pause * 5 / 2 // a pause may double, and has a random part
+		return silence > min(max(longestNextPause, minSilence), forgetAfter)
 	}
 }
 

@@ -19,8 +19,8 @@ type Entry struct {
 	Key string `json:"key,omitempty"`
 }
 
-// isRevoked is also true for a name that was never invited.
-func (e Entry) isRevoked() bool { return e.Invitation == "" && e.Key == "" }
+// isEmpty reports whether the worker was revoked, or was never invited.
+func (e Entry) isEmpty() bool { return e.Invitation == "" && e.Key == "" }
 
 // Entries returns the whole list, by name.
 func (r *Registry) Entries() map[string]Entry {
@@ -50,5 +50,6 @@ func (r *Registry) Merge(others map[string]Entry) (lockedOut []string, _ error) 
 	if !changed {
 		return nil, nil
 	}
+	r.workers = next // the other copy is durable, so a revocation must not wait for this disk
 	return lockedOut, r.replaceList(next)
 }

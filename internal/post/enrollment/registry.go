@@ -205,7 +205,7 @@ func (r *Registry) IsListed(cert *x509.Certificate) bool {
 func (r *Registry) Revoke(name string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.workers[name].isRevoked() {
+	if r.workers[name].isEmpty() {
 		return ErrUnknown
 	}
 	return r.store(name, Entry{})
@@ -217,7 +217,7 @@ func (r *Registry) List() (all []contract.Enrollment) {
 	defer r.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.workers)) {
 		entry := r.workers[name]
-		if entry.isRevoked() {
+		if entry.isEmpty() {
 			continue
 		}
 		all = append(all, contract.Enrollment{Name: name, Joined: entry.Joined, InvitedUntil: entry.InvitedUntil})

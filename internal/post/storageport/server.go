@@ -191,6 +191,10 @@ func (s *Server) join(w http.ResponseWriter, r *http.Request) {
 		fail(w, errListUnavailable)
 		return
 	}
+	if !s.cfg.Registry.IsListed(chain[0]) { // the token was also used at another replica
+		refuse(w, enrollment.ErrSpent)
+		return
+	}
 	s.cfg.Log.Info("storage worker joined", "worker", name, "address", r.RemoteAddr)
 	_, _ = w.Write(mtls.EncodeCertificates(chain...)) // the client repeats its join
 }

@@ -1,30 +1,33 @@
 package monitor
 
 import (
-	"cmp"
+	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
 const (
-	// recoveryTime is how long a consequence may outlast its cause.
+	// recoveryTime is how long a problem of the present may outlast its cause.
 	recoveryTime = 30 * time.Second
-	// minEchoTime is the least time after the end of a cause in which its last events may still be reported.
-	minEchoTime = 90 * time.Second
+	// minReportingLag is the least time after the end of a cause in which its last events may still be reported.
+	minReportingLag = 90 * time.Second
 )
 
 // aftermath recognizes the consequences of causes that have ended. They need no action, so they are notices.
 //
 // A problem of the present is aftermath for recoveryTime. A problem that reports past events stays aftermath until it
-// reports a new event.
+// reports a new event, and at most for its window.
 type aftermath struct {
-	echoTime time.Duration
+	reportingLag time.Duration
 	// causes has the recent problems by their keys.
 	causes map[string]recentCause
-	// explained has the progress of each problem that reports only events of causes that have ended.
-	explained map[*problems.Problem]float64
+	// excused has the events that causes which have ended account for, and when each could last have been caused.
+	excused map[event]time.Time
+	// values has the last value of each problem that has been aftermath.
+	values map[*problems.Problem]float64
 }
 
 type recentCause struct {
@@ -34,8 +37,17 @@ type recentCause struct {
 	wasShown bool
 }
 
+// event is what a problem reports: the loss of an identity in a layer or an epoch, or the rise of a counter.
+type event struct {
+	problem *problems.Problem
+	loss    string
+}
+
 func newAftermath(layer time.Duration) aftermath {
-	return aftermath{echoTime: max(minEchoTime, 2*layer), causes: make(map[string]recentCause)}
+	return aftermath{
+		reportingLag: max(minReportingLag, 2*layer), causes: make(map[string]recentCause),
+		excused: make(map[event]time.Time), values: make(map[*problems.Problem]float64),
+	}
 }
 
 // remember notes that a problem is present.
@@ -44,45 +56,78 @@ func (a *aftermath) remember(now time.Time, p problem, isShown bool) {
 	a.causes[p.key()] = recentCause{problem: p, seen: now, wasShown: wasShown}
 }
 
-// find reports for each tree whether its cause is aftermath. It must be called once for each status.
-func (a *aftermath) find(now time.Time, v *FarmView, trees []tree) []bool {
-	maps.DeleteFunc(a.causes, func(_ string, c recentCause) bool { return now.Sub(c.seen).Abs() > a.echoTime })
-	found := make([]bool, len(trees))
-	explained := make(map[*problems.Problem]float64)
-	for i := range trees {
-		p := &trees[i].cause
-		causes := a.causesFor(now, p)
-		_, unexplained := v.divide(p, causes)
-		progress := cmp.Or(p.progress, p.Value)
-		before, wasExplained := a.explained[sameEvents(p.Problem)]
-		hasNoNewEvent := wasExplained && progress <= before
-		found[i] = unexplained == nil || isKnownFailure(p, causes) || hasNoNewEvent
-		if found[i] && p.Past {
-			explained[sameEvents(p.Problem)] = progress
+// separate folds problems into trees, and takes out those that are aftermath. These explain nothing, so that no fault
+// can hide below them.
+func (a *aftermath) separate(now time.Time, v *FarmView, all []problem) (trees []tree, aftermath []problem) {
+	maps.DeleteFunc(a.causes, func(_ string, c recentCause) bool { return now.Sub(c.seen).Abs() > a.reportingLag })
+	maps.DeleteFunc(a.excused, func(e event, at time.Time) bool { return now.Sub(at) > e.problem.Window })
+	for {
+		trees = v.fold(all)
+		all = nil
+		found := len(aftermath)
+		for _, t := range trees {
+			if a.includes(now, v, &t.cause) {
+				aftermath = append(aftermath, t.cause)
+			} else {
+				all = append(all, t.cause)
+			}
+			all = append(all, t.consequences...)
+		}
+		if len(aftermath) == found {
+			return trees, aftermath
 		}
 	}
-	a.explained = explained
-	return found
+}
+
+// includes reports whether a problem that no present problem explains is aftermath.
+func (a *aftermath) includes(now time.Time, v *FarmView, p *problem) bool {
+	causes := a.causesFor(now, p)
+	_, unexplained := v.divide(p, causes)
+	hasRecentCause := unexplained == nil || isCoveredByOther(p, causes)
+	if p.Window == 0 {
+		return hasRecentCause
+	}
+	events := p.events()
+	hasRisen := len(p.findings) == 0 && p.Value > a.values[p.Problem]
+	a.values[p.Problem] = p.Value
+	for _, e := range events {
+		if hasRecentCause {
+			a.excused[e] = now
+		} else if hasRisen {
+			delete(a.excused, e)
+		}
+	}
+	return !slices.ContainsFunc(events, func(e event) bool { return a.excused[e].IsZero() })
+}
+
+// events returns what a problem with a window reports.
+func (p *problem) events() (all []event) {
+	reporter := p.Problem
+	if reporter == problems.ATXMissed { // the same events get this name after an hour
+		reporter = problems.ATXMissedEarlier
+	}
+	if len(p.findings) == 0 {
+		return []event{{problem: reporter}}
+	}
+	for _, found := range p.findings {
+		all = append(all, event{problem: reporter, loss: fmt.Sprint(found.identity.Id, " ", found.lostIn)})
+	}
+	return all
 }
 
 // causesFor returns the recent problems whose consequence p may still be.
 func (a *aftermath) causesFor(now time.Time, p *problem) (causes []problem) {
-	isGraveLoss := p.Past && p.Severity == problems.Critical
+	reportsEvents := p.Window > 0
+	isGraveLoss := reportsEvents && p.Severity == problems.Critical
 	for _, cause := range a.causes {
-		isRecent := p.Past || now.Sub(cause.seen) <= recoveryTime
+		isRecent := reportsEvents || now.Sub(cause.seen) <= recoveryTime
 		// A short restart is no reason to keep quiet about a lost epoch.
 		mayExcuse := cause.wasShown || !isGraveLoss
-		if isRecent && mayExcuse && sameEvents(cause.Problem) != sameEvents(p.Problem) {
+		// A loss that has only become older has no new excuse.
+		isSameLoss := cause.Problem == problems.ATXMissed && p.Problem == problems.ATXMissedEarlier
+		if isRecent && mayExcuse && !isSameLoss {
 			causes = append(causes, cause.problem)
 		}
 	}
 	return causes
-}
-
-// sameEvents returns one problem for those that report the same events at different ages.
-func sameEvents(p *problems.Problem) *problems.Problem {
-	if p == problems.ATXMissedEarlier {
-		return problems.ATXMissed
-	}
-	return p
 }

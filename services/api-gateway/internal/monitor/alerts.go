@@ -17,55 +17,82 @@ type Alert struct {
 	Key string
 	// Size is the number of identities, disks or processes that have the problem.
 	Size int
-	// Due is set for a cause that has lasted for its delay, or whose consequence has. Pending is set for one that has
-	// not yet. Consequences and aftermath have neither.
-	Due, Pending bool
+	// Due is set for a cause that has lasted for its delay, or whose consequence has. MayBecomeDue is set for the other
+	// causes. Consequences and aftermath have neither.
+	Due, MayBecomeDue bool
+	// DueCritical counts the critical problems that are due, among the cause and its consequences.
+	DueCritical int
 }
 
 // addProblems adds the problems and the notices to a status that has all else, and returns them as alerts.
 func (m *Monitor) addProblems(status *pb.Status, now time.Time) (alerts []Alert) {
-	trees := m.farm.fold(m.findProblems(status, now))
-	isAftermath := m.aftermath.find(now, m.farm, trees)
+	trees, aftermath := m.aftermath.separate(now, m.farm, m.findProblems(status, now))
 	var exported []problems.Finding
 	for i := range trees {
 		t := &trees[i]
-		isNotice := isAftermath[i] || t.mayPass()
-		shown := m.describeTree(t, isNotice, status.Epoch)
-		isDue := !isNotice && slices.ContainsFunc(t.members(), func(p problem) bool { return p.due })
+		isNotice := t.mayEndByItself()
+		alert := m.alertOf(&t.cause)
+		alert.Problem = m.describeTree(t, status.Epoch)
 		if isNotice {
-			status.Notices = append(status.Notices, shown)
+			alert.Critical = false
+			alert.Resolution = "This often ends by itself. If it does not: " + alert.Resolution
+			status.Notices = append(status.Notices, alert.Problem)
 		} else {
-			status.Problems = append(status.Problems, shown)
+			alert.Due, alert.DueCritical = t.countDue()
+			status.Problems = append(status.Problems, alert.Problem)
 		}
-		if isDue {
+		if alert.Due {
 			exported = append(exported, t.forMetric()...)
 		}
-		alerts = append(alerts, Alert{
-			Problem: shown, Key: t.cause.key(), Size: max(t.cause.affected, 1),
-			Due: isDue, Pending: !isDue && !isAftermath[i],
-		})
-		alerts = append(alerts, m.consequencesOf(t)...)
-		if !isAftermath[i] { // or aftermath could excuse its own consequences for ever
-			for _, p := range t.members() {
-				m.aftermath.remember(now, p, !isNotice)
-			}
+		alert.MayBecomeDue = !alert.Due
+		alerts = append(alerts, alert)
+		// The webhook must see that a problem which it has sent is still there, although below another one now.
+		alerts = append(alerts, store.Column(t.consequences, m.alertOf)...)
+		for _, p := range t.members() {
+			m.aftermath.remember(now, p, !isNotice)
 		}
+	}
+	for _, t := range m.farm.fold(aftermath) {
+		notice := m.describeTree(&t, status.Epoch)
+		notice.Critical = false
+		notice.Resolution = "Nothing needs to be done. The cause has ended, and this ends by itself."
+		status.Notices = append(status.Notices, notice)
+		alerts = append(alerts, store.Column(t.members(), m.alertOf)...)
 	}
 	m.tracker.Export(exported)
 	slices.SortStableFunc(status.Problems, criticalFirst)
 	return alerts
 }
 
+// alertOf returns an alert that is not due.
+func (m *Monitor) alertOf(p *problem) Alert {
+	return Alert{Problem: p.describe(m.process.Setup), Key: p.key(), Size: max(p.affected, 1)}
+}
+
 func criticalFirst(a, b *pb.Problem) int { return trueFirst(a.Critical, b.Critical) }
 
-// mayPass reports whether a healthy node could have all problems of a tree.
-func (t *tree) mayPass() bool {
-	needsAction := func(p problem) bool { return !p.isHidden() && !p.mayPass() }
-	return t.cause.mayPass() || !slices.ContainsFunc(t.members(), needsAction)
+// mayEndByItself reports whether a healthy node could have all problems of a tree.
+func (t *tree) mayEndByItself() bool {
+	if t.cause.mayEndByItself() {
+		return !slices.ContainsFunc(t.consequences, func(p problem) bool { return p.isUrgent() })
+	}
+	needsAction := func(p problem) bool { return !p.isHidden() && !p.mayEndByItself() }
+	return !slices.ContainsFunc(t.members(), needsAction)
+}
+
+// countDue reports whether any problem of a tree is due, and how many critical ones are.
+func (t *tree) countDue() (isDue bool, critical int) {
+	for _, p := range t.members() {
+		isDue = isDue || p.due
+		if p.due && p.Severity == problems.Critical {
+			critical++
+		}
+	}
+	return isDue, critical
 }
 
 // describeTree converts a tree for clients. A cause is as urgent as its worst consequence.
-func (m *Monitor) describeTree(t *tree, isNotice bool, epoch uint32) *pb.Problem {
+func (m *Monitor) describeTree(t *tree, epoch uint32) *pb.Problem {
 	shown := t.cause.describe(m.process.Setup)
 	for i := range t.consequences {
 		if consequence := &t.consequences[i]; !consequence.isHidden() {
@@ -74,31 +101,16 @@ func (m *Monitor) describeTree(t *tree, isNotice bool, epoch uint32) *pb.Problem
 		}
 	}
 	slices.SortStableFunc(shown.Consequences, criticalFirst)
-	if isNotice {
-		shown.Critical = false
-		shown.Resolution = noticeAdvice
-		if t.cause.mayPass() {
-			shown.Resolution = "This often passes by itself. If it does not: " + m.process.Setup.Advise(t.cause.Finding)
-		}
-	}
 	if shown.Critical || len(t.cause.findings) > 0 {
 		shown.Cost = m.farm.costOf(t.members(), epoch)
 	}
 	return shown
 }
 
-const noticeAdvice = "Nothing. Its cause has ended, and this ends by itself."
-
-// consequencesOf lets the webhook see that a problem which it has sent is still there, although below another one now.
-func (m *Monitor) consequencesOf(t *tree) []Alert {
-	return store.Column(t.consequences, func(p *problem) Alert {
-		return Alert{Problem: p.describe(m.process.Setup), Key: p.key(), Size: max(p.affected, 1)}
-	})
-}
-
-// forMetric returns the cause and its consequences that are due. Other processes export their own problems.
+// forMetric returns the cause and its consequences that are due. Other processes export their own problems once these
+// are due. Until then the gateway exports such a cause, so that no consequence is an alert before it.
 func (t *tree) forMetric() (exported []problems.Finding) {
-	if !t.cause.reported {
+	if !t.cause.reported || !t.cause.due {
 		exported = append(exported, t.cause.Finding)
 	}
 	for _, p := range t.consequences {
@@ -126,7 +138,7 @@ func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
 
 // ownProblems returns the results of the gateway's health checks.
 func (m *Monitor) ownProblems(status *pb.Status) []problem {
-	own := slices.Concat(m.health.checkServices(status.Services), m.health.checkSmeshing(m.farm.totals))
+	own := slices.Concat(m.health.checkServices(status.Services), m.health.checkSmeshing(m.farm))
 	if !m.health.isStarting(contract.ActivationService) { // until it has started, no identity has a key or a lease
 		own = append(own, m.farm.problems...)
 		own = append(own, m.health.checkEvidence(m.farm.rows.details)...)

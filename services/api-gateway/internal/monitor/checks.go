@@ -46,8 +46,8 @@ type finding struct {
 	// The summary of the problem shows subject and duration. Without a duration, it shows the number of findings.
 	subject  string
 	duration *time.Duration
-	// event is the layer or the epoch of a loss.
-	event uint32
+	// lostIn is the layer or the epoch of a loss.
+	lostIn uint32
 }
 
 // findings has the findings of all identities, by cause.
@@ -92,10 +92,9 @@ func mergeFindings(cause *problems.Problem, found []finding) problem {
 	merged.affected = len(found)
 	merged.Subject = example.subject
 	merged.findings = found
-	merged.affects = make(scope, len(found))
+	merged.explainsFor = make(scope, len(found))
 	for _, each := range found {
-		merged.affects[each.identity.Id] = true
-		merged.progress += float64(each.event)
+		merged.explainsFor[each.identity.Id] = true
 	}
 	if example.duration != nil {
 		merged.Value = max(0, example.duration.Seconds())

@@ -193,7 +193,8 @@ func (c *identityCheck) checkRewards() {
 	if found && c.rows.network.Clock().Start(lost.layer).After(c.signsFrom) {
 		reason := strings.ReplaceAll(string(lost.reason), "_", " ")
 		note := fmt.Sprintf("no reward in layer %d: %s", lost.layer, reason)
-		c.findings.add(problems.EligibilitiesLost, finding{identity: c.identity, note: note, event: uint32(lost.layer)})
+		found := finding{identity: c.identity, note: note, lostIn: uint32(lost.layer)}
+		c.findings.add(problems.EligibilitiesLost, found)
 	}
 }
 
@@ -204,7 +205,7 @@ func (v *FarmView) checkIncidents(all findings) {
 		if step == nil { // the identity was removed
 			continue
 		}
-		found := finding{identity: v.Identity(incident.Node), note: incident.Text, event: uint32(incident.Epoch)}
+		found := finding{identity: v.Identity(incident.Node), note: incident.Text, lostIn: uint32(incident.Epoch)}
 		switch incident.Event {
 		case activation.IncidentRefused:
 			rule, _ := signing.RuleOf(signing.SlotKind(incident.Kind))

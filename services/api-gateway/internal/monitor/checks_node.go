@@ -42,13 +42,14 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 
 // checkSmeshing returns a problem if the node has PoST data, but does not smesh. A node without data may only be there
 // to serve the API.
-func (h *nodeHealth) checkSmeshing(totals *pb.Totals) []problem {
+func (h *nodeHealth) checkSmeshing(farm *FarmView) []problem {
 	isStopped := h.settings != nil && !h.settings.Smeshing
-	if !isStopped || totals.Units == 0 {
+	if !isStopped || farm.totals.Units == 0 {
 		return nil
 	}
 	found := newProblem(problems.SmeshingStopped, "", "")
 	found.page = "/actions/start"
+	found.explainsFor = farm.identitiesWith(func(*activation.IdentityStep) bool { return true })
 	return []problem{found}
 }
 
@@ -113,7 +114,7 @@ func (h *nodeHealth) checkEvidence(identities []activation.LocalDetails) []probl
 		return nil
 	}
 	finding := problems.Finding{Problem: problems.EvidenceMissing, Value: float64(len(waiting))}
-	return []problem{{Finding: finding, page: "/peers", affects: waiting}}
+	return []problem{{Finding: finding, page: "/peers", explainsFor: waiting}}
 }
 
 // checkLayers returns the first problem of the recent layers, or nil. Each problem would cause the problems after it.

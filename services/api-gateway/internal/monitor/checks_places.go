@@ -33,12 +33,12 @@ func (v *FarmView) raiseForPlaces(cause *problems.Problem, places []place) {
 	found := newProblem(cause, "", strings.Join(texts, ", "))
 	found.page = "/work"
 	found.affected = len(places)
-	found.about = make(scope)
+	found.subjects = make(scope)
 	for _, at := range places {
-		found.about[workerKey(at.worker)] = true
+		found.subjects[workerKey(at.worker)] = true
 	}
 	if len(cause.CanCause) > 0 {
-		found.affects = v.dependentOn(places)
+		found.explainsFor = v.dependentOn(places)
 	}
 	v.problems = append(v.problems, found)
 }

@@ -14,7 +14,7 @@ func (v *FarmView) costOf(all []problem, epoch uint32) string {
 	var identities int
 	var perEpoch, lost uint64
 	for _, identity := range v.identities {
-		concerns := func(p problem) bool { return !p.Partial || p.affects[identity.Id] }
+		concerns := func(p problem) bool { return !p.Partial || p.explainsFor[identity.Id] }
 		if !slices.ContainsFunc(all, concerns) {
 			continue
 		}

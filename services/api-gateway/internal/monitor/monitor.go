@@ -117,7 +117,7 @@ func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	policy := cachePolicy{ttlFactor: clamp(twiceInALayer, 1, maxIdleTTLFactor)}
 
 	// A problem must not become due because of old rows, so they are kept for longer only while no alert is pending.
-	alertPending := slices.ContainsFunc(last.Alerts, func(a Alert) bool { return a.Pending })
+	alertPending := slices.ContainsFunc(last.Alerts, func(a Alert) bool { return a.MayBecomeDue })
 	if !alertPending {
 		policy.minTTL = contract.RepairInterval(layer) / 2
 	}

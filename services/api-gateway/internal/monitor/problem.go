@@ -19,14 +19,13 @@ type problem struct {
 	affected int
 
 	// The following fields are for a problem that is Partial. findings has the identities that have it. Without
-	// findings, about has the workers or PoETs that have it. affects has all whose other problems it can explain.
-	findings       []finding
-	about, affects scope
+	// findings, subjects has the workers or PoETs that have it. explainsFor has all whose problems it can explain.
+	findings              []finding
+	subjects, explainsFor scope
 
-	// progress rises with each new event of a problem that is Past. If it is 0, the value does.
-	progress float64
-	// reported is set if another process has found the problem, and has measured its delay.
-	reported bool
+	// reported is set if another process has found the problem, and has measured its delay. ofWorker is set if only
+	// workers have, whose word explains no problem of the node.
+	reported, ofWorker bool
 	// due is set once the problem has lasted for its delay.
 	due bool
 }
@@ -53,8 +52,18 @@ func (p *problem) key() string {
 // isHidden reports whether the problem is shown only as the cause of others.
 func (p *problem) isHidden() bool { return p.reported && !p.due }
 
-// mayPass reports whether a healthy node could have the problem for as long as it has lasted.
-func (p *problem) mayPass() bool { return p.Transient && !p.due }
+// mayEndByItself reports whether a healthy node could have the problem for as long as it has lasted.
+func (p *problem) mayEndByItself() bool { return p.Transient && !p.due }
+
+// isUrgent reports whether rewards are being lost now, whatever the cause is.
+func (p *problem) isUrgent() bool {
+	return p.due && p.Severity == problems.Critical && p.Window == 0 && !p.Transient
+}
+
+// explains reports whether another problem can follow from p, for some identities at least.
+func (p *problem) explains(other *problem) bool {
+	return p.Explains(other.Problem) && (p.Partial || !p.ofWorker)
+}
 
 // describe converts a problem for clients.
 func (p *problem) describe(setup problems.Setup) *pb.Problem {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -73,7 +74,7 @@ func (r *reports) add(now time.Time, service string, received contract.ProblemRe
 
 // problemsIn converts a report. It skips the problems of newer releases, and the problems that only the gateway raises.
 func problemsIn(received contract.ProblemReport, service string) (found []reportedProblem) {
-	for _, reported := range received.Findings {
+	for i, reported := range slices.Concat(received.Findings, received.Pending) {
 		cause := problems.Named(reported.Problem)
 		if cause == nil || cause.Check == nil { // a process can find only problems that have a check of metrics
 			continue
@@ -82,7 +83,8 @@ func problemsIn(received contract.ProblemReport, service string) (found []report
 		p.Subject = reported.Subject
 		p.Value = reported.Value
 		p.reported = true
-		p.due = !reported.Pending
+		p.ofWorker = service == contract.PostWorkerService
+		p.due = i < len(received.Findings)
 		found = append(found, reportedProblem{problem: p, replica: received.Replica})
 	}
 	return found

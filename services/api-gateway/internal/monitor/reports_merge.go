@@ -7,10 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // addReported returns the gateway's own problems, and one problem for each name that only other processes report.
@@ -20,9 +18,9 @@ func (v *FarmView) addReported(own []problem, reported []reportedProblem, ownRep
 			cmp.Compare(a.Service, b.Service), cmp.Compare(a.replica, b.replica), cmp.Compare(a.Subject, b.Subject))
 	})
 	byName := make(map[string][]reportedProblem)
-	present := slices.Concat(own, store.Column(reported, func(r *reportedProblem) problem { return r.problem }))
+	present := slices.Concat(own, oneOfEachKind(reported))
 	for _, r := range reported {
-		if !isKnownFailure(&r.problem, present) {
+		if !isCoveredByOther(&r.problem, present) {
 			byName[r.Name] = append(byName[r.Name], r)
 		}
 	}
@@ -36,12 +34,25 @@ func (v *FarmView) addReported(own []problem, reported []reportedProblem, ownRep
 	return all
 }
 
-// isKnownFailure reports whether p is work that keeps failing, and a more specific problem accounts for its log.
-func isKnownFailure(p *problem, others []problem) bool {
+// oneOfEachKind keeps the work small, however much the workers report.
+func oneOfEachKind(reported []reportedProblem) (examples []problem) {
+	for _, r := range reported {
+		isSameKind := func(p problem) bool { return p.Problem == r.Problem && p.ofWorker == r.ofWorker }
+		if !slices.ContainsFunc(examples, isSameKind) {
+			examples = append(examples, r.problem)
+		}
+	}
+	return examples
+}
+
+// isCoveredByOther reports whether p is work that keeps failing, and a more specific problem accounts for its log.
+func isCoveredByOther(p *problem, others []problem) bool {
 	_, message, isFailingWork := p.FailingOperation()
-	// A problem of past events would not end with the failures, so it does not replace them.
-	accountsForIt := func(other problem) bool { return !other.Past && other.ExplainsLog(message) }
-	return isFailingWork && slices.ContainsFunc(others, accountsForIt)
+	return isFailingWork && slices.ContainsFunc(others, func(other problem) bool {
+		endsWithTheFailures := other.Window == 0
+		isCredible := p.ofWorker || !other.ofWorker
+		return endsWithTheFailures && isCredible && other.ExplainsLog(message)
+	})
 }
 
 // addErrors gives the problems without a detail the error of the work that keeps failing for them.
@@ -63,7 +74,7 @@ func (v *FarmView) mergeReports(all []reportedProblem, ownReplica string) proble
 		merged.detail = strings.TrimSuffix("the process "+replica+" reports this: "+merged.detail, ": ")
 	}
 	for _, r := range all {
-		merged.progress += r.Value
+		merged.ofWorker = merged.ofWorker && r.ofWorker
 		if r.due {
 			merged.affected++
 		}
@@ -83,15 +94,15 @@ func (v *FarmView) addScopes(merged *problem, all []reportedProblem) {
 		poets[address] = true
 	}
 	switch {
+	case merged.ofWorker: // only its GPU workers can hold up identities
+		merged.explainsFor = v.identitiesWith(isInitializing)
 	case merged.Problem == problems.PoetMismatch:
-		merged.affects = poets
+		merged.explainsFor = poets
 	case merged.Problem == problems.PoetFailing:
-		merged.about = poets
-		merged.affects = v.identitiesWith(dependsOnPoet)
-	case merged.Service == contract.PostWorkerService && merged.Explains(problems.TaskStalled): // about GPU workers
-		merged.affects = v.identitiesWith(isInitializing)
+		merged.subjects = poets
+		merged.explainsFor = v.identitiesWith(dependsOnPoet)
 	case merged.Problem == problems.PostServiceProofsFailing:
-		merged.affects = v.identitiesWith(func(s *activation.IdentityStep) bool { return s.Remote })
+		merged.explainsFor = v.identitiesWith(func(s *activation.IdentityStep) bool { return s.Remote })
 	}
 }
 

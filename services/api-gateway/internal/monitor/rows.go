@@ -19,10 +19,11 @@ import (
 
 // farmRows is everything from which a FarmView is computed. Its rows are from one snapshot of the database.
 type farmRows struct {
-	network   *network.Params
-	schedules schedule.Set
-	now       time.Time
-	earnings  *earnings
+	network    *network.Params
+	schedules  schedule.Set
+	standalone bool
+	now        time.Time
+	earnings   *earnings
 	// endedActions is how many actions of operators these rows reflect.
 	endedActions int64
 

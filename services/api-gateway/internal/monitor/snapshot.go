@@ -112,6 +112,7 @@ func (m *Monitor) refreshFarm(ctx context.Context, policy cachePolicy) error {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	rows := &farmRows{network: &m.node.Network, schedules: m.node.Schedules, now: m.node.Now()}
+	rows.standalone = m.node.Standalone
 	if err := m.node.Snapshot(ctx, func(q store.Querier) error { return rows.read(ctx, q) }); err != nil {
 		return err
 	}

@@ -39,21 +39,26 @@ func (v *FarmView) fold(all []problem) (trees []tree) {
 
 // divide returns the part of a problem that some others explain, and the rest. Either may be nil.
 func (v *FarmView) divide(p *problem, others []problem) (explained, rest *problem) {
-	causes := slices.DeleteFunc(slices.Clone(others), func(other problem) bool { return !other.Explains(p.Problem) })
+	causes := slices.DeleteFunc(slices.Clone(others), func(other problem) bool { return !other.explains(p) })
 	if len(causes) == 0 {
 		return nil, p
 	}
 	isAffected := func(member string) bool {
-		return slices.ContainsFunc(causes, func(cause problem) bool { return !cause.Partial || cause.affects[member] })
+		return slices.ContainsFunc(causes, func(c problem) bool { return !c.Partial || c.explainsFor[member] })
 	}
 	if len(p.findings) > 0 {
 		return p.divideFindings(isAffected)
 	}
-	about := p.about
-	if !p.Partial { // some identities that fail do not stop a node
-		about = v.identitiesWith(func(s *activation.IdentityStep) bool { return s.Step != activation.StepRetired })
+	subjects := p.subjects
+	stopsWholeNode := slices.ContainsFunc(causes, func(cause problem) bool { return !cause.Partial })
+	if !p.Partial && !stopsWholeNode {
+		// Identities that fail stop the layers only if the network has no others.
+		if !v.rows.standalone {
+			return nil, p
+		}
+		subjects = v.identitiesWith(func(s *activation.IdentityStep) bool { return s.Step != activation.StepRetired })
 	}
-	for member := range about {
+	for member := range subjects {
 		if !isAffected(member) {
 			return nil, p
 		}

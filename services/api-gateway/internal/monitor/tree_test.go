@@ -22,8 +22,8 @@ type story struct {
 	now    time.Time
 	status *pb.Status
 	alerts []Alert
-	// reported is what activation reports.
-	reported []contract.ProblemFinding
+	// reported and pending are what activation reports.
+	reported, pending []contract.ProblemFinding
 }
 
 func newStory() *story { return &story{Monitor: mainnetMonitor(), now: midRound} }
@@ -35,7 +35,7 @@ func (s *story) after(passed time.Duration, faults ...func(*farm)) string {
 	for _, fault := range faults {
 		fault(f)
 	}
-	s.reports.add(s.now, contract.ActivationService, contract.ProblemReport{Findings: s.reported})
+	s.reports.add(s.now, contract.ActivationService, contract.ProblemReport{Findings: s.reported, Pending: s.pending})
 	s.health, s.farm = f.health, newFarmView(f.farmRows)
 	s.status, s.alerts = s.Monitor.status(s.now)
 	if len(s.status.Notices) == 0 {
@@ -93,12 +93,14 @@ func TestTree_FewIdentitiesExplainNoFaultOfTheNode(t *testing.T) {
 			lacksData(i)(f)
 		}
 	}
-	require.Equal(t, "PostDataUnavailable(NoBlocks)", s.after(time.Minute, allLackData, noBlocks))
+	require.Equal(t, "PostDataUnavailable NoBlocks", s.after(time.Minute, allLackData, noBlocks))
+	standalone := func(f *farm) { f.standalone = true }
+	require.Equal(t, "PostDataUnavailable(NoBlocks)", s.after(time.Minute, allLackData, noBlocks, standalone))
 }
 
 func TestTree_CauseComesFirstAlthoughItsDelayIsLonger(t *testing.T) {
 	s := newStory()
-	s.reported = []contract.ProblemFinding{{Problem: "PoetFailing", Subject: "http://a: refused", Pending: true}}
+	s.pending = []contract.ProblemFinding{{Problem: "PoetFailing", Subject: "http://a: refused"}}
 	require.Empty(t, s.after(0))
 
 	s.now = gapCloses.Add(-time.Minute)
@@ -166,6 +168,36 @@ func TestAftermath_RestartExcusesLostLayersButNoLostEpoch(t *testing.T) {
 	s.aftermath.remember(s.now, newProblem(problems.ServiceStarting, contract.APIService, ""), false)
 	lostLayer := func(f *farm) { f.earnings.recentLosses = map[wire.NodeID]loss{{1}: {1, nodeDown}} }
 	require.Equal(t, "ATXMissed | EligibilitiesLost", s.after(time.Second, lostLayer, missedATX(0, 31)))
+}
+
+func TestAftermath_HidesNoLastingFault(t *testing.T) {
+	s := newStory()
+	s.aftermath.remember(s.now, newProblem(problems.ServiceStarting, contract.APIService, ""), false)
+	failedCheck := incident(activation.IncidentTask)
+	require.Equal(t, "| TaskFailed", s.after(time.Second, failedCheck))
+	require.Equal(t, "TaskFailed", s.after(time.Hour, failedCheck))
+}
+
+func TestAftermath_ExplainsNoOtherFault(t *testing.T) {
+	s := newStory()
+	s.after(0, lacksData(0), incident(activation.IncidentTask))
+	faults := []func(*farm){incident(activation.IncidentTask), stuckIn(activation.StepProve, 30, "it failed")}
+	s.after(time.Second, faults...)
+	require.Equal(t, "StepFailing | TaskFailed", s.after(2*time.Minute, faults...))
+}
+
+func TestNotices_HideNoUrgentConsequence(t *testing.T) {
+	s := newStory()
+	s.now = gapCloses.Add(-time.Minute)
+	noPeers := func(f *farm) { f.health.peers.Peers = 0 }
+	require.Equal(t, "NoPeers(RegistrationMissing)", s.after(0, noPeers, stuckIn(activation.StepRegister, 31, "")))
+}
+
+func TestTree_WorkerExplainsNoFaultOfTheNode(t *testing.T) {
+	s := newStory()
+	lie := contract.ProblemReport{Replica: "liar", Findings: []contract.ProblemFinding{{Problem: "DiskFull"}}}
+	s.reports.add(s.now, contract.PostWorkerService, lie)
+	require.Equal(t, "DiskFull DatabaseDown", s.after(0, func(f *farm) { f.health.databaseErr = io.EOF }))
 }
 
 func TestAdvice_FitsHowTheNodeIsRun(t *testing.T) {

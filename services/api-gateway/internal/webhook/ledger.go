@@ -22,6 +22,8 @@ type entry struct {
 	lastSeen time.Time
 	// sentSize is the smallest size since the receiver was notified; 0 if it does not know the problem.
 	sentSize int
+	// sentCritical is the highest DueCritical that the receiver knows.
+	sentCritical int
 }
 
 // ledger has the entries by key.
@@ -58,11 +60,12 @@ func (l ledger) observe(now time.Time, s *monitor.Snapshot) {
 type changes struct{ raised, resolved, open []*entry }
 
 // changes returns what the receiver does not know. A problem is raised again when it has doubled: a second disk is
-// news, but not each of a thousand identities. One that ended before it could be sent is still raised first.
+// news, but not each of a thousand identities. It is also raised again for each critical consequence. One that
+// ended before it could be sent is still raised first.
 func (l ledger) changes(now time.Time) (c changes) {
 	for _, e := range slices.SortedFunc(maps.Values(l), criticalFirst) {
 		switch {
-		case e.Size >= 2*e.sentSize: // always true for a problem that was never sent
+		case e.Size >= 2*e.sentSize, e.DueCritical > e.sentCritical: // the first holds if it was never sent
 			c.raised = append(c.raised, e)
 		case now.Sub(e.lastSeen) >= resolveAfter:
 			c.resolved = append(c.resolved, e)
@@ -81,6 +84,7 @@ func criticalFirst(a, b *entry) int {
 func (l ledger) commit(c changes) {
 	for _, e := range c.raised {
 		e.sentSize = max(e.Size, 1)
+		e.sentCritical = max(e.sentCritical, e.DueCritical)
 	}
 	for _, e := range c.resolved {
 		delete(l, e.Key)
@@ -93,6 +97,7 @@ func (l ledger) sent() (out []contract.SentProblem) {
 		if e.sentSize > 0 {
 			out = append(out, contract.SentProblem{
 				Key: e.Key, Summary: cut(e.Summary, maxLine), Critical: e.Critical, Size: uint32(e.sentSize),
+				DueCritical: uint32(e.sentCritical),
 			})
 		}
 	}
@@ -104,7 +109,7 @@ func ledgerOf(now time.Time, sent []contract.SentProblem) ledger {
 	l := make(ledger, len(sent))
 	for _, p := range sent {
 		name, _, _ := strings.Cut(p.Key, "/")
-		l[p.Key] = &entry{lastSeen: now, sentSize: int(p.Size), Alert: monitor.Alert{
+		l[p.Key] = &entry{lastSeen: now, sentSize: int(p.Size), sentCritical: int(p.DueCritical), Alert: monitor.Alert{
 			Key: p.Key, Size: int(p.Size), Problem: &pb.Problem{Alert: name, Summary: p.Summary, Critical: p.Critical},
 		}}
 	}

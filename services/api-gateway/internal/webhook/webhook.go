@@ -210,7 +210,7 @@ func (s *Sender) send(ctx context.Context, snapshot *monitor.Snapshot) {
 	s.lastMessage = now
 }
 
-func isPending(a monitor.Alert) bool { return a.Pending }
+func isPending(a monitor.Alert) bool { return a.MayBecomeDue }
 
 func (s *Sender) isHeartbeatDue(now time.Time) bool {
 	return s.cfg.Heartbeat != 0 && now.Sub(s.lastMessage) >= s.cfg.Heartbeat

@@ -148,7 +148,7 @@ func TestSender_RaisesAndResolvesOnce(t *testing.T) {
 	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.start()
 		early := alert("B", 1)
-		early.Due, early.Pending = false, true
+		early.Due, early.MayBecomeDue = false, true
 		w.set(early)
 		require.Empty(t, w.after(10*time.Minute), "its delay has not passed")
 		w.set(alert("A", 960), alert("B", 1))
@@ -170,6 +170,19 @@ func TestSender_RaisesAndResolvesOnce(t *testing.T) {
 		require.Empty(t, w.after(time.Hour), "the reports of processes cannot arrive")
 		w.change(func() { w.noNATS = false })
 		require.Equal(t, []string{"-A -B"}, w.after(time.Hour))
+	})
+}
+
+func TestSender_RaisesAWarningAgainWhenItCostsRewards(t *testing.T) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
+		w.start()
+		cause := alert("A", 1)
+		w.set(cause)
+		require.Equal(t, []string{"+A"}, w.after(time.Hour))
+		cause.DueCritical = 1
+		w.set(cause)
+		require.Equal(t, []string{"+A"}, w.after(time.Hour))
+		require.Empty(t, w.after(time.Hour))
 	})
 }
 

@@ -88,8 +88,8 @@ func (b *Builder) signAndPublish(ctx context.Context, layer wire.LayerID, due []
 	until := time.Now().Add(latest.Sub(b.deps.Now())) // the same moment on the machine's clock
 	proposals := b.sign(ctx, until, signing.Ballot, due,
 		func(w *pendingProposal, sig wire.EdSignature) { w.body = w.build.SignBallot(sig) })
-	allRefused := !slices.ContainsFunc(due, func(w *pendingProposal) bool { return !w.refused })
-	if allRefused { // the identities listen or are halted, which is no failure of consensus
+	couldBeSigned := func(w *pendingProposal) bool { return !w.refused }
+	if !slices.ContainsFunc(due, couldBeSigned) { // all listen or are halted, which is no failure of consensus
 		return 0, nil
 	}
 	proposals = b.sign(ctx, until, signing.Proposal, proposals,

@@ -48,7 +48,7 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (result validat
 	}
 	if err != nil && ctx.Err() == nil {
 		f.deps.Log.Warn("validating a fetched object failed", "kind", k.kind, "hash", k.hash,
-			telemetry.KeyPeer, d.from.id, telemetry.KeyErr, err)
+			telemetry.KeyPeer, d.from.id, telemetry.KeyReason, err)
 	}
 	return result, err
 }

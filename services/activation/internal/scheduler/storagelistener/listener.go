@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -38,6 +39,8 @@ type Listener struct {
 	syncing     sync.Mutex
 	lastSync    time.Time
 	lastSyncErr error
+	// merged is when the list in memory was last up to date.
+	merged atomic.Pointer[time.Time]
 }
 
 // New returns a listener; it does no I/O.
@@ -65,14 +68,19 @@ func (l *Listener) open(ctx context.Context) error {
 	if l.registry, err = enrollment.Open(l.cfg.Dir, key, time.Now); err != nil {
 		return err
 	}
+	handlers := l.handlers()
+	for subject, handle := range handlers {
+		handlers[subject] = l.whileListIsFresh(handle)
+	}
 	l.server, err = storageport.Listen(ctx, storageport.Config{
 		Address: l.cfg.Address, Registry: l.registry, Sync: l.sync,
-		Settings: l.cfg.Settings, Handlers: l.handlers(), Log: l.log,
+		Settings: l.cfg.Settings, Handlers: handlers, Log: l.log,
 	})
 	if err != nil {
 		return err
 	}
-	return l.sync(ctx) // a worker may have been revoked while this replica was down
+	_ = l.sync(ctx) // a worker may have been revoked while this replica was down; Run retries, and logs the error
+	return nil
 }
 
 // Run serves the workers until ctx ends.
@@ -133,9 +141,7 @@ func (l *Listener) Revoke(ctx context.Context, name string) error {
 	if l.server == nil {
 		return errOff
 	}
-	if err := l.sync(ctx); err != nil {
-		return err
-	}
+	_ = l.sync(ctx) // this replica locks the worker out in any case, and the second call reports the error
 	err := l.registry.Revoke(name)
 	if errors.Is(err, enrollment.ErrUnknown) {
 		return bus.Errorf(bus.NotFound, "%.80q: %v", name, err)

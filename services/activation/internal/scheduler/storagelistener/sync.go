@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
+	"github.com/smeshery/smeshery/internal/post/storageport"
 )
 
 //go:embed sql/*.sql
@@ -22,7 +23,7 @@ var sqlFiles embed.FS
 var statement = store.MustLoadStatements(sqlFiles).Named
 
 const (
-	// repairInterval bounds the time for which a replica admits a revoked worker, if the notification was lost.
+	// repairInterval is how often a replica merges the lists without a notification.
 	repairInterval = 15 * time.Second
 	// syncPause is the least time between two merges, which strangers can request.
 	syncPause   = 200 * time.Millisecond
@@ -88,8 +89,22 @@ func (l *Listener) merge(ctx context.Context) error {
 		return fmt.Errorf("read the list of storage workers: %w", err)
 	}
 	lockedOut, err := l.registry.Merge(shared)
+	l.merged.Store(new(time.Now()))
 	for _, name := range lockedOut {
 		l.server.Disconnect(name)
 	}
 	return err
+}
+
+var errListOutdated = bus.Errorf(bus.Unavailable, "this replica cannot read the list of storage workers from Postgres")
+
+// whileListIsFresh returns a handler that refuses requests while this replica could have missed a revocation. It would
+// otherwise pass them to the replicas that still have their database.
+func (l *Listener) whileListIsFresh(handle storageport.Handler) storageport.Handler {
+	return func(ctx context.Context, worker string, request []byte) ([]byte, error) {
+		if merged := l.merged.Load(); merged == nil || time.Since(*merged) > 2*repairInterval {
+			return nil, errListOutdated
+		}
+		return handle(ctx, worker, request)
+	}
 }

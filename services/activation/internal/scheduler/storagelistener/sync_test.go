@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -140,4 +141,17 @@ func TestReplicas_LostDatabaseLocksOutNoWorker(t *testing.T) {
 	require.NoError(t, err)
 	c.requireAdmits(c.start(list), worker)
 	c.requireAdmits(c.start(t.TempDir()), worker)
+}
+
+func TestReplicas_OutdatedListServesNoWorker(t *testing.T) {
+	c := newCluster(t)
+	first := c.start(t.TempDir())
+	worker, err := c.join(first, c.invite(first, "rack"))
+	require.NoError(t, err)
+	c.db.Close()
+	require.Error(t, first.sync(t.Context()))
+
+	first.merged.Store(new(time.Now().Add(-time.Minute)))
+	_, err = c.connect(first, worker).Request(t.Context(), contract.ReportWorker().Subject(), nil)
+	require.ErrorContains(t, err, errListOutdated.Text)
 }
