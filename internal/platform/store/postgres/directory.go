@@ -117,7 +117,7 @@ func (s *Server) makeSocketDir() (string, error) {
 	}
 	if !ok {
 		var err error
-		if dir, err = os.MkdirTemp(shortDir, shortPrefix); err != nil {
+		if dir, err = os.MkdirTemp(shortDir, s.socketPrefix()); err != nil {
 			return "", fmt.Errorf("directory for the socket: %w", err)
 		}
 	}
@@ -132,14 +132,24 @@ const (
 	shortPrefix = "smeshery-pg-"
 )
 
-// storedSocketDir returns the directory below /tmp that the last server used.
+// socketPrefix begins the name of the directory below /tmp. It differs for a copy of the server's directory, which must
+// not take the socket of its original: the clients of the original would then write to both databases.
+func (s *Server) socketPrefix() string {
+	var inode hostos.Inode
+	if info, err := os.Stat(s.layout.dir); err == nil {
+		inode, _ = hostos.InodeOf(info)
+	}
+	return fmt.Sprintf("%s%x-%x-", shortPrefix, inode.Device, inode.Number)
+}
+
+// storedSocketDir returns the directory below /tmp that the last server of this directory used.
 func (s *Server) storedSocketDir() (string, bool) {
 	b, err := os.ReadFile(s.layout.socket)
 	if err != nil {
 		return "", false
 	}
 	dir := string(b)
-	return dir, filepath.Dir(dir) == shortDir && strings.HasPrefix(filepath.Base(dir), shortPrefix)
+	return dir, filepath.Dir(dir) == shortDir && strings.HasPrefix(filepath.Base(dir), s.socketPrefix())
 }
 
 // Running returns the URL of the database of a server that another process has started with the same Config.

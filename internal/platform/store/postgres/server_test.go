@@ -159,6 +159,24 @@ func TestStart_LongPath(t *testing.T) {
 	require.NoDirExists(t, s.SocketDir())
 }
 
+// The copy has the file that names the socket of the original. If it took that socket, the original's node would write
+// to both databases.
+func TestStart_CopyLeavesTheSocketOfItsOriginal(t *testing.T) {
+	long := filepath.Join(t.TempDir(), strings.Repeat("long/", 25))
+	dir, copied := filepath.Join(long, "original"), filepath.Join(long, "copy")
+	start(t, dir).Stop(t.Context())
+	require.NoError(t, exec.Command("cp", "-a", dir, copied).Run())
+
+	original := start(t, dir)
+	url := original.URL(original.Database())
+	const rows = "SELECT count(*) FROM only_here"
+	require.Zero(t, query[int](t, url, "CREATE TABLE only_here ()", rows))
+	second := start(t, copied)
+	require.NotEqual(t, original.SocketDir(), second.SocketDir())
+	second.Stop(t.Context())
+	require.Zero(t, query[int](t, url, "", rows))
+}
+
 func TestStart_PrivateParentDirectory(t *testing.T) {
 	private := filepath.Join(t.TempDir(), "private")
 	require.NoError(t, os.Mkdir(private, 0o700))
