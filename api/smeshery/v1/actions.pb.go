@@ -88,7 +88,9 @@ type Action struct {
 	// False while it runs, or if its result could not be stored.
 	Ended bool `protobuf:"varint,5,opt,name=ended,proto3" json:"ended,omitempty"`
 	// Empty unless it failed.
-	Error         string `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
+	Error string `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
+	// The names of the key files that AddIdentities has created. Only its reply has them, and not the audit.
+	Created       []string `protobuf:"bytes,7,rep,name=created,proto3" json:"created,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -163,6 +165,13 @@ func (x *Action) GetError() string {
 		return x.Error
 	}
 	return ""
+}
+
+func (x *Action) GetCreated() []string {
+	if x != nil {
+		return x.Created
+	}
+	return nil
 }
 
 type StartSmeshingRequest struct {
@@ -2450,14 +2459,15 @@ var File_smeshery_v1_actions_proto protoreflect.FileDescriptor
 
 const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\n" +
-	"\x19smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x16smeshery/v1/node.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xac\x01\n" +
+	"\x19smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x16smeshery/v1/node.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xc6\x01\n" +
 	"\x06Action\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x14\n" +
 	"\x05actor\x18\x03 \x01(\tR\x05actor\x12 \n" +
 	"\vdescription\x18\x04 \x01(\tR\vdescription\x12\x14\n" +
 	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x14\n" +
-	"\x05error\x18\x06 \x01(\tR\x05error\"\x16\n" +
+	"\x05error\x18\x06 \x01(\tR\x05error\x12\x18\n" +
+	"\acreated\x18\a \x03(\tR\acreated\"\x16\n" +
 	"\x14StartSmeshingRequest\"\x15\n" +
 	"\x13StopSmeshingRequest\"\xc6\x01\n" +
 	"\x14AddIdentitiesRequest\x12\x14\n" +

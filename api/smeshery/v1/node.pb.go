@@ -5,7 +5,7 @@
 // source: smeshery/v1/node.proto
 
 // Smeshery's API for operators. Ids are hexadecimal, addresses bech32, amounts in smidge. A time that
-// is unknown is not set.
+// is unknown is not set. Where a request names an identity by its id, the first eight digits or more are enough.
 
 package smesheryv1
 
@@ -4637,6 +4637,423 @@ func (x *Coinbase) GetRecentRewards() uint64 {
 	return 0
 }
 
+type ExportRewardsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Names, ids, or patterns of names such as rack7-*. Without identities and without a coinbase, the request is for all
+	// identities that the node has or had.
+	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
+	// Instead of identities: all rewards for this address, also those that identities of other nodes have earned.
+	Coinbase string `protobuf:"bytes,2,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	// Both layers are included. Without to_layer, the rewards end with the last applied layer.
+	FromLayer     uint32  `protobuf:"varint,3,opt,name=from_layer,json=fromLayer,proto3" json:"from_layer,omitempty"`
+	ToLayer       *uint32 `protobuf:"varint,4,opt,name=to_layer,json=toLayer,proto3,oneof" json:"to_layer,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportRewardsRequest) Reset() {
+	*x = ExportRewardsRequest{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportRewardsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportRewardsRequest) ProtoMessage() {}
+
+func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportRewardsRequest.ProtoReflect.Descriptor instead.
+func (*ExportRewardsRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
+}
+
+func (x *ExportRewardsRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+func (x *ExportRewardsRequest) GetCoinbase() string {
+	if x != nil {
+		return x.Coinbase
+	}
+	return ""
+}
+
+func (x *ExportRewardsRequest) GetFromLayer() uint32 {
+	if x != nil {
+		return x.FromLayer
+	}
+	return 0
+}
+
+func (x *ExportRewardsRequest) GetToLayer() uint32 {
+	if x != nil && x.ToLayer != nil {
+		return *x.ToLayer
+	}
+	return 0
+}
+
+// PaidRewards is a part of an export.
+type PaidRewards struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// At most 2,000.
+	Rewards       []*PaidReward `protobuf:"bytes,1,rep,name=rewards,proto3" json:"rewards,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PaidRewards) Reset() {
+	*x = PaidRewards{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PaidRewards) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PaidRewards) ProtoMessage() {}
+
+func (x *PaidRewards) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PaidRewards.ProtoReflect.Descriptor instead.
+func (*PaidRewards) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *PaidRewards) GetRewards() []*PaidReward {
+	if x != nil {
+		return x.Rewards
+	}
+	return nil
+}
+
+// PaidReward is what one identity has earned in one layer.
+type PaidReward struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The start of the layer.
+	Time  *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=time,proto3" json:"time,omitempty"`
+	Layer uint32                 `protobuf:"varint,2,opt,name=layer,proto3" json:"layer,omitempty"`
+	Epoch uint32                 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// The id of the identity.
+	Identity string `protobuf:"bytes,4,opt,name=identity,proto3" json:"identity,omitempty"`
+	Coinbase string `protobuf:"bytes,5,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	// The subsidy and the fees.
+	Amount        uint64 `protobuf:"varint,6,opt,name=amount,proto3" json:"amount,omitempty"`
+	Subsidy       uint64 `protobuf:"varint,7,opt,name=subsidy,proto3" json:"subsidy,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PaidReward) Reset() {
+	*x = PaidReward{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PaidReward) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PaidReward) ProtoMessage() {}
+
+func (x *PaidReward) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PaidReward.ProtoReflect.Descriptor instead.
+func (*PaidReward) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
+}
+
+func (x *PaidReward) GetTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Time
+	}
+	return nil
+}
+
+func (x *PaidReward) GetLayer() uint32 {
+	if x != nil {
+		return x.Layer
+	}
+	return 0
+}
+
+func (x *PaidReward) GetEpoch() uint32 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *PaidReward) GetIdentity() string {
+	if x != nil {
+		return x.Identity
+	}
+	return ""
+}
+
+func (x *PaidReward) GetCoinbase() string {
+	if x != nil {
+		return x.Coinbase
+	}
+	return ""
+}
+
+func (x *PaidReward) GetAmount() uint64 {
+	if x != nil {
+		return x.Amount
+	}
+	return 0
+}
+
+func (x *PaidReward) GetSubsidy() uint64 {
+	if x != nil {
+		return x.Subsidy
+	}
+	return 0
+}
+
+type ListPeersRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListPeersRequest) Reset() {
+	*x = ListPeersRequest{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListPeersRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListPeersRequest) ProtoMessage() {}
+
+func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListPeersRequest.ProtoReflect.Descriptor instead.
+func (*ListPeersRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
+}
+
+type ListPeersResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The multiaddresses that peers can dial, each with the node's peer id. A standalone network has none.
+	Addresses []string `protobuf:"bytes,1,rep,name=addresses,proto3" json:"addresses,omitempty"`
+	// The peer with the oldest connection is first.
+	Peers         []*Peer `protobuf:"bytes,2,rep,name=peers,proto3" json:"peers,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListPeersResponse) Reset() {
+	*x = ListPeersResponse{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListPeersResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListPeersResponse) ProtoMessage() {}
+
+func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListPeersResponse.ProtoReflect.Descriptor instead.
+func (*ListPeersResponse) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
+}
+
+func (x *ListPeersResponse) GetAddresses() []string {
+	if x != nil {
+		return x.Addresses
+	}
+	return nil
+}
+
+func (x *ListPeersResponse) GetPeers() []*Peer {
+	if x != nil {
+		return x.Peers
+	}
+	return nil
+}
+
+// Peer is a connected node. The address, the direction and the age are those of its oldest connection.
+type Peer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// A multiaddress without the peer id.
+	Address string `protobuf:"bytes,2,opt,name=address,proto3" json:"address,omitempty"`
+	// This node has dialled the peer.
+	Outbound bool                 `protobuf:"varint,3,opt,name=outbound,proto3" json:"outbound,omitempty"`
+	Age      *durationpb.Duration `protobuf:"bytes,4,opt,name=age,proto3" json:"age,omitempty"`
+	// "bootnode" and "direct", if the settings name the peer as such.
+	Tags          []string `protobuf:"bytes,5,rep,name=tags,proto3" json:"tags,omitempty"`
+	BytesSent     uint64   `protobuf:"varint,6,opt,name=bytes_sent,json=bytesSent,proto3" json:"bytes_sent,omitempty"`
+	BytesReceived uint64   `protobuf:"varint,7,opt,name=bytes_received,json=bytesReceived,proto3" json:"bytes_received,omitempty"`
+	// The requests of this node to the peer, and how many of them have failed.
+	Requests       uint64 `protobuf:"varint,8,opt,name=requests,proto3" json:"requests,omitempty"`
+	FailedRequests uint64 `protobuf:"varint,9,opt,name=failed_requests,json=failedRequests,proto3" json:"failed_requests,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Peer) Reset() {
+	*x = Peer{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Peer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Peer) ProtoMessage() {}
+
+func (x *Peer) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Peer.ProtoReflect.Descriptor instead.
+func (*Peer) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *Peer) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Peer) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *Peer) GetOutbound() bool {
+	if x != nil {
+		return x.Outbound
+	}
+	return false
+}
+
+func (x *Peer) GetAge() *durationpb.Duration {
+	if x != nil {
+		return x.Age
+	}
+	return nil
+}
+
+func (x *Peer) GetTags() []string {
+	if x != nil {
+		return x.Tags
+	}
+	return nil
+}
+
+func (x *Peer) GetBytesSent() uint64 {
+	if x != nil {
+		return x.BytesSent
+	}
+	return 0
+}
+
+func (x *Peer) GetBytesReceived() uint64 {
+	if x != nil {
+		return x.BytesReceived
+	}
+	return 0
+}
+
+func (x *Peer) GetRequests() uint64 {
+	if x != nil {
+		return x.Requests
+	}
+	return 0
+}
+
+func (x *Peer) GetFailedRequests() uint64 {
+	if x != nil {
+		return x.FailedRequests
+	}
+	return 0
+}
+
 var File_smeshery_v1_node_proto protoreflect.FileDescriptor
 
 const file_smeshery_v1_node_proto_rawDesc = "" +
@@ -5039,7 +5456,42 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x04R\abalance\x12#\n" +
 	"\repoch_rewards\x18\x03 \x01(\x04R\fepochRewards\x12%\n" +
-	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards*\xd4\x02\n" +
+	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards\"\x9e\x01\n" +
+	"\x14ExportRewardsRequest\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x01 \x03(\tR\n" +
+	"identities\x12\x1a\n" +
+	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x1d\n" +
+	"\n" +
+	"from_layer\x18\x03 \x01(\rR\tfromLayer\x12\x1e\n" +
+	"\bto_layer\x18\x04 \x01(\rH\x00R\atoLayer\x88\x01\x01B\v\n" +
+	"\t_to_layer\"@\n" +
+	"\vPaidRewards\x121\n" +
+	"\arewards\x18\x01 \x03(\v2\x17.smeshery.v1.PaidRewardR\arewards\"\xd2\x01\n" +
+	"\n" +
+	"PaidReward\x12.\n" +
+	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x14\n" +
+	"\x05layer\x18\x02 \x01(\rR\x05layer\x12\x14\n" +
+	"\x05epoch\x18\x03 \x01(\rR\x05epoch\x12\x1a\n" +
+	"\bidentity\x18\x04 \x01(\tR\bidentity\x12\x1a\n" +
+	"\bcoinbase\x18\x05 \x01(\tR\bcoinbase\x12\x16\n" +
+	"\x06amount\x18\x06 \x01(\x04R\x06amount\x12\x18\n" +
+	"\asubsidy\x18\a \x01(\x04R\asubsidy\"\x12\n" +
+	"\x10ListPeersRequest\"Z\n" +
+	"\x11ListPeersResponse\x12\x1c\n" +
+	"\taddresses\x18\x01 \x03(\tR\taddresses\x12'\n" +
+	"\x05peers\x18\x02 \x03(\v2\x11.smeshery.v1.PeerR\x05peers\"\x98\x02\n" +
+	"\x04Peer\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
+	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x1a\n" +
+	"\boutbound\x18\x03 \x01(\bR\boutbound\x12+\n" +
+	"\x03age\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x03age\x12\x12\n" +
+	"\x04tags\x18\x05 \x03(\tR\x04tags\x12\x1d\n" +
+	"\n" +
+	"bytes_sent\x18\x06 \x01(\x04R\tbytesSent\x12%\n" +
+	"\x0ebytes_received\x18\a \x01(\x04R\rbytesReceived\x12\x1a\n" +
+	"\brequests\x18\b \x01(\x04R\brequests\x12'\n" +
+	"\x0ffailed_requests\x18\t \x01(\x04R\x0efailedRequests*\xd4\x02\n" +
 	"\rIdentityState\x12\x1e\n" +
 	"\x1aidentity_state_unspecified\x10\x00\x12\v\n" +
 	"\apending\x10\x01\x12\x14\n" +
@@ -5068,7 +5520,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x14SIGNING_STATE_ACTIVE\x10\x01\x12\x1b\n" +
 	"\x17SIGNING_STATE_LISTENING\x10\x02\x12\x18\n" +
 	"\x14SIGNING_STATE_HALTED\x10\x03\x12\x19\n" +
-	"\x15SIGNING_STATE_RETIRED\x10\x042\xa9\x04\n" +
+	"\x15SIGNING_STATE_RETIRED\x10\x042\xc5\x05\n" +
 	"\vNodeService\x12?\n" +
 	"\tGetStatus\x12\x1d.smeshery.v1.GetStatusRequest\x1a\x13.smeshery.v1.Status\x12E\n" +
 	"\vWatchStatus\x12\x1f.smeshery.v1.WatchStatusRequest\x1a\x13.smeshery.v1.Status0\x01\x12Y\n" +
@@ -5076,7 +5528,9 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x0fWatchIdentities\x12#.smeshery.v1.WatchIdentitiesRequest\x1a\x1c.smeshery.v1.IdentityChanges0\x01\x12L\n" +
 	"\vGetIdentity\x12\x1f.smeshery.v1.GetIdentityRequest\x1a\x1c.smeshery.v1.IdentityHistory\x129\n" +
 	"\aGetWork\x12\x1b.smeshery.v1.GetWorkRequest\x1a\x11.smeshery.v1.Work\x12V\n" +
-	"\rListCoinbases\x12!.smeshery.v1.ListCoinbasesRequest\x1a\".smeshery.v1.ListCoinbasesResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
+	"\rListCoinbases\x12!.smeshery.v1.ListCoinbasesRequest\x1a\".smeshery.v1.ListCoinbasesResponse\x12N\n" +
+	"\rExportRewards\x12!.smeshery.v1.ExportRewardsRequest\x1a\x18.smeshery.v1.PaidRewards0\x01\x12J\n" +
+	"\tListPeers\x12\x1d.smeshery.v1.ListPeersRequest\x1a\x1e.smeshery.v1.ListPeersResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
 
 var (
 	file_smeshery_v1_node_proto_rawDescOnce sync.Once
@@ -5091,7 +5545,7 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 58)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
@@ -5146,12 +5600,18 @@ var file_smeshery_v1_node_proto_goTypes = []any{
 	(*ListCoinbasesRequest)(nil),   // 50: smeshery.v1.ListCoinbasesRequest
 	(*ListCoinbasesResponse)(nil),  // 51: smeshery.v1.ListCoinbasesResponse
 	(*Coinbase)(nil),               // 52: smeshery.v1.Coinbase
-	nil,                            // 53: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 54: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 55: google.protobuf.Duration
+	(*ExportRewardsRequest)(nil),   // 53: smeshery.v1.ExportRewardsRequest
+	(*PaidRewards)(nil),            // 54: smeshery.v1.PaidRewards
+	(*PaidReward)(nil),             // 55: smeshery.v1.PaidReward
+	(*ListPeersRequest)(nil),       // 56: smeshery.v1.ListPeersRequest
+	(*ListPeersResponse)(nil),      // 57: smeshery.v1.ListPeersResponse
+	(*Peer)(nil),                   // 58: smeshery.v1.Peer
+	nil,                            // 59: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 60: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 61: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	54,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	60,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	10,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	11,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	11,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
@@ -5165,29 +5625,29 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	9,   // 11: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
 	6,   // 12: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
 	5,   // 13: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	55,  // 14: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	55,  // 15: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	55,  // 16: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	61,  // 14: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	61,  // 15: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	61,  // 16: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
 	31,  // 17: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
 	33,  // 18: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	54,  // 19: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	55,  // 20: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	60,  // 19: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	61,  // 20: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
 	0,   // 21: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	54,  // 22: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	54,  // 23: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	60,  // 22: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	60,  // 23: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
 	11,  // 24: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
-	54,  // 25: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	60,  // 25: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
 	14,  // 26: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
 	15,  // 27: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
 	0,   // 28: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	54,  // 29: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	60,  // 29: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
 	16,  // 30: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
 	18,  // 31: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	54,  // 32: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	60,  // 32: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
 	26,  // 33: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
 	26,  // 34: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
 	0,   // 35: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	54,  // 36: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	60,  // 36: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
 	33,  // 37: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
 	15,  // 38: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
 	21,  // 39: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
@@ -5200,10 +5660,10 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	32,  // 46: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
 	1,   // 47: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
 	30,  // 48: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	54,  // 49: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	54,  // 50: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	54,  // 51: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	54,  // 52: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	60,  // 49: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	60,  // 50: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	60,  // 51: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	60,  // 52: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
 	26,  // 53: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
 	38,  // 54: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
 	37,  // 55: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
@@ -5211,14 +5671,14 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	39,  // 57: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
 	21,  // 58: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
 	36,  // 59: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	54,  // 60: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	55,  // 61: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	55,  // 62: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	60,  // 60: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	61,  // 61: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	61,  // 62: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
 	38,  // 63: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
 	15,  // 64: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
 	0,   // 65: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	54,  // 66: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	54,  // 67: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	60,  // 66: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	60,  // 67: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
 	45,  // 68: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
 	45,  // 69: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
 	46,  // 70: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
@@ -5227,44 +5687,52 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	43,  // 73: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
 	42,  // 74: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
 	17,  // 75: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	54,  // 76: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
-	54,  // 77: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
-	54,  // 78: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	54,  // 79: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	60,  // 76: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
+	60,  // 77: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
+	60,  // 78: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	60,  // 79: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
 	33,  // 80: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	54,  // 81: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	54,  // 82: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	54,  // 83: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	53,  // 84: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	60,  // 81: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	60,  // 82: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	60,  // 83: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	59,  // 84: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
 	33,  // 85: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
 	48,  // 86: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
 	33,  // 87: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
 	17,  // 88: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	54,  // 89: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	60,  // 89: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
 	49,  // 90: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
 	31,  // 91: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	54,  // 92: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	55,  // 93: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	60,  // 92: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	61,  // 93: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
 	52,  // 94: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	2,   // 95: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 96: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	22,  // 97: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	24,  // 98: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	34,  // 99: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	40,  // 100: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	50,  // 101: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	4,   // 102: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 103: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	23,  // 104: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	25,  // 105: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	35,  // 106: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	41,  // 107: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	51,  // 108: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	102, // [102:109] is the sub-list for method output_type
-	95,  // [95:102] is the sub-list for method input_type
-	95,  // [95:95] is the sub-list for extension type_name
-	95,  // [95:95] is the sub-list for extension extendee
-	0,   // [0:95] is the sub-list for field type_name
+	55,  // 95: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	60,  // 96: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	58,  // 97: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	61,  // 98: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	2,   // 99: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 100: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	22,  // 101: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	24,  // 102: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	34,  // 103: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	40,  // 104: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	50,  // 105: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	53,  // 106: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	56,  // 107: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 108: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 109: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	23,  // 110: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	25,  // 111: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	35,  // 112: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	41,  // 113: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	51,  // 114: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	54,  // 115: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	57,  // 116: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	108, // [108:117] is the sub-list for method output_type
+	99,  // [99:108] is the sub-list for method input_type
+	99,  // [99:99] is the sub-list for extension type_name
+	99,  // [99:99] is the sub-list for extension extendee
+	0,   // [0:99] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -5274,13 +5742,14 @@ func file_smeshery_v1_node_proto_init() {
 	}
 	file_smeshery_v1_node_proto_msgTypes[7].OneofWrappers = []any{}
 	file_smeshery_v1_node_proto_msgTypes[12].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[51].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   52,
+			NumMessages:   58,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

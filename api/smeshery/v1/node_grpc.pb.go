@@ -5,7 +5,7 @@
 // source: smeshery/v1/node.proto
 
 // Smeshery's API for operators. Ids are hexadecimal, addresses bech32, amounts in smidge. A time that
-// is unknown is not set.
+// is unknown is not set. Where a request names an identity by its id, the first eight digits or more are enough.
 
 package smesheryv1
 
@@ -29,6 +29,8 @@ const (
 	NodeService_GetIdentity_FullMethodName     = "/smeshery.v1.NodeService/GetIdentity"
 	NodeService_GetWork_FullMethodName         = "/smeshery.v1.NodeService/GetWork"
 	NodeService_ListCoinbases_FullMethodName   = "/smeshery.v1.NodeService/ListCoinbases"
+	NodeService_ExportRewards_FullMethodName   = "/smeshery.v1.NodeService/ExportRewards"
+	NodeService_ListPeers_FullMethodName       = "/smeshery.v1.NodeService/ListPeers"
 )
 
 // NodeServiceClient is the client API for NodeService service.
@@ -55,6 +57,10 @@ type NodeServiceClient interface {
 	GetWork(ctx context.Context, in *GetWorkRequest, opts ...grpc.CallOption) (*Work, error)
 	// ListCoinbases returns the accounts that the node's identities earn for, the node's own first.
 	ListCoinbases(ctx context.Context, in *ListCoinbasesRequest, opts ...grpc.CallOption) (*ListCoinbasesResponse, error)
+	// ExportRewards sends rewards in the order of their layers, and then ends. After an error, rewards are missing.
+	ExportRewards(ctx context.Context, in *ExportRewardsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PaidRewards], error)
+	// ListPeers returns the node's own addresses, and the peers that it is connected to.
+	ListPeers(ctx context.Context, in *ListPeersRequest, opts ...grpc.CallOption) (*ListPeersResponse, error)
 }
 
 type nodeServiceClient struct {
@@ -153,6 +159,35 @@ func (c *nodeServiceClient) ListCoinbases(ctx context.Context, in *ListCoinbases
 	return out, nil
 }
 
+func (c *nodeServiceClient) ExportRewards(ctx context.Context, in *ExportRewardsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PaidRewards], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &NodeService_ServiceDesc.Streams[2], NodeService_ExportRewards_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[ExportRewardsRequest, PaidRewards]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type NodeService_ExportRewardsClient = grpc.ServerStreamingClient[PaidRewards]
+
+func (c *nodeServiceClient) ListPeers(ctx context.Context, in *ListPeersRequest, opts ...grpc.CallOption) (*ListPeersResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListPeersResponse)
+	err := c.cc.Invoke(ctx, NodeService_ListPeers_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // NodeServiceServer is the server API for NodeService service.
 // All implementations must embed UnimplementedNodeServiceServer
 // for forward compatibility.
@@ -177,6 +212,10 @@ type NodeServiceServer interface {
 	GetWork(context.Context, *GetWorkRequest) (*Work, error)
 	// ListCoinbases returns the accounts that the node's identities earn for, the node's own first.
 	ListCoinbases(context.Context, *ListCoinbasesRequest) (*ListCoinbasesResponse, error)
+	// ExportRewards sends rewards in the order of their layers, and then ends. After an error, rewards are missing.
+	ExportRewards(*ExportRewardsRequest, grpc.ServerStreamingServer[PaidRewards]) error
+	// ListPeers returns the node's own addresses, and the peers that it is connected to.
+	ListPeers(context.Context, *ListPeersRequest) (*ListPeersResponse, error)
 	mustEmbedUnimplementedNodeServiceServer()
 }
 
@@ -207,6 +246,12 @@ func (UnimplementedNodeServiceServer) GetWork(context.Context, *GetWorkRequest) 
 }
 func (UnimplementedNodeServiceServer) ListCoinbases(context.Context, *ListCoinbasesRequest) (*ListCoinbasesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListCoinbases not implemented")
+}
+func (UnimplementedNodeServiceServer) ExportRewards(*ExportRewardsRequest, grpc.ServerStreamingServer[PaidRewards]) error {
+	return status.Error(codes.Unimplemented, "method ExportRewards not implemented")
+}
+func (UnimplementedNodeServiceServer) ListPeers(context.Context, *ListPeersRequest) (*ListPeersResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListPeers not implemented")
 }
 func (UnimplementedNodeServiceServer) mustEmbedUnimplementedNodeServiceServer() {}
 func (UnimplementedNodeServiceServer) testEmbeddedByValue()                     {}
@@ -341,6 +386,35 @@ func _NodeService_ListCoinbases_Handler(srv interface{}, ctx context.Context, de
 	return interceptor(ctx, in, info, handler)
 }
 
+func _NodeService_ExportRewards_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(ExportRewardsRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(NodeServiceServer).ExportRewards(m, &grpc.GenericServerStream[ExportRewardsRequest, PaidRewards]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type NodeService_ExportRewardsServer = grpc.ServerStreamingServer[PaidRewards]
+
+func _NodeService_ListPeers_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListPeersRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(NodeServiceServer).ListPeers(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: NodeService_ListPeers_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(NodeServiceServer).ListPeers(ctx, req.(*ListPeersRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // NodeService_ServiceDesc is the grpc.ServiceDesc for NodeService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -368,6 +442,10 @@ var NodeService_ServiceDesc = grpc.ServiceDesc{
 			MethodName: "ListCoinbases",
 			Handler:    _NodeService_ListCoinbases_Handler,
 		},
+		{
+			MethodName: "ListPeers",
+			Handler:    _NodeService_ListPeers_Handler,
+		},
 	},
 	Streams: []grpc.StreamDesc{
 		{
@@ -378,6 +456,11 @@ var NodeService_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "WatchIdentities",
 			Handler:       _NodeService_WatchIdentities_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "ExportRewards",
+			Handler:       _NodeService_ExportRewards_Handler,
 			ServerStreams: true,
 		},
 	},

@@ -21,3 +21,13 @@ func (s *Signing) Text() string {
 		return name + " (" + s.Reason + ")"
 	}
 }
+
+// SigningText returns what the node signs for an identity. An identity whose last ATX is lost is halted although its
+// key is active: it still signs ballots, but no ATX. The word "active" would contradict its state.
+func (x *Identity) SigningText() string {
+	isActive := x.GetSigning().GetState() == SigningState_SIGNING_STATE_ACTIVE
+	if isActive && x.GetState() == IdentityState_halted {
+		return "no ATX (chain broken)"
+	}
+	return x.GetSigning().Text()
+}

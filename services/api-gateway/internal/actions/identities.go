@@ -37,7 +37,12 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 	if err != nil {
 		return nil, err
 	}
-	return s.runAndRefresh(ctx, describeAddition(r, names), s.addAll(r, names, coinbase))
+	action, err := s.runAndRefresh(ctx, describeAddition(r, names), s.addAll(r, names, coinbase))
+	if err != nil {
+		return nil, err
+	}
+	action.Created = names
+	return action, nil
 }
 
 // addAll returns the function that adds the identities of a request.

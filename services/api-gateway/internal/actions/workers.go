@@ -27,7 +27,8 @@ func (s *Server) InviteWorker(ctx context.Context, r *pb.InviteWorkerRequest) (*
 		if err != nil {
 			return err
 		}
-		change.Command = fmt.Sprintf("smeshery storage-worker %s --token %s", invitation.Address, invitation.Token)
+		change.Command = fmt.Sprintf("smeshery run storage-worker %s --token %s",
+			invitation.Address, invitation.Token)
 		change.Effects = []string{fmt.Sprintf("The token works once, until %s. Run this command on the new machine.",
 			invitation.Expires.UTC().Format(time.RFC3339))}
 		return nil

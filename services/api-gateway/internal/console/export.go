@@ -116,25 +116,13 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 	} else {
 		f.Coinbase = r.address("account", c.Node)[:]
 	}
-	s.header = []string{"time", "layer", "epoch", "identity", "coinbase", "total_smh", "subsidy_smh"}
+	s.header = pb.RewardColumns()
 	if r.parseErr != nil {
 		return r.parseErr
 	}
-	for {
-		rows, err := state.ListRewards(r.Context(), c.Node.DB, f, state.Page{Limit: exportRows})
-		if err != nil {
-			return err
-		}
-		err = s.write(store.Column(rows, func(p *wire.Reward) []string {
-			return cells(c.startOf(p.Layer), p.Layer, c.Node.Network.Epoch(p.Layer), hexOf(p.SmesherID),
-				c.Node.Text(p.Coinbase), decimal(p.TotalReward), decimal(p.LayerReward))
-		}))
-		if err != nil || len(rows) < exportRows {
-			return err
-		}
-		f.After = &rows[len(rows)-1]
-		f.Layers.From = f.After.Layer
-	}
+	return state.ExportRewards(r.Context(), c.Node.DB, f, func(page []wire.Reward) error {
+		return s.write(store.Column(page, func(paid *wire.Reward) []string { return c.Node.PaidReward(paid).Cells() }))
+	})
 }
 
 // exportTransactions writes all executed transactions of an account.

@@ -2,12 +2,13 @@ package monitor
 
 import (
 	"path"
-	"slices"
 	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
@@ -17,22 +18,18 @@ const (
 	maxPatternLength = 100
 )
 
-// Find returns the identity with an id or with the name of a key file, or NotFound. The name may lack ".key".
+// Find returns the identity with an id or with the name of a key file, or NotFound. The name may lack ".key", and the
+// id may be shortened. An id that fits several identities is an InvalidArgument.
 func (v *FarmView) Find(text string) (*activation.IdentityStep, error) {
-	if text == "" {
+	position, found, err := v.newIdentityIndex().lookUp(text)
+	switch {
+	case err != nil:
+		return nil, err
+	case !found:
 		return nil, identityNotFound(text)
 	}
-	id := normalizeID(text)
-	names := []string{text, text + ".key"}
-	for i, identity := range v.identities {
-		if identity.Id == id || slices.Contains(names, identity.Name) {
-			return &v.rows.steps[i], nil
-		}
-	}
-	return nil, identityNotFound(text)
+	return &v.rows.steps[position], nil
 }
-
-func normalizeID(text string) string { return strings.TrimPrefix(strings.ToLower(text), "0x") }
 
 func identityNotFound(text string) error {
 	return status.Errorf(codes.NotFound,
@@ -45,12 +42,16 @@ func (v *FarmView) FindAll(texts []string) ([]*activation.IdentityStep, error) {
 	if len(texts) == 0 {
 		return nil, status.Error(codes.InvalidArgument, "identities is empty; * selects all")
 	}
-	positions := v.positionsByNameAndID()
+	index := v.newIdentityIndex()
 	selected := make([]bool, len(v.identities))
 	patterns := 0
 	for _, text := range texts {
-		if i, ok := lookUpAny(positions, text, text+".key", normalizeID(text)); ok {
-			selected[i] = true
+		position, found, err := index.lookUp(text)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			selected[position] = true
 			continue
 		}
 		patterns++
@@ -70,24 +71,52 @@ func (v *FarmView) FindAll(texts []string) ([]*activation.IdentityStep, error) {
 	return found, nil
 }
 
-func (v *FarmView) positionsByNameAndID() map[string]int {
-	positions := make(map[string]int, 2*len(v.identities))
-	for i, identity := range v.identities {
-		positions[identity.Id] = i
-		if identity.Name != "" {
-			positions[identity.Name] = i
-		}
-	}
-	return positions
+// identityIndex has the positions of identities by their names, and by the first digits of their ids.
+type identityIndex struct {
+	identities []*pb.Identity
+	byName     map[string]int
+	byDigits   map[string][]int
 }
 
-func lookUpAny(positions map[string]int, keys ...string) (int, bool) {
-	for _, key := range keys {
-		if i, ok := positions[key]; ok {
-			return i, true
+func (v *FarmView) newIdentityIndex() identityIndex {
+	index := identityIndex{
+		identities: v.identities,
+		byName:     make(map[string]int, len(v.identities)),
+		byDigits:   make(map[string][]int, len(v.identities)),
+	}
+	for position, identity := range v.identities {
+		if identity.Name != "" {
+			index.byName[identity.Name] = position
+		}
+		digits := identity.Id[:keyfile.MinIDDigits]
+		index.byDigits[digits] = append(index.byDigits[digits], position)
+	}
+	return index
+}
+
+// lookUp prefers a name to an id, because a name can consist of hexadecimal digits.
+func (x identityIndex) lookUp(text string) (position int, found bool, _ error) {
+	for _, name := range []string{text, text + ".key"} {
+		if named, ok := x.byName[name]; ok {
+			return named, true, nil
 		}
 	}
-	return 0, false
+	id, isID := keyfile.ParseShortID(text)
+	if !isID {
+		return 0, false, nil
+	}
+	for _, candidate := range x.byDigits[id.Head[:keyfile.MinIDDigits]] {
+		if !id.Matches(x.identities[candidate].Id) {
+			continue
+		}
+		if found {
+			return 0, false, status.Errorf(codes.InvalidArgument,
+				"several identities have an id like %.80q; use the name of the key file, or the whole id", text)
+		}
+		position = candidate
+		found = true
+	}
+	return position, found, nil
 }
 
 // selectMatching selects the identities whose names match a pattern, with or without ".key".

@@ -27,9 +27,13 @@ func IsDraining(disk *activation.Disk) bool { return disk.Draining }
 // FindDisk returns the disk that an operator names, as WORKER:DISK or as DISK. Its Name is empty for a place at which
 // no disk has been mounted yet. Of several disks at that place it returns the first that a choice accepts.
 func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*activation.Disk, error) {
+	// The node's own disks are listed without a worker. Such a place means that disk, even if others have its name.
 	found := v.selectDisks(func(disk *activation.Disk) bool {
-		return slices.Contains([]string{disk.Place.String(), placeOf(disk), disk.Place.Disk}, text)
+		return disk.Place.String() == text || placeOf(disk) == text
 	})
+	if len(found) == 0 {
+		found = v.selectDisks(func(disk *activation.Disk) bool { return disk.Place.Disk == text })
+	}
 	if len(found) == 0 {
 		return nil, diskNotFound(text)
 	}

@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -95,8 +96,14 @@ type identityFilter struct{ query, state, placement string }
 
 func (f identityFilter) matches(identity *pb.Identity) bool {
 	place := contract.Place{Worker: identity.Storage.GetStorageWorker(), Disk: identity.Storage.GetDisk()}
+	if place.Disk != "" { // the API has no name for the node's own worker, but commands do
+		place.Worker = cmp.Or(place.Worker, contract.SoleProcess)
+	}
 	if !f.matchesState(identity) || !place.Matches(f.placement) {
 		return false
+	}
+	if id, isID := keyfile.ParseShortID(f.query); isID && id.Matches(identity.Id) {
+		return true
 	}
 	return strings.HasPrefix(identity.Id, f.query) || strings.Contains(strings.ToLower(identity.Name), f.query)
 }

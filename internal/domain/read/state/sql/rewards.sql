@@ -79,3 +79,20 @@ FROM activation.steps AS s, LATERAL (
 	ORDER BY layer DESC
 	LIMIT 1
 ) AS r
+
+-- name: rewards_of_identities
+-- OFFSET 0 makes the planner look up each identity in its index, instead of reading all rewards of these layers.
+SELECT r.layer, r.total_reward, r.layer_reward, r.coinbase, r.node_id
+FROM unnest($1::bytea[]) AS wanted (node_id), LATERAL (
+	SELECT layer, total_reward, layer_reward, coinbase, node_id
+	FROM state.rewards
+	WHERE substr(node_id, 1, 3) = substr(wanted.node_id, 1, 3) AND node_id = wanted.node_id
+		AND layer BETWEEN $2::bigint AND $3::bigint
+	OFFSET 0
+) AS r
+ORDER BY r.layer, r.coinbase, r.node_id
+
+-- name: local_identities
+SELECT node_id FROM activation.steps
+UNION
+SELECT node_id FROM activation.signing_records

@@ -1,0 +1,64 @@
+package monitor
+
+import (
+	"context"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+// ExportRewards implements NodeService.
+func (s Server) ExportRewards(r *pb.ExportRewardsRequest, stream grpc.ServerStreamingServer[pb.PaidRewards]) error {
+	if r.Coinbase != "" && len(r.Identities) > 0 {
+		return status.Error(codes.InvalidArgument, "expected either identities or a coinbase")
+	}
+	err := s.Monitor.exportRewards(stream.Context(), r, func(page []wire.Reward) error {
+		return stream.Send(&pb.PaidRewards{Rewards: store.Column(page, s.Monitor.node.PaidReward)})
+	})
+	return node.Failed(err)
+}
+
+func (m *Monitor) exportRewards(ctx context.Context, r *pb.ExportRewardsRequest, send func([]wire.Reward) error) error {
+	applied, _, err := state.LastApplied(ctx, m.node.DB)
+	if err != nil {
+		return err
+	}
+	layers := state.Range{From: wire.LayerID(r.FromLayer), To: applied}
+	if r.ToLayer != nil {
+		layers.To = min(applied, wire.LayerID(r.GetToLayer()))
+	}
+	if r.Coinbase != "" {
+		coinbase, err := m.node.Address(r.Coinbase)
+		if err != nil {
+			return status.Errorf(codes.InvalidArgument, "coinbase: %v", err)
+		}
+		return state.ExportRewards(ctx, m.node.DB, state.RewardFilter{Layers: layers, Coinbase: coinbase[:]}, send)
+	}
+	ids, err := m.earners(ctx, r.Identities)
+	if err != nil {
+		return err
+	}
+	return state.ExportRewardsOf(ctx, m.node.DB, ids, layers, send)
+}
+
+// earners returns the ids of the named identities. Without names it also returns the identities that have left the
+// node, because an export must have the rewards that they earned before.
+func (m *Monitor) earners(ctx context.Context, names []string) ([]wire.NodeID, error) {
+	if len(names) == 0 {
+		return state.LocalIdentities(ctx, m.node.DB)
+	}
+	snapshot, err := requireDatabase(m.Recent(ctx))
+	if err != nil {
+		return nil, err
+	}
+	found, err := snapshot.FindAll(names)
+	return store.Column(found, func(step **activation.IdentityStep) wire.NodeID { return (*step).Node }), err
+}
