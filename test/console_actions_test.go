@@ -49,9 +49,6 @@ func TestConsole_Actions(t *testing.T) {
 }
 
 func (o *operated) node(args ...string) (string, error) {
-	if args[0] != "identity" {
-		args = slices.Insert(args, 0, "node")
-	}
 	out, err := harness.Command(o.t, append(args, "--api", o.private, "--data-dir", o.Dir)...).CombinedOutput()
 	return string(out), err
 }
@@ -119,10 +116,10 @@ func (o *operated) changeCoinbases() {
 		address.Text("standalone", wire.Address{4: 0x91, 14: 0x3c, 23: 2})
 	o.submit("coinbase", "coinbase", all)
 	o.b.shows("#done", all)
-	o.prints("done: ", "coinbase", own, "rack-0001")
+	o.prints("done: ", "reward", "set-coinbase", own, "rack-0001")
 	o.prints(own, "identity", "info", "rack-0001")
 	o.prints(all, "identity", "info", "rack-0002")
-	o.prints(own, "coinbases")
+	o.prints(own, "reward", "summary")
 }
 
 // repairData finds a wrong label, and has its file made again.
@@ -133,7 +130,7 @@ func (o *operated) repairData() {
 		"postdata_0.bin")
 	o.submit("initialize", "identity", "rack-0001")
 	o.b.shows("#failure", "it is complete")
-	o.prints("it is complete", "audit")
+	o.prints("it is complete", "node", "audit")
 
 	labels, err := os.OpenFile(file, os.O_WRONLY, 0)
 	require.NoError(o.t, err)
@@ -152,7 +149,7 @@ func (o *operated) repairData() {
 	o.b.until(`/Initialize\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("done: ", "identity", "check-data", "rack-0001", "--percent", "100")
 	o.b.until(`/Check data\s+rack-0001.key\s+done/.test(tasks.innerText)`)
-	o.prints("[CPU]", "work")
+	o.prints("[CPU]", "worker", "tasks")
 }
 
 func (o *operated) setLogLevel() {
@@ -176,7 +173,7 @@ func (o *operated) stopAndStart() {
 	o.b.shows("#done", "Start smeshing")
 	o.prints("identities: 0", "identity", "list", "--state", "stopped")
 	o.b.shows("#audit", "operator (API, 127.0.0.1)")
-	o.prints("operator (console, 127.0.0.1)", "audit")
+	o.prints("operator (console, 127.0.0.1)", "node", "audit")
 	o.b.inspect("actions")
 }
 

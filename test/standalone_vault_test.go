@@ -24,7 +24,7 @@ func TestWallet_DrainsAVaultAndPaysAsOftenAsItSays(t *testing.T) {
 	var keys []string
 	for _, holder := range []string{"ada", "bob", "eve"} {
 		harness.Stdout(t, "wallet", "create", "--file", in(holder), "--password-file", os.DevNull)
-		shown := harness.Stdout(t, "wallet", "show", "--full", "--file", in(holder))
+		shown := harness.Stdout(t, "wallet", "show", "--file", in(holder))
 		keys = append(keys, regexp.MustCompile(`[0-9a-f]{64}`).FindString(shown))
 	}
 	harness.Stdout(t, "network", "create", "--name", "demo", "--preset", "fastnet", "--hrp", "standalone", "--yes",
@@ -59,7 +59,7 @@ func TestWallet_DrainsAVaultAndPaysAsOftenAsItSays(t *testing.T) {
 	ada := strings.TrimSpace(harness.Stdout(t, as("ada", "address")...))
 	senders, paid := make([]*exec.Cmd, 4), 0
 	for i := range senders {
-		senders[i] = harness.Command(t, as("bob", "send", ada, "1")...)
+		senders[i] = harness.Command(t, as("bob", "send", ada, "1smidge")...)
 		require.NoError(t, senders[i].Start())
 	}
 	for _, sender := range senders {

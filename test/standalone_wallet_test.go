@@ -34,12 +34,12 @@ func TestWallet_SpawnAndSend(t *testing.T) {
 	payee := strings.TrimSpace(harness.Stdout(t, "wallet", "address", "--file", w.file, "--password-file", w.password,
 		"--account", "1", "--hrp", "standalone"))
 	require.NotEqual(t, payer, payee)
-	harness.RequireRefusal(t, []string{"wallet", "send", payee, "1", "--data-dir", s.Dir, "--api", w.api},
+	harness.RequireRefusal(t, []string{"wallet", "send", payee, "1smidge", "--data-dir", s.Dir, "--api", w.api},
 		"spawn the account first")
 
 	const amount, price = 1_234_567_891, 3
 	spawn := w.transact("spawn")
-	send := w.transact("send", payee, strconv.Itoa(amount), "--gas-price", strconv.Itoa(price))
+	send := w.transact("send", payee, strconv.Itoa(amount)+"smidge", "--gas-price", strconv.Itoa(price))
 	spawned, sent := transactionOf(t, s, spawn), transactionOf(t, s, send)
 	spawned.check(t, s, payer, 1)
 	sent.check(t, s, payer, price)
@@ -65,7 +65,21 @@ func TestWallet_SpawnAndSend(t *testing.T) {
 		}
 		return len(earners) == len(names)
 	}, time.Minute, 200*time.Millisecond, "an identity whose first proof was slow begins an epoch later")
+	checkRewardExport(t, s)
 	checkExport(t, s, names[1])
+}
+
+// checkRewardExport compares the CSV of some layers with the rewards that Spacemesh's API lists.
+func checkRewardExport(t *testing.T, s *harness.Node) {
+	t.Helper()
+	last := s.Status().Applied
+	text := harness.Stdout(t, "reward", "export", "--to", fmt.Sprint("layer:", last), "--data-dir", s.Dir)
+	paid := s.Rewards(0, last)
+	require.Equal(t, len(paid), strings.Count(text, "\n")-1)
+	for _, r := range paid {
+		amount := strings.TrimSuffix(rewards.Coins(uint64(r.Total)), " SMH")
+		require.Regexp(t, fmt.Sprintf(`Z,%d,\d+,%x,%s,%s,`, r.Layer, r.Smesher, r.Coinbase, amount), text)
+	}
 }
 
 // checkExport exports an identity of a running node, and imports it into the stopped one. In between nothing is
@@ -164,7 +178,8 @@ func newWallets(t *testing.T) *wallets {
 	return w
 }
 
-var transacted = regexp.MustCompile(`^transaction ([0-9a-f]{64})\nexecuted in layer \d+, fee 0\.\d+ SMH\n$`)
+var transacted = regexp.MustCompile(
+	`(?m)^fee +at most 0\.\d+ SMH, .*\ntransaction ([0-9a-f]{64})\nexecuted in layer \d+, fee 0\.\d+ SMH\n$`)
 
 // transact sends a transaction of the coinbase's account and waits until it is executed.
 func (w *wallets) transact(args ...string) []byte {

@@ -54,11 +54,11 @@ func run(ctx context.Context, ui *terminal.UI, args []string) int {
 // execute returns the command that has run, and its result.
 func execute(ctx context.Context, ui *terminal.UI, args []string) (*cobra.Command, error) {
 	root := rootCommand(ui)
-	args, err := withRunCommand(root, withTwoDashes(root, args))
+	args, err := withRunCommand(root, args)
 	if err != nil {
 		return root, err
 	}
-	root.SetArgs(args)
+	root.SetArgs(withTwoDashes(root, withPresentName(ui, args)))
 
 	return root.ExecuteContextC(ctx)
 }

@@ -1,5 +1,6 @@
 // Package cli is the command line of smeshery. It joins the commands to one tree, prints their help pages with the
-// examples of examples.txt, and accepts the command lines of go-spacemesh, postcli and post-service.
+// examples of examples.txt, and accepts the command lines of go-spacemesh, postcli and post-service. A command is a
+// noun and a verb (ADR 0098). The table in former.go translates the names of release 0.2.0 before the tree sees them.
 //
 // Each group of commands has a package whose name ends with cmd. No group imports another. They share these packages:
 //
@@ -11,7 +12,8 @@
 //	render       the replies of a node as text
 //	database     the Postgres of a stopped node
 //	hardware     the cores, GPUs and RandomX of this machine
-//	liveview     the live view of a node
+//	liveview     the live views, and --watch
+//	completion   the names of identities, disks and workers for shells
 //	coins        the transactions of wallets
 //
 // Tests that run a whole command line are in this package, because each test program that links a node takes seconds.

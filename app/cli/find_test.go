@@ -43,10 +43,10 @@ func TestCommands_RefuseTheNodeOfAnotherNetwork_Integration(t *testing.T) {
 	dir := emptyMachine(t) + "/spacemesh"
 	own, other := member(t, dir, "mainnet", "a"), member(t, t.TempDir(), "mainnet", "b")
 	for _, command := range []func(int, ...string) string{commandsOf(t), commandsOf(t, "-d", dir)} {
-		for _, args := range [][]string{{"wallet", "send", "a", "1"}, {"node", "status"}, {"migrate"}} {
+		for _, args := range [][]string{{"wallet", "send", "a", "1SMH"}, {"status"}, {"node", "migrate"}} {
 			require.Contains(t, command(exitError, append(args, "-c", other)...), `"b", but the network of`)
 		}
-		require.Contains(t, command(exitError, "node", "status", "-c", own), "no node is running in "+dir)
+		require.Contains(t, command(exitError, "status", "-c", own), "no node is running in "+dir)
 	}
 }
 
@@ -82,13 +82,13 @@ func TestStorageWorker_LeavesTheDirectoryOfGoSpacemesh(t *testing.T) {
 	old := emptyMachine(t) + "/spacemesh"
 	require.NoError(t, os.Mkdir(old, 0o700))
 	require.NoError(t, os.WriteFile(old+"/local.sql", nil, 0o600))
-	text := commandsOf(t)(exitError, "storage-worker", "127.0.0.1:1", "--disk", t.TempDir())
+	text := commandsOf(t)(exitError, "run", "storage-worker", "127.0.0.1:1", "--disk", t.TempDir())
 	require.Contains(t, text, "smeshery/storage-worker has no certificate")
 	require.Equal(t, []string{"local.sql"}, filesIn(t, old))
 }
 
 func TestStorageWorker_ExplainsTheEndOfTheSharedLogin(t *testing.T) {
-	text := commandsOf(t)(exitError, "storage-worker", "127.0.0.1:1", "--login", t.TempDir())
+	text := commandsOf(t)(exitError, "run", "storage-worker", "127.0.0.1:1", "--login", t.TempDir())
 	require.Contains(t, text, "smeshery worker invite NAME")
 }
 
@@ -102,7 +102,7 @@ func TestCommands_FindTheSameNode_Integration(t *testing.T) {
 	}
 	expect := func(text string, flags ...string) {
 		t.Helper()
-		for _, args := range [][]string{{"node", "status"}, {"wallet", "balance"}, {"identity", "initialize", "a"}} {
+		for _, args := range [][]string{{"status"}, {"wallet", "balance"}, {"identity", "initialize", "a"}} {
 			require.Contains(t, command(exitError, append(args, flags...)...), text)
 		}
 	}

@@ -18,9 +18,11 @@ var examples string
 
 func helpPage(c *cobra.Command) string {
 	usage := c.UseLine()
+	if command.IsParent(c) {
+		usage += " COMMAND"
+	}
 	end := ""
 	if c.HasAvailableSubCommands() {
-		usage += " COMMAND"
 		end = "\n" + c.CommandPath() + " COMMAND --help explains a command.\n"
 	}
 	page := command.Reflow(cmp.Or(c.Long, command.Sentence(c.Short))) + "\n" + command.Hanging("Usage: ", usage)

@@ -64,6 +64,31 @@ func TestHelp_EveryPageFitsAndHasValidExamples_Integration(t *testing.T) {
 	require.Less(t, strings.Count(commandsOf(t)(exitOK, "run", "--help"), "\n"), 60)
 }
 
+func TestHelp_HasAtMost16CommandsAtTheTop(t *testing.T) {
+	var visible []string
+	for _, c := range Commands(io.Discard).Commands() {
+		require.False(t, c.Hidden, c.Name())
+		if c.IsAvailableCommand() {
+			visible = append(visible, c.Name())
+		}
+	}
+	require.LessOrEqual(t, len(visible), 16, visible)
+	require.Subset(t, visible, []string{"status", "peers"})
+	page := commandsOf(t)(exitOK, "--help")
+	for _, name := range visible {
+		require.Regexp(t, `(?m)^  `+name+`  `, page)
+	}
+}
+
+// Such a pair is one typing mistake apart, and one of them may change what the other only shows.
+func TestNames_OfSiblingsDifferInMoreThanAPlural(t *testing.T) {
+	eachCommand(t, Commands(io.Discard), func(t *testing.T, c *cobra.Command) {
+		for _, sub := range c.Commands() {
+			require.Nil(t, subcommand(c, sub.Name()+"s"))
+		}
+	})
+}
+
 func TestFlags_HaveTheSameLettersEverywhere(t *testing.T) {
 	eachCommand(t, Commands(io.Discard), func(t *testing.T, c *cobra.Command) {
 		for name, letter := range map[string]string{"data-dir": "d", "config": "c", "output": "o"} {

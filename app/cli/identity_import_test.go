@@ -82,7 +82,7 @@ func TestIdentityImport_FromGoSpacemesh_Integration(t *testing.T) {
 		return out.String()
 	}
 
-	commandsOf(t, "--data-dir", dir)(exitOK, "migrate")
+	commandsOf(t, "--data-dir", dir)(exitOK, "node", "migrate")
 	before := filesIn(t, dir)
 	text := identity(exitOK, "import", old, "--post-dir", postDir, "--dry-run")
 	require.Contains(t, text, "published in epoch 3 for epoch 4")
@@ -156,7 +156,7 @@ func TestIdentityImport_WritesNothingToADiskWithTheData_Integration(t *testing.T
 	dir := place(t)
 	params := prepared(t, dir)
 	command := commandsOf(t, "--data-dir", dir)
-	command(exitOK, "migrate")
+	command(exitOK, "node", "migrate")
 	old, _, postDir := formerNode(t, &params, keyfile.LocalName)
 	before := filesIn(t, postDir)
 	command(exitOK, "identity", "import", "--yes", old, "--post-dir", postDir, "--disk", postDir)
@@ -169,7 +169,7 @@ func TestIdentityImport_PostData_Integration(t *testing.T) {
 		t.Run(where, func(t *testing.T) {
 			dir := place(t)
 			params := prepared(t, dir)
-			commandsOf(t, "--data-dir", dir)(exitOK, "migrate")
+			commandsOf(t, "--data-dir", dir)(exitOK, "node", "migrate")
 			old, key, postDir := formerNode(t, &params, keyfile.LocalName)
 			out := new(output)
 			code := run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, []string{
@@ -193,7 +193,7 @@ func TestIdentityImport_PinsANewDirectory_Integration(t *testing.T) {
 	dir, params := place(t), network.Testnet()
 	old, _, _ := formerNode(t, &params, "local.key")
 	command := commandsOf(t, "--data-dir", dir)
-	command(exitOK, "migrate")
+	command(exitOK, "node", "migrate")
 	command(exitOK, "identity", "import", old, "--preset", "testnet", "--yes")
 	require.Contains(t, command(exitError, "config", "check", "--preset", "testnet", "--post-k1", "25"), "post-k1")
 }

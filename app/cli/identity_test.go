@@ -39,7 +39,7 @@ func TestIdentity_OfARunningAndAStoppedNode_Integration(t *testing.T) {
 	require.Regexp(t, `new.key +[0-9a-f]{10} +retired +retired \(exported\)`, command(exitOK, "identity", "list"))
 	require.Regexp(t, `state +retired`, command(exitOK, "identity", "info", "new"))
 	for _, args := range [][]string{
-		{"identity", "import", file, "--yes"}, {"identity", "resume", "--all", "--yes"}, {"migrate"},
+		{"identity", "import", file, "--yes"}, {"identity", "resume", "--all", "--yes"}, {"node", "migrate"},
 	} {
 		require.Contains(t, command(exitError, args...), "stop the node first")
 	}
@@ -97,8 +97,8 @@ func TestIdentity_NeitherMigratesNorJoinsARunningNode_Integration(t *testing.T) 
 	}
 	refused(`INSERT INTO activation.members (instance, identities, expires_at)
 		VALUES ('one', '', now() + interval '1 hour')`, "activation runs on this database (one)")
-	refused("DELETE FROM activation.members; DROP SCHEMA poet CASCADE", "run smeshery migrate")
-	command(exitOK, "migrate")
+	refused("DELETE FROM activation.members; DROP SCHEMA poet CASCADE", "run smeshery node migrate")
+	command(exitOK, "node", "migrate")
 	command(exitOK, "identity", "resume", "local", "--yes")
 }
 

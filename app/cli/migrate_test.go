@@ -43,7 +43,7 @@ func TestMigrate_RestoresACheckpointOnce(t *testing.T) {
 	url := storetest.URL(t)
 	for range 2 {
 		out := new(output)
-		args := []string{"migrate", "--database", url, "--config", file}
+		args := []string{"node", "migrate", "--database", url, "--config", file}
 		require.Equal(t, exitOK, run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, args), out)
 	}
 	genesis, _, err := state.ReadGenesis(t.Context(), storetest.Open(t, url, ""))
@@ -56,14 +56,15 @@ func TestMigrate_RestoresACheckpointOnce(t *testing.T) {
 func TestMigrate_AMistakeInARestoreLeavesNoDatabaseAndReplacesNone(t *testing.T) {
 	dir, dump := t.TempDir(), filepath.Join(t.TempDir(), "node.dump")
 	command := commandsOf(t, "--data-dir", dir)
-	require.Contains(t, command(exitError, "migrate", "--restore-dump", dump), "no such file")
+	require.Contains(t, command(exitError, "node", "migrate", "--restore-dump", dump), "no such file")
 	require.NoError(t, os.WriteFile(dump, []byte("not a dump"), 0o600))
-	require.Contains(t, command(exitError, "migrate", "--restore-dump", dump), "not appear to be a valid archive")
+	require.Contains(t, command(exitError, "node", "migrate", "--restore-dump", dump),
+		"not appear to be a valid archive")
 	command(exitOK, "identity", "create")
 	resume := []string{"identity", "resume", "--all", "--yes", "--config", member(t, t.TempDir(), "fastnet", "a")}
 	require.Contains(t, command(exitError, resume...), "has no database")
 	require.NoDirExists(t, filepath.Join(dir, "postgres"))
 
-	command(exitOK, "migrate")
-	require.Contains(t, command(exitError, "migrate", "--restore-dump", dump), "has a database")
+	command(exitOK, "node", "migrate")
+	require.Contains(t, command(exitError, "node", "migrate", "--restore-dump", dump), "has a database")
 }

@@ -32,7 +32,8 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 	account, key := address.Text("demo", wire.Address{9: 1}), strings.Repeat("ab", 32)
 	dir, out, code := create("--name demo --hrp demo --layer-duration 1m --layers-per-epoch 60 --unit-size 1MiB " +
 		"--test --min-units 1 --genesis-time 2100-01-02T03:04:05Z --host net.example --bootnodes 2 --certifier " +
-		"--poet name=late,phase-shift=10m --account " + account + "=1.5SMH --vault keys=" + key + ",amount=7,end=9")
+		"--poet name=late,phase-shift=10m --account " + account + "=1.5SMH --vault keys=" + key +
+		",amount=7smidge,end=9")
 	require.Zero(t, code, out)
 	require.Contains(t, out, "2.500000007 SMH in 2 accounts and 1 vault")
 	cfg := createdConfig(t, dir)
@@ -45,7 +46,9 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		"--name a --from-checkpoint=":                      "--from-checkpoint is empty",
 		"--name a --unit-size 100":                         "multiple of 16",
 		"--name a --genesis-time tomorrow":                 "expected a time",
-		"--name a --vault amount=1,end=2":                  "keys= is missing",
+		"--name a --vault amount=1,end=2":                  "has no unit",
+		"--name a --account a=1":                           "has no unit",
+		"--name a --vault amount=1SMH,end=2":               "keys= is missing",
 		"--name a --poet name=b,phase=1h":                  `"phase" is unknown`,
 		"--name a --layers-per-epoch 12":                   "proofs do not fit the gap",
 		"--name a --preset standalone":                     "no other members",

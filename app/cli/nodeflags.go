@@ -2,7 +2,6 @@ package cli
 
 import (
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -72,5 +71,5 @@ func scanNodeFlags(args []string) (line nodeFlags) {
 }
 
 func isCommand(root *cobra.Command, word string) bool {
-	return slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == word })
+	return subcommand(root, word) != nil || subcommand(formerTree(), word) != nil
 }

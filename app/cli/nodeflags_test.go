@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
@@ -19,7 +20,7 @@ func commandOf(t *testing.T, args ...string) string {
 	root := Commands(io.Discard)
 	completed, err := withRunCommand(root, args)
 	require.NoError(t, err, args)
-	found, flags, err := root.Find(completed)
+	found, flags, err := root.Find(withTwoDashes(root, withPresentName(new(terminal.UI), completed)))
 	require.NoError(t, err, args)
 	require.NoError(t, found.ParseFlags(flags), args)
 	return found.CommandPath()
@@ -61,7 +62,7 @@ func TestGoSpacemesh_EveryFlagMayComeFirst(t *testing.T) {
 }
 
 func TestFlags_MayStillPrecedeACommand(t *testing.T) {
-	require.Equal(t, "smeshery node status", commandOf(t, "-d", "dir", "-o", "json", "node", "status"))
+	require.Equal(t, "smeshery status", commandOf(t, "-d", "dir", "-o", "json", "status"))
 	require.Equal(t, "smeshery config print", commandOf(t, "--preset=fastnet", "config", "print"))
 }
 

@@ -16,33 +16,24 @@ import (
 func Arguments(program string, args []string) []string {
 	switch strings.TrimSuffix(filepath.Base(program), ".exe") {
 	case postcmd.ServiceName, "service":
-		return append([]string{postcmd.ServiceName}, args...)
+		return append([]string{"run", postcmd.ServiceName}, args...)
 	case postcmd.PostcliName:
-		return append([]string{postcmd.PostcliName}, args...)
+		return append([]string{"post", postcmd.PostcliName}, args...)
 	}
 	return args
 }
 
 // withTwoDashes translates a command line of postcli, whose long flags have one dash. The command post with flags in
-// place of a subcommand becomes postcli. The lines of all other commands are returned as they are.
+// place of a subcommand becomes post postcli. The lines of all other commands are returned as they are.
 func withTwoDashes(root *cobra.Command, args []string) []string {
-	if len(args) < 2 {
+	const commandWords = 2
+	if len(args) < commandWords || args[0] != "post" {
 		return args
 	}
 	args = slices.Clone(args)
 	asksForHelp := args[1] == "-h" || args[1] == "--help"
-	lacksSubcommand := strings.HasPrefix(args[1], "-") && !asksForHelp
-	if args[0] == "post" && lacksSubcommand {
-		args[0] = postcmd.PostcliName
-	}
-	var commandWords int
-	switch args[0] {
-	case postcmd.PostcliName:
-		commandWords = 1
-	case "post":
-		commandWords = 2
-	default:
-		return args
+	if lacksSubcommand := strings.HasPrefix(args[1], "-") && !asksForHelp; lacksSubcommand {
+		args = slices.Insert(args, 1, postcmd.PostcliName)
 	}
 	if c, _, err := root.Find(args[:commandWords]); err == nil {
 		addSecondDashes(c.Flags(), args[commandWords:])

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/completion"
 	"github.com/smeshery/smeshery/app/cli/configcmd"
 	"github.com/smeshery/smeshery/app/cli/farmcmd"
 	"github.com/smeshery/smeshery/app/cli/identitycmd"
@@ -16,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/plancmd"
 	"github.com/smeshery/smeshery/app/cli/postcmd"
 	"github.com/smeshery/smeshery/app/cli/replaycmd"
+	"github.com/smeshery/smeshery/app/cli/rewardcmd"
 	"github.com/smeshery/smeshery/app/cli/runcmd"
 	"github.com/smeshery/smeshery/app/cli/servercmd"
 	"github.com/smeshery/smeshery/app/cli/snapshotcmd"
@@ -27,9 +29,10 @@ import (
 
 // Groups of commands in the help.
 const (
-	networks  = "Networks:"
-	accounts  = "Identities, coins and PoST data:"
-	operation = "Operation:"
+	running   = "Running a node or a network:"
+	observing = "Looking after a node:"
+	farming   = "Identities, disks and coins:"
+	other     = "Other commands:"
 )
 
 const rootText = `Smeshery runs Spacemesh identities.
@@ -57,24 +60,15 @@ func rootCommand(ui *terminal.UI) *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
+		{running, []*cobra.Command{runCommand(ui), runcmd.Standalone(ui), testnetcmd.New(ui), networkCommand(ui)}},
+		{observing, []*cobra.Command{nodecmd.Status(ui), nodecmd.Peers(ui), nodeCommand(ui), configCommand(ui)}},
 		{
-			networks, []*cobra.Command{
-				runcmd.Standalone(ui), runcmd.New(ui), networkcmd.New(ui), testnetcmd.New(ui), replaycmd.New(ui),
+			farming, []*cobra.Command{
+				identitycmd.New(ui), diskCommand(ui), farmcmd.Worker(ui), postcmd.New(ui, run), rewardcmd.New(ui),
+				walletcmd.New(ui),
 			},
 		},
-		{
-			accounts, []*cobra.Command{
-				walletcmd.New(ui), identitycmd.New(ui), farmcmd.Disk(ui), farmcmd.Worker(ui),
-				postcmd.New(ui, run), postcmd.Postcli(ui, run), postcmd.Service(ui),
-				servercmd.K2pow(ui), runcmd.StorageWorker(ui), servercmd.GPUWorker(ui), servercmd.Certifier(ui),
-			},
-		},
-		{
-			operation, []*cobra.Command{
-				nodecmd.New(ui), plancmd.New(ui), configcmd.New(ui), snapshotcmd.New(ui), migratecmd.New(ui),
-				servercmd.NATSAccounts(ui), servercmd.NATSServer(ui), waitcmd.New(ui), versionCommand(ui),
-			},
-		},
+		{other, []*cobra.Command{versionCommand(ui)}},
 	} {
 		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
 		for _, c := range g.commands {
@@ -82,8 +76,8 @@ func rootCommand(ui *terminal.UI) *cobra.Command {
 			root.AddCommand(c)
 		}
 	}
-	root.SetCompletionCommandGroupID(operation)
-	root.SetHelpCommandGroupID(operation)
+	root.SetCompletionCommandGroupID(other)
+	root.SetHelpCommandGroupID(other)
 	root.InitDefaultCompletionCmd()
 	root.InitDefaultHelpCmd()
 	for _, c := range root.Commands() {
@@ -95,5 +89,33 @@ func rootCommand(ui *terminal.UI) *cobra.Command {
 		}
 	}
 	command.AddOutputFlags(ui, root)
+	completion.Add(root)
 	return root
+}
+
+// withSubcommands adds the commands of other packages to a noun, because no group of commands imports another.
+func withSubcommands(noun *cobra.Command, commands ...*cobra.Command) *cobra.Command {
+	noun.AddCommand(commands...)
+	return noun
+}
+
+func runCommand(ui *terminal.UI) *cobra.Command {
+	return withSubcommands(runcmd.New(ui), runcmd.StorageWorker(ui), servercmd.GPUWorker(ui), postcmd.Service(ui),
+		servercmd.K2pow(ui), servercmd.Certifier(ui), servercmd.NATSServer(ui))
+}
+
+func networkCommand(ui *terminal.UI) *cobra.Command {
+	return withSubcommands(networkcmd.New(ui), replaycmd.New(ui))
+}
+
+func nodeCommand(ui *terminal.UI) *cobra.Command {
+	return withSubcommands(nodecmd.New(ui), migratecmd.New(ui), snapshotcmd.New(ui), waitcmd.New(ui))
+}
+
+func configCommand(ui *terminal.UI) *cobra.Command {
+	return withSubcommands(configcmd.New(ui), servercmd.Generate(ui))
+}
+
+func diskCommand(ui *terminal.UI) *cobra.Command {
+	return withSubcommands(farmcmd.Disk(ui), plancmd.New(ui))
 }

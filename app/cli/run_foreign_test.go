@@ -104,7 +104,7 @@ func TestRun_RefusesKeysOfGoSpacemesh_Integration(t *testing.T) {
 			require.Contains(t, command(exitError, args...),
 				"smeshery identity import "+old+" --data-dir "+old+"-smeshery --preset=testnet ")
 		}
-		for _, args := range [][]string{{"migrate"}, {"identity", "create"}, {"identity", "import", old}} {
+		for _, args := range [][]string{{"node", "migrate"}, {"identity", "create"}, {"identity", "import", old}} {
 			require.Contains(t, command(exitError, args...), old+" is the data directory of a go-spacemesh node")
 		}
 	}

@@ -16,7 +16,8 @@ import (
 func runWait(t *testing.T, code int, args ...string) string {
 	t.Helper()
 	out := new(output)
-	require.Equal(t, code, run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, append([]string{"wait"}, args...)),
+	line := append([]string{"node", "wait"}, args...)
+	require.Equal(t, code, run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, line),
 		out)
 	return out.String()
 }

@@ -37,8 +37,11 @@ func TestAttach_ShowsTheUsageThatPrometheusHas(t *testing.T) {
 	require.NoError(t, err)
 	n, err := Attach(t.TempDir(), p.PublicFile(), prometheus.URL, []string{"a=127.0.0.1:1", "b=127.0.0.1:2"})
 	require.NoError(t, err)
-	require.Regexp(t, `(?m)^a\t.*\t300 MB\t42 s\nb\t.*\t-\t-$`, Table(n.Status(t.Context())))
+	all := n.Status(t.Context())
+	require.EqualValues(t, 300<<20, all[0].Memory)
+	require.InDelta(t, 41.7, all[0].CPU, 0.001)
+	require.Zero(t, all[1].Memory)
 
 	prometheus.Close()
-	require.Regexp(t, `(?m)^a\t.*\t-\t-$`, Table(n.Status(t.Context())))
+	require.Zero(t, n.Status(t.Context())[0].Memory)
 }

@@ -3,10 +3,7 @@ package testnet
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -40,6 +37,9 @@ type Status struct {
 	Rewarded uint32 `json:"rewarded"`
 	// Problems is how many the node reports.
 	Problems int `json:"problems"`
+	// Causes are those problems. Notices need no action, but mean that all is not well yet.
+	Causes  []*pb.Problem `json:"causes,omitempty"`
+	Notices []*pb.Problem `json:"notices,omitempty"`
 	// Separated: the node was separated from others by a partition.
 	Separated bool `json:"separated"`
 	// Differs: another node has another root after the same layer.
@@ -155,7 +155,11 @@ func (s *Status) read(ctx context.Context, conn *grpc.ClientConn) error {
 	s.Rewarded = now.Totals.GetLastRewardLayer()
 	s.Problems = len(now.Problems)
 	s.Identities = int(now.Totals.GetIdentities())
-	if slices.ContainsFunc(now.Problems, func(p *pb.Problem) bool { return p.Alert == problems.ServiceStarting.Name }) {
+	s.Causes = now.Problems
+	s.Notices = now.Notices
+	isStarting := func(p *pb.Problem) bool { return p.Alert == problems.ServiceStarting.Name }
+	// A start is a notice, and becomes a problem if it lasts too long.
+	if slices.ContainsFunc(now.Notices, isStarting) || slices.ContainsFunc(now.Problems, isStarting) {
 		return errStarting
 	}
 	return nil
@@ -172,44 +176,4 @@ func compare(all []Status) {
 			}
 		}
 	}
-}
-
-// Table returns a header and a row for each node, with tabs between the cells.
-func Table(all []Status) string {
-	w := new(strings.Builder)
-	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast "+
-		"reward\tproblems\tmemory\tCPU")
-	for _, s := range all {
-		applied := strconv.FormatUint(uint64(s.Applied), 10)
-		root := s.Root
-		switch {
-		case root == "" && s.Applied > 0: // go-spacemesh's status has none
-			root = "-"
-		case strings.Trim(root, "0") == "": // before the first layer with a state
-			applied = "-"
-			root = "-"
-		}
-		if len(root) > 10 {
-			root = root[:10]
-		}
-		if s.Differs {
-			root += " DIFFERS"
-		}
-		state := s.State
-		if s.Separated {
-			state += ", separated"
-		}
-		rewarded := "-"
-		if s.Rewarded > 0 {
-			rewarded = fmt.Sprint("layer ", s.Rewarded)
-		}
-		used := "-\t-" // the node is stopped, or was not scraped yet
-		if s.Memory > 0 {
-			used = fmt.Sprintf("%d MB\t%.0f s", s.Memory>>20, s.CPU)
-		}
-		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%d\t%t\t%d\t%.1f SMH\t%s\t%d\t%s\n",
-			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities,
-			float64(s.Balance)/coin, rewarded, s.Problems, used)
-	}
-	return w.String()
 }

@@ -107,7 +107,7 @@ func (s *site) describe() {
 // invite returns the token for a new machine.
 func (s *site) invite(name string) string {
 	words := strings.Fields(harness.Stdout(s.T, "worker", "invite", name, "--data-dir", s.node.Dir))
-	require.Equal(s, []string{"smeshery", "storage-worker", s.listener, "--token"}, words[:len(words)-1])
+	require.Equal(s, []string{"smeshery", "run", "storage-worker", s.listener, "--token"}, words[:len(words)-1])
 	return words[len(words)-1]
 }
 

@@ -2,37 +2,38 @@ package coins
 
 import (
 	"fmt"
-	"math"
 	"math/big"
-	"strconv"
 	"strings"
+
+	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
-// ParseAmount parses an amount in smidge, or in SMH with that suffix.
+// maxAmountLength is more than any valid amount has.
+const maxAmountLength = 40
+
+// ParseAmount parses an amount with its unit, which is SMH or smidge. It returns smidge. A number without a unit is
+// refused, because the two units differ by a factor of a billion.
 func ParseAmount(text string) (uint64, error) {
-	fail := fmt.Errorf("%q, expected an amount such as 1500000 or 1.5SMH", text)
-	if len(text) > 40 {
-		return 0, fail
+	invalid := fmt.Errorf("%q, expected an amount such as 1.5SMH or 1500000smidge", text)
+	if len(text) > maxAmountLength {
+		return 0, invalid
 	}
-	number, ok := strings.CutSuffix(strings.ToLower(text), "smh")
-	if !ok {
-		n, err := strconv.ParseUint(text, 10, 64)
-		if err != nil {
-			return 0, fail
-		}
-		return n, nil
+	unit := strings.TrimLeft(text, "0123456789.")
+	number, isNumber := new(big.Rat).SetString(strings.TrimSuffix(text, unit))
+	if !isNumber {
+		return 0, invalid
 	}
-	number = strings.TrimSpace(number)
-	if strings.Trim(number, "0123456789.") != "" {
-		return 0, fail
+	switch strings.ToLower(strings.TrimSpace(unit)) {
+	case "":
+		return 0, fmt.Errorf("the amount %s has no unit; write %[1]sSMH, or %[1]ssmidge for billionths of an SMH", text)
+	case "smh":
+		number.Mul(number, big.NewRat(rewards.SMH, 1))
+	case "smidge":
+	default:
+		return 0, invalid
 	}
-	r, ok := new(big.Rat).SetString(number)
-	if !ok {
-		return 0, fail
+	if !number.IsInt() || !number.Num().IsUint64() {
+		return 0, invalid
 	}
-	r.Mul(r, big.NewRat(1_000_000_000, 1))
-	if !r.IsInt() || r.Num().Cmp(new(big.Int).SetUint64(math.MaxUint64)) > 0 {
-		return 0, fail
-	}
-	return r.Num().Uint64(), nil
+	return number.Num().Uint64(), nil
 }

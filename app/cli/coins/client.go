@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/bits"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +16,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/address"
-	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -104,43 +103,60 @@ func (c *Client) Account(ctx context.Context, a wire.Address) (Account, error) {
 	return out, nil
 }
 
-// Spawn submits the transaction that spawns the account of a key.
-func (c *Client) Spawn(ctx context.Context, key signing.WalletKey, gasPrice uint64) (wire.TransactionID, error) {
+// Transaction is a transaction of a wallet's account that is not signed yet.
+type Transaction struct {
+	Cost
+	key      signing.WalletKey
+	unsigned []byte
+}
+
+// PlanSpawn returns the transaction that spawns the account of a key.
+func (c *Client) PlanSpawn(ctx context.Context, key signing.WalletKey, gasPrice uint64) (*Transaction, error) {
 	args := vm.WalletArgs{PublicKey: key.PublicKey()}
 	from, err := c.Account(ctx, vm.Principal(vm.Wallet, &args))
 	if err != nil {
-		return wire.TransactionID{}, err
+		return nil, err
 	}
 	if from.Spawned {
-		return wire.TransactionID{}, errors.New("the account is already spawned")
+		return nil, errors.New("the account is already spawned")
 	}
 	if from.Nonce != from.Executed { // a second spawn would fail, and cost its fee
-		return wire.TransactionID{}, errors.New("a spawn of the account already waits for a block")
+		return nil, errors.New("a spawn of the account already waits for a block")
 	}
-	raw := vm.SelfSpawn(vm.Wallet, &args, vm.Payload{Nonce: from.Nonce, GasPrice: gasPrice})
-	return c.submit(ctx, c.signed(key, raw), &from, 0, gasPrice)
+	unsigned := vm.SelfSpawn(vm.Wallet, &args, vm.Payload{Nonce: from.Nonce, GasPrice: gasPrice})
+	return c.withFee(&Transaction{Cost: Cost{GasPrice: gasPrice}, key: key, unsigned: unsigned}, &from)
 }
 
-// Send submits a transaction that sends amount smidge from the account of a key.
-func (c *Client) Send(
+// PlanSend returns the transaction that sends amount smidge from the account of a key.
+func (c *Client) PlanSend(
 	ctx context.Context, key signing.WalletKey, to wire.Address, amount, gasPrice uint64,
-) (wire.TransactionID, error) {
+) (*Transaction, error) {
 	from, err := c.Account(ctx, vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: key.PublicKey()}))
 	if err != nil {
-		return wire.TransactionID{}, err
+		return nil, err
 	}
 	if !from.Spawned {
-		return wire.TransactionID{}, errors.New("spawn the account first, with smeshery wallet spawn")
+		return nil, errors.New("spawn the account first, with smeshery wallet spawn")
 	}
-	raw := vm.Spend(from.Address, vm.SpendArgs{To: to, Amount: amount}, vm.Payload{
-		Nonce: from.Nonce, GasPrice: gasPrice,
-	})
-	return c.submit(ctx, c.signed(key, raw), &from, amount, gasPrice)
+	payload := vm.Payload{Nonce: from.Nonce, GasPrice: gasPrice}
+	unsigned := vm.Spend(from.Address, vm.SpendArgs{To: to, Amount: amount}, payload)
+	return c.withFee(&Transaction{Cost: Cost{Amount: amount, GasPrice: gasPrice}, key: key, unsigned: unsigned}, &from)
 }
 
-func (c *Client) signed(key signing.WalletKey, raw []byte) []byte {
-	signature := key.SignTransaction(c.Genesis[:], raw)
-	return append(raw, signature[:]...)
+// withFee sets the fee of a transaction. It fails if the account cannot pay.
+func (c *Client) withFee(tx *Transaction, from *Account) (_ *Transaction, err error) {
+	var blank wire.EdSignature
+	account := payer{template: vm.Wallet, args: &vm.WalletArgs{PublicKey: tx.key.PublicKey()}}
+	if tx.Fee, err = c.maxFee(account, slices.Concat(tx.unsigned, blank[:])); err != nil {
+		return nil, err
+	}
+	return tx, tx.coveredBy(from)
+}
+
+// Submit signs a transaction, and gives it to the node.
+func (c *Client) Submit(ctx context.Context, tx *Transaction) (wire.TransactionID, error) {
+	signature := tx.key.SignTransaction(c.Genesis[:], tx.unsigned)
+	return c.submitSigned(ctx, slices.Concat(tx.unsigned, signature[:]))
 }
 
 // ErrRepeated is returned if the node already has a transaction with the same content and nonce.
@@ -154,26 +170,9 @@ func uncertain(id wire.TransactionID, cause error) error {
 	return fmt.Errorf("%w; transaction %x %w", unwrapStatus(cause), id[:], ErrUncertain)
 }
 
-// submit submits a transaction, if the account has enough coins.
-func (c *Client) submit(
-	ctx context.Context, raw []byte, from *Account, amount, gasPrice uint64,
-) (id wire.TransactionID, err error) {
-	gas, err := c.txs.EstimateGas(ctx, &pb.EstimateGasRequest{Transaction: raw})
-	if err != nil {
-		return id, unwrapStatus(err)
-	}
-	// The network computes fees modulo 2^64, so an absurd price could cost little: refuse it here.
-	high, fee := bits.Mul64(gas.RecommendedMaxGas, gasPrice)
-	if high != 0 {
-		return id, fmt.Errorf("a gas price of %d is too high: the fee for %d units of gas exceeds 2^64 smidge",
-			gasPrice, gas.RecommendedMaxGas)
-	}
-	if from.Pending < fee || from.Pending-fee < amount {
-		return id, fmt.Errorf("insufficient funds: the account has %s, but %s and a fee of up to %s are required",
-			rewards.Coins(from.Pending), rewards.Coins(amount), rewards.Coins(fee))
-	}
-	id = wire.NewRawTx(raw).ID
-	_, err = c.txs.SubmitTransaction(ctx, &pb.SubmitTransactionRequest{Transaction: raw})
+func (c *Client) submitSigned(ctx context.Context, raw []byte) (wire.TransactionID, error) {
+	id := wire.NewRawTx(raw).ID
+	_, err := c.txs.SubmitTransaction(ctx, &pb.SubmitTransactionRequest{Transaction: raw})
 	switch s := status.Convert(err); {
 	case err == nil:
 		return id, nil

@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/coins"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -73,14 +74,6 @@ func (c *chain) ListAccounts(_ context.Context, r *pb.AccountRequest) (*pb.Accou
 		out.Projected = &pb.AccountState{Counter: s.Counter + 1, Balance: s.Balance}
 	}
 	return &pb.AccountList{Accounts: []*pb.Account{out}}, nil
-}
-
-func (c *chain) EstimateGas(_ context.Context, r *pb.EstimateGasRequest) (*pb.EstimateGasResponse, error) {
-	var tx vm.Transaction
-	if err := c.machine.Parse(&tx, r.Transaction, c); err != nil {
-		return nil, status.Error(codes.InvalidArgument, err.Error())
-	}
-	return &pb.EstimateGasResponse{RecommendedMaxGas: tx.Header.MaxGas}, nil
 }
 
 func (c *chain) SubmitTransaction(
@@ -151,16 +144,98 @@ func serve(t *testing.T, key signing.WalletKey, balance uint64) (*chain, *coins.
 	return c, client
 }
 
+func spawn(t *testing.T, client *coins.Client, key signing.WalletKey, gasPrice uint64) (wire.TransactionID, error) {
+	tx, err := client.PlanSpawn(t.Context(), key, gasPrice)
+	if err != nil {
+		return wire.TransactionID{}, err
+	}
+	return client.Submit(t.Context(), tx)
+}
+
+func send(
+	t *testing.T, client *coins.Client, key signing.WalletKey, to wire.Address, amount, gasPrice uint64,
+) (wire.TransactionID, error) {
+	tx, err := client.PlanSend(t.Context(), key, to, amount, gasPrice)
+	if err != nil {
+		return wire.TransactionID{}, err
+	}
+	return client.Submit(t.Context(), tx)
+}
+
+// lastFee returns what the network charges for the last transaction, and then forgets that transaction.
+func (c *chain) lastFee(t *testing.T) uint64 {
+	var tx vm.Transaction
+	require.NoError(t, c.machine.Parse(&tx, c.raw, c))
+	c.raw = nil
+	return tx.Header.Fee()
+}
+
+func TestCost_HasTheFeeThatTheNetworkCharges(t *testing.T) {
+	const price = 300
+	key := signing.NewWalletKey([32]byte{5})
+	c, client := serve(t, key, 1e12)
+	spawned := func(template vm.Template, args codec.Serializer) {
+		self := vm.Principal(template, args)
+		c.accounts[self] = wire.Account{
+			Address: self, Balance: 1e12, TemplateAddress: new(template.Address()), State: codec.MustEncode(args),
+		}
+	}
+	check := func(tx *coins.Transaction, err error) {
+		require.NoError(t, err)
+		_, err = client.Submit(t.Context(), tx)
+		require.NoError(t, err)
+		require.Equal(t, c.lastFee(t), tx.Fee)
+	}
+	check(client.PlanSpawn(t.Context(), key, price))
+	spawned(vm.Wallet, &vm.WalletArgs{PublicKey: key.PublicKey()})
+	check(client.PlanSend(t.Context(), key, wire.Address{23: 9}, 5, price))
+
+	second := signing.NewWalletKey([32]byte{6})
+	owner := &vm.MultisigArgs{Required: 2, Keys: []wire.NodeID{{7}, key.PublicKey(), second.PublicKey()}}
+	vault := &vm.VaultArgs{Owner: vm.Principal(vm.Vesting, owner), Total: 9, End: 1}
+	for _, a := range []wire.Address{vault.Owner, vm.Principal(vm.Vault, vault)} {
+		c.accounts[a] = wire.Account{Address: a, Balance: 1e12}
+	}
+	drain, err := client.PlanDrain(t.Context(), &coins.Vault{
+		Address: address.Text(hrp, vm.Principal(vm.Vault, vault)), Required: 2, Total: 9, End: 1,
+		Keys: []string{owner.Keys[0].String(), owner.Keys[1].String(), owner.Keys[2].String()},
+	}, vm.SpendArgs{Amount: 5}, price)
+	require.NoError(t, err)
+	require.Len(t, drain.Steps, 3)
+	drain.Sign(key)
+	drain.Sign(second)
+	var charged uint64
+	for _, step := range drain.Steps {
+		_, err := drain.Submit(t.Context(), step)
+		require.NoError(t, err, step.Name)
+		charged += c.lastFee(t)
+		spawned(vm.Vesting, owner)
+	}
+	require.Equal(t, coins.Cost{Amount: 5, Fee: charged, GasPrice: price}, drain.Cost)
+}
+
+func TestCost_Unusual(t *testing.T) {
+	for cost, why := range map[coins.Cost]string{
+		{Amount: 1, Fee: 36_218, GasPrice: 1}:              "",
+		{Amount: 1, Fee: 72_436, GasPrice: 2}:              "it is more than the amount",
+		{Fee: 200_864, GasPrice: 2}:                        "",
+		{Amount: 1e15, Fee: 10_000_000, GasPrice: 276}:     "",
+		{Amount: 1e15, Fee: 10_000_000 + 1, GasPrice: 277}: "it is more than 0.01 SMH",
+	} {
+		require.Equal(t, why, cost.Unusual(), cost)
+	}
+}
+
 func TestClient_SpawnThenSend(t *testing.T) {
 	key := signing.NewWalletKey([32]byte{5})
 	c, client := serve(t, key, 1_000_000)
-	_, err := client.Send(t.Context(), key, wire.Address{23: 9}, 5, 1)
+	_, err := send(t, client, key, wire.Address{23: 9}, 5, 1)
 	require.ErrorContains(t, err, "spawn the account first")
-	_, err = client.Spawn(t.Context(), key, 100)
+	_, err = spawn(t, client, key, 100)
 	require.ErrorContains(t, err, "a fee of up to")
-	id, err := client.Spawn(t.Context(), key, 1)
+	id, err := spawn(t, client, key, 1)
 	require.NoError(t, err)
-	_, err = client.Spawn(t.Context(), key, 1)
+	_, err = spawn(t, client, key, 1)
 	require.ErrorContains(t, err, "already waits")
 	r, err := client.Wait(t.Context(), id)
 	require.NoError(t, err)
@@ -171,17 +246,17 @@ func TestClient_SpawnThenSend(t *testing.T) {
 	c.accounts[self] = wire.Account{
 		Address: self, Balance: 1_000_000, NextNonce: 1, TemplateAddress: &template, State: public[:],
 	}
-	_, err = client.Spawn(t.Context(), key, 1)
+	_, err = spawn(t, client, key, 1)
 	require.ErrorContains(t, err, "already spawned")
-	_, err = client.Send(t.Context(), key, wire.Address{23: 9}, 1_000_000, 1)
+	_, err = send(t, client, key, wire.Address{23: 9}, 1_000_000, 1)
 	require.ErrorContains(t, err, "but 0.001 SMH and a fee")
-	_, err = client.Send(t.Context(), key, wire.Address{23: 9}, 700_000, 1)
+	_, err = send(t, client, key, wire.Address{23: 9}, 700_000, 1)
 	require.NoError(t, err)
 	var tx vm.Transaction
 	require.NoError(t, c.machine.Parse(&tx, c.raw, c))
 	require.EqualValues(t, 1, tx.Header.Nonce)
 	require.Equal(t, self, tx.Header.Principal)
-	_, err = client.Send(t.Context(), key, wire.Address{23: 9}, 700_000, 1)
+	_, err = send(t, client, key, wire.Address{23: 9}, 700_000, 1)
 	require.ErrorIs(t, err, coins.ErrRepeated)
 
 	c.dropped = true
@@ -225,12 +300,12 @@ func TestSend_FeeOverflow(t *testing.T) {
 		Address: self, Balance: 1_000_000, NextNonce: 1, TemplateAddress: &template, State: public[:],
 	}
 	var tx vm.Transaction
-	_, err := client.Send(t.Context(), key, wire.Address{23: 9}, 1, 1)
+	_, err := send(t, client, key, wire.Address{23: 9}, 1, 1)
 	require.NoError(t, err)
 	require.NoError(t, c.machine.Parse(&tx, c.raw, c))
 	c.raw = nil
 	// The smallest price whose fee wraps to next to nothing.
-	_, err = client.Send(t.Context(), key, wire.Address{23: 9}, 1, math.MaxUint64/tx.Header.MaxGas+1)
+	_, err = send(t, client, key, wire.Address{23: 9}, 1, math.MaxUint64/tx.Header.MaxGas+1)
 	require.ErrorContains(t, err, "is too high")
 	require.Nil(t, c.raw)
 }

@@ -5,6 +5,8 @@
 // belongs to an owner, an account of which several keys must sign. A Drain has the steps that take coins from a vault,
 // and collects the signatures for them.
 //
+// A transaction is first planned, and signed only after its Cost has been shown. The Cost never depends on the node.
+//
 // An Account has its Balance and its Executed nonce as of the last applied layer. Pending and Nonce are the same two
 // after the transactions that still wait for a block.
 package coins

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -57,10 +58,11 @@ func (v *Vault) arguments(hrp string) (*vm.MultisigArgs, *vm.VaultArgs, error) {
 // Each signer builds them from the same arguments, so only signatures are exchanged, and no one signs blindly.
 type Drain struct {
 	Steps []Step
+	// Cost has the fees of all steps. The vault pays the amount, and its owner pays the fees.
+	Cost
 
-	client   *Client
-	owner    *vm.MultisigArgs
-	gasPrice uint64
+	client *Client
+	owner  *vm.MultisigArgs
 }
 
 // Step is one transaction of a Drain.
@@ -68,6 +70,7 @@ type Step struct {
 	Name string
 
 	unsigned []byte
+	fee      uint64
 	// signatures has them by the index of their key.
 	signatures map[int]wire.EdSignature
 }
@@ -93,10 +96,10 @@ func (c *Client) PlanDrain(ctx context.Context, v *Vault, payment vm.SpendArgs, 
 	case owner.Nonce != owner.Executed:
 		return nil, ErrPending
 	}
-	d := &Drain{client: c, owner: ownerArgs, gasPrice: gasPrice}
+	d := &Drain{client: c, owner: ownerArgs, Cost: Cost{Amount: payment.Amount, GasPrice: gasPrice}}
 	next := vm.Payload{Nonce: owner.Nonce, GasPrice: gasPrice}
 	add := func(name string, unsigned []byte) {
-		d.Steps = append(d.Steps, Step{name, unsigned, make(map[int]wire.EdSignature)})
+		d.Steps = append(d.Steps, Step{Name: name, unsigned: unsigned, signatures: make(map[int]wire.EdSignature)})
 		next.Nonce++
 	}
 	if !owner.Spawned {
@@ -106,7 +109,26 @@ func (c *Client) PlanDrain(ctx context.Context, v *Vault, payment vm.SpendArgs, 
 		add("spawning the vault", vm.Spawn(owner.Address, vm.Vault, vaultArgs, next))
 	}
 	add("draining the vault", vm.Drain(owner.Address, vm.DrainArgs{Vault: vault.Address, SpendArgs: payment}, next))
-	return d, nil
+	return d, d.addFees()
+}
+
+// addFees sets the fee of each step, and their sum.
+func (d *Drain) addFees() (err error) {
+	for i := range d.Steps {
+		step := &d.Steps[i]
+		raw := slices.Clone(step.unsigned)
+		for key := range d.owner.Required {
+			raw = vm.AppendKeyedSignature(raw, key, wire.EdSignature{})
+		}
+		if step.fee, err = d.client.maxFee(payer{template: vm.Vesting, args: d.owner}, raw); err != nil {
+			return err
+		}
+		if d.Fee > math.MaxUint64-step.fee {
+			return errPriceTooHigh(d.GasPrice)
+		}
+		d.Fee += step.fee
+	}
+	return nil
 }
 
 // Sign signs all steps, if the key is one of the owner's.
@@ -166,9 +188,12 @@ func (d *Drain) Submit(ctx context.Context, s Step) (wire.TransactionID, error) 
 	if err != nil {
 		return wire.TransactionID{}, err
 	}
+	if err := (Cost{Fee: s.fee}).coveredBy(&owner); err != nil {
+		return wire.TransactionID{}, err
+	}
 	raw := slices.Clone(s.unsigned)
 	for _, i := range slices.Sorted(maps.Keys(s.signatures))[:d.owner.Required] {
 		raw = vm.AppendKeyedSignature(raw, uint8(i), s.signatures[i])
 	}
-	return d.client.submit(ctx, raw, &owner, 0, d.gasPrice)
+	return d.client.submitSigned(ctx, raw)
 }

@@ -12,11 +12,15 @@ import (
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
+// onlySubcommands is the annotation of a Parent.
+const onlySubcommands = "only-subcommands"
+
 // Parent returns a command that only has subcommands.
 func Parent(ui *terminal.UI, name, summary, text string, commands ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{
 		Use: name, Short: summary, Long: text, DisableFlagsInUseLine: true,
 		Args: cobra.ArbitraryArgs, SuggestionsMinimumDistance: 2,
+		Annotations: map[string]string{onlySubcommands: "true"},
 	}
 	c.AddCommand(commands...)
 	c.InitDefaultHelpFlag()
@@ -32,6 +36,9 @@ func Parent(ui *terminal.UI, name, summary, text string, commands ...*cobra.Comm
 	}
 	return c
 }
+
+// IsParent reports whether a command only has subcommands, and does nothing itself.
+func IsParent(c *cobra.Command) bool { return c.Annotations[onlySubcommands] != "" }
 
 // Unknown returns the error for a word that is no subcommand of parent.
 func Unknown(parent *cobra.Command, word string) error {

@@ -27,19 +27,14 @@ func AddOutputFlags(ui *terminal.UI, c *cobra.Command) {
 	asJSON.Hidden = true
 	c.Flags().FuncP("output", "o", "`format`: wide for all columns of tables, or json, which --json selects too",
 		func(format string) error {
-			ui.Wide = format == "wide"
-			if !ui.Wide && format != "json" {
+			if format == "wide" || format == "json" {
+				ui.Wide = format == "wide"
+				return asJSON.Value.Set(strconv.FormatBool(!ui.Wide))
+			}
+			if c.Flags().Lookup("out") == nil {
 				return errOutput
 			}
-			return asJSON.Value.Set(strconv.FormatBool(!ui.Wide))
+			return c.Flags().Set("out", format) // in release 0.2.0, -o of these commands was the path to write
 		})
 	Complete(c, "output", []string{"wide", "json"})
-}
-
-// CheckOutputPath refuses a format in a command whose -o names where to write private keys.
-func CheckOutputPath(path string) error {
-	if path == "json" || path == "wide" {
-		return Usagef("-o %s: here -o is the path to write, not a format; use ./%[1]s for that name", path)
-	}
-	return nil
 }

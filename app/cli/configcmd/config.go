@@ -22,7 +22,7 @@ directory applies too. If nothing names a node or a network, that is the only on
 
 // New returns the command config.
 func New(ui *terminal.UI) *cobra.Command {
-	c := command.Parent(ui, "config", "check and print the configuration of a node", configText)
+	c := command.Parent(ui, "config", "check and print settings, and create credentials", configText)
 	var asJSON *bool
 	diff := func(ui *terminal.UI, cfg *config.Config) error { return configDiff(ui, cfg, *asJSON) }
 	for _, s := range []struct {

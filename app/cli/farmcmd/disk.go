@@ -4,29 +4,20 @@ import (
 	"context"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
-	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
 // Disk returns the command disk.
 func Disk(ui *terminal.UI) *cobra.Command {
-	return command.Parent(ui, "disk", "add, fill, drain and replace the disks for PoST data",
-		"Changes the disks of a running node. DISK is WORKER:NAME, or a name that only one disk has.",
-		ListDisks(ui, "list"), diskAdd(ui), diskFill(ui), diskDrain(ui), diskReplace(ui), diskPrune(ui), diskForget(ui))
-}
-
-// ListDisks returns a command with a name that lists the disks.
-func ListDisks(ui *terminal.UI, name string) *cobra.Command {
-	return nodeapi.Command(ui, name, "list the disks of storage workers",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
-			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, new(pb.GetWorkRequest))
-			return &pb.Work{Disks: all.GetDisks(), LabelsToInitialize: all.GetLabelsToInitialize()}, err
-		}, render.Disks)
+	return command.Parent(ui, "disk", "plan, add, fill and drain the disks for PoST data",
+		"Manages the disks of a running node. DISK is a name from \"smeshery disk list\". You can leave out its "+
+			"WORKER if no other disk has that name.",
+		diskList(ui), diskCopies(ui), diskForecast(ui), diskAdd(ui), diskFill(ui), diskDrain(ui), diskReplace(ui),
+		diskPrune(ui), diskForget(ui))
 }
 
 func diskAdd(ui *terminal.UI) *cobra.Command {
@@ -92,7 +83,7 @@ func diskPrune(ui *terminal.UI) *cobra.Command {
 		Long: `Lists the unused copies on a disk, or on all disks of a storage worker, and asks. IDENTITY limits that to
 names, ids or quoted patterns.
 The node then hides the files of each copy, and verifies the copy in use without them. It deletes them only if that
-succeeds. Otherwise it puts them back. "smeshery node data" shows what is left, and why.`,
+succeeds. Otherwise it puts them back. "smeshery disk copies" shows what is left, and why.`,
 	}
 	r := new(pb.PruneDataRequest)
 	c.Flags().BoolVar(&r.Cancel, "cancel", false, "keep the copies that have not been deleted yet")

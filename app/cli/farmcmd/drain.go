@@ -23,16 +23,9 @@ func diskDrain(ui *terminal.UI) *cobra.Command {
 	return withDrain(ui, c, func(r *pb.DrainDiskRequest, name string) { r.Disk = name })
 }
 
-// FormerNodeDrain returns disk drain for its place in release 0.2.0, where scripts still call it.
-func FormerNodeDrain(ui *terminal.UI) *cobra.Command {
-	c := diskDrain(ui)
-	c.Hidden = true
-	return c
-}
-
 func workerDrain(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "drain NAME [flags]", Short: "move the identities of a machine to other machines",
+		Use: "drain WORKER [flags]", Short: "move the identities of a machine to other machines",
 		Long: "Drains all disks that a storage worker has now." + drainText,
 	}
 	return withDrain(ui, c, func(r *pb.DrainDiskRequest, name string) { r.Worker = name })

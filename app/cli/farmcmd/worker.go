@@ -3,7 +3,6 @@ package farmcmd
 import (
 	"context"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
@@ -18,15 +17,9 @@ import (
 // Worker returns the command worker.
 func Worker(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "worker", "invite, drain and revoke the machines with disks",
-		"Changes the storage workers of a running node. To invite one, the node needs a --storage-listener.",
-		workerList(ui), workerInvite(ui), workerDrain(ui), workerRevoke(ui))
-}
-
-func workerList(ui *terminal.UI) *cobra.Command {
-	return nodeapi.Command(ui, "list", "list the storage workers",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListWorkersResponse, error) {
-			return pb.NewActionServiceClient(c).ListWorkers(ctx, new(pb.ListWorkersRequest))
-		}, render.StorageWorkers)
+		`Manages the storage workers of a running node. To invite one, the node needs a --storage-listener.
+A node in one process has a worker of its own, whose name is sole.`,
+		workerList(ui), workerTasks(ui), workerInvite(ui), workerDrain(ui), workerRevoke(ui))
 }
 
 func workerInvite(ui *terminal.UI) *cobra.Command {
@@ -34,9 +27,9 @@ func workerInvite(ui *terminal.UI) *cobra.Command {
 		func(ctx context.Context, c *grpc.ClientConn, args []string) (*pb.Change, error) {
 			return pb.NewActionServiceClient(c).InviteWorker(ctx, &pb.InviteWorkerRequest{Name: args[0]})
 		},
-		func(w io.Writer, invitation *pb.Change) {
+		func(_ *terminal.Table, invitation *pb.Change) {
 			render.Effects(ui.Stderr, invitation.Effects)
-			fmt.Fprintln(w, invitation.Command)
+			fmt.Fprintln(ui.Stdout, invitation.Command) // a table would break it into lines
 		})
 	c.Long = `Prints one command for the new machine. Its token works once, within a day. The machine gets a certificate
 that fixes its NAME, and renews it by itself. Only the command goes to the standard output.`
@@ -45,7 +38,7 @@ that fixes its NAME, and renews it by itself. Only the command goes to the stand
 
 func workerRevoke(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "revoke NAME [flags]", Short: "lock a machine out",
+		Use: "revoke WORKER [flags]", Short: "lock a machine out",
 		Long: `Disconnects a storage worker at once, and refuses its certificate and its invitation from then on. The
 command asks first if identities have their data there.`,
 	}

@@ -20,7 +20,6 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
-	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
@@ -44,7 +43,7 @@ func identityCreate(ui *terminal.UI) *cobra.Command {
 	f := newIdentityFlags("create [NAME.key …] [flags]", "create identities",
 		`Creates key files in go-spacemesh's format, with the given names or the next unused ones.
 A running node creates up to 100 at a time, and uses them at once. Otherwise the files are
-written to the data directory for the next start.`)
+written to the data directory for the next start.`).withJSON()
 	client := nodeapi.NewClient(ui, f.set, f.dir)
 	request := new(pb.AddIdentitiesRequest)
 	f.set.Uint32Var(&request.Count, "count", 1, "`number` of identities to create if no name is given")
@@ -59,60 +58,76 @@ written to the data directory for the next start.`)
 	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
 	database := f.set.String("database", "",
 		"with --total: `URL` of the node's Postgres; create no key in place of one that the node has lost")
-	return f.withArgs(0, command.Many, func(ctx context.Context, args []string) error {
+	create := func(ctx context.Context, text *terminal.UI) ([]namedID, error) {
 		hasOptions := request.Units != 0 ||
 			cmp.Or(request.Prefix, request.Coinbase, request.Placement, request.Schedule) != ""
 		needsNode := client.API != "" || hasOptions
 		if *total {
 			if needsNode {
-				return command.Usagef("--total prepares a data directory, and has no flags for a running node")
+				return nil, command.Usagef("--total prepares a data directory, and has no flags for a running node")
 			}
-			return f.createMissing(ctx, ui, *database, int(request.Count))
+			return f.createMissing(ctx, text, *database, int(request.Count))
 		}
-		request.Names = args
+		request.Names = f.args
 		request.Prefix = cmp.Or(request.Prefix, "identity")
-		err := addIdentities(ctx, client, request)
-		// No node is running, so we write the files here. withArgs has stored their names in f.args.
+		created, err := f.addIdentities(ctx, text, client, request)
+		// No node is running, so we write the files here.
 		if errors.Is(err, nodeapi.ErrNoNode) && !needsNode {
-			return f.createKeyFiles(ctx, ui, int(request.Count), countIsAdditional)
+			return f.createKeyFiles(ctx, text, int(request.Count), countIsAdditional)
 		}
-		return err
+		return created, err
+	}
+	return f.withArgs(0, command.Many, func(ctx context.Context, _ []string) error {
+		created, err := create(ctx, ui.ForText(*f.asJSON))
+		if err != nil || !*f.asJSON {
+			return err
+		}
+		return printIdentities(ui, created, nil)
 	})
 }
 
 // createMissing creates key files until there are count of them. With the URL of the node's database, it creates none
 // if one of them would take the name of a lost key.
-func (f *identityFlags) createMissing(ctx context.Context, ui *terminal.UI, url string, count int) error {
+func (f *identityFlags) createMissing(ctx context.Context, ui *terminal.UI, url string, count int) ([]namedID, error) {
 	if url != "" {
 		lost, err := f.lostKey(ctx, url, count)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if lost != "" {
 			fmt.Fprintf(ui.Stdout, "created nothing: %s must be restored from a replica or a backup first\n", lost)
-			return nil
+			return nil, nil
 		}
 	}
 	return f.createKeyFiles(ctx, ui, count, countIsTotal)
 }
 
-// addIdentities has a running node create identities. It prints the ids of named ones, which post-services need.
-func addIdentities(ctx context.Context, n *nodeapi.Client, r *pb.AddIdentitiesRequest) error {
-	return n.Call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+// addIdentities has a running node create identities. It waits for the ids of named ones, which post-services need. For
+// JSON it waits for all ids.
+func (f *identityFlags) addIdentities(
+	ctx context.Context, ui *terminal.UI, n *nodeapi.Client, r *pb.AddIdentitiesRequest,
+) (created []namedID, err error) {
+	err = n.Call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
 		done, err := pb.NewActionServiceClient(conn).AddIdentities(ctx, r)
 		if err != nil {
 			return err
 		}
-		render.Done(n.Stdout, done)
-		for _, name := range r.Names {
+		fmt.Fprintf(ui.Stdout, "done: %s\n", done.Description)
+		names := r.Names
+		if *f.asJSON && len(names) == 0 {
+			names = done.Created
+		}
+		for _, name := range names {
 			id, err := awaitListed(ctx, pb.NewNodeServiceClient(conn), name)
 			if err != nil {
 				return fmt.Errorf("%s was added, but is not listed yet: %s", name, status.Convert(err).Message())
 			}
-			fmt.Fprintf(n.Stdout, "%s %s\n", name, id)
+			fmt.Fprintf(ui.Stdout, "%s %s\n", name, id)
+			created = append(created, namedID{Name: name, ID: id})
 		}
 		return nil
 	})
+	return created, err
 }
 
 // awaitListed returns the id of a new identity. A node lists an identity once its worker has stored a step.
@@ -181,16 +196,18 @@ func (f *identityFlags) newNames(count int, total bool) ([]string, error) {
 
 // createKeyFiles generates keys in the directory of a stopped node. It first records that they are new, so that the
 // node knows that they have signed nothing.
-func (f *identityFlags) createKeyFiles(ctx context.Context, ui *terminal.UI, count int, total bool) error {
+func (f *identityFlags) createKeyFiles(
+	ctx context.Context, ui *terminal.UI, count int, total bool,
+) (created []namedID, _ error) {
 	if err := datadir.Check(*f.dir); err != nil {
-		return err
+		return nil, err
 	}
 	names, err := f.newNames(count, total)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := os.MkdirAll(f.keys(), 0o700); err != nil {
-		return err
+		return nil, err
 	}
 	files := make([]keyfile.Identity, len(names))
 	for i, name := range names {
@@ -199,16 +216,17 @@ func (f *identityFlags) createKeyFiles(ctx context.Context, ui *terminal.UI, cou
 		files[i] = keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
 	}
 	if err := activation.RecordGenerated(ctx, f.keys(), files...); err != nil {
-		return err
+		return nil, err
 	}
 	for _, k := range files {
 		switch err := keyfile.Store(f.keys(), k); {
 		case total && errors.Is(err, os.ErrExist):
 			continue // created by another replica at the same time
 		case err != nil:
-			return err
+			return nil, err
 		}
 		fmt.Fprintf(ui.Stdout, "%s %s\n", k.Name, k.Key.NodeID())
+		created = append(created, namedID{Name: k.Name, ID: k.Key.NodeID().String()})
 	}
-	return nil
+	return created, nil
 }

@@ -31,7 +31,7 @@ func identityCheckData(ui *terminal.UI) *cobra.Command {
 		Use: "check-data [IDENTITY] [flags]", Short: "request a check of PoST data",
 		Long: `Has a sample of the labels computed again, and compared with the disk.
 IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
-"smeshery node work" shows the progress, and "smeshery node status" any damage.`,
+"smeshery worker tasks" shows the progress, and "smeshery status" any damage.`,
 	}
 	r := new(pb.CheckDataRequest)
 	c.Flags().Float64Var(&r.Percent, "percent", 0.001, "`share` of the labels to compute again")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -18,7 +19,7 @@ import (
 
 // New returns the command identity.
 func New(ui *terminal.UI) *cobra.Command {
-	return command.Parent(ui, "identity", "inspect and change identities, their keys and their PoST data",
+	return command.Parent(ui, "identity", "manage identities, their keys and their PoST data",
 		"Commands use the API of a running node. Only for a stopped node do they use its files and its database.",
 		identityList(ui), identityInfo(ui), identityCreate(ui), identityInitialize(ui), identityCheckData(ui),
 		identitySchedule(ui), identityExport(ui), identityImport(ui), identityPack(ui), identityUnits(ui),
@@ -33,6 +34,7 @@ type identityFlags struct {
 	database *string
 	config   string
 	args     []string
+	asJSON   *bool
 }
 
 func newIdentityFlags(use, summary, text string) *identityFlags {
@@ -44,6 +46,11 @@ func newIdentityFlags(use, summary, text string) *identityFlags {
 func (f *identityFlags) withDatabase() *identityFlags {
 	f.database = f.set.String("database", "",
 		"`URL` of the stopped node's Postgres, if it is not in the data directory")
+	return f
+}
+
+func (f *identityFlags) withJSON() *identityFlags {
+	f.asJSON = command.JSONFlag(f.set)
 	return f
 }
 
@@ -68,17 +75,42 @@ func loadKeys(dir string) ([]keyfile.Identity, error) {
 	return found, err
 }
 
-// findKey returns the identity with a file name or id.
+// findKey returns the identity with a file name, or else with an id, which may be shortened.
 func findKey(dir, name string) (keyfile.Identity, error) {
 	found, err := loadKeys(dir)
 	if err != nil {
 		return keyfile.Identity{}, err
 	}
-	i := slices.IndexFunc(found, func(k keyfile.Identity) bool {
-		return k.Name == name || k.Name == name+".key" || k.Key.NodeID().String() == name
-	})
-	if i < 0 {
-		return keyfile.Identity{}, fmt.Errorf("identity %s not found in %s", name, filepath.Join(dir, keyfile.Dir))
+	hasName := func(k keyfile.Identity) bool { return k.Name == name || k.Name == name+".key" }
+	if i := slices.IndexFunc(found, hasName); i >= 0 {
+		return found[i], nil
 	}
-	return found[i], nil
+	found = slices.DeleteFunc(found, func(k keyfile.Identity) bool { return !hasID(k, name) })
+	switch len(found) {
+	case 0:
+		return keyfile.Identity{}, fmt.Errorf("identity %s not found in %s", name, filepath.Join(dir, keyfile.Dir))
+	case 1:
+		return found[0], nil
+	default:
+		return keyfile.Identity{}, fmt.Errorf("several identities have an id like %s; use the name of a key file", name)
+	}
+}
+
+func hasID(k keyfile.Identity, text string) bool {
+	id, isID := keyfile.ParseShortID(text)
+	return isID && id.Matches(k.Key.NodeID().String())
+}
+
+// namedID is an identity in the JSON of the commands that create, pack or import identities.
+type namedID struct {
+	// Name is empty if the command has not seen the key file.
+	Name string `json:"name,omitempty"`
+	ID   string `json:"id"`
+}
+
+// printIdentities prints the JSON of a command that has dealt with some identities. It adds them to other fields.
+func printIdentities(ui *terminal.UI, identities []namedID, fields terminal.Object) error {
+	result := terminal.Object{"identities": append([]namedID{}, identities...)} // none is [], and not null
+	maps.Copy(result, fields)
+	return ui.PrintJSON(result)
 }

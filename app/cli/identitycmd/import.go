@@ -57,6 +57,8 @@ type importFlags struct {
 	postDirs []string
 	post     string
 	rename   bool
+	// identities are those of the source, once it has been read.
+	identities []namedID
 }
 
 func newImportFlags(f *identityFlags) *importFlags {
@@ -126,6 +128,9 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 		if err := plan.CheckRestart(wire.LayerID(cfg.Recovery.Layer)); err != nil {
 			return err
 		}
+	}
+	for _, identity := range identitiesOf(plans) {
+		m.identities = append(m.identities, namedID{Name: keys.NameFor(identity), ID: identity.Key.NodeID().String()})
 	}
 	if proceed, err := m.mayProceed(ui, plans); !proceed {
 		return err

@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -48,13 +49,14 @@ type packFlags struct {
 
 func identityPack(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "pack DIR... -o FILE [flags]", Short: "write the identities of go-spacemesh nodes to one file",
+		Use: "pack DIR... --out FILE [flags]", Short: "write the identities of go-spacemesh nodes to one file",
 		Long: packText,
 	}
 	p := new(packFlags)
 	set := c.Flags()
 	m := &p.manifest
-	set.StringVarP(&p.output, "output", "o", "", "`file` to write; it has private keys")
+	asJSON := command.JSONFlag(set)
+	set.StringVar(&p.output, "out", "", "`file` to write; it has private keys")
 	set.StringVarP(&p.config, "config", "c", "", "configuration `file` of the old nodes")
 	set.StringVar(&p.schedule, "schedule", "",
 		"`name` of their PoET schedule on the new node, or auto; default is the one with their phase shift")
@@ -69,8 +71,16 @@ func identityPack(ui *terminal.UI) *cobra.Command {
 		if err := p.check(); err != nil {
 			return err
 		}
-		return p.run(ctx, ui, args)
+		if err := p.run(ctx, ui.ForText(*asJSON), args); err != nil || !*asJSON {
+			return err
+		}
+		fields := terminal.Object{"file": p.output, "dry_run": p.dryRun}
+		return printIdentities(ui, store.Column(m.Identities, packedID), fields)
 	})
+}
+
+func packedID(p *importer.Packed) namedID {
+	return namedID{Name: p.Name + ".key", ID: p.Key.NodeID().String()}
 }
 
 func (p *packFlags) check() error {
@@ -91,11 +101,11 @@ func (p *packFlags) check() error {
 	}
 	switch {
 	case p.output == "" && !p.dryRun:
-		return command.Usagef("--output is required")
+		return command.Usagef("--out is required")
 	case p.schedule != "" && !schedule.ValidName(p.schedule):
 		return command.Usagef("--schedule %q, expected the name of a schedule, or auto", p.schedule)
 	}
-	return command.CheckOutputPath(p.output)
+	return nil
 }
 
 // run reads the old nodes, finds their disks, and shows what it has found. Then it writes the file, unless this is a
@@ -171,7 +181,7 @@ func (p *packFlags) pack(all []*importer.Identity, old *importer.OldSettings) er
 // show prints a row for each identity, and what the new node needs for them.
 func (p *packFlags) show(ui *terminal.UI, all []*importer.Identity, old *importer.OldSettings) {
 	table := ui.Table()
-	terminal.Row(table, "name", "units", "coinbase", "schedule", "next ATX", "PoST data")
+	list := table.List("name", "units", terminal.Wide("coinbase"), "schedule", "next ATX", terminal.Wide("PoST data"))
 	notes := slices.Clone(p.manifest.Storage.Notes)
 	for n, identity := range all {
 		packed := &p.manifest.Identities[n]
@@ -182,8 +192,10 @@ func (p *packFlags) show(ui *terminal.UI, all []*importer.Identity, old *importe
 				data += " (incomplete)"
 			}
 		}
-		terminal.Row(table, packed.Name, packed.Units, cmp.Or(packed.Coinbase, "the node's"), packed.Schedule,
-			cmp.Or(identity.Step, "not begun"), data)
+		coinbase := cmp.Or(packed.Coinbase, "the node's")
+		list.Row(packed.Name, packed.Units, coinbase, packed.Schedule, cmp.Or(identity.Step, "not begun"), data)
+		list.Remark("coinbase: " + coinbase)
+		list.Remark("PoST data: " + data)
 		for _, text := range concernsOf(identity) {
 			notes = append(notes, packed.Name+": "+text)
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/liveview"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
@@ -21,9 +21,10 @@ import (
 
 func identityList(ui *terminal.UI) *cobra.Command {
 	filter := new(pb.ListIdentitiesRequest)
-	c := nodeapi.CommandOrStopped(ui, "list [NAME]", "list identities; of a stopped node, its key files",
+	c := nodeapi.CommandOrStopped(ui, "list [IDENTITY]", "list identities; of a stopped node, its key files",
 		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.ListIdentitiesResponse, error) {
 			filter.Query = args[0]
+			filter.Offset = 0
 			return allIdentities(ctx, pb.NewNodeServiceClient(conn), filter)
 		}, render.Identities, func(n *nodeapi.Client, args []string) error {
 			if filter.State != "" || filter.Placement != "" {
@@ -36,7 +37,9 @@ func identityList(ui *terminal.UI) *cobra.Command {
 		"only those with data on a storage worker or a disk of this `name`, or on WORKER:DISK")
 	c.Flags().StringVar(&filter.Sort, "sort", "name",
 		"`order`: name, state, units, data, weight, eligibilities, reward, lost or deadline; - before it reverses it")
-	return c
+	c.Long = `Lists the identities of a running node, or the key files of a stopped node. IDENTITY limits the list to a
+part of a name, or the beginning of an id. All commands accept the ids as this list prints them.`
+	return liveview.Watchable(ui, c)
 }
 
 // allIdentities joins the pages of a list.
@@ -68,22 +71,28 @@ func listKeyFiles(n *nodeapi.Client, query string) error {
 	}
 	out := new(pb.ListIdentitiesResponse)
 	for _, k := range found {
-		if id := k.Key.NodeID().String(); strings.Contains(k.Name, query) || strings.HasPrefix(id, query) {
+		id := k.Key.NodeID().String()
+		matchesID := strings.HasPrefix(id, query) || hasID(k, query)
+		if matchesID || strings.Contains(k.Name, query) {
 			out.Identities = append(out.Identities, &pb.Identity{Name: k.Name, Id: id})
 			out.Total++
 		}
 	}
 	fmt.Fprintf(n.Stderr, "%v in %s; these are its key files\n", nodeapi.ErrNoNode, *n.Dir)
-	return n.Print(out, func(w io.Writer) {
+	return n.Print(out, func(t *terminal.Table) {
 		for _, i := range out.Identities {
-			terminal.Row(w, i.Name, i.Id)
+			id := i.Id
+			if t.IsFitted() {
+				id = render.ShortID(id)
+			}
+			terminal.Row(t, i.Name, id)
 		}
 	})
 }
 
 func identityInfo(ui *terminal.UI) *cobra.Command {
 	var present uint32
-	return nodeapi.CommandOrStopped(ui, "info IDENTITY",
+	c := nodeapi.CommandOrStopped(ui, "info IDENTITY",
 		"show an identity with its history; of a stopped node, its key file",
 		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.IdentityHistory, error) {
 			client := pb.NewNodeServiceClient(conn)
@@ -93,7 +102,8 @@ func identityInfo(ui *terminal.UI) *cobra.Command {
 			}
 			present = s.Epoch
 			return client.GetIdentity(ctx, &pb.GetIdentityRequest{Identity: args[0]})
-		}, func(w io.Writer, h *pb.IdentityHistory) { render.History(w, h, present) }, showKeyFile)
+		}, func(t *terminal.Table, h *pb.IdentityHistory) { render.History(t, h, present) }, showKeyFile)
+	return liveview.Watchable(ui, c)
 }
 
 func showKeyFile(n *nodeapi.Client, args []string) error {
@@ -102,7 +112,7 @@ func showKeyFile(n *nodeapi.Client, args []string) error {
 		return err
 	}
 	i := &pb.Identity{Name: k.Name, Id: k.Key.NodeID().String()}
-	return n.Print(&pb.IdentityHistory{Identity: i}, func(w io.Writer) {
-		fmt.Fprintf(w, "file\t%s\nid\t%s\n", filepath.Join(*n.Dir, keyfile.Dir, k.Name), i.Id)
+	return n.Print(&pb.IdentityHistory{Identity: i}, func(t *terminal.Table) {
+		fmt.Fprintf(t, "file\t%s\nid\t%s\n", filepath.Join(*n.Dir, keyfile.Dir, k.Name), i.Id)
 	})
 }

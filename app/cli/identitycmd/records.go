@@ -51,11 +51,11 @@ func (f *identityFlags) settings() (*config.Config, error) {
 }
 
 func identityExport(ui *terminal.UI) *cobra.Command {
-	f := newIdentityFlags("export NAME FILE [flags]", "retire an identity and export its signing records",
+	f := newIdentityFlags("export IDENTITY FILE [flags]", "retire an identity and export its signing records",
 		`Retires an identity on this node and writes the records of what it signed to FILE, so
 that another node can continue with it and never signs twice. FILE does not contain the
 key: move the key file to the other node, then import FILE there. Only an active identity is
-exported, because the records of any other may be incomplete.`).withDatabase()
+exported, because the records of any other may be incomplete.`).withDatabase().withJSON()
 	n := nodeapi.NewClient(ui, f.set, f.dir)
 	return f.withArgs(2, 2, func(ctx context.Context, args []string) error {
 		name := args[0]
@@ -70,6 +70,9 @@ exported, because the records of any other may be incomplete.`).withDatabase()
 		if err := atomicfile.Create(file, raw, 0o600); err != nil {
 			return fmt.Errorf("%s is retired, but writing its records failed: %w; repeat the command",
 				name, err)
+		}
+		if *f.asJSON {
+			return ui.PrintJSON(terminal.Object{"identity": name, "file": file})
 		}
 		fmt.Fprintf(ui.Stdout, "%s is retired; move its key file and its records in %s to the other node\n", name, file)
 		return nil
@@ -138,36 +141,47 @@ func isNew(path string) error {
 
 func identityImport(ui *terminal.UI) *cobra.Command {
 	f := newIdentityFlags("import FILE|DIR... [flags]", "import an identity, or all identities of go-spacemesh nodes",
-		importText).withDatabase()
+		importText).withDatabase().withJSON()
 	fromPack := &unpacker{Client: nodeapi.NewClient(ui, f.set, f.dir)}
 	f.set.StringVar((*string)(&fromPack.secret), "key-transfer-secret-file", "",
 		"`file` of that setting, if the running node has it")
 	importing := newImportFlags(f)
-	return f.withArgs(1, command.Many, func(ctx context.Context, args []string) error {
-		st, err := os.Stat(f.args[0])
-		if err != nil {
+	return f.withArgs(1, command.Many, func(ctx context.Context, _ []string) error {
+		text := ui.ForText(*f.asJSON)
+		fromPack.UI = text
+		if err := importing.importAny(ctx, text, fromPack); err != nil || !*f.asJSON {
 			return err
 		}
-		if st.IsDir() || len(f.args) > 1 {
-			return importing.run(ctx, ui)
-		}
-		if name := importing.directoryFlag(); name != "" {
-			return command.Usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file",
-				name, f.args[0])
-		}
-		raw, err := command.ReadDocument(f.args[0])
-		if err != nil {
-			return err
-		}
-		switch packed, err := importer.Unpack(raw); {
-		case errors.Is(err, importer.ErrNoManifest):
-			return importing.importExported(ctx, ui, raw)
-		case err != nil:
-			return fmt.Errorf("%s: %w", f.args[0], err)
-		default:
-			return fromPack.run(ctx, packed, *importing.yes)
-		}
+		return printIdentities(ui, importing.identities, terminal.Object{"dry_run": importing.dryRun})
 	})
+}
+
+// importAny imports data directories, a file of identity pack, or a file of identity export.
+func (m *importFlags) importAny(ctx context.Context, ui *terminal.UI, fromPack *unpacker) error {
+	first := m.args[0]
+	st, err := os.Stat(first)
+	if err != nil {
+		return err
+	}
+	if st.IsDir() || len(m.args) > 1 {
+		return m.run(ctx, ui)
+	}
+	if name := m.directoryFlag(); name != "" {
+		return command.Usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file", name, first)
+	}
+	raw, err := command.ReadDocument(first)
+	if err != nil {
+		return err
+	}
+	switch packed, err := importer.Unpack(raw); {
+	case errors.Is(err, importer.ErrNoManifest):
+		return m.importExported(ctx, ui, raw)
+	case err != nil:
+		return fmt.Errorf("%s: %w", first, err)
+	default:
+		m.identities = store.Column(packed, packedID)
+		return fromPack.run(ctx, packed, *m.yes)
+	}
 }
 
 func (m *importFlags) importExported(ctx context.Context, ui *terminal.UI, raw []byte) error {
@@ -184,6 +198,7 @@ func (m *importFlags) importExported(ctx context.Context, ui *terminal.UI, raw [
 		}
 		return err
 	}
+	m.identities = []namedID{{ID: doc.Identity.String()}}
 	return m.importStopped(ctx, ui, params, description, []*records.Document{doc}, nil, func([]wire.NodeID) error {
 		fmt.Fprintf(ui.Stdout, "imported the records of %s; %s\n", doc.Identity, listensFirstNote)
 		return nil

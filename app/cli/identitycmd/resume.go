@@ -30,7 +30,7 @@ func (f *identityFlags) yesFlag() *bool {
 }
 
 func identityResume(ui *terminal.UI) *cobra.Command {
-	f := newIdentityFlags("resume NAME | --all [flags]", "confirm that no other node signs, so that this node does",
+	f := newIdentityFlags("resume IDENTITY | --all [flags]", "confirm that no other node signs, so that this node does",
 		`An identity halts if another node may be signing for it: the network has a signature that this
 node did not make, or the node is a copy. Stop every other node with the key, and this
 node, then run this command.
@@ -45,7 +45,7 @@ whole network has stopped, add --network-stopped. See docs/concepts/signing.md.`
 		"confirm that no other node votes; with --all, also resume the identities that are listening")
 	return f.withArgs(0, 1, func(ctx context.Context, args []string) error {
 		if *all == (len(args) > 0) {
-			return command.Usagef("expected either a name or --all")
+			return command.Usagef("expected either an identity or --all")
 		}
 		return f.resume(ctx, ui, args, resumeOptions{yes: *yes, networkStopped: *stopped})
 	})

@@ -3,7 +3,6 @@ package identitycmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -40,7 +39,7 @@ earlier phase does, the command asks before it changes anything.`,
 		if err != nil {
 			return err
 		}
-		return client.Print(reply, func(w io.Writer) { showScheduleChanges(w, reply) })
+		return client.Print(reply, func(w *terminal.Table) { showScheduleChanges(w, reply) })
 	})
 }
 
@@ -96,7 +95,7 @@ func changeText(c *pb.ScheduleChange) string {
 		who, c.From, c.To, cost, c.PublishEpoch, render.Time(c.RegistrationCloses))
 }
 
-func showScheduleChanges(w io.Writer, r *pb.SetScheduleResponse) {
+func showScheduleChanges(w *terminal.Table, r *pb.SetScheduleResponse) {
 	for _, c := range r.Changes {
 		terminal.Row(w, changeText(c))
 	}

@@ -3,7 +3,6 @@ package identitycmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"strconv"
 	"strings"
 
@@ -43,7 +42,7 @@ Fewer units than the disk has labels for delete those, also during a growth. The
 		if err != nil {
 			return err
 		}
-		return client.Print(reply, func(w io.Writer) {
+		return client.Print(reply, func(w *terminal.Table) {
 			for _, c := range reply.Changes {
 				terminal.Row(w, sizeText(c))
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
@@ -21,18 +22,42 @@ func Lines(before, now *pb.Status) (out []string) {
 	if len(steps) > maxChanges || len(now.Identities) == 0 {
 		steps = changedStates(before, now)
 	}
-	out = slices.Concat(out, steps, settledLayers(before, now))
-	for _, p := range now.Problems {
-		// The texts of a problem have durations and counts, which change while it lasts.
-		same := func(old *pb.Problem) bool { return old.Alert == p.Alert && old.Meaning == p.Meaning }
-		if !slices.ContainsFunc(before.GetProblems(), same) {
-			out = append(out, problemText(p))
-		}
-	}
+	out = slices.Concat(out, steps, settledLayers(before, now), changedFindings(before, now))
 	for i := range out {
 		out[i] = printable(out[i])
 	}
 	return out
+}
+
+// changedFindings describes each problem and each notice once, and reports when the last of them has ended.
+func changedFindings(before, now *pb.Status) (out []string) {
+	for _, p := range newAmong(before.GetProblems(), now.Problems) {
+		out = append(out, problemText(p))
+		if p.Resolution != "" {
+			out = append(out, "  to do: "+p.Resolution)
+		}
+		if p.Cost != "" {
+			out = append(out, "  cost: "+p.Cost)
+		}
+		for _, consequence := range p.Consequences {
+			out = append(out, "  causes: "+consequence.Summary)
+		}
+	}
+	for _, notice := range newAmong(before.GetNotices(), now.Notices) {
+		out = append(out, "notice: "+problemText(notice))
+	}
+	if !render.IsWell(before) && render.IsWell(now) {
+		out = append(out, render.AllIsWell)
+	}
+	return out
+}
+
+func newAmong(before, now []*pb.Problem) []*pb.Problem {
+	return slices.DeleteFunc(slices.Clone(now), func(p *pb.Problem) bool {
+		// The texts of a problem have durations and counts, which change while it lasts.
+		isSame := func(old *pb.Problem) bool { return old.Alert == p.Alert && old.Meaning == p.Meaning }
+		return slices.ContainsFunc(before, isSame)
+	})
 }
 
 func changedIdentities(before, now *pb.Status) (out []string) {

@@ -11,29 +11,39 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
 // barWidth is the width of progress bars, in characters.
 const barWidth = 20
 
-// Render returns the view, at most height lines of at most width characters.
-func Render(s *pb.Status, width, height int) []string {
-	top := append(head(s), "")
-	foot := slices.Concat([]string{""}, layerLines(s.Layers),
-		[]string{"coinbase   " + s.Coinbase, "balance    " + rewards.Coins(s.Balance)})
+// minIdentityLines is the room that the identities keep, however many problems there are.
+const minIdentityLines = 3
+
+// Render returns the view of a node, which fits a size.
+func Render(s *pb.Status, size Size) []string {
+	top := head(s)
+	foot := append(layerLines(s.Layers), "coinbase   "+s.Coinbase, "balance    "+rewards.Coins(s.Balance))
 	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
 		foot = append(foot, "eligible   "+e.Text())
 	}
-	for _, p := range s.Problems {
-		foot = append(foot, "!          "+problemText(p))
+	if !render.IsWell(s) {
+		foot = append(foot, "")
 	}
-	out := slices.Concat(top, identityLines(s, max(height-len(top)-len(foot), 1)), foot)
-	out = out[:min(len(out), max(height, 0))]
-	for i := range out {
-		out[i] = cut(printable(out[i]), width)
+	rest := size.Without(len(top) + len(foot))
+	findings := Findings(s.Problems, s.Notices, rest.Without(minIdentityLines))
+	rest = rest.Without(size.Rows(findings...))
+
+	identities := rest.Shorten(cutAll(identityLines(s, rest.Height), size.Width))
+	return size.Shorten(slices.Concat(cutAll(top, size.Width), identities, cutAll(foot, size.Width), findings))
+}
+
+func cutAll(lines []string, width int) (fitted []string) {
+	for _, line := range lines {
+		fitted = append(fitted, cut(printable(line), width))
 	}
-	return out
+	return fitted
 }
 
 func problemText(p *pb.Problem) string { return noted(p.Summary, p.Detail) }
@@ -84,20 +94,14 @@ func layerLines(layers []*pb.Layer) []string {
 		return []string{"last layer none yet"}
 	}
 	l := layers[len(layers)-1]
-	certificate := "none yet"
-	block := "not applied yet"
-	root := "-"
+	votes := fmt.Sprintf("last layer %d: %s, hare %s", l.Number, proposalsText(l), hareText(l))
 	if l.Certified {
-		certificate = "certified"
+		votes += ", certified"
 	}
-	if l.StateRoot != "" {
-		block = appliedText(l)
-		root = l.StateRoot
+	if l.StateRoot == "" {
+		return []string{votes, "block      not applied yet"}
 	}
-	return []string{
-		fmt.Sprintf("last layer %d: %s", l.Number, proposalsText(l)),
-		"hare       " + hareText(l), "cert.      " + certificate, "block      " + block, "state root " + root,
-	}
+	return []string{votes, fmt.Sprintf("block      %s, state root %.10s", appliedText(l), l.StateRoot)}
 }
 
 func proposalsText(l *pb.Layer) string { return english.Plural(int(l.Proposals), "proposal", "") }

@@ -36,7 +36,7 @@ func identity(i int, state string) *pb.IdentityStep {
 }
 
 func TestRender_BeforeGenesis(t *testing.T) {
-	text := strings.Join(Render(at(-7), 80, 24), "\n")
+	text := strings.Join(Render(at(-7), Size{80, 24}), "\n")
 	require.Contains(t, text, "genesis in 7s")
 	require.Contains(t, text, "identities starting")
 	require.Contains(t, text, "last layer none yet")
@@ -58,14 +58,17 @@ func TestRender_FewIdentities(t *testing.T) {
 	require.Equal(t, []string{
 		"epoch 2    [██████··············] next in 41s",
 		"layer 23   [███·················] next in 5s",
-		"",
 		"b 01000000  [██████████··········] waiting for PoET, 30s left",
 		"c 02000000  registering (no PoET available)",
+		"last layer 22: 3 proposals, hare output ab, certified",
+		"block      applied ab, state root cd",
+		"coinbase   standalone1me",
+		"balance    1.5 SMH",
+		"eligible   3 rewarded, 0 pending, 2 lost (2 hare failed)",
 		"",
-		"last layer 22: 3 proposals", "hare       output ab", "cert.      certified", "block      applied ab",
-		"state root cd", "coinbase   standalone1me", "balance    1.5 SMH",
-		"eligible   3 rewarded, 0 pending, 2 lost (2 hare failed)", "!          Not synced (0 peers)",
-	}, Render(s, 100, 30))
+		"warning  Not synced",
+		"         0 peers",
+	}, Render(s, Size{100, 30}))
 }
 
 func TestRender_SummarizesManyIdentities(t *testing.T) {
@@ -77,7 +80,7 @@ func TestRender_SummarizesManyIdentities(t *testing.T) {
 	lines := []string{
 		"40 [██████████··········] initializing, 1m0s left for the slowest", "60 published in epoch 3",
 	}
-	require.Subset(t, Render(s, 100, 24), []string{"100 identities", "      " + lines[0], "      " + lines[1]})
+	require.Subset(t, Render(s, Size{100, 24}), []string{"100 identities", "      " + lines[0], "      " + lines[1]})
 	require.Equal(t, []string{"epoch 0", "identities: " + lines[0], "identities: " + lines[1]}, Lines(at(-1), s))
 	require.Empty(t, Lines(s, s))
 }
@@ -90,13 +93,59 @@ func TestRender_FitsTerminal(t *testing.T) {
 			identities[i].Note = rapid.StringN(0, 50, 50).Draw(t, "note")
 		}
 		width, height := rapid.IntRange(1, 200).Draw(t, "width"), rapid.IntRange(1, 60).Draw(t, "height")
-		lines := Render(at(rapid.IntRange(-100, 1e6).Draw(t, "now"), identities...), width, height)
+		lines := Render(at(rapid.IntRange(-100, 1e6).Draw(t, "now"), identities...), Size{width, height})
 		require.LessOrEqual(t, len(lines), height)
 		for _, l := range lines {
 			require.LessOrEqual(t, utf8.RuneCountInString(l), width)
 			require.NotContains(t, l, "\n")
 		}
 	})
+}
+
+func TestRender_KeepsTheWorstProblemIn80By24(t *testing.T) {
+	for _, count := range []int{1, 3, 8, 40} {
+		s := at(139)
+		for i := range 20 {
+			s.Identities = append(s.Identities, identity(i, "proving"))
+			s.Totals.Identities++
+			s.Totals.States = append(s.Totals.States, &pb.StateCount{State: pb.IdentityState(i % 17), Identities: 1})
+		}
+		for i := range count {
+			s.Problems = append(s.Problems, &pb.Problem{
+				Summary: fmt.Sprint("Cause ", i), Resolution: strings.Repeat("Do this. ", 15), Cost: "It costs 3 SMH.",
+				Consequences: []*pb.Problem{{Summary: "Symptom"}},
+			})
+		}
+		size := Size{Width: 80, Height: 23}
+		lines := Render(s, size)
+		require.LessOrEqual(t, len(lines), size.Height)
+		require.Equal(t, len(lines), size.Rows(lines...), "no line is continued")
+		text := strings.Join(lines, "\n")
+		require.Contains(t, text, "20 identities")
+		require.Contains(t, text, "Cause 0")
+		if count <= 3 {
+			require.Regexp(t, `Cause 0\nto do +Do this(?s:.*)cost +It costs 3 SMH.\ncauses +- Symptom`, text)
+		}
+		require.Regexp(t, fmt.Sprintf(`Cause %d|and \d+ more lines$`, count-1), text)
+	}
+}
+
+func TestRender_AllIsWellOnlyWithoutProblemsAndNotices(t *testing.T) {
+	well, starting := at(3), at(2)
+	starting.Notices = []*pb.Problem{{Summary: "Services are starting"}}
+	require.Contains(t, Render(well, Size{80, 23}), "all is well")
+	require.NotContains(t, Render(starting, Size{80, 23}), "all is well")
+	require.Contains(t, Render(starting, Size{80, 23}), "notice    Services are starting")
+	require.Equal(t, []string{"notice: Services are starting"}, Lines(at(1), starting))
+	require.Equal(t, []string{"all is well"}, Lines(starting, well))
+}
+
+func TestSize_CountsContinuedLines(t *testing.T) {
+	size := Size{Width: 30, Height: 4}
+	long := strings.Repeat("█", 61)
+	require.Equal(t, 5, size.Rows("", long[:30*len("█")], long))
+	require.Equal(t, []string{long, "… and 2 more lines"}, size.Shorten([]string{long, "a", "b"}))
+	require.Equal(t, []string{"a", "… and 2 more lines"}, size.Shorten([]string{"a", long, "b"}))
 }
 
 func TestLines_ReportChanges(t *testing.T) {

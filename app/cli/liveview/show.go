@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"golang.org/x/term"
 
@@ -23,52 +25,52 @@ type Screen struct {
 	Terminal int
 }
 
-// size returns the size of the terminal, 80x24 if it is unknown.
-func (s *Screen) size() (width, height int) {
-	width, height, err := term.GetSize(s.Terminal)
-	sizeIsUnknown := err != nil || width == 0 || height == 0
-	if sizeIsUnknown {
-		return 80, 24
+// size returns the room for a view, which leaves a row for the cursor. It assumes 80x24 if the terminal does not report
+// its size. A file has no limit.
+func (s *Screen) size() Size {
+	if s.Terminal < 0 {
+		return Size{}
 	}
-	return width, height
+	width, height, err := term.GetSize(s.Terminal)
+	if sizeIsUnknown := err != nil || width == 0 || height < 2; sizeIsUnknown {
+		width = 80
+		height = 24
+	}
+	return Size{Width: width, Height: height - 1}
 }
 
-// Repaint shows a text that changes, every interval until ctx ends: in place on a terminal, and
-// one below the other elsewhere.
-func Repaint(ctx context.Context, s Screen, interval time.Duration, text func(context.Context) string) error {
+// Repaint shows a view every interval until ctx ends: in place on a terminal, and elsewhere one below the other,
+// whenever it has changed.
+func Repaint(ctx context.Context, s Screen, interval time.Duration, view func(context.Context, Size) []string) error {
 	v := New(s)
 	defer v.Close()
+	var before []string
 	for range actor.Every(ctx, interval) {
-		now := text(ctx)
-		if ctx.Err() != nil {
+		size := s.size()
+		now := view(ctx, size)
+		var err error
+		switch {
+		case ctx.Err() != nil:
 			return nil
+		case s.Terminal >= 0:
+			err = v.replace(size.Shorten(now), size)
+		case !slices.Equal(now, before):
+			_, err = io.WriteString(s.Out, strings.Join(now, "\n")+"\n\n")
 		}
-		if err := v.paint(now); err != nil {
+		if err != nil {
 			return err
 		}
+		before = now
 	}
 	return nil
-}
-
-func (v *View) paint(text string) error {
-	if v.screen.Terminal < 0 {
-		_, err := io.WriteString(v.screen.Out, text+"\n")
-		return err
-	}
-	width, height := v.screen.size()
-	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	for i, line := range lines {
-		lines[i] = line[:min(len(line), width-1)]
-	}
-	return v.replace(lines[:min(len(lines), height-1)], height)
 }
 
 // View is the current content of a screen.
 type View struct {
 	screen Screen
 	before *pb.Status
-	// lines is the number of lines that the view has on the terminal.
-	lines int
+	// rows is the number of rows that the view has on the terminal.
+	rows int
 }
 
 // New returns an empty view. Close it after the last Show.
@@ -77,8 +79,8 @@ func New(s Screen) *View { return &View{screen: s} }
 // Show shows a status.
 func (v *View) Show(now *pb.Status) error {
 	if v.screen.Terminal >= 0 {
-		width, height := v.screen.size()
-		return v.replace(Render(now, width, height-1), height)
+		size := v.screen.size()
+		return v.replace(Render(now, size), size)
 	}
 	lines := Lines(v.before, now)
 	v.before = now
@@ -91,14 +93,20 @@ func (v *View) Show(now *pb.Status) error {
 }
 
 // replace writes lines in the place of those before.
-func (v *View) replace(lines []string, height int) error {
+func (v *View) replace(lines []string, size Size) error {
+	const eraseRestOfRow, eraseBelow = "\x1b[K", "\x1b[J"
 	var b strings.Builder
-	b.WriteString(up(min(v.lines, height-1)))
+	b.WriteString(up(min(v.rows, size.Height)))
 	for _, line := range lines {
-		b.WriteString(line + "\x1b[K\n")
+		b.WriteString(line)
+		// After a full row the cursor is still on the last character, which must not be erased.
+		if fillsRow := line != "" && utf8.RuneCountInString(line)%size.Width == 0; !fillsRow {
+			b.WriteString(eraseRestOfRow)
+		}
+		b.WriteString("\n")
 	}
-	b.WriteString("\x1b[J")
-	v.lines = len(lines)
+	b.WriteString(eraseBelow)
+	v.rows = size.Rows(lines...)
 	_, err := io.WriteString(v.screen.Out, b.String())
 	return err
 }

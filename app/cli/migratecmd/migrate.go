@@ -24,7 +24,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation"
 )
 
-// New returns the command migrate.
+// New returns the command node migrate.
 func New(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "migrate --database URL [--passfile FILE] | --data-dir DIR", Short: "migrate the schemas of a database",
@@ -49,7 +49,17 @@ func New(ui *terminal.UI) *cobra.Command {
 	set.StringVar(&f.passfile, "passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
 	set.BoolVar(&f.upgrade, "upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
 	set.StringVar(&f.dump, "restore-dump", "", "create the Postgres of --data-dir from this `FILE` of pg_dump")
-	return command.WithRun(c, func(ctx context.Context) error { return f.migrate(ctx, ui) })
+	asJSON := command.JSONFlag(set)
+	return command.WithRun(c, func(ctx context.Context) error {
+		if err := f.migrate(ctx, ui.ForText(*asJSON)); err != nil || !*asJSON {
+			return err
+		}
+		var names []string
+		for _, schema := range node.Schemas() {
+			names = append(names, schema.Name)
+		}
+		return ui.PrintJSON(terminal.Object{"schemas": names})
+	})
 }
 
 // flags has the values of the command's flags.

@@ -34,6 +34,7 @@ type launchFlags struct {
 	settings  []string
 	bootnodes int
 	yes       bool
+	asJSON    *bool
 	// pinned are the flags that would reinterpret the history of a restarted network.
 	pinned []string
 }
@@ -43,7 +44,8 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	f := &launchFlags{set: fs, pinned: []string{"genesis-time", "unit-size", "min-units", "hrp"}}
 	fs.SortFlags = false
 	fs.Func("name", "`NAME` of the network: lower-case letters, digits and -", f.setName)
-	fs.StringVarP(&f.out, "out", "o", "", "new `DIRECTORY` for the files (default the name)")
+	f.asJSON = command.JSONFlag(fs)
+	fs.StringVar(&f.out, "out", "", "new `DIRECTORY` for the files (default the name)")
 	fs.Func("genesis-time", "`TIME` of the first layer: such as 2030-01-02T15:00:00Z, or 10m from now (default 1h)",
 		f.setStart)
 	fs.StringVar(&f.preset, "preset", "", "`NAME` of the base parameters: mainnet (default), testnet or fastnet")
@@ -52,7 +54,7 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs.Func("unit-size", "`SIZE` of a unit of PoST data, such as 64GiB", f.setUnitSize)
 	fs.Func("min-units", "`NUMBER` of units of the smallest identity", f.setting("post-min-numunits"))
 	fs.StringVar(&f.hrp, "hrp", "", "`PREFIX` of addresses (default the prefix of the preset: sm or stest)")
-	fs.Func("account", "a funded account as `ADDRESS=AMOUNT`, in smidge or such as 100SMH; repeatable", f.addAccount)
+	fs.Func("account", "a funded account as `ADDRESS=AMOUNT`, with a unit, such as 100SMH; repeatable", f.addAccount)
 	fs.Func("vault", "a funded vault, with the `FIELDS`\n"+
 		"keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER; repeatable", f.addVault)
 	f.declareServices()
@@ -126,7 +128,7 @@ func (f *launchFlags) validate() error {
 			"--%s: a restarted network keeps this, because its history and its PoST data depend on it; "+
 				"name its configuration with --config", f.pinned[slices.IndexFunc(f.pinned, f.set.Changed)])
 	}
-	return command.CheckOutputPath(f.out)
+	return nil
 }
 
 // setting returns the function that validates and records a flag of a node.

@@ -3,6 +3,7 @@ package networkcmd
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -44,7 +45,7 @@ func New(ui *terminal.UI) *cobra.Command {
 		}
 		return createNetwork(ctx, ui, f, ask)
 	})
-	return command.Parent(ui, "network", "launch a network, or restart one that has stopped", "", c)
+	return command.Parent(ui, "network", "launch, restart or replay a network", "", c)
 }
 
 // createNetwork writes the files of the network, and prints how to start it. It asks questions unless ask is nil.
@@ -58,12 +59,21 @@ func createNetwork(ctx context.Context, ui *terminal.UI, f *launchFlags, ask *in
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(ui.Stdout, created.Summary())
+	text := ui.ForText(*f.asJSON).Stdout
+	fmt.Fprintln(text, created.Summary())
 	for _, note := range created.Notes {
-		fmt.Fprintf(ui.Stdout, "Note: %s\n\n", note)
+		fmt.Fprintf(text, "Note: %s\n\n", note)
 	}
-	fmt.Fprint(ui.Stdout, created.Guide(f.dir()))
-	return nil
+	fmt.Fprint(text, created.Guide(f.dir()))
+	if !*f.asJSON {
+		return nil
+	}
+	genesis := created.Params.Genesis
+	id := genesis.ID()
+	return ui.PrintJSON(terminal.Object{
+		"name": created.Name, "directory": f.dir(), "config": filepath.Join(f.dir(), "config.json"),
+		"genesis_id": hex.EncodeToString(id[:]), "genesis_time": genesis.Time.UTC(), "hrp": created.Params.HRP,
+	})
 }
 
 // createOrAskAgain asks for other parameters as long as they do not work together. A restart cannot change them.

@@ -2,7 +2,6 @@ package nodeapi
 
 import (
 	"context"
-	"io"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -56,9 +55,9 @@ func WithChange(ui *terminal.UI, c *cobra.Command, least, most int, call ChangeM
 				return err
 			}
 		}
-		return client.Print(reply, func(w io.Writer) {
-			render.Effects(w, reply.GetEffects())
-			render.Outcome(w, reply.GetAction())
+		return client.Print(reply, func(t *terminal.Table) {
+			render.Effects(t, reply.GetEffects())
+			render.Outcome(t, reply.GetAction())
 		})
 	})
 }

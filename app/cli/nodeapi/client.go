@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net"
 	"os"
@@ -26,6 +25,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -59,20 +59,36 @@ func NewClient(ui *terminal.UI, set *pflag.FlagSet, dir *string) *Client {
 	return n
 }
 
+// ClientOf returns a client for the parsed flags of a command. It reports false if the command cannot name a node.
+func ClientOf(set *pflag.FlagSet) (*Client, bool) {
+	if set.Lookup("data-dir") == nil {
+		return nil, false
+	}
+	if err := nodeconfig.FindDataDir(set); err != nil {
+		return nil, false
+	}
+	value := func(name string) string {
+		text, _ := set.GetString(name) // a flag that the command lacks is empty
+		return text
+	}
+	files := mtls.Files{CA: value("ca-cert"), Cert: value("cert"), Key: value("key")}
+	return &Client{set: set, files: files, API: value("api"), Dir: new(value("data-dir"))}, true
+}
+
 // Method calls the API with the arguments of a command.
 type Method[T any] func(context.Context, *grpc.ClientConn, []string) (T, error)
 
 // Command returns a command that calls a method and shows its reply. Its arguments are the words of
 // use after the first; those in brackets are optional, and empty if they are missing.
 func Command[T proto.Message](
-	ui *terminal.UI, use, summary string, call Method[T], show func(io.Writer, T),
+	ui *terminal.UI, use, summary string, call Method[T], show func(*terminal.Table, T),
 ) *cobra.Command {
 	return CommandOrStopped(ui, use, summary, call, show, nil)
 }
 
 // CommandOrStopped is like Command, but calls stopped if no node is running.
 func CommandOrStopped[T proto.Message](
-	ui *terminal.UI, use, summary string, call Method[T], show func(io.Writer, T),
+	ui *terminal.UI, use, summary string, call Method[T], show func(*terminal.Table, T),
 	stopped func(*Client, []string) error,
 ) *cobra.Command {
 	c := &cobra.Command{Use: use, Short: summary}
@@ -95,7 +111,7 @@ func CommandOrStopped[T proto.Message](
 		case err != nil:
 			return err
 		}
-		return n.Print(reply, func(w io.Writer) { show(w, reply) })
+		return n.Print(reply, func(t *terminal.Table) { show(t, reply) })
 	})
 }
 
@@ -103,6 +119,11 @@ func CommandOrStopped[T proto.Message](
 func (n *Client) Call(ctx context.Context, do func(context.Context, *grpc.ClientConn) error) error {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
+	return n.Stream(ctx, do)
+}
+
+// Stream is Call without a timeout, for a reply of any length.
+func (n *Client) Stream(ctx context.Context, do func(context.Context, *grpc.ClientConn) error) error {
 	dial := n.dial
 	if n.API == "" {
 		dial = n.dialSocket
@@ -155,10 +176,10 @@ func DialSocket(ctx context.Context, set *pflag.FlagSet, dir *string) (*grpc.Cli
 		grpc.WithContextDialer(dial), grpc.WithTransportCredentials(insecure.NewCredentials()))
 }
 
-// Print prints a reply as JSON, or as the table that show writes. A status with problems fails the command.
-func (n *Client) Print(reply proto.Message, show func(io.Writer)) error {
+// Print prints a reply as JSON, or as the table that show writes. A status fails the command unless all is well.
+func (n *Client) Print(reply proto.Message, show func(*terminal.Table)) error {
 	s, _ := reply.(*pb.Status)
-	well := len(s.GetProblems()) == 0
+	well := render.IsWell(s)
 	if n.AsJSON {
 		_, err := fmt.Fprintln(n.Stdout,
 			protojson.MarshalOptions{Multiline: true, EmitDefaultValues: true}.Format(reply))

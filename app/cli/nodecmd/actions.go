@@ -7,33 +7,27 @@ import (
 	"github.com/spf13/cobra"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/app/cli/farmcmd"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
 func nodeActions(ui *terminal.UI) []*cobra.Command {
 	return []*cobra.Command{
-		nodeapi.ActionCommand(ui, "start", "start smeshing",
+		nodeapi.ActionCommand(ui, "start-smeshing", "let all identities of a running node smesh",
 			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
 				return c.StartSmeshing(ctx, new(pb.StartSmeshingRequest))
 			}),
-		nodeapi.ActionCommand(ui, "stop", "stop smeshing; the node keeps running",
+		nodeapi.ActionCommand(ui, "stop-smeshing", "stop smeshing; the node keeps running",
 			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
 				return c.StopSmeshing(ctx, new(pb.StopSmeshingRequest))
-			}),
-		nodeapi.ActionCommand(ui, "coinbase ADDRESS [IDENTITY]", "change the coinbase of the node or of an identity",
-			func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
-				return c.SetCoinbase(ctx, &pb.SetCoinbaseRequest{Coinbase: args[0], Identity: args[1]})
 			}),
 		nodeapi.ActionCommand(ui, "test-webhook", "send a test message to the webhook and to the heartbeat URL",
 			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
 				return c.TestWebhook(ctx, new(pb.TestWebhookRequest))
 			}),
-		nodeapi.ActionCommand(ui, "log-level LEVEL [MODULE]", "set a log level in all processes",
+		nodeapi.ActionCommand(ui, "set-log-level LEVEL [MODULE]", "set a log level in all processes",
 			func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
 				return c.SetLogLevel(ctx, &pb.SetLogLevelRequest{Level: args[0], Module: cmp.Or(args[1], "*")})
 			}),
-		farmcmd.FormerNodeDrain(ui),
 	}
 }

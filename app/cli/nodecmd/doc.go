@@ -1,2 +1,2 @@
-// Package nodecmd has the command node. Its queries show the state of a running node, and its actions change it.
+// Package nodecmd has the commands status and peers, and the commands of node that call a running node.
 package nodecmd

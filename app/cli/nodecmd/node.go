@@ -1,8 +1,6 @@
 package nodecmd
 
 import (
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/command"
@@ -11,7 +9,7 @@ import (
 
 // New returns the command node.
 func New(ui *terminal.UI) *cobra.Command {
-	return command.Parent(ui, "node", "inspect and change a running node",
-		"Does what the console does, over the node's API. Actions are written to the audit.",
-		slices.Concat(nodeQueries(ui), nodeActions(ui))...)
+	return command.Parent(ui, "node", "manage a node as a whole, and its database",
+		"Manages a node as a whole. \"smeshery run\" starts a node, and \"smeshery status\" shows its state.",
+		append(nodeActions(ui), nodeAudit(ui), nodeSchedules(ui))...)
 }

@@ -2,64 +2,71 @@ package nodecmd
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/app/cli/farmcmd"
+	"github.com/smeshery/smeshery/app/cli/liveview"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
-func nodeQueries(ui *terminal.UI) []*cobra.Command {
-	queue := new(pb.GetWorkRequest)
-	wallet := new(pb.ListCoinbasesRequest)
-	older := new(pb.ListActionsRequest)
-	overview := nodeapi.Command(ui, "status", "show what needs attention; the exit code is 1 if anything does",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
-			return pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))
-		}, render.Status)
-	work := nodeapi.Command(ui, "work", "list PoST tasks and workers",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
-			return pb.NewNodeServiceClient(c).GetWork(ctx, queue)
-		}, render.Work)
-	disks := farmcmd.ListDisks(ui, "disks")
-	data := nodeapi.Command(ui, "data", "list duplicate, keyless and invalid PoST data",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
-			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, queue)
-			return &pb.Work{Copies: all.GetCopies(), TotalCopies: all.GetTotalCopies()}, err
-		}, render.Copies)
-	coinbases := nodeapi.Command(ui, "coinbases", "list coinbases with balances and rewards",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
-			return pb.NewNodeServiceClient(c).ListCoinbases(ctx, wallet)
-		}, render.Coinbases)
-	audit := nodeapi.Command(ui, "audit", "list the actions of operators",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListActionsResponse, error) {
-			return pb.NewActionServiceClient(c).ListActions(ctx, older)
-		}, render.Actions)
-	audit.Flags().Int64Var(&older.Before, "before", 0, "only actions before this `id`")
-	for c, offset := range map[*cobra.Command]*uint32{
-		work: &queue.Offset, data: &queue.Offset, coinbases: &wallet.Offset,
-	} {
-		c.Flags().Uint32Var(offset, "offset", 0, "`number` of rows to skip")
-	}
-	return []*cobra.Command{overview, work, disks, data, nodeForecast(ui), nodeSchedules(ui), coinbases, audit}
+const statusText = `Shows where a running node is, what it earns, and what needs attention.
+
+Each problem is a cause, with what to do about it. Below it are its cost and the other problems that it causes, which
+end with it. A notice needs no action, but all is not well yet, as while the node starts or syncs.
+
+The exit code is 0 if all is well, 1 if there is a problem or a notice, and 2 if the node does not reply.`
+
+// Status returns the command status.
+func Status(ui *terminal.UI) *cobra.Command {
+	var c *cobra.Command
+	c = nodeapi.Command(ui, "status", "show whether all is well, and what to do if not",
+		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.Status, error) {
+			return pb.NewNodeServiceClient(conn).GetStatus(ctx, new(pb.GetStatusRequest))
+		},
+		func(t *terminal.Table, status *pb.Status) {
+			if !liveview.IsWatched(c) {
+				render.Status(t, status)
+				return
+			}
+			// A watched output loses its end if it is higher than the terminal, so the problems come first.
+			render.Findings(t, status.Problems, status.Notices)
+			fmt.Fprintln(t)
+			render.Overview(t, status)
+		})
+	c.Long = statusText
+	return liveview.Watchable(ui, c)
 }
 
-func nodeForecast(ui *terminal.UI) *cobra.Command {
-	return nodeapi.Command(ui, "forecast", "show each disk's margin to the end of its cycle gaps",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
-			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, new(pb.GetWorkRequest))
-			return &pb.Work{Disks: all.GetDisks()}, err
-		}, render.Forecast)
+// Peers returns the command peers.
+func Peers(ui *terminal.UI) *cobra.Command {
+	c := nodeapi.Command(ui, "peers", "list the peers of a running node",
+		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.ListPeersResponse, error) {
+			return pb.NewNodeServiceClient(conn).ListPeers(ctx, new(pb.ListPeersRequest))
+		}, render.Peers)
+	c.Long = `Lists the peers that a running node is connected to, and the addresses at which peers reach it.
+A standalone network has neither.`
+	return liveview.Watchable(ui, c)
+}
+
+func nodeAudit(ui *terminal.UI) *cobra.Command {
+	older := new(pb.ListActionsRequest)
+	c := nodeapi.Command(ui, "audit", "list the actions of operators",
+		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.ListActionsResponse, error) {
+			return pb.NewActionServiceClient(conn).ListActions(ctx, older)
+		}, render.Actions)
+	c.Flags().Int64Var(&older.Before, "before", 0, "only actions before this `id`")
+	return liveview.Watchable(ui, c)
 }
 
 func nodeSchedules(ui *terminal.UI) *cobra.Command {
-	return nodeapi.Command(ui, "schedules", "list PoET schedules with their next gaps",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
-			s, err := pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))
+	return liveview.Watchable(ui, nodeapi.Command(ui, "schedules", "list PoET schedules with their next gaps",
+		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.Status, error) {
+			s, err := pb.NewNodeServiceClient(conn).GetStatus(ctx, new(pb.GetStatusRequest))
 			return &pb.Status{Schedules: s.GetSchedules()}, err
-		}, render.Schedules)
+		}, render.Schedules))
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 )
 
-// Report is the output of smeshery plan.
+// Report is the output of smeshery disk plan.
 type Report struct {
 	Network    string  `json:"network"`
 	Inputs     []Input `json:"inputs"`
@@ -110,10 +110,10 @@ func (r *Report) print(w *terminal.Table) error {
 		humanize.SIWithDigits(r.Bytes, 1, "B"))
 	fmt.Fprintf(w, "Initializing takes %s, with labels computed at %s.\n\n", r.Initializing,
 		humanize.SIWithDigits(r.LabelRate, 2, "B/s"))
-	terminal.Row(w, "schedule", "phase shift", "cycle gap", "identities of a disk", "nonces", "last proof after",
-		"margin")
+	list := w.List("schedule", "phase shift", "cycle gap", terminal.Wide("identities of a disk"),
+		terminal.Wide("nonces"), "last proof after", "margin")
 	for _, g := range r.Schedules {
-		terminal.Row(w, g.Name, g.PhaseShift.exact(), g.CycleGap.exact(), g.Identities, g.Nonces, g.Expected, g.Margin)
+		list.Row(g.Name, g.PhaseShift.exact(), g.CycleGap.exact(), g.Identities, g.Nonces, g.Expected, g.Margin)
 	}
 	fmt.Fprintln(w)
 	for _, g := range r.Schedules {

@@ -40,7 +40,7 @@ func postInit(ui *terminal.UI, runLine Runner) *cobra.Command {
 			"--to-file. It asks before it deletes labels, or begins data that the network rejects.\n\n"+
 			"If labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n"+
 			"--num-units restore it, after they were verified against the labels.\n\n"+
-			"It also accepts the flags of smeshery postcli.")
+			"It also accepts the flags of smeshery post postcli.")
 	p := newPostcliFlags(f, runLine, true)
 	return command.WithRun(f.command, func(ctx context.Context) error { return p.run(ctx, ui) })
 }
@@ -55,7 +55,7 @@ func newInitFlags(use, summary, text string) *initFlags {
 	f.threads = f.set.Int("threads", hardware.DefaultThreads(), "`cores` to use")
 	f.providers = providerFlag(f.set)
 	f.remote = f.set.StringSlice("remote", nil,
-		"`hosts` that run smeshery gpu-worker, as HOST or HOST:PORT; all their addresses are used")
+		"`hosts` that run smeshery run gpu-worker, as HOST or HOST:PORT; all their addresses are used")
 	f.certs = f.set.String("certs", "", "`directory` with the client certificate for --remote")
 	f.yes = f.yesFlag("deleting labels, or using other parameters than the network's")
 	f.jsonFlag()

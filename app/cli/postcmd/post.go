@@ -34,7 +34,7 @@ func New(ui *terminal.UI, runLine Runner) *cobra.Command {
 	return command.Parent(ui, "post", "initialize, prove and verify PoST data manually", "",
 		postInit(ui, runLine), postProve(ui), postVerify(ui), postInfo(ui), postProviders(ui), postBench(ui),
 		postServiceFlags(ui),
-		postNonce(ui), postRepair(ui), postMerge(ui), postReset(ui))
+		postNonce(ui), postRepair(ui), postMerge(ui), postReset(ui), postcli(ui, runLine))
 }
 
 // postFlags are the flags that commands on PoST data share.
@@ -54,12 +54,7 @@ func (f *postFlags) yesFlag(what string) *bool {
 }
 
 // messages returns where text goes, so that it is not mixed with JSON.
-func (f *postFlags) messages(ui *terminal.UI) io.Writer {
-	if f.json {
-		return ui.Stderr
-	}
-	return ui.Stdout
-}
+func (f *postFlags) messages(ui *terminal.UI) io.Writer { return ui.ForText(f.json).Stdout }
 
 func newPostFlags(use, summary, text string) *postFlags {
 	c := &cobra.Command{Use: use, Short: summary, Long: text}

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// PostcliName is the command that a link of this name to the program runs.
+	// PostcliName is the command of post that a link of this name to the program runs.
 	PostcliName = "postcli"
 	// postcliUnits is postcli's default (spec 02 §4.1).
 	postcliUnits = 4
@@ -33,8 +33,7 @@ func postcliNames(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	return pflag.NormalizedName(cmp.Or(names[name], name))
 }
 
-// Postcli returns the command postcli.
-func Postcli(ui *terminal.UI, runLine Runner) *cobra.Command {
+func postcli(ui *terminal.UI, runLine Runner) *cobra.Command {
 	f := newInitFlags(PostcliName+" [flags]", "initialize PoST data with the flags of postcli",
 		"Replaces postcli in scripts; a link to smeshery with the name postcli runs it. It is post init, and with\n"+
 			"one of postcli's other flags the command of post that does the same. Flags have one dash or two, and\n"+

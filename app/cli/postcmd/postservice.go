@@ -28,7 +28,7 @@ import (
 	"github.com/smeshery/smeshery/services/post-worker/postservice"
 )
 
-// ServiceName is the command that a link of this name to the program runs.
+// ServiceName is the command of run that a link of this name to the program runs.
 const ServiceName = "post-service"
 
 // serviceFlags are the flags of spec 02 §14.1.
@@ -39,7 +39,7 @@ type serviceFlags struct {
 	operator, difficulty, mode, remote string
 }
 
-// Service returns the command post-service.
+// Service returns the command run post-service.
 func Service(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use:   ServiceName + " --dir DIR --address URL [flags]",
@@ -96,7 +96,7 @@ func (f *serviceFlags) provingFlags(set *pflag.FlagSet) {
 	set.StringVar(&f.mode,
 		"randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB more, auto depends on the difficulty")
 	set.StringVar(&f.remote,
-		"remote-k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
+		"remote-k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery run k2pow")
 	set.Uint32Var(&f.parallelism, "remote-k2pow-parallelism", powserver.Parallelism, "`number` of its jobs at a time")
 	set.Uint32Var(&f.backoff, "remote-k2pow-backoff", 5, "`seconds` between requests for a job")
 }

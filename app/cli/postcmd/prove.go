@@ -45,7 +45,9 @@ func postProve(ui *terminal.UI) *cobra.Command {
 	pinnedFlag(f.set, &p.cfg.Cores)
 	f.command.MarkFlagsMutuallyExclusive("threads", "pinned-cores")
 	f.set.StringVar(&p.mode, "randomx", "auto", "`mode`: light needs 256 MiB, fast 2080 MiB")
-	f.set.StringVar(&p.k2pow, "k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
+	f.set.StringVar(&p.k2pow, "k2pow", "",
+		"`URL` of a server that solves the proofs of work, such as smeshery run k2pow")
+	f.jsonFlag() // the proof is always JSON
 	return f.withParams(func(ctx context.Context, params post.Params) error { return p.run(ctx, ui, params) })
 }
 

@@ -63,10 +63,9 @@ func postProviders(ui *terminal.UI) *cobra.Command {
 			return ui.PrintJSON(all)
 		}
 		w := ui.Table()
-		fmt.Fprintln(w, "id\tname\tcompute units\tmemory\tlargest allocation")
+		list := w.List("id", "name", "compute units", "memory", terminal.Wide("largest allocation"))
 		for _, p := range all {
-			fmt.Fprintf(w, "%d\t%s\t%d\t%s\t%s\n", p.ID, p.Name, p.ComputeUnits, mebibytes(p.Memory),
-				mebibytes(p.MaxAlloc))
+			list.Row(p.ID, p.Name, p.ComputeUnits, mebibytes(p.Memory), mebibytes(p.MaxAlloc))
 		}
 		if err := w.Flush(); err != nil {
 			return err

@@ -10,26 +10,30 @@ import (
 )
 
 // Done writes what an action has done.
-func Done(w io.Writer, a *pb.Action) { fmt.Fprintf(w, "done: %s\n", a.Description) }
+func Done(t *terminal.Table, a *pb.Action) { fmt.Fprintf(t, "done: %s\n", a.Description) }
 
 // Outcome is Done for a reply that has no action after a dry run.
-func Outcome(w io.Writer, a *pb.Action) {
+func Outcome(t *terminal.Table, a *pb.Action) {
 	if a == nil {
-		fmt.Fprintln(w, "dry run: nothing was changed")
+		fmt.Fprintln(t, "dry run: nothing was changed")
 		return
 	}
-	Done(w, a)
+	Done(t, a)
 }
 
 // Actions writes a row for each entry of the audit.
-func Actions(w io.Writer, r *pb.ListActionsResponse) {
-	terminal.Row(w, "id", "time", "actor", "action", "result")
+func Actions(t *terminal.Table, r *pb.ListActionsResponse) {
+	list := t.List("id", "time", "actor", "action", terminal.Wide("result"))
 	for _, a := range r.Actions {
 		result := "unknown"
 		if a.Ended {
 			result = "done"
 		}
-		terminal.Row(w, a.Id, Time(a.Time), a.Actor, a.Description, cmp.Or(a.Error, result))
+		result = cmp.Or(a.Error, result)
+		list.Row(a.Id, Time(a.Time), a.Actor, a.Description, result)
+		if result != "done" {
+			list.Remark("result: " + result)
+		}
 	}
 }
 

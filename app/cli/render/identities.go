@@ -2,7 +2,6 @@ package render
 
 import (
 	"fmt"
-	"io"
 	"strings"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -11,38 +10,43 @@ import (
 )
 
 // Identities writes a row for each identity.
-func Identities(w io.Writer, r *pb.ListIdentitiesResponse) {
-	terminal.Row(w, "name", "id", "state", "signing", "units", "data", "weight", "eligibilities", "rewarded", "lost",
-		"last reward", "lost income", "schedule", "next deadline", "note")
+func Identities(t *terminal.Table, r *pb.ListIdentitiesResponse) {
+	list := t.List("name", "id", "state", wide("signing"), "units", "data", wide("weight"), wide("eligibilities"),
+		wide("rewarded"), wide("lost"), "last reward", wide("lost income"), wide("schedule"), wide("next deadline"),
+		wide("note"))
 	for _, i := range r.Identities {
-		terminal.Row(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State.Text(), i.Signing.Text(), i.Units,
-			Percent(i.Data),
-			i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
-			rewards.Coins(i.LastReward.GetAmount()), rewards.Rounded(pb.TotalLost(i.Income)), i.ScheduleText(),
-			Time(i.NextDeadline.GetTime()), strings.Trim(i.Note+"; "+i.Storage.GetChange(), "; "))
+		note := strings.Trim(i.Note+"; "+i.Storage.GetChange(), "; ")
+		list.Row(i.Name, ShortID(i.Id), i.State.Text(), i.SigningText(), i.Units, Percent(i.Data), i.Weight,
+			i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
+			amount(t, i.LastReward.GetAmount()), rewards.Rounded(pb.TotalLost(i.Income)), i.ScheduleText(),
+			Time(i.NextDeadline.GetTime()), note)
+		if signing := i.SigningText(); signing != "active" && signing != "" {
+			list.Remark("signing: " + signing)
+		}
+		list.Remark(note)
 	}
-	fmt.Fprintf(w, "identities: %d\n", r.Total)
+	fmt.Fprintf(t, "identities: %d\n", r.Total)
 	for _, id := range r.RefusedPostServices {
-		fmt.Fprintf(w, "the post-service of %s is refused: its key file is missing here\n", id)
+		fmt.Fprintf(t, "the post-service of %s is refused: its key file is missing here\n", id)
 	}
 }
 
 // History writes an identity with its steps in each epoch. present is the current epoch.
-func History(w io.Writer, h *pb.IdentityHistory, present uint32) {
-	fmt.Fprintf(w, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase,
+func History(t *terminal.Table, h *pb.IdentityHistory, present uint32) {
+	fmt.Fprintf(t, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase,
 		h.DataLocation)
 	if change := h.Identity.GetStorage().GetChange(); change != "" {
-		terminal.Row(w, "", change)
+		terminal.Row(t, "", change)
 	}
-	fmt.Fprintf(w, "schedule\t%s\nsigning\t%s\n", h.Identity.ScheduleText(), h.Identity.GetSigning().Text())
+	fmt.Fprintf(t, "schedule\t%s\nsigning\t%s\n", h.Identity.ScheduleText(), h.Identity.SigningText())
 	if why := h.Identity.GetSigning().GetMessage(); why != "" {
-		fmt.Fprintf(w, "\t%s\n", why)
+		fmt.Fprintf(t, "\t%s\n", why)
 	}
-	showIncome(w, h.Identity.GetIncome(), present)
+	showIncome(t, h.Identity.GetIncome(), present)
 	steps := func(title string, all []*pb.Step) {
-		fmt.Fprintf(w, "\n%s\n", title)
+		fmt.Fprintf(t, "\n%s\n", title)
 		for _, s := range all {
-			terminal.Row(w, "", Time(s.Began), s.Name.Text(), s.Failure)
+			terminal.Row(t, "", Time(s.Began), s.Name.Text(), s.Failure)
 		}
 	}
 	steps("setup", h.Setup)
@@ -55,6 +59,6 @@ func History(w io.Writer, h *pb.IdentityHistory, present uint32) {
 		}
 		steps(title, e.Steps)
 	}
-	Tasks(w, h.Tasks)
-	showProofs(w, h.Proofs)
+	Tasks(t, h.Tasks)
+	showProofs(t, h.Proofs)
 }

@@ -1,18 +1,23 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"strings"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/terminal"
-	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
 // Status writes the overview of a node, and then its problems.
-func Status(w io.Writer, status *pb.Status) {
+func Status(t *terminal.Table, status *pb.Status) {
+	Overview(t, status)
+	fmt.Fprintln(t)
+	Findings(t, status.Problems, status.Notices)
+}
+
+// Overview writes where a node is, and what it earns.
+func Overview(w io.Writer, status *pb.Status) {
 	position := fmt.Sprintf("epoch %d, layer %d", status.Epoch, status.Layer)
 	if status.AppliedLayer <= status.Layer { // the state begins at the last layer before the first ballots
 		position += fmt.Sprint(", applied ", status.AppliedLayer)
@@ -45,19 +50,6 @@ func Status(w io.Writer, status *pb.Status) {
 			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, Time(service.UnavailableSince))
 		}
 	}
-	if len(status.Problems) == 0 {
-		fmt.Fprintln(w, "\nall is well")
-	}
-	for _, p := range status.Problems {
-		fmt.Fprintln(w)
-		severity := "warning"
-		if p.Critical {
-			severity = "critical"
-		}
-		terminal.Row(w, severity, p.Summary)
-		terminal.Row(w, "", cmp.Or(p.Detail, p.Meaning))
-		terminal.Row(w, "to do", p.Resolution)
-	}
 }
 
 func showIncome(w io.Writer, all []*pb.Income, present uint32) {
@@ -69,22 +61,25 @@ func showIncome(w io.Writer, all []*pb.Income, present uint32) {
 }
 
 // Schedules writes a row for each PoET schedule.
-func Schedules(w io.Writer, s *pb.Status) {
-	terminal.Row(w, "name", "identities", "phase shift", "cycle gap", "grace period", "gap opens", "gap closes",
-		"PoETs")
+func Schedules(t *terminal.Table, s *pb.Status) {
+	list := t.List("name", "identities", wide("phase shift"), wide("cycle gap"), wide("grace period"), "gap opens",
+		"gap closes", wide("PoETs"))
 	for _, c := range s.Schedules {
-		terminal.Row(w, c.Name, c.Identities, c.PhaseShift.AsDuration(), c.CycleGap.AsDuration(),
-			c.GracePeriod.AsDuration(), Time(c.NextGap.GetOpens()), Time(c.NextGap.GetCloses()),
-			strings.Join(c.Poets, ", "))
+		poets := strings.Join(c.Poets, ", ")
+		list.Row(c.Name, c.Identities, c.PhaseShift.AsDuration(), c.CycleGap.AsDuration(), c.GracePeriod.AsDuration(),
+			Time(c.NextGap.GetOpens()), Time(c.NextGap.GetCloses()), poets)
+		list.Remark(poets)
 	}
 }
 
-// Coinbases writes a row for each coinbase.
-func Coinbases(w io.Writer, r *pb.ListCoinbasesResponse) {
-	terminal.Row(w, "address", "balance", "this epoch", "last 24 epochs")
+// Coinbases writes a row for each coinbase. An address leaves room for only one amount.
+func Coinbases(t *terminal.Table, r *pb.ListCoinbasesResponse) {
+	list := t.List("address", "balance", wide("this epoch"), wide("last 24 epochs"))
 	for _, c := range r.Coinbases {
-		terminal.Row(w, c.Address, rewards.Coins(c.Balance), rewards.Coins(c.EpochRewards),
-			rewards.Coins(c.RecentRewards))
+		thisEpoch := amount(t, c.EpochRewards)
+		recent := amount(t, c.RecentRewards)
+		list.Row(c.Address, amount(t, c.Balance), thisEpoch, recent)
+		list.Remark(fmt.Sprintf("earned %s in this epoch, and %s in the last 24 epochs", thisEpoch, recent))
 	}
-	fmt.Fprintf(w, "coinbases: %d of %d\n", len(r.Coinbases), r.Total)
+	fmt.Fprintf(t, "coinbases: %d of %d\n", len(r.Coinbases), r.Total)
 }

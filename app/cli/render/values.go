@@ -1,13 +1,34 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/rewards"
 )
+
+// wide marks the header of a column that needs -o wide.
+type wide = terminal.Wide
+
+// ShortID returns the first digits of an identity's id. All commands accept them in the place of the id.
+func ShortID(id string) string { return fmt.Sprintf("%.10s", id) }
+
+// amount returns an amount for a column. It is rounded on a terminal, and exact for a script.
+func amount(t *terminal.Table, smidge uint64) string {
+	if t.IsFitted() {
+		return rewards.Rounded(smidge)
+	}
+	return rewards.Coins(smidge)
+}
+
+// workerName returns the name by which commands know a storage worker. The API has no name for the node's own worker.
+func workerName(name string) string { return cmp.Or(name, contract.SoleProcess) }
 
 // Time returns a time in the local zone, or a dash if there is none.
 func Time(t *timestamppb.Timestamp) string {

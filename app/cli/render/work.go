@@ -3,9 +3,9 @@ package render
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dustin/go-humanize"
 
@@ -16,51 +16,87 @@ import (
 )
 
 // Tasks writes a row for each PoST task.
-func Tasks(w io.Writer, all []*pb.Task) {
-	fmt.Fprintln(w)
-	terminal.Row(w, "task", "identity", "state", "progress", "ends", "deadline", "late", "error")
-	for _, t := range all {
-		terminal.Row(w, t.Kind, t.IdentityName, strings.TrimSuffix(t.State+" for "+t.WaitsFor, " for "),
-			Percent(t.Progress),
-			Time(cmp.Or(t.Ended, t.Progress.GetEta())), Time(t.Deadline), t.Late, t.Error)
+func Tasks(t *terminal.Table, all []*pb.Task) {
+	fmt.Fprintln(t)
+	list := t.List("task", "identity", "state", "progress", "ends", wide("deadline"), wide("late"), wide("error"))
+	for _, task := range all {
+		state := task.State
+		if task.WaitsFor != "" {
+			state += " for " + task.WaitsFor
+		}
+		cell := state
+		if t.IsFitted() {
+			cell = task.State
+		}
+		list.Row(task.Kind, cmp.Or(task.IdentityName, ShortID(task.Identity)), cell, Percent(task.Progress),
+			Time(cmp.Or(task.Ended, task.Progress.GetEta())), Time(task.Deadline), task.Late, task.Error)
+		if task.WaitsFor != "" {
+			list.Remark(state)
+		}
+		if task.Late {
+			list.Remark("late: its deadline is " + Time(task.Deadline))
+		}
+		list.Remark(task.Error)
 	}
 }
 
 // Work writes the workers, and then their tasks.
-func Work(w io.Writer, r *pb.Work) {
-	fmt.Fprintf(w, "%d running, %d waiting, %d will be late\n\n", r.Running, r.Waiting, r.Late)
-	terminal.Row(w, "worker", "place", "devices", "tasks", "lost since")
+func Work(t *terminal.Table, r *pb.Work) {
+	fmt.Fprintf(t, "%d running, %d waiting, %d will be late\n\n", r.Running, r.Waiting, r.Late)
+	list := t.List(wide("process"), "worker", "devices", "tasks", "lost since")
 	for _, k := range r.Workers {
-		terminal.Row(w, k.Name, k.Place, strings.Join(k.Devices, ", "), k.Running, Time(k.UnavailableSince))
+		list.Row(k.Name, workerName(k.Place), strings.Join(k.Devices, ", "), k.Running, Time(k.UnavailableSince))
 	}
-	Tasks(w, slices.Concat(r.Queue, r.Ended))
+	Tasks(t, slices.Concat(r.Queue, r.Ended))
 }
 
 // Disks writes a row for each disk.
-func Disks(w io.Writer, r *pb.Work) {
-	terminal.Row(w, "disk", "device", "size", "free", "room", "identities", "data", "state", "drive")
+func Disks(t *terminal.Table, r *pb.Work) {
+	list := t.List("disk", wide("device"), "size", wide("free"), "room", "identities", wide("data"), "state",
+		wide("drive"))
 	for _, d := range r.Disks {
-		state := "available"
-		if d.ReadOnly {
-			state = "read-only"
+		state := diskState(d)
+		cell := state
+		if t.IsFitted() {
+			cell = briefDiskState(d)
 		}
-		if d.Warning != "" {
-			state += "; " + d.Warning
+		list.Row(d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.Room),
+			d.Identities, humanize.IBytes(d.Bytes), cell, d.DrivesText())
+		if cell != state {
+			list.Remark(state)
 		}
-		state = cmp.Or(d.Error, state)
-		if d.UnusedBytes > 0 {
-			state += fmt.Sprintf(`; %s not in use, see "node data"`, humanize.IBytes(d.UnusedBytes))
-		}
-		if d.Filling != nil {
-			state += "; filling: " + Percent(d.Filling) + endText(d.Filling)
-		}
-		if d.Drain != nil {
-			state = drainText(d) + "; " + state
-		}
-		terminal.Row(w, d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.Room),
-			d.Identities, humanize.IBytes(d.Bytes), state, d.DrivesText())
 	}
-	fmt.Fprintf(w, "%s wait to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
+	fmt.Fprintf(t, "%s wait to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
+}
+
+// briefDiskState returns one word. Whether a disk can be removed is only in its whole state.
+func briefDiskState(d *pb.Disk) string {
+	switch {
+	case d.Error != "":
+		return "unavailable"
+	case d.ReadOnly:
+		return "read-only"
+	default:
+		return "available"
+	}
+}
+
+func diskState(d *pb.Disk) string {
+	state := briefDiskState(d)
+	if d.Warning != "" {
+		state += "; " + d.Warning
+	}
+	state = cmp.Or(d.Error, state)
+	if d.UnusedBytes > 0 {
+		state += fmt.Sprintf(`; %s not in use, see "smeshery disk copies"`, humanize.IBytes(d.UnusedBytes))
+	}
+	if d.Filling != nil {
+		state += "; filling: " + Percent(d.Filling) + endText(d.Filling)
+	}
+	if d.Drain != nil {
+		state = drainText(d) + "; " + state
+	}
+	return state
 }
 
 func drainText(d *pb.Disk) string {
@@ -85,8 +121,8 @@ func endText(p *pb.Progress) string {
 }
 
 // StorageWorkers writes a row for each machine with disks.
-func StorageWorkers(w io.Writer, r *pb.ListWorkersResponse) {
-	terminal.Row(w, "worker", "state", "disks", "identities", "data", "room", "joined")
+func StorageWorkers(t *terminal.Table, r *pb.ListWorkersResponse) {
+	list := t.List("worker", "state", "disks", "identities", "data", "room", wide("joined"))
 	for _, worker := range r.Workers {
 		state := "not running"
 		switch {
@@ -95,24 +131,27 @@ func StorageWorkers(w io.Writer, r *pb.ListWorkersResponse) {
 		case worker.Joined == nil && worker.InvitedUntil != nil:
 			state = "invited until " + Time(worker.InvitedUntil)
 		}
-		terminal.Row(w, cmp.Or(worker.Name, "(this node)"), state, worker.Disks, worker.Identities,
+		list.Row(workerName(worker.Name), state, worker.Disks, worker.Identities,
 			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.Room), Time(worker.Joined))
 	}
 }
 
 // Copies writes a row for each directory of PoST data that is unused or damaged.
-func Copies(w io.Writer, r *pb.Work) {
-	terminal.Row(w, "disk", "identity", "state", "labels", "verified", "directory", "note")
+func Copies(t *terminal.Table, r *pb.Work) {
+	list := t.List("disk", "identity", "state", "labels", wide("verified"), wide("directory"), wide("note"))
 	for _, c := range r.Copies {
-		terminal.Row(w, c.Place, cmp.Or(c.IdentityName, fmt.Sprintf("%.10s", c.Identity)), c.State,
-			humanize.IBytes(c.Bytes), Time(c.Verified), c.Directory, c.Note)
+		list.Row(c.Place, cmp.Or(c.IdentityName, ShortID(c.Identity)), c.State, humanize.IBytes(c.Bytes),
+			Time(c.Verified), c.Directory, c.Note)
+		list.Remark(c.Directory)
+		list.Remark(c.Note)
 	}
-	fmt.Fprintf(w, "directories that are not in use, or damaged: %d of %d\n", len(r.Copies), r.TotalCopies)
+	fmt.Fprintf(t, "directories that are not in use, or damaged: %d of %d\n", len(r.Copies), r.TotalCopies)
 }
 
 // Forecast writes a row for each cycle gap of each disk, and then what to do about disks that are too slow.
-func Forecast(w io.Writer, r *pb.Work) {
-	terminal.Row(w, "disk", "speed", "measured", "schedule", "proofs", "nonces", "last proof", "gap closes", "margin")
+func Forecast(t *terminal.Table, r *pb.Work) {
+	list := t.List("disk", "speed", wide("measured"), "schedule", "proofs", wide("nonces"), wide("last proof"),
+		"gap closes", "margin")
 	var notes []string
 	for _, d := range r.Disks {
 		switch {
@@ -122,7 +161,7 @@ func Forecast(w io.Writer, r *pb.Work) {
 			notes = append(notes, d.Place+" is not measured yet. That needs complete PoST data on it.")
 		}
 		for _, g := range d.Gaps {
-			terminal.Row(w, d.Place, humanize.Bytes(uint64(d.BytesPerSecond))+"/s", Time(d.Measured), g.Schedule,
+			list.Row(d.Place, humanize.Bytes(uint64(d.BytesPerSecond))+"/s", Time(d.Measured), g.Schedule,
 				g.Proofs, g.Nonces, Time(g.Expected), Time(g.Gap.GetCloses()),
 				outlook.Duration(g.Margin.AsDuration()))
 			if g.Advice != "" {
@@ -132,19 +171,20 @@ func Forecast(w io.Writer, r *pb.Work) {
 	}
 	for i, note := range notes {
 		if i == 0 {
-			fmt.Fprintln(w)
+			fmt.Fprintln(t)
 		}
-		terminal.Row(w, note)
+		terminal.Row(t, note)
 	}
 }
 
-func showProofs(w io.Writer, all []*pb.Proof) {
-	for i, p := range all {
-		if i == 0 {
-			fmt.Fprintln(w)
-			terminal.Row(w, "proof ended", "disk", "read", "passes", "nonces", "k2pow", "reading", "version")
-		}
-		terminal.Row(w, Time(p.Ended), p.Disk, humanize.IBytes(p.Bytes), p.Passes, p.Nonces,
-			p.K2Pow.AsDuration(), p.Reading.AsDuration(), p.Version)
+func showProofs(t *terminal.Table, all []*pb.Proof) {
+	if len(all) == 0 {
+		return
+	}
+	fmt.Fprintln(t)
+	list := t.List("proof ended", "disk", "read", wide("passes"), wide("nonces"), "k2pow", "reading", wide("version"))
+	for _, p := range all {
+		list.Row(Time(p.Ended), p.Disk, humanize.IBytes(p.Bytes), p.Passes, p.Nonces,
+			p.K2Pow.AsDuration().Round(time.Millisecond), p.Reading.AsDuration().Round(time.Millisecond), p.Version)
 	}
 }

@@ -31,7 +31,7 @@ func refuseGoSpacemesh(cfg *config.Config, given []string) error {
 	}
 	dir := []string{"--data-dir", old + "-smeshery"}
 	flags := networkFlags(old, cfg, given)
-	commands := []string{commandLine([]string{"migrate"}, dir)}
+	commands := []string{commandLine([]string{"node", "migrate"}, dir)}
 	imported := withoutFlag(flags, "database")
 	if url := cfg.Smeshery.Database; url != "" { // its owner has migrated it
 		commands = nil

@@ -22,13 +22,13 @@ const runText = `Runs a node of a network with peers. A new data directory needs
 --config or --preset. One process is the whole node, with a private Postgres and an embedded NATS server.
 
 With --nats and --database it runs some services of a node, and logs to stderr; prepare the database with
-smeshery migrate. A post-worker needs no database, and a PoET needs neither server. The services are %s.`
+smeshery node migrate. A post-worker needs no database, and a PoET needs neither server. The services are %s.`
 
 // New returns the command run.
 func New(ui *terminal.UI) *cobra.Command {
 	text := fmt.Sprintf(runText, strings.Join(node.Services(), ", "))
 	var c *cobra.Command
-	c = nodeconfig.Command(ui, "run", "run a node, or some of its services", text, network.MainnetName,
+	c = nodeconfig.Command(ui, "run", "run a node, or a worker or server for it", text, network.MainnetName,
 		nodeconfig.ResolveFrom(config.Input{}),
 		func(ctx context.Context, cfg *config.Config) error {
 			return runServices(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()))

@@ -33,7 +33,7 @@ const workerSettingsFile = "network.json"
 // settingsTimeout is how long a start waits for newer settings.
 const settingsTimeout = 5 * time.Second
 
-// StorageWorker returns the command storage-worker.
+// StorageWorker returns the command run storage-worker.
 func StorageWorker(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "storage-worker HOST:PORT [flags]", Short: "give this machine's disks to a node",

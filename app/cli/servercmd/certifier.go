@@ -2,9 +2,6 @@ package servercmd
 
 import (
 	"context"
-	"crypto/ed25519"
-	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -30,23 +27,18 @@ import (
 	"github.com/smeshery/smeshery/services/certifier"
 )
 
-// Certifier returns the command certifier.
+// Certifier returns the command run certifier.
 func Certifier(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "certifier [--config FILE]", Short: "sign certificates for identities with valid PoST proofs",
+		Use: "certifier [--config FILE]", Short: "sign certificates for identities with valid proofs",
 		Long: "Serves POST /certify: it verifies a PoST proof, and signs a certificate with which the identity may\n" +
 			"register at PoETs that trust this certifier. Settings are in the file, and in variables such as\n" +
 			"CERTIFIER_LISTEN. The address of the setting metrics serves /metrics with the certifier's problems,\n" +
 			"/healthz and /readyz.",
 	}
-	path := c.PersistentFlags().StringP("config", "c", "config.yml", "`file` with settings; also CERTIFIER_CONFIG_PATH")
-	keys := command.WithRun(&cobra.Command{Use: "generate-keys", Short: "make a key, and print it as JSON"},
-		func(context.Context) error {
-			return generateKeys(ui)
-		})
-	c.AddCommand(keys)
+	path := c.Flags().StringP("config", "c", "config.yml", "`file` with settings; also CERTIFIER_CONFIG_PATH")
 	return command.WithRun(c, func(ctx context.Context) error {
-		if at := os.Getenv("CERTIFIER_CONFIG_PATH"); at != "" && !c.PersistentFlags().Changed("config") {
+		if at := os.Getenv("CERTIFIER_CONFIG_PATH"); at != "" && !c.Flags().Changed("config") {
 			*path = at
 		}
 		raw, err := os.ReadFile(*path)
@@ -59,17 +51,6 @@ func Certifier(ui *terminal.UI) *cobra.Command {
 		}
 		return serveCertifier(ctx, ui, s)
 	})
-}
-
-func generateKeys(ui *terminal.UI) error {
-	public, private, err := ed25519.GenerateKey(rand.Reader)
-	if err != nil {
-		return err
-	}
-	return json.NewEncoder(ui.Stdout).Encode(struct {
-		Public []byte `json:"public_key"`
-		Secret []byte `json:"secret_key"`
-	}{public, private.Seed()})
 }
 
 // serveCertifier serves until ctx ends.

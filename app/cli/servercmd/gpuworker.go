@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,12 +27,13 @@ type gpuWorkerFlags struct {
 	logs      telemetry.LogConfig
 }
 
-// GPUWorker returns the command gpu-worker.
+// GPUWorker returns the command run gpu-worker.
 func GPUWorker(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "gpu-worker --certs DIR [flags]", Short: "compute labels for disks on other machines",
 		Long: "Computes labels on this machine's GPUs, for run --gpu-workers and for post init --remote.\n" +
-			"It needs no disk, no key and no node. Both sides need certificates, which gpu-worker certs creates.",
+			"It needs no disk, no key and no node. Both sides need certificates, which\n" +
+			"\"smeshery config generate gpu-certs\" creates.",
 	}
 	f := &gpuWorkerFlags{logs: telemetry.DefaultLogConfig()}
 	set := c.Flags()
@@ -46,7 +45,6 @@ func GPUWorker(ui *terminal.UI) *cobra.Command {
 	set.IntVar(&f.threads, "threads", hardware.DefaultThreads(), "`cores` to use if --provider selects the CPU")
 	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "`level`: debug, info, warn or error")
 	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "`format`: text or json")
-	c.AddCommand(gpuWorkerCerts(ui))
 	return command.WithRun(c, func(ctx context.Context) error {
 		if err := f.parse(); err != nil {
 			return err
@@ -57,7 +55,7 @@ func GPUWorker(ui *terminal.UI) *cobra.Command {
 
 func (f *gpuWorkerFlags) parse() error {
 	if f.server.Certs == "" {
-		return command.Usagef("--certs is missing; smeshery gpu-worker certs creates certificates")
+		return command.Usagef("--certs is missing; smeshery config generate gpu-certs creates certificates")
 	}
 	if f.logs.Format != "text" && f.logs.Format != "json" {
 		return command.Usagef("--log-format: %q, expected text or json", f.logs.Format)
@@ -105,38 +103,4 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
 		log.Info("gpu-worker ready", "address", server.Addr().String())
 	}
 	return server.Run(ctx)
-}
-
-func gpuWorkerCerts(ui *terminal.UI) *cobra.Command {
-	c := &cobra.Command{
-		Use: "certs DIR", Short: "create the certificates for GPU workers and their clients",
-		Long: "Creates DIR/worker for all GPU workers, and DIR/client for storage workers and post init --remote.\n" +
-			"They are valid for ten years, at any address. Anyone with DIR/client can use the GPUs.",
-	}
-	return command.WithArgs(c, 1, 1, func(_ context.Context, args []string) error {
-		workerDir := filepath.Join(args[0], "worker")
-		clientDir := filepath.Join(args[0], "client")
-		for _, dir := range []string{workerDir, clientDir} {
-			if _, err := os.Lstat(dir); err == nil {
-				return fmt.Errorf("%s exists; use another directory for new certificates", dir)
-			}
-		}
-		worker, client, err := mtls.NewPair(gpuworker.ServerName)
-		if err != nil {
-			return err
-		}
-		if err := worker.Write(workerDir); err != nil {
-			return err
-		}
-		if err := client.Write(clientDir); err != nil {
-			return err
-		}
-		fmt.Fprintf(ui.Stdout, `Copy %[1]s to each machine with GPUs, and run there:
-  smeshery gpu-worker --certs %[1]s
-Copy %[2]s to each machine with disks, and run there one of:
-  smeshery post init --remote HOST,... --certs %[2]s ...
-  smeshery run --gpu-workers HOST,... --gpu-certs %[2]s ...
-`, workerDir, clientDir)
-		return nil
-	})
 }

@@ -18,10 +18,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// K2pow returns the command k2pow.
+// K2pow returns the command run k2pow.
 func K2pow(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "k2pow [flags]", Short: "solve proofs of work for provers on other machines",
+		Use: "k2pow [flags]", Short: "solve proofs of work for other machines",
 		Long: "Solves the proofs of work that proofs of space need, for post-services and for post prove --k2pow.\n" +
 			"The RandomX dataset stays in memory between them.",
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
-// NATSServer returns the command nats-server.
+// NATSServer returns the command run nats-server.
 func NATSServer(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "nats-server FILE", Short: "run the built-in NATS server",

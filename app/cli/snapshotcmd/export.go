@@ -20,7 +20,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )
 
-const snapshotExportText = `Writes the history of a node to a new FILE, for snapshot import. The node may run meanwhile.
+const snapshotExportText = `Writes the history of a node to a new FILE, for node snapshot import.
+The node may run meanwhile.
 FILE is compressed if its name ends with .zst. It has only what the whole network knows: no keys
 and no signing records.
 

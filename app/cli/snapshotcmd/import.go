@@ -25,7 +25,7 @@ import (
 )
 
 const snapshotImportText = `Starts a node from the history of another one, instead of syncing it. The snapshot is a
-file of snapshot export, or the state.sql of a go-spacemesh node. It may be compressed with zstd,
+file of node snapshot export, or the state.sql of a go-spacemesh node. It may be compressed with zstd,
 and may be an http or https URL. You trust its author: only the genesis, the chain of layer
 hashes, the ids of all objects and a random sample of signatures are checked.
 

@@ -2,20 +2,11 @@ package terminal
 
 import (
 	"fmt"
-	"slices"
+	"regexp"
 	"strings"
 	"text/tabwriter"
 	"unicode/utf8"
 )
-
-// minorColumns are the headers of the columns that a narrow terminal does not show; the first ones go first. A state,
-// a note or an error is never among them.
-var minorColumns = []string{
-	"weight", "last reward", "lost income", "next deadline", "eligibilities", "rewarded", "CPU", "memory",
-	"created", "path", "device", "grace period", "version", "measured", "verified", "nonces", "speed", "size", "room",
-	"last 24 epochs", "projected", "phase shift", "cycle gap", "last proof", "schedule", "id", "lost", "units",
-	"identities", "ends", "actor", "labels",
-}
 
 const (
 	columnGap = 2
@@ -23,8 +14,8 @@ const (
 	minWrapWidth = 20
 )
 
-// Align aligns the cells of lines, which tabs separate. If width is positive, it fits them into that many columns.
-func Align(text string, width int) string {
+// align aligns the cells of lines, which tabs separate. If width is positive, it fits them into that many columns.
+func align(text string, width int) string {
 	if width <= 0 {
 		return pad(text)
 	}
@@ -32,14 +23,14 @@ func Align(text string, width int) string {
 	var rows grid
 	for line := range strings.Lines(text) {
 		cells := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-		beginsNewTable := len(rows) > 0 && len(cells) != len(rows[0])
-		if beginsNewTable {
-			fitted.WriteString(pad(rows.fit(width)))
+		beginsNewGrid := len(rows) > 0 && len(cells) != len(rows[0])
+		if beginsNewGrid {
+			fitted.WriteString(rows.fit(width))
 			rows = nil
 		}
 		rows = append(rows, cells)
 	}
-	return fitted.String() + pad(rows.fit(width))
+	return fitted.String() + rows.fit(width)
 }
 
 // pad replaces tabs with as many spaces as align the columns.
@@ -54,48 +45,34 @@ func pad(text string) string {
 // grid has rows with the same number of cells.
 type grid [][]string
 
-// fit wraps cells. If that is not enough for a table with a header, it omits minor columns, or else lists each row.
+// join returns a line for each row, with tabs between its cells.
+func (g grid) join() string {
+	var text strings.Builder
+	for _, row := range g {
+		text.WriteString(strings.Join(row, "\t") + "\n")
+	}
+	return text.String()
+}
+
+// fit wraps the cells. A word or a command that has no room in the last column overflows, but the other lines do not.
 func (g grid) fit(width int) string {
 	if len(g) == 0 {
 		return ""
 	}
 	widths, fits := g.widths(width)
-	// Rows with few columns, or with an empty first cell, are taken for labelled values and not for a table.
-	hasHeader := len(g[0]) > 3 && g[0][0] != ""
-	if fits || !hasHeader {
-		return g.wrap(widths)
-	}
-	fewer := g
-	for _, name := range minorColumns {
-		if column := slices.Index(fewer[0], name); column > 0 { // the first column names the row
-			fewer = fewer.without(column)
-			if widths, fits := fewer.widths(width); fits {
-				return fewer.wrap(widths) + "(-o wide shows more columns)\n"
-			}
+	if !fits {
+		last := len(widths) - 1
+		room := width
+		for _, taken := range widths[:last] {
+			room -= taken + columnGap
 		}
+		widths[last] = max(room, minWrapWidth)
 	}
-	return g.asLists(width)
-}
-
-// without returns a copy that lacks a column.
-func (g grid) without(column int) (fewer grid) {
+	var text strings.Builder
 	for _, row := range g {
-		fewer = append(fewer, slices.Concat(row[:column], row[column+1:]))
+		text.WriteString(wrapRow(row, widths))
 	}
-	return fewer
-}
-
-// asLists returns each row as a list, with the header of each cell beside it.
-func (g grid) asLists(width int) string {
-	var list strings.Builder
-	for _, row := range g[1:] {
-		var pairs grid
-		for i, cell := range row {
-			pairs = append(pairs, []string{g[0][i], cell})
-		}
-		list.WriteString(pairs.fit(width) + "\n")
-	}
-	return list.String()
+	return text.String()
 }
 
 // widths narrows the widest columns until the rows fit, but breaks no word.
@@ -121,42 +98,48 @@ func (g grid) widths(width int) (widths []int, fits bool) {
 	return widths, fits
 }
 
-// wrap continues long cells in further lines.
-func (g grid) wrap(widths []int) string {
-	var out strings.Builder
-	for _, row := range g {
-		var lines grid
-		for i, cell := range row {
-			for n, part := range Wrap(cell, widths[i]) {
-				if n == len(lines) {
-					lines = append(lines, make([]string, len(row)))
-				}
-				lines[n][i] = part
+// wrapRow returns the lines of a row, in which long cells are continued.
+func wrapRow(row []string, widths []int) string {
+	var wrapped grid
+	for column, cell := range row {
+		for n, piece := range Wrap(cell, widths[column]) {
+			if n == len(wrapped) {
+				wrapped = append(wrapped, make([]string, len(row)))
 			}
-		}
-		for _, cells := range lines {
-			out.WriteString(strings.Join(cells, "\t") + "\n")
+			wrapped[n][column] = piece
 		}
 	}
-	return out.String()
+	var text strings.Builder
+	for _, cells := range wrapped {
+		var line strings.Builder
+		for column, cell := range cells {
+			fmt.Fprintf(&line, "%-*s", widths[column]+columnGap, cell)
+		}
+		text.WriteString(strings.TrimRight(line.String(), " ") + "\n")
+	}
+	return text.String()
 }
 
-// Wrap returns at least one line. A word that is longer than width has a line of its own.
-func Wrap(text string, width int) (lines []string) {
+// unbreakable matches a word. A text in backquotes and a command of smeshery in double quotes count as a part of one
+// word, because a reader could not copy a command with a line break.
+var unbreakable = regexp.MustCompile("(?:`[^`\n]+`|\"smeshery [^\"\n]+\"|\\S)+")
+
+// Wrap returns at least one line. A word or a command that is longer than width has a line of its own.
+func Wrap(text string, width int) (wrapped []string) {
 	var line string
-	for word := range strings.FieldsSeq(text) {
+	for _, word := range unbreakable.FindAllString(text, -1) {
 		if line != "" && utf8.RuneCountInString(line+word) >= width {
-			lines = append(lines, line)
+			wrapped = append(wrapped, line)
 			line = ""
 		}
 		line = strings.TrimPrefix(line+" "+word, " ")
 	}
-	return append(lines, line)
+	return append(wrapped, line)
 }
 
-// LongestWord returns the number of characters of the longest word in a text.
+// LongestWord returns the number of characters of the longest word or command in a text.
 func LongestWord(text string) (n int) {
-	for word := range strings.FieldsSeq(text) {
+	for _, word := range unbreakable.FindAllString(text, -1) {
 		n = max(n, utf8.RuneCountInString(word))
 	}
 	return n

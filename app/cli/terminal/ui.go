@@ -20,6 +20,8 @@ type UI struct {
 	Live bool
 	// Wide is set if tables have all columns, also on a terminal.
 	Wide bool
+	// Columns is the width of the terminal on which Stdout is shown later, if Stdout is a buffer.
+	Columns int
 
 	// log is nil until a command asks for it.
 	log *telemetry.Output
@@ -32,6 +34,17 @@ func New(stdout, stderr *os.File) *UI {
 		ui.Keyboard = os.Stdin
 	}
 	return ui
+}
+
+// ForText returns the UI for the text that a command prints while it works. With JSON that text goes to Stderr, so that
+// Stdout has only the result.
+func (ui *UI) ForText(asJSON bool) *UI {
+	if !asJSON {
+		return ui
+	}
+	diverted := *ui
+	diverted.Stdout = ui.Stderr
+	return &diverted
 }
 
 // IsTerminal reports whether a file is a terminal that can move its cursor.

@@ -42,12 +42,12 @@ func New(ui *terminal.UI) *cobra.Command {
 	nodeconfig.CompletePresets(c)
 	c.AddCommand(
 		testnetStatus(ui, dir), testnetCompare(ui, dir),
-		testnetControl(ui, dir, "start NODE...", "start stopped nodes"),
-		testnetControl(ui, dir, "stop [NODE...]", "stop nodes in order, or the whole network"),
-		testnetControl(ui, dir, "kill NODE...", "kill nodes, as a power cut would"),
-		testnetControl(ui, dir, "partition NODE...", "separate nodes from all others"),
-		testnetControl(ui, dir, "heal", "end a partition"),
-		testnetControl(ui, dir, "add", "add a node, which syncs from genesis"),
+		testnetControl(dir, "start NODE...", "start stopped nodes"),
+		testnetControl(dir, "stop [NODE...]", "stop nodes in order, or the whole network"),
+		testnetControl(dir, "kill NODE...", "kill nodes, as a power cut would"),
+		testnetControl(dir, "partition NODE...", "separate nodes from all others"),
+		testnetControl(dir, "heal", "end a partition"),
+		testnetAdd(ui, dir),
 		testnetAttach(ui, dir),
 	)
 	return command.WithRun(c, func(ctx context.Context) error {
@@ -103,9 +103,8 @@ func runTestnet(ctx context.Context, ui *terminal.UI, dir string, o testnet.Opti
 	fmt.Fprintf(ui.Stdout, "API        %s\n\n", plan.Nodes[0].Public)
 	return n.Run(ctx, func(ctx context.Context) error {
 		screen := liveview.ScreenOf(ui)
-		return liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string {
-			return terminal.Align(testnet.Table(n.Status(ctx)), ui.Width()-1)
-		})
+		view := func(ctx context.Context, size liveview.Size) []string { return liveView(n.Status(ctx), size) }
+		return liveview.Repaint(ctx, screen, testnetInterval(screen), view)
 	})
 }
 
@@ -120,7 +119,7 @@ func testnetInterval(s liveview.Screen) time.Duration {
 func testnetStatus(ui *terminal.UI, dir *string) *cobra.Command {
 	c := &cobra.Command{Use: "status", Short: "show the nodes of a running network"}
 	asJSON := command.JSONFlag(c.Flags())
-	return command.WithRun(c, func(ctx context.Context) error {
+	command.WithRun(c, func(ctx context.Context) error {
 		all, err := testnet.StatusOf(ctx, *dir)
 		if err != nil {
 			return err
@@ -128,9 +127,11 @@ func testnetStatus(ui *terminal.UI, dir *string) *cobra.Command {
 		if *asJSON {
 			return json.NewEncoder(ui.Stdout).Encode(all)
 		}
-		fmt.Fprint(ui.Stdout, terminal.Align(testnet.Table(all), ui.Width()))
-		return nil
+		table := ui.Table()
+		writeStatus(table, all)
+		return table.Flush()
 	})
+	return liveview.Watchable(ui, c)
 }
 
 func testnetCompare(ui *terminal.UI, dir *string) *cobra.Command {
@@ -152,9 +153,25 @@ with 1 if running nodes differ.`}
 	})
 }
 
+func testnetAdd(ui *terminal.UI, dir *string) *cobra.Command {
+	c := &cobra.Command{Use: "add", Short: "add a node, which syncs from genesis"}
+	asJSON := command.JSONFlag(c.Flags())
+	return command.WithRun(c, func(ctx context.Context) error {
+		name, err := testnet.Control(ctx, *dir, "add", nil)
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			return ui.PrintJSON(terminal.Object{"name": name})
+		}
+		fmt.Fprintln(ui.Stdout, name)
+		return nil
+	})
+}
+
 // testnetControl returns a command that names nodes if its usage does, each as an argument or
 // separated by commas.
-func testnetControl(ui *terminal.UI, dir *string, usage, summary string) *cobra.Command {
+func testnetControl(dir *string, usage, summary string) *cobra.Command {
 	verb, arguments, named := strings.Cut(usage, " ")
 	cmd := &cobra.Command{Use: usage, Short: summary}
 	return command.WithArgs(cmd, 0, command.Many, func(ctx context.Context, args []string) error {
@@ -170,13 +187,7 @@ func testnetControl(ui *terminal.UI, dir *string, usage, summary string) *cobra.
 		case !named && len(nodes) > 0:
 			return command.Usagef("%s: unexpected argument %q", verb, nodes[0])
 		}
-		said, err := testnet.Control(ctx, *dir, verb, nodes)
-		if err != nil {
-			return err
-		}
-		if said != "" {
-			fmt.Fprintln(ui.Stdout, said)
-		}
-		return nil
+		_, err := testnet.Control(ctx, *dir, verb, nodes)
+		return err
 	})
 }

@@ -38,7 +38,7 @@ var probes = map[string]func(context.Context, *url.URL) error{
 	"tcp": probeTCP, "http": probeHTTP, "postgres": probeDatabase, "postgresql": probeDatabase,
 }
 
-// New returns the command wait.
+// New returns the command node wait.
 func New(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{Use: "wait URL... [flags]", Short: "wait until servers and services are ready", Long: waitText}
 	timeout := c.Flags().Duration("timeout", 10*time.Minute, "`time` after which the command fails")

@@ -26,6 +26,7 @@ or comes from --words-file. Write the mnemonic down: it restores the accounts.`)
 	f.set.Lookup("file").Usage = "new wallet `file`; default is one in ~/.spacemesh"
 	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
 	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")
+	f.json = command.JSONFlag(f.set)
 	return command.WithArgs(f.command, 0, 1, func(_ context.Context, args []string) error {
 		count, err := parseAccountCount(args)
 		if err != nil {
@@ -46,12 +47,28 @@ or comes from --words-file. Write the mnemonic down: it restores the accounts.`)
 		if err := datadir.SaveWallet(path, &secrets, password, time.Now(), rand.Reader); err != nil {
 			return err
 		}
+		return f.printCreated(ui, path, &secrets, *show)
+	})
+}
+
+// printCreated prints public keys and no addresses, because a new wallet does not belong to one network.
+func (f *walletFlags) printCreated(ui *terminal.UI, path string, secrets *wallet.Secrets, showWords bool) error {
+	if !*f.json {
 		fmt.Fprintln(ui.Stdout, path)
-		if *show {
+		if showWords {
 			fmt.Fprintln(ui.Stdout, secrets.Mnemonic)
 		}
 		return nil
-	})
+	}
+	keys := []string{}
+	for i := range secrets.Accounts {
+		keys = append(keys, secrets.Accounts[i].PublicKey)
+	}
+	result := terminal.Object{"file": path, "public_keys": keys}
+	if showWords {
+		result["mnemonic"] = secrets.Mnemonic
+	}
+	return ui.PrintJSON(result)
 }
 
 func parseAccountCount(args []string) (int, error) {

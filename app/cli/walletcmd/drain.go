@@ -32,7 +32,7 @@ type drainFlags struct {
 
 func walletDrain(ui *terminal.UI) *cobra.Command {
 	f := &drainFlags{walletFlags: newWalletFlags("drain VAULTS TO AMOUNT [flags]", "send coins from a vault",
-		walletDrainText).withTransaction()}
+		walletDrainText+amountText+feeText).withTransaction()}
 	f.set.StringVar(&f.vault, "vault", "", "`address` of the vault, if the wallet has keys of several")
 	f.set.StringVar(&f.signatures, "signatures", "", "`file` that collects the signatures of several wallets")
 	return command.WithArgs(f.command, 3, 3,
@@ -65,6 +65,9 @@ func (f *drainFlags) run(ctx context.Context, ui *terminal.UI, args []string) (e
 	}
 	drain, err := node.PlanDrain(calling, vault, payment, *f.gasPrice)
 	if err != nil {
+		return err
+	}
+	if err := f.approve(ctx, ui, args[1], drain.Cost); err != nil {
 		return err
 	}
 	if err := f.sign(ui, drain, secrets.Accounts); err != nil {

@@ -2,20 +2,18 @@ package walletcmd
 
 import (
 	"context"
-	"encoding/hex"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/coins"
 	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/liveview"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/rewards"
-	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -34,7 +32,8 @@ func (f *walletFlags) withAccount() *walletFlags {
 }
 
 func (f *walletFlags) withTransaction() *walletFlags {
-	f.gasPrice = f.set.Uint64("gas-price", 1, "`smidge` per unit of gas")
+	f.gasPrice = f.set.Uint64("gas-price", coins.MinGasPrice, "`smidge` per unit of gas")
+	f.yes = f.set.Bool("yes", false, "pay an unusual fee without a question")
 	f.wait = f.set.Bool("wait", true, "wait until the transaction is executed, and print its result")
 	f.timeout = f.set.Duration("timeout", 30*time.Minute, "maximum `time` to wait, which should be several layers")
 	return f.withAPI()
@@ -55,7 +54,8 @@ func (f *walletFlags) dial(ctx context.Context) (*coins.Client, error) {
 func walletBalance(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("balance [ADDRESS...] [flags]", "show balances",
 		"Shows the balances of the wallet's accounts, or of other addresses, as reported by a node.").withAPI()
-	return command.WithArgs(f.command, 0, command.Many, func(ctx context.Context, args []string) error {
+	var addresses []wire.Address // a watch opens the wallet only once
+	command.WithArgs(f.command, 0, command.Many, func(ctx context.Context, args []string) error {
 		calling, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
 		node, err := f.dial(calling)
@@ -63,34 +63,51 @@ func walletBalance(ui *terminal.UI) *cobra.Command {
 			return err
 		}
 		defer node.Close()
-		addresses, err := f.addresses(ui, node.HRP, args)
+		if addresses == nil {
+			if addresses, err = f.addresses(ui, node.HRP, args); err != nil {
+				return err
+			}
+		}
+		return f.printBalances(ctx, ui, node, addresses)
+	})
+	return liveview.Watchable(ui, f.command)
+}
+
+func (f *walletFlags) printBalances(
+	ctx context.Context, ui *terminal.UI, node *coins.Client, addresses []wire.Address,
+) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	table := ui.Table()
+	// An address and an exact balance fill a line of a terminal.
+	list := table.List("address", "balance", terminal.Wide("projected"), terminal.Wide("spawned"))
+	all := []terminal.Object{}
+	for _, a := range addresses {
+		account, err := node.Account(ctx, a)
 		if err != nil {
 			return err
 		}
-		table := ui.Table()
-		all := []terminal.Object{}
-		fmt.Fprintln(table, "address\tbalance\tprojected\tspawned")
-		for _, a := range addresses {
-			account, err := node.Account(calling, a)
-			if err != nil {
-				return err
-			}
-			spawned := "no"
-			if account.Spawned {
-				spawned = "yes"
-			}
-			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", address.Text(node.HRP, a), rewards.Coins(account.Balance),
-				rewards.Coins(account.Pending), spawned)
-			all = append(all, terminal.Object{ // amounts are strings, because many parsers round large numbers
-				"address": address.Text(node.HRP, a), "balance": fmt.Sprint(account.Balance),
-				"projected": fmt.Sprint(account.Pending), "spawned": account.Spawned,
-			})
+		spawned := "no"
+		if account.Spawned {
+			spawned = "yes"
 		}
-		if *f.json {
-			return ui.PrintJSON(all)
+		text := address.Text(node.HRP, a)
+		list.Row(text, rewards.Coins(account.Balance), rewards.Coins(account.Pending), spawned)
+		if account.Pending != account.Balance {
+			list.Remark(rewards.Coins(account.Pending) + " after its pending transactions")
 		}
-		return table.Flush()
-	})
+		if !account.Spawned {
+			list.Remark("not spawned: it can receive coins, but cannot send any yet")
+		}
+		all = append(all, terminal.Object{ // amounts are strings, because many parsers round large numbers
+			"address": text, "balance": fmt.Sprint(account.Balance), "projected": fmt.Sprint(account.Pending),
+			"spawned": account.Spawned,
+		})
+	}
+	if *f.json {
+		return ui.PrintJSON(all)
+	}
+	return table.Flush()
 }
 
 // addresses returns the addresses of the arguments, or of the wallet's accounts.
@@ -117,102 +134,4 @@ func (f *walletFlags) addresses(ui *terminal.UI, hrp string, args []string) (out
 		out = append(out, a)
 	}
 	return out, nil
-}
-
-func walletSpawn(ui *terminal.UI) *cobra.Command {
-	f := newWalletFlags("spawn [flags]", "spawn an account, so that it can send",
-		`Spawns an account: it publishes the public key, which is required before the account can
-send coins. The account needs coins for the fee. Receiving needs no spawn.`).withAccount().withTransaction()
-	return command.WithRun(f.command, func(ctx context.Context) error {
-		return f.transact(ctx, ui,
-			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
-				return node.Spawn(ctx, key, *f.gasPrice)
-			})
-	})
-}
-
-func walletSend(ui *terminal.UI) *cobra.Command {
-	f := newWalletFlags("send TO AMOUNT [flags]", "send coins",
-		`Sends coins to an address. AMOUNT is in smidge, or in SMH with that suffix: 1500000
-or 1.5SMH; 1 SMH is 1000000000 smidge.`).withAccount().withTransaction()
-	return command.WithArgs(f.command, 2, 2, func(ctx context.Context, args []string) error {
-		amount, err := coins.ParseAmount(args[1])
-		if err != nil {
-			return command.Usagef("%w", err)
-		}
-		return f.transact(ctx, ui,
-			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
-				to, err := address.Parse(node.HRP, args[0])
-				if err != nil {
-					return wire.TransactionID{}, fmt.Errorf("%s: %w", args[0], err)
-				}
-				return node.Send(ctx, key, to, amount, *f.gasPrice)
-			})
-	})
-}
-
-// transact calls send, and prints the transaction's id and, with --wait, its result.
-func (f *walletFlags) transact(
-	ctx context.Context, ui *terminal.UI, send func(
-		context.Context, *coins.Client, signing.WalletKey,
-	) (wire.TransactionID, error),
-) error {
-	pair, err := f.pair(ui)
-	if err != nil {
-		return err
-	}
-	key, err := pair.Key()
-	if err != nil {
-		return err
-	}
-	calling, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	node, err := f.dial(calling)
-	if err != nil {
-		return err
-	}
-	defer node.Close()
-	id, err := send(calling, node, key)
-	if err != nil {
-		return err
-	}
-	return f.report(ctx, ui, node, id, *f.wait)
-}
-
-// messages returns where text goes, so that it is not mixed with JSON.
-func (f *walletFlags) messages(ui *terminal.UI) io.Writer {
-	if *f.json {
-		return ui.Stderr
-	}
-	return ui.Stdout
-}
-
-// report prints the id of a submitted transaction and, if it is to wait, its result.
-func (f *walletFlags) report(
-	ctx context.Context, ui *terminal.UI, node *coins.Client, id wire.TransactionID, wait bool,
-) error {
-	text := f.messages(ui)
-	out := terminal.Object{"id": hex.EncodeToString(id[:])}
-	ok := true
-	fmt.Fprintf(text, "transaction %x\n", id[:])
-	if wait {
-		waiting, stop := context.WithTimeout(ctx, *f.timeout)
-		defer stop()
-		r, err := node.Wait(waiting, id)
-		if err != nil {
-			return err
-		}
-		out["result"] = terminal.Object{"success": r.Success, "message": r.Message, "layer": r.Layer,
-			"fee": fmt.Sprint(r.Fee)}
-		ok = r.Success
-		if ok {
-			fmt.Fprintf(text, "executed in layer %d, fee %s\n", r.Layer, rewards.Coins(r.Fee))
-		} else {
-			fmt.Fprintf(text, "failed in layer %d: %s; fee %s\n", r.Layer, r.Message, rewards.Coins(r.Fee))
-		}
-	}
-	if *f.json {
-		return command.Verdict(ok, ui.PrintJSON(out))
-	}
-	return command.Verdict(ok, nil)
 }

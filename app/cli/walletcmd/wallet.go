@@ -19,7 +19,6 @@ import (
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node/datadir"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wallet"
 )
@@ -38,7 +37,7 @@ type walletFlags struct {
 	file, dir, password *string
 	hrp, api            *string
 	account             *uint
-	full, private       *bool
+	private, yes        *bool
 	parent              *bool
 	gasPrice            *uint64
 	wait, json          *bool
@@ -129,7 +128,8 @@ func firstLine(path string) (string, error) {
 func walletShow(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("show [flags]", "list the accounts of a wallet", "Lists the accounts of a wallet.")
 	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is the prefix of --data-dir's network, or sm")
-	f.full = f.set.Bool("full", false, "do not shorten keys")
+	f.set.Bool("full", false, "") // release 0.2.0 shortened the keys without it, and no command accepted those
+	f.command.Flag("full").Hidden = true
 	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
 	f.parent = f.set.Bool("parent", false, "show the master key, too")
 	f.json = command.JSONFlag(f.set)
@@ -140,7 +140,7 @@ func walletShow(ui *terminal.UI) *cobra.Command {
 		}
 		keys := []terminal.Object{}
 		if *f.parent && s.Master != nil {
-			keys = append(keys, f.describe(ui, "N/A", s.Master))
+			keys = append(keys, f.describe("N/A", s.Master))
 		}
 		hrp, err := f.prefix()
 		if err != nil {
@@ -151,44 +151,49 @@ func walletShow(ui *terminal.UI) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			keys = append(keys, f.describe(ui, address.Text(hrp, a), &s.Accounts[i]))
+			keys = append(keys, f.describe(address.Text(hrp, a), &s.Accounts[i]))
 		}
 		return f.printKeys(ui, keys, s.Mnemonic)
 	})
 }
 
-func (f *walletFlags) describe(ui *terminal.UI, account string, k *wallet.KeyPair) terminal.Object {
-	short := func(key string) string {
-		showsWholeKeys := *f.full || *f.json || ui.Wide
-		if showsWholeKeys || len(key) <= 20 {
-			return key
-		}
-		return key[:20] + "…"
-	}
+func (f *walletFlags) describe(account string, k *wallet.KeyPair) terminal.Object {
 	out := terminal.Object{
-		"address": account, "public_key": short(k.PublicKey), "path": k.Path, "name": k.DisplayName,
+		"address": account, "public_key": k.PublicKey, "path": k.Path, "name": k.DisplayName,
 		"created": k.Created,
 	}
 	if *f.private {
-		out["private_key"] = short(k.SecretKey)
+		out["private_key"] = k.SecretKey
 	}
 	return out
 }
 
 func (f *walletFlags) printKeys(ui *terminal.UI, keys []terminal.Object, mnemonic string) error {
-	columns := []string{"address", "public_key", "path", "name", "created"}
-	all := terminal.Object{"accounts": keys}
-	if *f.private {
-		columns = slices.Insert(columns, 2, "private_key")
-		all["mnemonic"] = mnemonic
-	}
 	if *f.json {
+		all := terminal.Object{"accounts": keys}
+		if *f.private {
+			all["mnemonic"] = mnemonic
+		}
 		return ui.PrintJSON(all)
 	}
+	type wide = terminal.Wide
+	const privateKeyColumn = 2
+	headers := []any{"address", wide("public key"), wide("path"), "name", wide("created")}
+	if *f.private {
+		headers = slices.Insert(headers, privateKeyColumn, any(wide("private key")))
+	}
 	table := ui.Table()
-	fmt.Fprintln(table, strings.ReplaceAll(strings.Join(columns, "\t"), "_", " "))
+	list := table.List(headers...)
 	for _, k := range keys {
-		terminal.Row(table, store.Column(columns, func(name *string) any { return k[*name] })...)
+		cells := []any{k["address"], k["public_key"], k["path"], k["name"], k["created"]}
+		if *f.private {
+			cells = slices.Insert(cells, privateKeyColumn, k["private_key"])
+		}
+		list.Row(cells...)
+		list.Remark(fmt.Sprint("public key ", k["public_key"]))
+		if *f.private {
+			list.Remark(fmt.Sprint("private key ", k["private_key"]))
+		}
 	}
 	if *f.private {
 		fmt.Fprintf(table, "\n%s\n", mnemonic)

@@ -1,0 +1,77 @@
+package farmcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/liveview"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+)
+
+// workQuery is a command that shows a part of the reply of GetWork.
+type workQuery struct {
+	name, summary string
+	// part returns the fields that the command is about, which are all that its JSON has.
+	part func(*pb.Work) *pb.Work
+	show func(*terminal.Table, *pb.Work)
+	// isPaged is set if the node returns only a page of the rows.
+	isPaged bool
+}
+
+func (q workQuery) command(ui *terminal.UI) *cobra.Command {
+	request := new(pb.GetWorkRequest)
+	c := nodeapi.Command(ui, q.name, q.summary,
+		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.Work, error) {
+			all, err := pb.NewNodeServiceClient(conn).GetWork(ctx, request)
+			if err != nil {
+				return nil, err
+			}
+			return q.part(all), nil
+		}, q.show)
+	if q.isPaged {
+		c.Flags().Uint32Var(&request.Offset, "offset", 0, "`number` of rows to skip")
+	}
+	return liveview.Watchable(ui, c)
+}
+
+func diskList(ui *terminal.UI) *cobra.Command {
+	return workQuery{
+		name: "list", summary: "list the disks of storage workers", show: render.Disks,
+		part: func(all *pb.Work) *pb.Work {
+			return &pb.Work{Disks: all.Disks, LabelsToInitialize: all.LabelsToInitialize}
+		},
+	}.command(ui)
+}
+
+func diskCopies(ui *terminal.UI) *cobra.Command {
+	return workQuery{
+		name: "copies", summary: "list duplicate, keyless and invalid PoST data", show: render.Copies, isPaged: true,
+		part: func(all *pb.Work) *pb.Work { return &pb.Work{Copies: all.Copies, TotalCopies: all.TotalCopies} },
+	}.command(ui)
+}
+
+func diskForecast(ui *terminal.UI) *cobra.Command {
+	return workQuery{
+		name: "forecast", summary: "show each disk's margin to the end of its cycle gaps", show: render.Forecast,
+		part: func(all *pb.Work) *pb.Work { return &pb.Work{Disks: all.Disks} },
+	}.command(ui)
+}
+
+func workerTasks(ui *terminal.UI) *cobra.Command {
+	return workQuery{
+		name: "tasks", summary: "list the PoST tasks that run, wait or have ended", show: render.Work, isPaged: true,
+		part: func(all *pb.Work) *pb.Work { return all },
+	}.command(ui)
+}
+
+func workerList(ui *terminal.UI) *cobra.Command {
+	return liveview.Watchable(ui, nodeapi.Command(ui, "list", "list the storage workers",
+		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.ListWorkersResponse, error) {
+			return pb.NewActionServiceClient(conn).ListWorkers(ctx, new(pb.ListWorkersRequest))
+		}, render.StorageWorkers))
+}
