@@ -1,5 +1,5 @@
-// Package tutorials follows the pages of docs/tutorials as a reader does. It runs each block of commands in a shell in
-// the root of the repository, and compares the output with the block of text that follows it.
+// Package tutorials follows the pages of docs/tutorials as a reader does. It runs each block of commands in a terminal
+// of 80 by 24 in the root of the repository, and compares the output with the block of text that follows it.
 //
 // The first line of a block says what it is:
 //

@@ -113,26 +113,27 @@ func (r *reader) require(ok bool, otherwise string) {
 	}
 }
 
-// shell runs commands in a process group of their own, as a terminal does.
+// shell runs commands in a terminal, and in a process group of their own.
 type shell struct {
-	cmd   *exec.Cmd
-	file  string
-	ended chan struct{}
+	cmd    *exec.Cmd
+	screen *screen
+	ended  chan struct{}
 }
 
 func startShell(t *testing.T, commands string) *shell {
 	t.Helper()
-	out, err := os.Create(filepath.Join(t.TempDir(), "output"))
-	require.NoError(t, err)
-	defer out.Close()
-	s := &shell{cmd: exec.Command("bash", "-eo", "pipefail", "-c", commands), file: out.Name()}
-	s.cmd.Dir, s.cmd.Stdout, s.cmd.Stderr = root, out, out
+	screen, device := openScreen(t)
+	defer device.Close()
+	s := &shell{cmd: exec.Command("bash", "-eo", "pipefail", "-c", commands), screen: screen}
+	s.cmd.Dir, s.cmd.Stdout, s.cmd.Stderr = root, device, device
+	s.cmd.Env = append(os.Environ(), "TERM=xterm")
 	s.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	require.NoError(t, s.cmd.Start())
 	s.ended = make(chan struct{})
 	go func() {
 		defer close(s.ended)
 		_ = s.cmd.Wait()
+		screen.awaitRest()
 	}()
 	t.Cleanup(func() {
 		s.signal(syscall.SIGKILL)
@@ -161,6 +162,5 @@ func (s *shell) output() string {
 	if s == nil {
 		return ""
 	}
-	raw, _ := os.ReadFile(s.file)
-	return string(raw)
+	return s.screen.text()
 }

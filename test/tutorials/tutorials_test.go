@@ -27,7 +27,7 @@ var untested = []string{
 	// The scenario runs in the cluster of this command.
 	"farm: make kind",
 	// It would wait for two more epochs. make kind waits for the rewards of identities that are made in the same way.
-	"farm: kubectl exec deploy/mine-api-gateway -c smeshery -- smeshery node coinbases --data-dir /data/node",
+	"farm: kubectl exec deploy/mine-api-gateway -c smeshery -- smeshery reward summary --data-dir /data/node",
 	// It needs a GPU and a terabyte.
 	"joining: bin/smeshery run --config config.json --data-dir ~/.local/share/smeshery/node --smeshing-start " +
 		"--coinbase YOUR-ADDRESS \\",
