@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 var errCutOff = errors.New("postgres does not reply")
@@ -81,6 +82,7 @@ func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
 			gauge := unable.WithLabelValues(name, cause)
 			if err != nil && !n.cutOff.Load() {
 				gauge.Set(1)
+				n.log.Warn("service cannot work", "component", name, "cause", cause, telemetry.KeyErr, err)
 			} else {
 				gauge.Set(0)
 			}

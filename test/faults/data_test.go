@@ -3,6 +3,7 @@ package faults
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 
@@ -10,13 +11,14 @@ import (
 
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/test/harness"
 )
 
 func deleteLabelFile(s *site) (repair func()) {
 	path, identity := s.labelFile()
 	require.NoError(s, os.Remove(path))
-	return func() { s.run("identity", "initialize", identity, "--yes") }
+	return func() { s.run("identity", "initialize", identity) }
 }
 
 func truncateLabelFile(s *site) (repair func()) {
@@ -47,7 +49,7 @@ func fillDisk(s *site) (repair func()) {
 	require.NoError(s, os.Remove(path))
 	s.await("the node misses the file", func() bool { return s.identity(identity).GetNote() != "" })
 	s.disk.Fill()
-	s.run("identity", "initialize", identity, "--yes")
+	s.run("identity", "initialize", identity)
 	return s.disk.Free
 }
 
@@ -58,8 +60,9 @@ func createTooMuch(s *site) (repair func()) {
 
 func bringForeignData(s *site) (repair func()) {
 	dir := filepath.Join(s.bay, "foreign")
-	harness.Stdout(s.T, "post", "init", "--preset", "standalone", "--config", harness.ConfigFile(s.T, parameters),
-		"--dir", dir, "--num-units", "1", "--id", strings.Repeat("ab", 32), "--commitment", strings.Repeat("cd", 32))
+	harness.Stdout(s.T, "post", "init", "--preset", "standalone", "--dir", dir, "--num-units", "1", "--yes",
+		"--labels-per-unit", strconv.Itoa(unitBytes/post.LabelSize), "--scrypt-n", "2",
+		"--id", strings.Repeat("ab", 32), "--commitment", strings.Repeat("cd", 32))
 	return func() { require.NoError(s, os.RemoveAll(dir)) }
 }
 

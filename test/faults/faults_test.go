@@ -60,16 +60,18 @@ var faults = []fault{
 	{"The data directory is read-only", withSystemDisk, protectDataDirectory,
 		"DiskReadOnly", "cannot be written", "mount it for writing", ""},
 	{"The directory of the keys is read-only", standalone, protectKeys,
-		"ProcessUnable", "activation", "writable again", ""},
+		"ProcessUnable", "read-only file system", "writable again", ""},
 	{"The disk of the data directory is full", withSystemDisk, fillSystemDisk,
 		"DiskFull", "are free", "Free space", ""},
 	{"A TLS certificate has expired", standalone, expireCertificate,
 		"CertificateExpired", "has expired", "Replace the certificate", ""},
 
-	{"The PoET is dead", standalone, killPoet, "PoetFailing", "connection refused", "Check that the PoET runs", ""},
-	{"A proxy cannot reach the PoET", standalone, failPoetsGateway, "PoetFailing", "502", "proxy", ""},
-	{"A login page replies in place of the PoET", standalone, garblePoet, "PoetFailing", "invalid reply", "proxy", ""},
-	{"The PoET has another phase than its schedule", standalone, shiftPoetsPhase,
+	{"The PoET is dead", withForeignPoet, killPoet,
+		"PoetFailing", "connection refused", "Check that the PoET runs", ""},
+	{"A proxy cannot reach the PoET", withForeignPoet, failPoetsGateway, "PoetFailing", "502", "proxy", ""},
+	{"A login page replies in place of the PoET", withForeignPoet, garblePoet,
+		"PoetFailing", "invalid reply", "proxy", ""},
+	{"The PoET has another phase than its schedule", withForeignPoet, shiftPoetsPhase,
 		"PoetMismatch", "phase-shift", "Set `phase-shift`", ""},
 	{"`--poet-listener` is forgotten", standalone, forgetPoetListener,
 		"PoetStopped", "PoET has stopped", "--poet-listener", ""},
@@ -92,6 +94,7 @@ var faults = []fault{
 
 func TestFaults_AsRoot(t *testing.T) {
 	asroot.Require(t)
+	t.Parallel()
 	harness.Program(t)
 	for _, f := range faults {
 		t.Run(strings.ReplaceAll(f.name, "`", ""), func(t *testing.T) {
@@ -115,10 +118,13 @@ func (f *fault) check(s *site) {
 	s.requireSentences(named)
 
 	s.passEpoch()
-	later := s.status()
+	var later *pb.Status
+	s.await(f.problem+" is still there", func() bool { // an identity that waits for its next round has no error
+		later = s.status()
+		return find(later.GetProblems(), f.problem) != nil
+	})
 	s.Log(describe(later))
-	require.Len(s, later.GetProblems(), 1)
-	require.Equal(s, f.problem, later.Problems[0].Alert)
+	require.Len(s, later.Problems, 1)
 	stopWatching()
 
 	followAdvice()
@@ -131,6 +137,7 @@ func (f *fault) check(s *site) {
 
 func TestHealthy_AsRoot(t *testing.T) {
 	asroot.Require(t)
+	t.Parallel()
 	harness.Program(t)
 	for name, play := range map[string]func(*site){
 		"restart and kill": restartAndKill, "export and import": exportAndImport, "new worker": restartWorker,

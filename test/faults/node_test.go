@@ -77,6 +77,11 @@ func leaveOut(service string) func(*site) func() {
 	return func(s *site) func() {
 		all := []string{"gossip", "poet", "activation", "post-worker", "state", "consensus", "api-gateway"}
 		others := slices.DeleteFunc(all, func(name string) bool { return name == service })
+		status := s.status()
+		s.node.Args[0] = "run" // standalone has no targets
+		s.node.Args = append(s.node.Args, "--preset", "standalone", "--smeshing-start",
+			"--coinbase", status.GetCoinbase(),
+			"--genesis-time", status.GetClock().GetGenesis().AsTime().Format(time.RFC3339))
 		return s.restart("--target", strings.Join(others, ","))
 	}
 }

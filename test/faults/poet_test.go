@@ -93,4 +93,8 @@ func shiftPoetsPhase(s *site) (repair func()) {
 	}
 }
 
-func forgetPoetListener(s *site) (repair func()) { return s.restart("--poet-listener", "") }
+// forgetPoetListener leaves the PoET among the servers, as the file of a network does.
+func forgetPoetListener(s *site) (repair func()) {
+	public := newPoetProxy(s.T, s.poetListener).url()
+	return s.restart("--poet-listener", "", "--poet-servers", poetServers(public))
+}

@@ -1,7 +1,7 @@
 package faults
 
 import (
-	"encoding/json"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -16,6 +16,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/test/harness"
 )
@@ -39,7 +40,9 @@ var parameters = map[string]any{
 	"poet":   map[string]any{"phase-shift": "50s", "cycle-gap": "58s", "grace-period": "45s"},
 	"hare3":  map[string]any{"preround-delay": "4s", "round-duration": "500ms", "iterations-limit": 3},
 	"beacon": map[string]any{"beacon-rounds-number": 0},
-	"post":   map[string]any{"post-labels-per-unit": unitBytes / post.LabelSize, "post-min-numunits": 1},
+	"post": map[string]any{
+		"post-labels-per-unit": unitBytes / post.LabelSize, "post-min-numunits": 1, "post-max-numunits": 16,
+	},
 	"smeshing": map[string]any{"smeshing-opts": map[string]any{
 		"smeshing-opts-numunits": 2, "smeshing-opts-maxfilesize": fileBytes,
 		"smeshing-opts-scrypt": map[string]any{"n": 2},
@@ -55,15 +58,16 @@ type site struct {
 	disk    *smalldisk.Disk
 	bay     string
 	unmount func()
-	poet    *poetProxy
 
 	// The following are set only by the functions that prepare them.
+	poet            *poetProxy
 	system          *smalldisk.Disk
 	nats            *harness.NATS
 	postgres        *harness.Postgres
 	worker, peer    *harness.Node
 	clock           *harness.Clock
 	storageListener string
+	poetListener    string
 }
 
 // starting lets one site start at a time, so that the first PoET round of each is not spent on the starts of others.
@@ -92,20 +96,32 @@ func (s *site) start(prepare func(*site)) {
 	s.node.Start()
 }
 
-// standalone is a network of one node with two identities. It reaches its own PoET through a proxy.
+// standalone is a network of one node with two identities, and with its own PoET.
 func standalone(s *site) {
 	s.node = harness.NewStandalone(s.T, s.standaloneFlags()...)
 }
 
 func (s *site) standaloneFlags() []string {
-	listener := porttest.Reserve(s.T)
-	s.poet = newPoetProxy(s.T, listener)
-	servers, err := json.Marshal([]map[string]string{{"address": s.poet.url()}})
-	require.NoError(s, err)
+	s.poetListener = porttest.Reserve(s.T)
 	return []string{
-		"--config", harness.ConfigFile(s.T, parameters), "--identities", "2",
-		"--poet-listener", listener, "--poet-servers", string(servers),
+		"--config", harness.ConfigFile(s.T, parameters), "--identities", "2", "--poet-listener", s.poetListener,
 	}
+}
+
+func poetServers(url string) string { return fmt.Sprintf(`[{"address": %q}]`, url) }
+
+// withForeignPoet is standalone with the PoET of another operator, which it reaches through a proxy.
+func withForeignPoet(s *site) {
+	params := network.Standalone()
+	params.LayersPerEpoch, params.LayerDuration = layersPerEpoch, layer
+	params.Poet.PhaseShift, params.Poet.CycleGap = 50*time.Second, 58*time.Second
+	params.Genesis.Time = time.Now().Add(layer).Truncate(time.Second).UTC()
+	poet := harness.NewPoET(s.T, params)
+	poet.Start()
+	s.poet = newPoetProxy(s.T, strings.TrimPrefix(poet.URL(), "http://"))
+	standalone(s)
+	s.node.Args = append(s.node.Args, "--poet-listener", "", "--poet-servers", poetServers(s.poet.url()),
+		"--genesis-time", params.Genesis.Time.Format(time.RFC3339))
 }
 
 // withServers is standalone with an external NATS and an external Postgres.

@@ -75,7 +75,7 @@ var (
 	}
 	SigningHalted = &Problem{
 		Name: "SigningHalted", Severity: Critical, Partial: true,
-		CanCause: []string{"StepFailing", "NoBlocks", "BeaconMissing"},
+		CanCause: []string{"StepFailing", "StateBehind", "BeaconMissing"},
 		Summary:  "{count} identities are halted, because another node may sign for them: {subject}",
 		Meaning: "`other_signer`: the network has a signature that this node has no record of. `copied`: keys and " +
 			"database were both copied, moved or restored. `suspected_clone`: another node signs for some identity " +
@@ -121,7 +121,7 @@ var (
 	}
 	KeyMissing = &Problem{
 		Name: "KeyMissing", For: 2 * time.Minute, Severity: Critical, Partial: true,
-		CanCause:  []string{"IdentityWithoutLease", "ATXMissed"},
+		CanCause:  []string{"IdentityWithoutLease", "ATXMissed", "StateBehind"},
 		Summary:   "{count} identities have no key on this node",
 		Meaning:   "These identities have weight in this epoch, but they sign nothing and earn nothing.",
 		Diagnosis: "The identities in the state `no_key`; the key files of each process of activation.",
@@ -173,7 +173,7 @@ var (
 		Name: "StepFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
 		CanCause:  []string{"RegistrationMissing", "ATXNotPublished", "IdentityStuck"},
 		Logs:      []string{"ATX attempt failed; retrying"},
-		Summary:   "{count} identities do not advance towards their next ATX",
+		Summary:   "{count} identities do not advance towards the next ATX",
 		Meaning:   "A step towards the next ATX failed, and is retried.",
 		Diagnosis: "The error beside each identity that needs attention; logs `ATX attempt failed`.",
 		Resolution: "Correct what the error names before the identity's next deadline. The step is retried " +

@@ -15,6 +15,7 @@ var servicesProblems = []*Problem{
 		Name: "ProcessUnable", For: 10 * time.Second, Severity: Critical,
 		Check:    exceeds(metric("process_unable").by("component", "cause"), 0),
 		CanCause: []string{"NoLeaseHeld", "GossipUnavailable", "PoetStopped", "LeaseFlapping", "QueueOld"},
+		Logs:     []string{"service cannot work"},
 		Summary:  "A process cannot work: {subject}",
 		Meaning: "`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. " +
 			"`nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another " +

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sync"
 )
@@ -17,9 +18,11 @@ var explained = sync.OnceValue(func() map[*Problem]map[*Problem]bool {
 	all := make(map[*Problem]map[*Problem]bool)
 	for _, cause := range All() {
 		isLastingWarning := cause.Severity == Warning && !cause.Transient && !cause.Partial
-		all[cause] = cause.reach(func(between *Problem) bool {
-			return !isLastingWarning && (between.Partial || !cause.Partial)
-		})
+		all[cause] = cause.reach(func(*Problem) bool { return !isLastingWarning })
+		if cause.Partial {
+			ofIdentities := cause.reach(func(between *Problem) bool { return between.Partial })
+			maps.DeleteFunc(all[cause], func(p *Problem, _ bool) bool { return p.Partial && !ofIdentities[p] })
+		}
 	}
 	return all
 })

@@ -140,7 +140,7 @@ func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
 func (m *Monitor) ownProblems(status *pb.Status) []problem {
 	own := slices.Concat(m.health.checkServices(status.Services), m.health.checkSmeshing(m.farm))
 	if !m.health.isStarting(contract.ActivationService) { // until it has started, no identity has a key or a lease
-		own = append(own, m.farm.problems...)
+		own = append(own, m.farmProblems.update(m.farm, m.health.peers.ClockDoubted)...)
 		own = append(own, m.health.checkEvidence(m.farm.rows.details)...)
 	}
 	if found := m.health.checkSync(&m.node.Network, m.node.Standalone, status.Sync); found != nil {
@@ -150,4 +150,27 @@ func (m *Monitor) ownProblems(status *pb.Status) []problem {
 		return append(own, *found)
 	}
 	return own
+}
+
+// clockCheckTime is how long the peers may need to confirm or to contradict a clock that has jumped.
+const clockCheckTime = 10 * time.Second
+
+// farmProblems keeps the problems of the farm unchanged while a clock that has jumped is checked. All deadlines and
+// heartbeats would seem overdue, before the node knows the cause.
+type farmProblems struct {
+	last []problem
+	// doubtedSince is zero while the clock is not doubted. Its reading is monotonic.
+	doubtedSince time.Time
+}
+
+func (f *farmProblems) update(farm *FarmView, clockDoubted bool) []problem {
+	if !clockDoubted {
+		f.doubtedSince = time.Time{}
+	} else if f.doubtedSince.IsZero() {
+		f.doubtedSince = time.Now()
+	}
+	if time.Since(f.doubtedSince) > clockCheckTime {
+		f.last = farm.problems
+	}
+	return f.last
 }

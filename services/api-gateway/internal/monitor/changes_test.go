@@ -210,6 +210,12 @@ func TestFindDisk_PrefersTheMissingOne(t *testing.T) {
 	found, err := newFarmView(f).FindDisk("rack1:a", AwaitsDrain)
 	require.NoError(t, err)
 	require.Equal(t, "b", found.Name)
+
+	f.disks[1].Identities = 0
+	found, err = newFarmView(f).FindDisk("rack1:a", AwaitsDrain, IsMounted)
+	require.NoError(t, err)
+	require.Equal(t, "a", found.Name, "no identity needs the missing disk")
+
 	f.disks[1].Place.Worker = "rack2"
 	_, err = newFarmView(f).FindDisk("a", AwaitsDrain)
 	require.ErrorContains(t, err, "several disks")

@@ -132,7 +132,8 @@ func (c *identityCheck) checkRegistration() {
 	}
 	calendar := c.rows.calendarOf(c.step.Node)
 	left := calendar.RoundStart(c.step.Publish).Sub(c.rows.now)
-	roundIsNear := left.Seconds() < epochDuration(c.rows.network).Seconds()*problems.RegistrationShare
+	shareOfEpoch := time.Duration(float64(epochDuration(c.rows.network)) * problems.RegistrationShare)
+	roundIsNear := left < max(shareOfEpoch, c.rows.network.LayerDuration)
 	overdue := c.step.Message != "" || left < calendar.Poet.GracePeriod/4
 	if roundIsNear && overdue {
 		note := cmp.Or(c.step.Message, "not registered yet")

@@ -24,7 +24,7 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 		}
 		switch service.Name {
 		case Postgres:
-			found = append(found, newProblem(problems.DatabaseDown, contract.APIService, h.databaseErr.Error()))
+			found = append(found, newProblem(problems.DatabaseDown, contract.APIService, reasonOf(h.databaseErr)))
 		case nats:
 			found = append(found, newProblem(problems.NATSDown, contract.APIService, h.busErr.Error()))
 		case contract.GossipService:

@@ -41,6 +41,7 @@ type Monitor struct {
 	health         nodeHealth
 	syncSpeed      syncSpeed
 	aftermath      aftermath
+	farmProblems   farmProblems
 	farm           *FarmView
 	farmReadAt     time.Time
 	earnings       *earnings

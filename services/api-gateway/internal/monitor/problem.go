@@ -2,6 +2,9 @@ package monitor
 
 import (
 	"cmp"
+	"errors"
+	"net"
+	"regexp"
 	"strings"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -78,8 +81,18 @@ func (p *problem) describe(setup problems.Setup) *pb.Problem {
 	}
 }
 
-// codeWords are the parts of errors that only a programmer needs.
-var codeWords = strings.NewReplacer("postdata: ", "", "\n", "; ")
+// codeWords are the parts of errors that only a programmer needs: the names of a package and of a statement.
+var codeWords = regexp.MustCompile(`(postdata|statement \w+): `)
 
 // plainText prepares an error for a person.
-func plainText(text string) string { return validUTF8(codeWords.Replace(text)) }
+func plainText(text string) string {
+	return validUTF8(strings.ReplaceAll(codeWords.ReplaceAllString(text, ""), "\n", "; "))
+}
+
+// reasonOf returns the error of the network if err has one, without the layers that have passed it on.
+func reasonOf(err error) string {
+	if ofNetwork, ok := errors.AsType[*net.OpError](err); ok {
+		return ofNetwork.Error()
+	}
+	return err.Error()
+}

@@ -79,8 +79,8 @@ func (v *FarmView) mergeReports(all []reportedProblem, ownReplica string) proble
 			merged.affected++
 		}
 	}
-	if merged.affected > 1 {
-		merged.detail = strings.TrimSpace(fmt.Sprintf("%s (and %d more)", merged.detail, merged.affected-1))
+	if merged.affected > 1 && merged.detail != "" {
+		merged.detail += fmt.Sprintf(" (and %d more)", merged.affected-1)
 	}
 	v.addScopes(&merged, all)
 	return merged

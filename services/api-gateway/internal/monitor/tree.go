@@ -49,16 +49,12 @@ func (v *FarmView) divide(p *problem, others []problem) (explained, rest *proble
 	if len(p.findings) > 0 {
 		return p.divideFindings(isAffected)
 	}
-	subjects := p.subjects
 	stopsWholeNode := slices.ContainsFunc(causes, func(cause problem) bool { return !cause.Partial })
-	if !p.Partial && !stopsWholeNode {
-		// Identities that fail stop the layers only if the network has no others.
-		if !v.rows.standalone {
-			return nil, p
-		}
-		subjects = v.identitiesWith(func(s *activation.IdentityStep) bool { return s.Step != activation.StepRetired })
+	mayStopLayers := stopsWholeNode || v.rows.standalone // in other networks, other identities make the blocks
+	if !p.Partial && !mayStopLayers {
+		return nil, p
 	}
-	for member := range subjects {
+	for member := range p.subjects {
 		if !isAffected(member) {
 			return nil, p
 		}

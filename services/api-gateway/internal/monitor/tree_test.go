@@ -83,19 +83,12 @@ func TestTree_CauseExplainsOnlyItsOwnIdentities(t *testing.T) {
 	require.Equal(t, "/identities/"+wire.NodeID{onSecondDisk}.String(), s.status.Problems[1].Page)
 }
 
-func TestTree_FewIdentitiesExplainNoFaultOfTheNode(t *testing.T) {
+func TestTree_IdentitiesStopTheLayersOnlyOfAStandaloneNetwork(t *testing.T) {
 	s := newStory()
 	s.after(0, lacksData(0), noBlocks)
 	require.Equal(t, "PostDataUnavailable NoBlocks", s.after(time.Minute, lacksData(0), noBlocks))
-
-	allLackData := func(f *farm) {
-		for i := range f.steps {
-			lacksData(i)(f)
-		}
-	}
-	require.Equal(t, "PostDataUnavailable NoBlocks", s.after(time.Minute, allLackData, noBlocks))
 	standalone := func(f *farm) { f.standalone = true }
-	require.Equal(t, "PostDataUnavailable(NoBlocks)", s.after(time.Minute, allLackData, noBlocks, standalone))
+	require.Equal(t, "PostDataUnavailable(NoBlocks)", s.after(time.Minute, lacksData(0), noBlocks, standalone))
 }
 
 func TestTree_CauseComesFirstAlthoughItsDelayIsLonger(t *testing.T) {
@@ -198,6 +191,18 @@ func TestTree_WorkerExplainsNoFaultOfTheNode(t *testing.T) {
 	lie := contract.ProblemReport{Replica: "liar", Findings: []contract.ProblemFinding{{Problem: "DiskFull"}}}
 	s.reports.add(s.now, contract.PostWorkerService, lie)
 	require.Equal(t, "DiskFull DatabaseDown", s.after(0, func(f *farm) { f.health.databaseErr = io.EOF }))
+}
+
+func TestTree_ClockThatJumpsRaisesNothingBeforeItsCause(t *testing.T) {
+	s := newStory()
+	require.Empty(t, s.after(0))
+	doubted := func(f *farm) {
+		f.health.peers.Synced, f.health.peers.ClockDoubted = false, true
+		f.workers[0].Seen = midRound
+	}
+	require.Equal(t, "| NotSynced", s.after(time.Hour, doubted))
+	contradicted := func(f *farm) { f.health.peers.ClockOffset = -time.Hour }
+	require.Equal(t, "ClockWrong", s.after(time.Second, doubted, contradicted))
 }
 
 func TestAdvice_FitsHowTheNodeIsRun(t *testing.T) {

@@ -89,6 +89,9 @@ func beginCall(ctx context.Context, o Options, method string) func(panicked any,
 		}
 		took := time.Since(at)
 		code := status.Code(err)
+		if code == codes.Unknown { // a client that leaves is no error of the gateway
+			code = status.FromContextError(err).Code()
+		}
 		o.Metrics.calls.WithLabelValues(o.Name, method, code.String()).Inc()
 		o.Metrics.seconds.WithLabelValues(method).Observe(took.Seconds())
 		level := slog.LevelDebug
@@ -96,7 +99,7 @@ func beginCall(ctx context.Context, o Options, method string) func(panicked any,
 			level = slog.LevelWarn
 		}
 		o.Log.Log(ctx, level, "call finished", "method", method, "listener", o.Name, "code", code.String(),
-			"took", took, "err", err)
+			"took", took, "reason", err) // the problem ApiErrors counts these
 		return err
 	}
 }

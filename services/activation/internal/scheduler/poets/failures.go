@@ -1,6 +1,7 @@
 package poets
 
 import (
+	"syscall"
 	"context"
 	"errors"
 	"fmt"
@@ -31,11 +32,20 @@ func (s *Server) Report(id wire.NodeID, publish wire.EpochID, err error) {
 		delete(f.identities, id)
 		return
 	}
-	if len(f.identities) == 0 {
+	isFirst := len(f.identities) == 0
+	f.identities[id] = struct{}{}
+	if !isFirst && isOnlyTimeout(err) {
+		return
+	}
+	if isFirst || isOnlyTimeout(f.last) {
 		s.deps.Log.Warn("PoET request failed", "poet", s.name, "smesher", id, "err", fmt.Sprintf("%.500s", err))
 	}
-	f.identities[id] = struct{}{}
 	f.last = err
+}
+
+// isOnlyTimeout reports whether an error has no reason. An identity gets it while it waits for the request of another.
+func isOnlyTimeout(err error) bool {
+	return err == context.DeadlineExceeded //nolint:errorlint // an error that wraps it has a reason
 }
 
 // Failing returns for how many identities the PoET fails, and the last reason.
@@ -60,6 +70,8 @@ func reasonOf(err error) string {
 		return "invalid reply"
 	case errors.As(err, &status):
 		return fmt.Sprintf("HTTP status %d", status.Status)
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return "connection refused"
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return "no reply in time"
 	}
