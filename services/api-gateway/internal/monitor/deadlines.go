@@ -1,6 +1,10 @@
 package monitor
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -11,7 +15,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-const registrationCloses = "registration closes"
+// Names of deadlines. Their first word is the subject, after which the status may name a schedule.
+const (
+	registrationCloses = "registration closes"
+	atxIsDue           = "ATX due"
+)
 
 func deadline(name string, at time.Time) *pb.Deadline {
 	return &pb.Deadline{Name: name, Time: timestamppb.New(at)}
@@ -24,19 +32,6 @@ func cycleGap(opens, closes time.Time) *pb.CycleGap {
 // nextRoundStart returns the start of the next PoET round that an identity can still join. Registration closes then.
 func nextRoundStart(calendar atx.Calendar, now time.Time) time.Time {
 	return calendar.RoundStart(calendar.PlanChallenge(now, nil).Publish)
-}
-
-// nextDeadlineIn returns the next time in a calendar after which an identity that is late loses an epoch.
-func nextDeadlineIn(calendar atx.Calendar, now time.Time) *pb.Deadline {
-	if now.Before(calendar.Clock.Genesis) {
-		return deadline("network begins", calendar.Clock.Genesis)
-	}
-	roundStart := nextRoundStart(calendar, now)
-	epochEnd := calendar.PublishEnds(calendar.EpochAt(now))
-	if epochEnd.Before(roundStart) {
-		return deadline("epoch ends", epochEnd)
-	}
-	return deadline(registrationCloses, roundStart)
 }
 
 // atxDue returns when an ATX must be published. That is the start of the next round, which the identity would otherwise
@@ -68,6 +63,49 @@ func deadlineOf(calendar atx.Calendar, step *activation.IdentityStep, now time.T
 	case step.Step == activation.StepWaitWindow, step.Step == activation.StepRegister:
 		return deadline(registrationCloses, calendar.RoundStart(step.Publish))
 	default:
-		return deadline("ATX due", atxDue(calendar, step.Publish, now))
+		return deadline(atxIsDue, atxDue(calendar, step.Publish, now))
 	}
+}
+
+// stage has all that an identity's deadline depends on. Even a large farm is in only a few stages.
+type stage struct {
+	calendar atx.Calendar
+	schedule string
+	step     activation.Step
+	publish  wire.EpochID
+}
+
+// deadlineAt returns the next deadline of the identities in a stage. The stage may be outdated, as while Postgres is
+// unavailable. If its deadline has passed, the next one is that of the next registration.
+func (s stage) deadlineAt(now time.Time) *pb.Deadline {
+	next := deadlineOf(s.calendar, &activation.IdentityStep{Step: s.step, Publish: s.publish}, now)
+	if next.Time.AsTime().Before(now) {
+		return deadline(registrationCloses, nextRoundStart(s.calendar, now))
+	}
+	return next
+}
+
+// nextDeadline returns the earliest deadline of the smeshing identities. If there are none, it returns the deadline
+// that a new identity would have.
+func (v *FarmView) nextDeadline(now time.Time) *pb.Deadline {
+	calendar := v.schedulesInUse[0].Calendar(v.rows.network)
+	if now.Before(calendar.Clock.Genesis) {
+		return deadline("network begins", calendar.Clock.Genesis)
+	}
+	if len(v.stages) == 0 {
+		return deadline(registrationCloses, nextRoundStart(calendar, now))
+	}
+	var all []*pb.Deadline
+	for _, each := range v.stages {
+		next := each.deadlineAt(now)
+		if len(v.schedulesInUse) > 1 {
+			subject, event, _ := strings.Cut(next.Name, " ")
+			next.Name = fmt.Sprintf("%s of %s %s", subject, each.schedule, event)
+		}
+		all = append(all, next)
+	}
+	// At the end of a cycle gap both deadlines coincide. By its name the ATX comes first, as it does in the work.
+	return slices.MinFunc(all, func(a, b *pb.Deadline) int {
+		return cmp.Or(a.Time.AsTime().Compare(b.Time.AsTime()), cmp.Compare(a.Name, b.Name))
+	})
 }

@@ -26,6 +26,8 @@ type FarmView struct {
 	// identitiesBySchedule counts the smeshing identities by the name of their schedule.
 	identitiesBySchedule map[string]uint32
 	schedulesInUse       []schedule.Schedule
+	// stages are those of the smeshing identities, each once.
+	stages []stage
 
 	// work has neither Queue nor Copies, whose pages are cut from queue and copies. Its Disks are in the order of
 	// rows.disks.
@@ -69,6 +71,9 @@ func (v *FarmView) Identity(id wire.NodeID) *pb.Identity {
 	}
 	return nil
 }
+
+// WasRead reports whether the view has any rows. It has none if Postgres has been unavailable since the start.
+func (v *FarmView) WasRead() bool { return v.rows != nil && !v.rows.now.IsZero() }
 
 // stepOf returns the step of a local identity; nil for any other id.
 func (v *FarmView) stepOf(id wire.NodeID) *activation.IdentityStep {

@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -46,6 +45,7 @@ func (v *FarmView) addSchedules() {
 		}
 		if isSmeshing(step.Step) {
 			v.countUse(present)
+			v.addStage(stage{present.Calendar(rows.network), present.Name, step.Step, step.Publish})
 		}
 	}
 	if len(v.schedulesInUse) == 0 {
@@ -63,22 +63,14 @@ func (v *FarmView) countUse(used schedule.Schedule) {
 	}
 }
 
+func (v *FarmView) addStage(s stage) {
+	if !slices.Contains(v.stages, s) {
+		v.stages = append(v.stages, s)
+	}
+}
+
 // SchedulesInUse returns a schedule for each phase that a smeshing identity follows, and at least one schedule.
 func (v *FarmView) SchedulesInUse() []schedule.Schedule { return v.schedulesInUse }
-
-// nextDeadline returns the earliest deadline of the schedules in use.
-func (v *FarmView) nextDeadline(now time.Time) (earliest *pb.Deadline) {
-	for _, used := range v.schedulesInUse {
-		next := nextDeadlineIn(used.Calendar(v.rows.network), now)
-		if next.Name == registrationCloses && len(v.schedulesInUse) > 1 {
-			next.Name = fmt.Sprintf("registration of %s closes", used.Name)
-		}
-		if earliest == nil || next.Time.AsTime().Before(earliest.Time.AsTime()) {
-			earliest = next
-		}
-	}
-	return earliest
-}
 
 // describeSchedules returns all configured schedules, each with its next cycle gap.
 func (v *FarmView) describeSchedules(now time.Time) (out []*pb.Schedule) {

@@ -41,8 +41,8 @@ func TestSchedules_EachIdentityHasItsDeadlines(t *testing.T) {
 	late := v.describeSchedules(f.now)[1]
 	require.EqualValues(t, 1, late.Identities)
 	require.Equal(t, second.CycleGap.Opens.AsTime(), late.NextGap.Opens.AsTime())
-	require.Equal(t, "registration of default closes", v.nextDeadline(f.now).Name)
-	require.Equal(t, "registration of late closes", v.nextDeadline(f.now.Add(11*time.Hour)).Name)
+	require.Equal(t, "ATX of default due", v.nextDeadline(f.now).Name)
+	require.Equal(t, "ATX of late due", v.nextDeadline(f.now.Add(11*time.Hour)).Name)
 }
 
 func TestSchedules_UnknownOneIsAProblem(t *testing.T) {
