@@ -25,12 +25,18 @@ func TotalLost(all []*Income) (sum uint64) {
 	return sum
 }
 
+// Open returns the part of the expected income that is not paid yet.
+func (i *Income) Open() uint64 { return i.GetExpected() - i.GetPaid() }
+
+// WithoutLosses returns the sum of what is paid, open and lost.
+func (i *Income) WithoutLosses() uint64 { return i.GetExpected() + i.GetLost() }
+
 // Text returns the amounts as all clients show them, as in "9.000 SMH expected, 4.000 SMH paid, 0 SMH lost".
 func (i *Income) Text() string {
 	text := fmt.Sprintf("%s expected, %s paid, %s lost",
 		rewards.Rounded(i.GetExpected()), rewards.Rounded(i.GetPaid()), rewards.Rounded(i.GetLost()))
 	if i.GetLost() > 0 {
-		text += " (" + i.Causes() + ")"
+		text += fmt.Sprintf(" of a possible %s (%s)", rewards.Rounded(i.WithoutLosses()), i.Causes())
 	}
 	return text
 }

@@ -269,14 +269,15 @@ type Status struct {
 	Network string                 `protobuf:"bytes,2,opt,name=network,proto3" json:"network,omitempty"`
 	Epoch   uint32                 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// By the clock.
-	Layer          uint32    `protobuf:"varint,4,opt,name=layer,proto3" json:"layer,omitempty"`
-	ProcessedLayer uint32    `protobuf:"varint,5,opt,name=processed_layer,json=processedLayer,proto3" json:"processed_layer,omitempty"`
-	AppliedLayer   uint32    `protobuf:"varint,6,opt,name=applied_layer,json=appliedLayer,proto3" json:"applied_layer,omitempty"`
-	Synced         bool      `protobuf:"varint,7,opt,name=synced,proto3" json:"synced,omitempty"`
-	Peers          uint32    `protobuf:"varint,8,opt,name=peers,proto3" json:"peers,omitempty"`
-	Smeshing       bool      `protobuf:"varint,9,opt,name=smeshing,proto3" json:"smeshing,omitempty"`
-	Coinbase       string    `protobuf:"bytes,10,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	NextDeadline   *Deadline `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
+	Layer          uint32 `protobuf:"varint,4,opt,name=layer,proto3" json:"layer,omitempty"`
+	ProcessedLayer uint32 `protobuf:"varint,5,opt,name=processed_layer,json=processedLayer,proto3" json:"processed_layer,omitempty"`
+	AppliedLayer   uint32 `protobuf:"varint,6,opt,name=applied_layer,json=appliedLayer,proto3" json:"applied_layer,omitempty"`
+	Synced         bool   `protobuf:"varint,7,opt,name=synced,proto3" json:"synced,omitempty"`
+	Peers          uint32 `protobuf:"varint,8,opt,name=peers,proto3" json:"peers,omitempty"`
+	Smeshing       bool   `protobuf:"varint,9,opt,name=smeshing,proto3" json:"smeshing,omitempty"`
+	Coinbase       string `protobuf:"bytes,10,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	// The earliest deadline of an identity. If none smeshes, it is the deadline that a new identity would have.
+	NextDeadline *Deadline `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
 	// The causes, the worst first. Each has the problems that it has caused as its consequences.
 	Problems []*Problem `protobuf:"bytes,12,rep,name=problems,proto3" json:"problems,omitempty"`
 	// What a healthy node also goes through, such as a start. It needs no action, but all is not well yet. A notice that
@@ -1469,7 +1470,8 @@ type Income struct {
 	Paid  uint64                 `protobuf:"varint,2,opt,name=paid,proto3" json:"paid,omitempty"`
 	// What was paid, and the worth of the eligibilities that are still to come.
 	Expected uint64 `protobuf:"varint,3,opt,name=expected,proto3" json:"expected,omitempty"`
-	// The worth of what was lost. It is not a part of expected.
+	// What the node would get in addition without its losses. It is not a part of expected, and both together are at most
+	// the epoch's subsidy, apart from fees. What goes from one local identity to another is not lost.
 	Lost uint64 `protobuf:"varint,4,opt,name=lost,proto3" json:"lost,omitempty"`
 	// By cause, the largest first.
 	Losses        []*LostIncome `protobuf:"bytes,5,rep,name=losses,proto3" json:"losses,omitempty"`
@@ -2059,8 +2061,10 @@ type Identity struct {
 	State IdentityState          `protobuf:"varint,12,opt,name=state,proto3,enum=smeshery.v1.IdentityState" json:"state,omitempty"`
 	Since *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=since,proto3" json:"since,omitempty"`
 	// Why it needs attention; empty if it does not.
-	Note  string `protobuf:"bytes,5,opt,name=note,proto3" json:"note,omitempty"`
-	Units uint32 `protobuf:"varint,6,opt,name=units,proto3" json:"units,omitempty"`
+	Note string `protobuf:"bytes,5,opt,name=note,proto3" json:"note,omitempty"`
+	// The entry of the runbook that the note belongs to, as in Problem.alert.
+	Problem string `protobuf:"bytes,200,opt,name=problem,proto3" json:"problem,omitempty"`
+	Units   uint32 `protobuf:"varint,6,opt,name=units,proto3" json:"units,omitempty"`
 	// The labels of its PoST data.
 	Data *Progress `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
 	// Weight and eligibilities are for the present epoch.
@@ -2149,6 +2153,13 @@ func (x *Identity) GetSince() *timestamppb.Timestamp {
 func (x *Identity) GetNote() string {
 	if x != nil {
 		return x.Note
+	}
+	return ""
+}
+
+func (x *Identity) GetProblem() string {
+	if x != nil {
+		return x.Problem
 	}
 	return ""
 }
@@ -5224,13 +5235,14 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x18\n" +
 	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xf5\x06\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\x90\a\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x120\n" +
 	"\x05state\x18\f \x01(\x0e2\x1a.smeshery.v1.IdentityStateR\x05state\x120\n" +
 	"\x05since\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x12\x12\n" +
-	"\x04note\x18\x05 \x01(\tR\x04note\x12\x14\n" +
+	"\x04note\x18\x05 \x01(\tR\x04note\x12\x19\n" +
+	"\aproblem\x18\xc8\x01 \x01(\tR\aproblem\x12\x14\n" +
 	"\x05units\x18\x06 \x01(\rR\x05units\x12)\n" +
 	"\x04data\x18\a \x01(\v2\x15.smeshery.v1.ProgressR\x04data\x12\x16\n" +
 	"\x06weight\x18\b \x01(\x04R\x06weight\x12@\n" +

@@ -73,6 +73,7 @@ func (v *FarmView) runHealthChecks() {
 		}
 		for _, found := range all[cause] {
 			found.identity.Note = cmp.Or(found.identity.Note, found.note)
+			found.identity.Problem = cmp.Or(found.identity.Problem, cause.Name)
 		}
 	}
 	v.adviseOnLateProofs()

@@ -93,6 +93,7 @@ func (e *earnings) readRewards(ctx context.Context, n *node.Node, cached *earnin
 	if err != nil {
 		return err
 	}
+	e.paidUntil = applied
 	for epoch := saturatingSub(e.epoch, rewardEpochs-1); epoch <= e.epoch; epoch++ {
 		if old := cached.paidIn(epoch); old.identities == identities && time.Now().Before(old.expires) {
 			e.paid = append(e.paid, old)

@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -77,30 +76,40 @@ func subsidyOf(n *network.Params, epoch wire.EpochID, after wire.LayerID) float6
 	return float64(issuance().Between(uint32(from-origin), uint32(to-origin)))
 }
 
-// incomesIn returns the income of each identity in a target epoch, in the order of weights. An ATX is worth its share
-// of the epoch's subsidy. Lost weight is worth the share that it would have had.
+// incomesIn returns the income of each identity in a target epoch, in the order of weights. An identity is entitled to
+// the share of the epoch's subsidy that it would have if no local identity had lost any weight.
 func (r *incomeRows) incomesIn(target wire.EpochID, weights []identityWeight) []*pb.Income {
 	const wholeEpoch = 0
 	subsidy := subsidyOf(r.network, target, wholeEpoch)
 	totalWeight, totalWithLost := r.totalWeights(target, weights)
+	worthOfWeight := subsidy / totalWithLost
 	paid := r.earned.paidIn(target).byIdentity
 
 	incomes := make([]*pb.Income, len(weights))
-	pending := make([]uint64, len(weights))
-	var totalPending float64
+	pending := make([]float64, len(weights))
+	var entitled, totalPending float64
 	for i, w := range weights {
 		id := r.steps[i].Node
 		incomes[i] = &pb.Income{Epoch: uint32(target), Paid: paid[id]}
-		pending[i] = r.splitWorth(incomes[i], id, subsidy*w.weight/totalWeight)
-		totalPending += float64(pending[i])
-		addLostIncome(incomes[i], w.cause, uint64(subsidy*w.lost/totalWithLost))
+		pendingWorth := r.splitWorth(incomes[i], id, worthOfWeight*w.weight)
+		addLostIncome(incomes[i], w.cause, uint64(worthOfWeight*w.lost))
+		entitled += worthOfWeight * (w.weight + w.lost)
+
+		// The layers to come divide their subsidy only among the weight that exists.
+		pending[i] = pendingWorth * totalWithLost / totalWeight
+		totalPending += pending[i]
 	}
 
 	// A layer pays its subsidy once, however many eligibilities it has. So we expect no more than the epoch has left.
 	subsidyLeft := subsidyOf(r.network, target, r.earned.paidUntil)
 	payableShare := min(subsidyLeft/max(totalPending, 1), 1)
 	for i := range incomes {
-		incomes[i].Expected = incomes[i].Paid + uint64(float64(pending[i])*payableShare)
+		incomes[i].Expected = incomes[i].Paid + uint64(pending[i]*payableShare)
+	}
+
+	share := shareReallyLost(sumIncomes(target, incomes), entitled, subsidy)
+	for _, each := range incomes {
+		scaleLosses(each, share)
 	}
 	return incomes
 }
@@ -109,15 +118,19 @@ func (r *incomeRows) incomesIn(target wire.EpochID, weights []identityWeight) []
 // come. withLost also includes the weight that local identities have lost. Both are at least 1.
 func (r *incomeRows) totalWeights(target wire.EpochID, local []identityWeight) (total, withLost float64) {
 	total = r.networkWeight(target).Weight
+	projected := r.projectedWeight(target)
 	var lost float64
-	for _, w := range local {
+	for i, w := range local {
 		lost += w.lost
 		if !w.published {
 			total += w.weight
 		}
+		if w.missedATX() { // the projection assumes that this identity repeats its present weight
+			projected -= float64(r.earned.weights[r.steps[i].Node])
+		}
 	}
-	atLeast := max(1, r.projectedWeight(target))
-	return max(total, atLeast), max(total+lost, atLeast)
+	total = max(total, projected)
+	return max(total, 1), max(total+lost, 1)
 }
 
 // projectedWeight estimates the network's weight in a future epoch, most of whose ATXs may be still to come. It assumes
@@ -134,22 +147,22 @@ func (r *incomeRows) projectedWeight(target wire.EpochID) float64 {
 
 // splitWorth divides the worth of an identity's ATX evenly among its eligibilities. It adds the worth of the lost
 // eligibilities to out, and returns the worth of the pending eligibilities.
-func (r *incomeRows) splitWorth(out *pb.Income, id wire.NodeID, worth float64) (pending uint64) {
+func (r *incomeRows) splitWorth(out *pb.Income, id wire.NodeID, worth float64) (pending float64) {
 	target := wire.EpochID(out.Epoch)
 	counts := r.earned.eligibilities[target].byIdentity[id]
 	if counts.GetTotal() == 0 {
 		return r.splitWorthByTime(out, id, worth)
 	}
-	worthOf := func(count uint32) uint64 { return uint64(worth * float64(count) / float64(counts.Total)) }
+	worthOf := func(count uint32) float64 { return worth * float64(count) / float64(counts.Total) }
 	for _, lost := range counts.Losses {
-		addLostIncome(out, r.rootCause(id, target, outcome(lost.Reason)), worthOf(lost.Count))
+		addLostIncome(out, r.rootCause(id, target, outcome(lost.Reason)), uint64(worthOf(lost.Count)))
 	}
 	return worthOf(counts.Pending)
 }
 
 // splitWorthByTime is splitWorth for an identity whose eligibilities are not computed. The part of the epoch that has
 // passed is lost, and the rest is pending.
-func (r *incomeRows) splitWorthByTime(out *pb.Income, id wire.NodeID, worth float64) (pending uint64) {
+func (r *incomeRows) splitWorthByTime(out *pb.Income, id wire.NodeID, worth float64) (pending float64) {
 	target := wire.EpochID(out.Epoch)
 	layers := layersOf(r.network, target)
 	now := clamp(r.network.Clock().LayerAt(r.now), layers.From, layers.To+1)
@@ -158,7 +171,7 @@ func (r *incomeRows) splitWorthByTime(out *pb.Income, id wire.NodeID, worth floa
 		cause := r.rootCause(id, target, r.earned.eligibilities[target].whyNotComputed)
 		addLostIncome(out, cause, uint64(worth*passed))
 	}
-	return uint64(worth * (1 - passed))
+	return worth * (1 - passed)
 }
 
 // rootCause replaces the reason notSigned by halted if the identity was halted in that epoch.
@@ -167,34 +180,4 @@ func (r *incomeRows) rootCause(id wire.NodeID, epoch wire.EpochID, reason outcom
 		return halted
 	}
 	return reason
-}
-
-func sumIncomes(epoch wire.EpochID, incomes []*pb.Income) *pb.Income {
-	sum := &pb.Income{Epoch: uint32(epoch)}
-	for _, each := range incomes {
-		sum.Paid += each.Paid
-		sum.Expected += each.Expected
-		for _, lost := range each.Losses {
-			addLostIncome(sum, outcome(lost.Cause), lost.Amount)
-		}
-	}
-	return sum
-}
-
-// addLostIncome adds what one identity has lost for a cause to a sum, and keeps the most costly cause first.
-func addLostIncome(sum *pb.Income, cause outcome, amount uint64) {
-	if amount == 0 {
-		return
-	}
-	i := slices.IndexFunc(sum.Losses, func(l *pb.LostIncome) bool { return l.Cause == string(cause) })
-	if i < 0 {
-		i = len(sum.Losses)
-		sum.Losses = append(sum.Losses, &pb.LostIncome{Cause: string(cause)})
-	}
-	sum.Lost += amount
-	sum.Losses[i].Amount += amount
-	sum.Losses[i].Identities++
-	slices.SortFunc(sum.Losses, func(a, b *pb.LostIncome) int {
-		return cmp.Or(cmp.Compare(b.Amount, a.Amount), cmp.Compare(a.Cause, b.Cause))
-	})
 }
