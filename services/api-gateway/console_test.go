@@ -350,7 +350,7 @@ func TestConsole_DatabaseUnavailable(t *testing.T) {
 func TestConsole_FutureIsNotPast(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "local"})
-	v.expect(200, `<span class="badge idle">not begun</span></td><td class="number">0 SMH</td><td class="number">–`,
+	v.expect(200, `<span class="badge idle">not begun</span></td><td class="number">–</td><td class="number">0 SMH`,
 		"GET /")
 
 	token := filepath.Join(t.TempDir(), "token")

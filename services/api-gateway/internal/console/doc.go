@@ -12,6 +12,9 @@
 // Texts of rows and requests are escaped by html/template. Functions that return template.HTML format
 // numbers and times only. static/lib is written by scripts/console-assets.
 //
+// A tone is the colour of a text. Red (bad) is only for what is broken, and amber (warn) for a risk or a past loss. No
+// text is cut off: it wraps, and its row grows.
+//
 // Terms:
 //   - A snapshot is package monitor's view of the node. Each request carries one.
 //   - A frame is the argument of all templates: a page's data, with its title, its user and the snapshot.

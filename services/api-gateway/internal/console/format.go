@@ -7,10 +7,12 @@ import (
 	"html/template"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -47,11 +49,13 @@ func (c *Console) functions() template.FuncMap {
 		"count":    count, "coins": rewards.Coins, "smh": rewards.Rounded, "bytes": humanize.IBytes,
 		"duration": duration, "speed": speed, "totalLost": pb.TotalLost,
 		"percent": percent, "hex": hexOf, "short": short, "words": words, "tone": tone, "lower": strings.ToLower,
-		"identityTone": identityTone,
-		"list":         func(all ...any) []any { return all },
-		"spans":        func(text string) []string { return strings.Split(text, "`") },
-		"odd":          func(i int) bool { return i%2 == 1 },
-		"sum":          func(a, b uint64) uint64 { return a + b },
+		"conditionOf": conditionOf,
+		"lossCauses":  lossCauses,
+		"plural":      func(n int, noun string) string { return english.Plural(n, noun, "") },
+		"list":        func(all ...any) []any { return all },
+		"spans":       func(text string) []string { return strings.Split(text, "`") },
+		"odd":         func(i int) bool { return i%2 == 1 },
+		"sum":         func(a, b uint64) uint64 { return a + b },
 	}
 }
 
@@ -119,6 +123,19 @@ func short(text string) string {
 	return text[:8] + "…" + text[len(text)-6:]
 }
 
+// lossCauses names each cause of the losses in some epochs once.
+func lossCauses(incomes []*pb.Income) string {
+	var causes []string
+	for _, income := range incomes {
+		for _, lost := range income.Losses {
+			if !slices.Contains(causes, lost.Words()) {
+				causes = append(causes, lost.Words())
+			}
+		}
+	}
+	return strings.Join(causes, ", ")
+}
+
 var wording = map[string]string{
 	monitor.Attention: "needs attention",
 	"PostInit":        "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work",
@@ -147,22 +164,4 @@ func tone(name string) string {
 		return "bad"
 	}
 	return "idle"
-}
-
-// identityTone returns the class that colours the state of an identity.
-func identityTone(s pb.IdentityState) string {
-	switch s {
-	case pb.IdentityState_waiting_for_window, pb.IdentityState_waiting_for_poet,
-		pb.IdentityState_waiting_to_publish, pb.IdentityState_published:
-		return "good"
-	case pb.IdentityState_pending, pb.IdentityState_initializing, pb.IdentityState_initial_proof,
-		pb.IdentityState_registering, pb.IdentityState_proving, pb.IdentityState_publishing:
-		return "busy"
-	case pb.IdentityState_waiting_for_data, pb.IdentityState_waiting_for_sync, pb.IdentityState_stopped:
-		return "warn"
-	case pb.IdentityState_halted:
-		return "bad"
-	default:
-		return "idle"
-	}
 }

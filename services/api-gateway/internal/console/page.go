@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
@@ -65,15 +66,40 @@ func (f *frame) With(pairs ...any) string {
 	return (&url.URL{Path: f.URL.Path, RawQuery: query.Encode()}).String()
 }
 
-// Verdict returns the tone of the worst problem.
+// Page returns the name of the page's template.
+func (f *frame) Page() string { return f.template }
+
+// IsUnavailable reports whether the page is missing because of a fault of the node, and not of the request.
+func (f *frame) IsUnavailable() bool { return f.code == http.StatusServiceUnavailable }
+
+// Verdict returns the tone of the node as a whole. Notices need no action, but all is not well while there is one.
 func (f *frame) Verdict() string {
 	switch {
-	case len(f.Status.Problems) == 0:
-		return "good"
-	case f.Status.Problems[0].Critical:
+	case slices.ContainsFunc(f.Status.Problems, (*pb.Problem).GetCritical):
 		return "bad"
+	case len(f.Status.Problems) > 0:
+		return "warn"
+	case len(f.Status.Notices) > 0:
+		return "busy"
 	}
-	return "warn"
+	return "good"
+}
+
+// OutageTone returns the tone of a service that is unavailable. Without a problem, that service is only starting.
+func (f *frame) OutageTone() string {
+	if len(f.Status.Problems) == 0 {
+		return "busy"
+	}
+	return "bad"
+}
+
+// CountedEpoch returns the epoch of the eligibilities and the income. That is the present epoch, unless it has begun
+// while Postgres was unavailable.
+func (f *frame) CountedEpoch() uint32 {
+	if read := f.Status.Rewards; len(read) > 0 {
+		return read[len(read)-1].Epoch
+	}
+	return f.Status.Epoch
 }
 
 // load returns a frame with the page's data, or with what is wrong.

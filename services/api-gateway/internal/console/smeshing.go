@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"time"
 
@@ -21,6 +22,7 @@ type overviewView struct {
 	Chart             string
 	Present, Previous uint64
 	Begun             bool
+	Conditions        []conditionCount
 }
 
 func (c *Console) overview(_ context.Context, r *request) (any, error) {
@@ -28,6 +30,11 @@ func (c *Console) overview(_ context.Context, r *request) (any, error) {
 		Timeline: newTimeline(&c.Node.Network, r.snapshot.SchedulesInUse(), r.snapshot.Status.Time.AsTime()),
 	}
 	v.Begun = c.hasBegun()
+	troubled, err := r.snapshot.Matching(&pb.ListIdentitiesRequest{State: monitor.Attention})
+	if err != nil {
+		return nil, err
+	}
+	v.Conditions = countConditions(r.snapshot.Status.Totals.States, troubled)
 	series := [2][]float64{{}, {}}
 	for _, e := range r.snapshot.Status.Rewards {
 		series[0] = append(series[0], float64(e.Epoch))
@@ -53,7 +60,7 @@ func runbook(context.Context, *request) (any, error) { return problems.Catalogue
 // The list of identities has only the rows around the visible ones, between two spacers.
 const (
 	windowRows = 50
-	// rowHeight is in pixels.
+	// rowHeight is the least height of a row, in pixels. A row with a long text is higher.
 	rowHeight = 56
 )
 
@@ -79,7 +86,13 @@ func (r *request) identityFilter() *pb.ListIdentitiesRequest {
 	}
 }
 
+// errNeverRead replaces a list that would be empty, and so would deny that the node has identities or disks.
+var errNeverRead = errors.New("the node has not been able to read its identities and disks from Postgres yet")
+
 func identities(_ context.Context, r *request) (any, error) {
+	if !r.snapshot.WasRead() {
+		return nil, errNeverRead
+	}
 	filter := r.identityFilter()
 	all, err := r.snapshot.Matching(filter)
 	total := uint32(len(all))
@@ -118,7 +131,21 @@ type workView struct {
 	*pb.Work
 }
 
+// LateTone returns the tone of the late tasks. Only a late proof costs rewards, while new data joins a later round.
+func (v workView) LateTone() string {
+	switch {
+	case slices.ContainsFunc(v.Disks, func(disk *pb.Disk) bool { return disk.Late > 0 }):
+		return "bad"
+	case v.Late > 0:
+		return "warn"
+	}
+	return "good"
+}
+
 func work(_ context.Context, r *request) (any, error) {
+	if !r.snapshot.WasRead() {
+		return nil, errNeverRead
+	}
 	w := r.snapshot.Work(r.offset())
 	return workView{pagerOf(r.offset(), monitor.PageSize, r.offset()+monitor.PageSize < w.Running+w.Waiting), w}, nil
 }

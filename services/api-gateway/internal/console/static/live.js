@@ -23,6 +23,9 @@
   addEventListener("pagehide", disconnect);
   document.addEventListener("visibilitychange", connect);
 
+  // An update must not close what the user has unfolded.
+  Idiomorph.defaults.callbacks.beforeAttributeUpdated = name => name !== "open";
+
   addEventListener("htmx:sseMessage", () => {
     offline.hidden = true;
     showTimes();
