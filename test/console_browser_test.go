@@ -2,6 +2,7 @@ package test
 
 import (
 	"context"
+	_ "embed"
 	"flag"
 	"fmt"
 	"os"
@@ -125,32 +126,57 @@ const markGenerated = `document.body.prepend(Object.assign(document.createElemen
 	style: "background: #ffe9a8; color: #151a26; font-size: 15px; line-height: 30px; text-align: center",
 })), true`
 
-// inspect checks what all pages have in common, and takes a screenshot on request.
-func (b *browser) inspect(name string) {
+// findCutOffTexts is a script that returns the texts which a reader cannot see in full.
+//
+//go:embed testdata/cut_off.js
+var findCutOffTexts string
+
+// check checks what all pages have in common.
+func (b *browser) check(name string) {
 	b.tb.Helper()
 	require.Empty(b.tb, b.eval(`[
 		...performance.getEntriesByType("resource").map(r => r.name).filter(url => !url.startsWith(location.origin)),
 		...[...document.querySelectorAll("input:not([type=hidden]), select")]
 			.filter(e => !e.labels.length && !e.ariaLabel).map(e => e.outerHTML),
 		...document.querySelectorAll("h1").length === 1 ? [] : ["not one h1"],
-		...document.documentElement.scrollWidth > innerWidth ? ["wider than the screen"] : [],
-		...[...document.querySelectorAll("#income .scroll")]
-			.filter(e => innerWidth > 1000 && e.scrollWidth > e.clientWidth).map(() => "the income is cut off"),
 	]`), name)
+	assert.Empty(b.tb, b.eval(findCutOffTexts), "%s at %s", name, b.eval(`location.pathname + ", " + innerWidth`))
 	if *axeScript != "" {
 		script, err := os.ReadFile(*axeScript)
 		require.NoError(b.tb, err)
 		assert.Empty(b.tb, b.eval(string(script)+`;axe.run({preload: false}).then(r => r.violations.map(v => v.id + `+
 			`v.nodes[0].html + v.nodes[0].failureSummary))`), name)
 	}
+}
+
+// inspect checks a page, and takes a screenshot for the documents on request.
+func (b *browser) inspect(name string) {
+	b.tb.Helper()
+	b.check(name)
 	if *screenshots != "" && name != "" {
 		b.eval(markGenerated)
-		defer b.eval(`document.getElementById("generated")?.remove(), true`)
-		width, height := b.eval(`innerWidth`).(float64), b.eval(`innerHeight`).(float64)
-		b.do(chromedp.EmulateViewport(int64(width), int64(min(1900, b.eval(`document.body.offsetHeight`).(float64)))))
-		image, err := inBrowser(b, chromedp.CaptureScreenshot())
-		require.NoError(b.tb, err)
-		require.NoError(b.tb, os.WriteFile(filepath.Join(*screenshots, name+".png"), image, 0o644))
-		b.do(chromedp.EmulateViewport(int64(width), int64(height)))
+		b.capture(filepath.Join(*screenshots, name+".png"), 1900)
+		b.eval(`document.getElementById("generated")?.remove(), true`)
 	}
+}
+
+// capture writes a picture of the page, from its top down to some height in pixels.
+func (b *browser) capture(file string, maxHeight float64) {
+	b.tb.Helper()
+	width := int64(b.eval(`innerWidth`).(float64))
+	height := int64(b.eval(`innerHeight`).(float64))
+	b.do(chromedp.EmulateViewport(width, int64(min(maxHeight, b.eval(`document.body.offsetHeight`).(float64)))))
+	image, err := inBrowser(b, chromedp.CaptureScreenshot())
+	require.NoError(b.tb, err)
+	require.NoError(b.tb, os.WriteFile(file, image, 0o644))
+	b.do(chromedp.EmulateViewport(width, height))
+}
+
+// signIn begins a session of the operator.
+func (b *browser) signIn(token string) {
+	b.tb.Helper()
+	b.open("/login")
+	b.eval(fmt.Sprintf(`token.value = %q`, token))
+	b.follow("#confirm")
+	b.shows("header", "Sign out")
 }

@@ -38,7 +38,17 @@ type farm struct {
 	db       *pgx.Conn
 	gateway  *apigateway.Service
 	coinbase string
+	size     farmSize
 }
+
+// farmSize has the identities in each of the eight racks, the epochs of their history, and the rewards of each identity
+// before the present epoch.
+type farmSize struct{ perRack, epochs, rewardsEach int }
+
+// fullRack makes a farm of 10,000 identities.
+const fullRack = 1250
+
+func (s farmSize) identities() int { return 8 * s.perRack }
 
 const (
 	// farmLayer is four hours into the cycle gap of epoch 30.
@@ -46,14 +56,14 @@ const (
 	farmToken = "the token of the farm's operator."
 )
 
-func newFarm(t testing.TB, database string, epochs, rewardsEach int) *farm {
+func newFarm(t testing.TB, database string, size farmSize) *farm {
 	seedtest.Read(t).Fill(t, database)
 	conn, err := store.Connect(t.Context(), database)
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = conn.Close(context.Background()) })
-	f := &farm{tb: t, db: conn}
-	f.load("farm.sql", "{layer}", fmt.Sprint(farmLayer), "{epochs}", fmt.Sprint(epochs),
-		"{rewards}", fmt.Sprint(rewardsEach))
+	f := &farm{tb: t, db: conn, size: size}
+	f.load("farm.sql", "{layer}", fmt.Sprint(farmLayer), "{epochs}", fmt.Sprint(size.epochs),
+		"{rewards}", fmt.Sprint(size.rewardsEach), "{rack}", fmt.Sprint(size.perRack))
 	f.exec("VACUUM ANALYZE")
 
 	cfg := gatewaytest.Config()
@@ -133,7 +143,7 @@ func (f *farm) refresh() {
 	require.EventuallyWithT(f.tb, func(t *assert.CollectT) {
 		s, err := pb.NewNodeServiceClient(conn).GetStatus(f.tb.Context(), new(pb.GetStatusRequest))
 		require.NoError(t, err)
-		require.EqualValues(t, 10_000, s.Totals.Identities, "%v", s.Problems)
+		require.EqualValues(t, f.size.identities(), s.Totals.Identities, "%v", s.Problems)
 	}, patience, 100*time.Millisecond)
 }
 
@@ -146,7 +156,7 @@ func (f *farm) pages() []consolePage {
 		"1 ORDER BY count(*) DESC, 1 LIMIT 1"))
 	return []consolePage{
 		{"overview", "/", "Rewards per epoch"},
-		{"identities", "/identities", "labels/s, done in"},
+		{"identities", "/identities", "done in"},
 		{"identity", "/identities/rack1-0002", "Failed: register with poet.example"},
 		{"work", "/work", "GPU 0: 66 °C"},
 		{"wallet", "/wallet", f.coinbase},

@@ -3,8 +3,6 @@ package test
 import (
 	"fmt"
 	"net/url"
-	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,11 +16,12 @@ import (
 )
 
 func TestConsole_Pages(t *testing.T) {
-	epochs, rewardsEach := 2, 2
+	size := farmSize{perRack: fullRack, epochs: 2, rewardsEach: 2}
 	if *screenshots != "" {
-		epochs, rewardsEach = 4, 101
+		size.epochs = 4
+		size.rewardsEach = 101
 	}
-	f := newFarm(t, storetest.URL(t, seedtest.Schemas()...), epochs, rewardsEach)
+	f := newFarm(t, storetest.URL(t, seedtest.Schemas()...), size)
 	b := newBrowser(t, f.url)
 	b.checkOverview(f)
 	for _, p := range append(f.pages()[1:], consolePage{"not-found", "/identity/7", "no page with this address"}) {
@@ -44,7 +43,7 @@ func (b *browser) checkOverview(f *farm) {
 	require.NoError(b.tb, err)
 	b.open("/")
 	b.shows("h1", "All is well")
-	b.shows(".countdown", "registration closes")
+	b.shows(".countdown", "ATX due")
 	b.shows(".countdown", "layer 123,840")
 	closes, err := time.Parse(time.RFC3339, b.eval(`document.querySelector(".countdown time").dateTime`).(string))
 	require.NoError(b.tb, err)
@@ -63,9 +62,9 @@ func (b *browser) checkOverview(f *farm) {
 	f.refresh()
 	b.shows("h1", "3 problems need attention")
 	b.shows("#verdict", "3 problems")
-	b.shows("#problems li:nth-child(1)", "Mount the disk, or restore the file")
-	b.shows("#problems li:nth-child(2)", "Proofs will not be ready in time")
-	b.shows("#problems li:nth-child(3)", "worker-spare")
+	b.shows("#problems > li:nth-child(1)", "Mount the disk, or restore the file")
+	b.shows("#problems > li:nth-child(2)", "Proofs will not be ready in time")
+	b.shows("#problems > li:nth-child(3)", "worker-spare")
 	require.Equal(b.tb, "layer", b.eval(`document.activeElement.id`), "an update retains the focus")
 	b.until(`(document.activeElement.blur(), chart.shadowRoot.querySelector("canvas"))`)
 	b.inspect("overview-dark")
@@ -74,32 +73,31 @@ func (b *browser) checkOverview(f *farm) {
 	b.open("/")
 	b.inspect("overview-phone")
 	b.desktop()
-	b.follow("#problems a")
+	b.follow("#problems .links a")
 	b.shows("h1", "rack1-0007.key")
 }
 
 // checkIncome compares the amounts of the overview with each other, as a reader of its picture does.
 func (b *browser) checkIncome() {
-	const (
-		presentRow, nextRow        = 2, 3
-		expectedColumn, paidColumn = 2, 3
-		passedShare                = float64(farmLayer%4032) / 4032
-	)
-	cell := func(row, column int) string {
-		// The causes of a loss have a row of their own, which has no number.
-		selector := fmt.Sprintf("#income tbody tr:nth-child(%d of :has(td.number)) td:nth-child(%d)", row, column)
-		b.shows(selector, "SMH")
-		return b.eval(fmt.Sprintf(`document.querySelector(%q).innerText`, selector)).(string)
-	}
-	amount := func(text string) float64 {
-		smh, err := strconv.ParseFloat(strings.NewReplacer(",", "", " SMH", "").Replace(text), 64)
-		require.NoError(b.tb, err)
-		return smh
-	}
-	paid := cell(presentRow, paidColumn)
-	wholeEpoch := amount(paid) / passedShare
-	require.InEpsilon(b.tb, wholeEpoch, amount(cell(presentRow, expectedColumn)), 0.05, "the present epoch")
-	require.InEpsilon(b.tb, wholeEpoch, amount(cell(nextRow, expectedColumn)), 0.05, "the next epoch")
+	const passedShare = float64(farmLayer%4032) / 4032
+	present := b.incomeIn(30)
+	wholeEpoch := present.paid / passedShare
+	require.InEpsilon(b.tb, wholeEpoch, present.paid+present.open, 0.05, "the present epoch")
+	require.InEpsilon(b.tb, wholeEpoch, b.incomeIn(31).open, 0.05, "the next epoch")
+}
+
+// shownIncome has the amounts of an epoch in SMH.
+type shownIncome struct{ paid, open, lost float64 }
+
+// incomeIn reads a row of the page's table of the income, which must add up.
+func (b *browser) incomeIn(epoch int) shownIncome {
+	// The causes of a loss have a row of their own, which has no cells with numbers.
+	cells := b.eval(fmt.Sprintf(`[...[...document.querySelectorAll("#income tr:has(td.number)")]
+		.find(row => parseInt(row.innerText) === %d).querySelectorAll(".number")]
+		.map(cell => parseFloat(cell.innerText.replaceAll(",", "")) || 0)`, epoch)).([]any)
+	shown := shownIncome{paid: cells[0].(float64), open: cells[1].(float64), lost: cells[2].(float64)}
+	require.InDelta(b.tb, cells[3], shown.paid+shown.open+shown.lost, 0.003, "each amount is rounded down")
+	return shown
 }
 
 // checkList scrolls, filters and sorts 10,000 identities.

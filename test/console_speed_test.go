@@ -27,7 +27,7 @@ func BenchmarkConsole(b *testing.B) {
 	server := storetest.Server(b, b.TempDir(), nil)
 	database := server.URL(server.Database())
 	require.NoError(b, store.Migrate(b.Context(), database, seedtest.Schemas()...))
-	f := newFarm(b, database, 24, 101)
+	f := newFarm(b, database, farmSize{perRack: fullRack, epochs: 24, rewardsEach: 101})
 	var paths []string
 	for _, p := range f.pages() {
 		paths = append(paths, p.path)

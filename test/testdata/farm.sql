@@ -1,12 +1,13 @@
--- 10,000 identities of mainnet in the cycle gap of epoch 30. {layer} is the present layer, {epochs} the
--- length of their history, {rewards} the number of rewards of each before that epoch.
+-- Eight racks of mainnet in the cycle gap of epoch 30, with {rack} identities each, and at most 1,250. {layer} is the
+-- present layer, {epochs} the length of their history, {rewards} the number of rewards of each before that epoch.
 -- Heartbeats are in the future, so that the rows stay valid for any length of a test.
 CREATE TEMP TABLE farm AS
 SELECT n, sha256(int4send(n)) AS id, format('rack%s-%s.key', n / 1250 + 1, to_char(n % 1250 + 1, 'FM0000')) AS name,
 	'rack' || n / 1250 + 1 AS rack, 4 * (1 + n % 7 % 4) AS units,
 	'\x00000000'::bytea || substr(sha256(int4send(-(n / 4000))), 1, 20) AS coinbase,
 	CASE WHEN n % 1250 IN (3, 8) THEN 'initializing' WHEN n % 9 IN (1, 5) THEN 'proving' ELSE 'waiting_for_window' END AS step
-FROM generate_series(0, 9999) AS n;
+FROM generate_series(0, 9999) AS n
+WHERE n % 1250 < {rack};
 CREATE TEMP TABLE active AS SELECT * FROM farm WHERE step <> 'initializing';
 
 INSERT INTO consensus.lease VALUES ('leader', 1, 'consensus', now() + '1 day');
