@@ -2,7 +2,6 @@ package test
 
 import (
 	"context"
-	_ "embed"
 	"flag"
 	"fmt"
 	"os"
@@ -126,10 +125,13 @@ const markGenerated = `document.body.prepend(Object.assign(document.createElemen
 	style: "background: #ffe9a8; color: #151a26; font-size: 15px; line-height: 30px; text-align: center",
 })), true`
 
-// findCutOffTexts is a script that returns the texts which a reader cannot see in full.
-//
-//go:embed testdata/cut_off.js
-var findCutOffTexts string
+// cutOffTexts returns the texts that a reader cannot see in full. The script before runs first, with no update between.
+func (b *browser) cutOffTexts(before string) any {
+	b.tb.Helper()
+	script, err := os.ReadFile(filepath.Join("testdata", "cut_off.js"))
+	require.NoError(b.tb, err)
+	return b.eval(before + ";\n" + string(script))
+}
 
 // check checks what all pages have in common.
 func (b *browser) check(name string) {
@@ -140,7 +142,7 @@ func (b *browser) check(name string) {
 			.filter(e => !e.labels.length && !e.ariaLabel).map(e => e.outerHTML),
 		...document.querySelectorAll("h1").length === 1 ? [] : ["not one h1"],
 	]`), name)
-	assert.Empty(b.tb, b.eval(findCutOffTexts), "%s at %s", name, b.eval(`location.pathname + ", " + innerWidth`))
+	assert.Empty(b.tb, b.cutOffTexts(""), "%s at %s", name, b.eval(`location.pathname + ", " + innerWidth`))
 	if *axeScript != "" {
 		script, err := os.ReadFile(*axeScript)
 		require.NoError(b.tb, err)

@@ -48,6 +48,8 @@ type farmSize struct{ perRack, epochs, rewardsEach int }
 // fullRack makes a farm of 10,000 identities.
 const fullRack = 1250
 
+var smallFarm = farmSize{perRack: 20, epochs: 3, rewardsEach: 2}
+
 func (s farmSize) identities() int { return 8 * s.perRack }
 
 const (

@@ -41,7 +41,7 @@ var screens = []struct {
 
 // A new page is covered as soon as another page links to it, and the test fails until then.
 func TestConsole_InTrouble(t *testing.T) {
-	f := newFarm(t, storetest.URL(t, seedtest.Schemas()...), farmSize{perRack: 20, epochs: 2, rewardsEach: 2})
+	f := newFarm(t, storetest.URL(t, seedtest.Schemas()...), smallFarm)
 	b := newBrowser(t, f.url)
 	b.signIn(farmToken)
 	b.run(t, "healthy", (*browser).checkNothingIsRed)
@@ -52,7 +52,9 @@ func TestConsole_InTrouble(t *testing.T) {
 	b.run(t, "identities", (*browser).checkTroubledIdentities)
 	b.run(t, "high_rows", (*browser).checkHighRowsStayInPlace)
 	b.run(t, "folds", (*browser).checkFoldsStayOpen)
-	paths := []string{"/identities/rack1-0007", "/identities/rack1-0010", "/login", "/search?q=" + longName}
+	paths := []string{
+		"/identities/rack1-0007", "/identities/rack1-0010", "/login", "/actions/start", "/search?q=x" + longName,
+	}
 	for _, p := range f.pages() {
 		paths = append(paths, p.path)
 	}
@@ -153,9 +155,8 @@ func (b *browser) checkCutTextsAreFound() {
 		"width: 2000px",
 	} {
 		b.open("/actions")
-		require.Empty(b.tb, b.eval(findCutOffTexts))
-		b.eval(fmt.Sprintf(`document.querySelector("h1").style = %q`, style))
-		require.NotEmpty(b.tb, b.eval(findCutOffTexts), style)
+		require.Empty(b.tb, b.cutOffTexts(""))
+		require.NotEmpty(b.tb, b.cutOffTexts(fmt.Sprintf(`document.querySelector("h1").style = %q`, style)), style)
 	}
 }
 
