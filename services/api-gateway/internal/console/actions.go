@@ -58,6 +58,8 @@ type formView struct {
 	Result *pb.Change
 	// AwaitsPreview is set while a form has nothing to confirm yet.
 	AwaitsPreview bool
+	// Previewed has the entries whose effects the page shows; empty if it shows none.
+	Previewed string
 }
 
 // actionPage returns the page of forms, with the result or the failure of the last attempt if there is one.
@@ -67,6 +69,9 @@ func (c *Console) actionPage(result *pb.Change, failure error) page {
 		view := formView{form: f, Failure: status.Convert(failure).Message()}
 		if failure == nil {
 			view.Result = result
+		}
+		if isPreview := view.Result != nil && result.Action == nil; isPreview {
+			view.Previewed = f.entries()
 		}
 		for i := range f.Fields {
 			if f.Fields[i].IsConfirmation {
@@ -109,5 +114,21 @@ func (c *Console) perform(r *request) (*pb.Change, error) {
 		return nil, err
 	}
 	who := fmt.Sprintf("%.200s (console, %s)", r.user.Name, remoteAddr(r.Request))
-	return f.do(actions.WithActor(r.Context(), who), r)
+	return f.confirmOrPreview(actions.WithActor(r.Context(), who), r)
+}
+
+// confirmOrPreview runs an action, unless the user has asked for its preview. It also returns only the preview if the
+// effects need a confirmation, and the user has not seen them for exactly these entries.
+func (f form) confirmOrPreview(ctx context.Context, r *request) (*pb.Change, error) {
+	wantsPreview := r.text("preview") != ""
+	hasSeenEffects := r.text("previewed") == f.entries()
+	if f.HasPreview && (wantsPreview || !hasSeenEffects) {
+		r.dryRun = true
+		preview, err := f.do(ctx, r)
+		if err != nil || wantsPreview || preview.NeedsConfirmation {
+			return preview, err
+		}
+		r.dryRun = false
+	}
+	return f.do(ctx, r)
 }

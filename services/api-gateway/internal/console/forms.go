@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -34,6 +35,17 @@ type field struct {
 	// IsConfirmation marks a hidden field that the preview fills in. Without it, only the preview can be submitted.
 	IsConfirmation bool
 	Choices        []string
+}
+
+// entries returns all that the user has entered, as one text.
+func (f form) entries() string {
+	entered := make(url.Values)
+	for _, field := range f.Fields {
+		if !field.IsConfirmation {
+			entered.Set(field.Name, field.Value)
+		}
+	}
+	return entered.Encode()
 }
 
 // submit is submitChange for a method that returns only its action.
@@ -181,7 +193,7 @@ func (c *Console) dataForms() []form {
 			in.Identity = r.text("identity")
 			in.Disk = r.text("disk")
 			in.Percent = r.decimal("percent")
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 		HasPreview: true,
 	}}

@@ -20,13 +20,15 @@ var (
 	}
 )
 
-func question(name, label string) field {
-	return field{Name: name, Label: label, Choices: []string{answerNo, answerYes}}
+// question returns a field for yes or no. It names the flag with the same meaning, because errors refer to that flag.
+func question(flag, label string) field {
+	return field{
+		Name: flag, Label: label, Help: "The commands call this --" + flag + ".",
+		Choices: []string{answerNo, answerYes},
+	}
 }
 
 func (r *request) isYes(name string) bool { return r.text(name) == answerYes }
-
-func (r *request) isPreview() bool { return r.text("preview") != "" }
 
 func (r *request) rate() uint64 {
 	text := r.text(rateField.Name)
@@ -50,7 +52,7 @@ func (c *Console) diskForms() []form {
 			in.Disk = r.text("disk")
 			in.Path = r.text("path")
 			in.SystemDisk = r.isYes("system-disk")
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 	}, {
 		Name: "fill-disk", Title: "Fill a disk", Summary: "Create identities for the room of a disk.", HasPreview: true,
@@ -64,7 +66,7 @@ func (c *Console) diskForms() []form {
 			in.Disk = r.text("disk")
 			in.Units = r.number("units")
 			in.Count = r.number("count")
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 	}, {
 		Name: "prune", Title: "Prune a disk", Summary: "Delete the copies that no identity uses.",
@@ -80,7 +82,7 @@ func (c *Console) diskForms() []form {
 		do: submitChange(c.Actions.PruneData, func(r *request, in *pb.PruneDataRequest) {
 			in.Disk = r.text("disk")
 			in.Deletable = r.numberUpTo("deletable", math.MaxInt64)
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 	}, {
 		Name: "forget-disk", Title: "Forget a disk", Summary: "Stop using a disk that is drained.", HasPreview: true,
@@ -88,7 +90,7 @@ func (c *Console) diskForms() []form {
 		Fields:  []field{diskField},
 		do: submitChange(c.Actions.ForgetDisk, func(r *request, in *pb.ForgetDiskRequest) {
 			in.Disk = r.text("disk")
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 	}}
 }
@@ -97,10 +99,6 @@ func (c *Console) moveForms() []form {
 	effects := []string{
 		"Labels are copied, also between machines. Labels that no disk can supply are computed, which can take days.",
 		"Each identity proves from its old copy until the new one is verified. Nothing is deleted.",
-	}
-	drain := func(ctx context.Context, in *pb.DrainDiskRequest) (*pb.Change, error) {
-		reply, err := c.Actions.DrainDisk(ctx, in)
-		return &pb.Change{Action: reply.GetAction(), Effects: reply.GetEffects()}, err
 	}
 	return []form{{
 		Name: "move", Title: "Move identities", Summary: "Copy their data to another disk or machine.",
@@ -114,7 +112,7 @@ func (c *Console) moveForms() []form {
 			in.Identities = strings.Fields(r.text("identity"))
 			in.Destination = r.text("to")
 			in.Rate = r.rate()
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 	}, {
 		Name: "drain", Title: "Drain", Summary: "Move all identities off a disk or a machine.",
@@ -127,14 +125,17 @@ func (c *Console) moveForms() []form {
 			question("keep-device", "The physical device stays"),
 			question("cancel", "End the drain instead"),
 		},
-		do: submitChange(drain, func(r *request, in *pb.DrainDiskRequest) {
+		do: submitChange(c.drain, func(r *request, in *pb.DrainDiskRequest) {
 			in.Disk = r.text("disk")
 			in.Worker = r.text("worker")
+			if in.Disk != "" && in.Worker != "" { // the worker would win, and all its disks would be drained
+				r.reject("worker", "nothing, because a disk is given")
+			}
 			in.Destination = r.text("to")
 			in.Rate = r.rate()
 			in.KeepDevice = r.isYes("keep-device")
 			in.Cancel = r.isYes("cancel")
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 	}, {
 		Name: "replace-disk", Title: "Replace a disk", Summary: "Give all its identities a new disk.",
@@ -148,9 +149,22 @@ func (c *Console) moveForms() []form {
 			in.Disk = r.text("disk")
 			in.Destination = r.text("to")
 			in.Rate = r.rate()
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 	}}
+}
+
+// drain is DrainDisk with the reply of the other actions.
+func (c *Console) drain(ctx context.Context, in *pb.DrainDiskRequest) (*pb.Change, error) {
+	reply, err := c.Actions.DrainDisk(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	change := &pb.Change{Action: reply.Action, Effects: reply.Effects, NeedsConfirmation: reply.NeedsConfirmation}
+	if in.Cancel {
+		change.Effects = []string{"The drain ends. The identities stay on the disks that they use by now."}
+	}
+	return change, nil
 }
 
 func (c *Console) workerForms() []form {
@@ -168,7 +182,7 @@ func (c *Console) workerForms() []form {
 		Fields:  []field{name},
 		do: submitChange(c.Actions.RevokeWorker, func(r *request, in *pb.RevokeWorkerRequest) {
 			in.Name = r.text("worker")
-			in.DryRun = r.isPreview()
+			in.DryRun = r.dryRun
 		}),
 	}}
 }

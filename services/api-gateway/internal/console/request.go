@@ -27,6 +27,8 @@ type request struct {
 	user     user
 	snapshot *monitor.Snapshot
 	parseErr error
+	// dryRun is set while an action only returns its effects.
+	dryRun bool
 }
 
 func notFound(format string, args ...any) error {

@@ -39,6 +39,6 @@
 
   // A double click must not add identities twice.
   const form = document.getElementById("action");
-  form?.addEventListener("submit", () => form.elements.confirm.disabled = true);
+  form?.addEventListener("submit", () => form.elements.confirm?.setAttribute("disabled", ""));
   addEventListener("pageshow", () => form?.elements.confirm?.removeAttribute("disabled"));
 }
