@@ -104,7 +104,7 @@ ENV SMESHERY_MAIN_DATA_FOLDER=/data/network \
 VOLUME /data
 # The console, the metrics, and the public API.
 EXPOSE 10088 10090 10092
-HEALTHCHECK --interval=10s --start-period=2m CMD ["smeshery", "wait", "--timeout=1s", "http://127.0.0.1:10090/readyz"]
+HEALTHCHECK --interval=10s --start-period=2m CMD ["smeshery", "node", "wait", "--timeout=1s", "http://127.0.0.1:10090/readyz"]
 # tini passes signals on, and reaps the processes that a crashed Postgres leaves.
 ENTRYPOINT ["tini", "--", "smeshery"]
 CMD ["standalone"]

@@ -82,7 +82,7 @@ testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)
 
 replay: build ## replay a recorded network through the node, with its own Postgres
-	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
+	$(BIN)/smeshery network replay --data-dir $(BUILD)/replay $(RECORDING)
 
 clean: ## remove what was built and run
 	rm -rf $(BIN) $(BUILD)

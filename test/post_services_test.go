@@ -31,7 +31,7 @@ func TestPostServices_SmeshOverTLS(t *testing.T) {
 	flags := strings.Fields(harness.OutputOf(t, harness.Command(t, "post", "flags", "--data-dir", s.Dir)))
 	serve := func(id string) *harness.Process {
 		cmd := harness.Command(t, append([]string{
-			"post-service", "--dir", file(id), "--address", "https://" + address, "--nonces", "16",
+			"run", "post-service", "--dir", file(id), "--address", "https://" + address, "--nonces", "16",
 			"--ca-cert", file("ca.crt"), "--cert", file("rack.crt"), "--key", file("rack.key"),
 		}, flags...)...)
 		cmd.Stderr = t.Output()

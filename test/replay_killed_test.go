@@ -13,7 +13,7 @@ import (
 // A replay that is killed between layers resumes, with the same result as an uninterrupted one.
 func TestReplay_ResumesAfterKill(t *testing.T) {
 	dir, source := harness.DataDir(t), recording("fastnet-hare4-atx2")
-	first := harness.Command(t, "replay", "--data-dir", dir, source)
+	first := harness.Command(t, "network", "replay", "--data-dir", dir, source)
 	messages, err := first.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, first.Start())

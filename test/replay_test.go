@@ -32,7 +32,7 @@ type difference struct {
 // replayToEnd runs a replay and returns its report, exit code and messages.
 func replayToEnd(t *testing.T, args ...string) (r report, code int, messages string) {
 	t.Helper()
-	cmd := harness.Command(t, append([]string{"replay", "--json"}, args...)...)
+	cmd := harness.Command(t, append([]string{"network", "replay", "--json"}, args...)...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	err := harness.Start(t, cmd).Wait()

@@ -65,7 +65,7 @@ func TestServersUnavailable_AtStart(t *testing.T) {
 	nats := harness.StartNATS(t, certtest.New(t))
 	nats.Stop()
 	url := storetest.URL(t)
-	harness.OutputOf(t, harness.Command(t, "migrate", "--database", url))
+	harness.OutputOf(t, harness.Command(t, "node", "migrate", "--database", url))
 	s := harness.NewNode(t, harness.DataDir(t), append([]string{
 		"run", "--target", "activation", "--preset", "fastnet", "--genesis-time", time.Now().UTC().Format(time.RFC3339),
 		"--database", storetest.Services(t, url), "--metrics-listener", "127.0.0.1:0", "--smeshing-start=false",

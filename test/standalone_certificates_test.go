@@ -22,7 +22,7 @@ func TestStandalone_CommandsWithClientCertificates(t *testing.T) {
 		cert, key := authority.Issue(t)
 		return append(args, "--api", private, "--ca-cert", nodes.File, "--cert", cert, "--key", key)
 	}
-	harness.Stdout(t, with(operators, "node", "log-level", "debug")...)
+	harness.Stdout(t, with(operators, "node", "set-log-level", "debug")...)
 	require.Contains(t, harness.Stdout(t, with(operators, "node", "audit")...), "ada")
 	for _, args := range [][]string{with(nodes, "node", "audit"), {"node", "audit", "--api", private, "-d", s.Dir}} {
 		out, err := harness.Command(t, args...).CombinedOutput()

@@ -20,7 +20,7 @@ func TestStandalone_PostgresUpgraded_WithTools(t *testing.T) {
 	before := harness.PostgresMajor(t, s.Dir+"/postgres/data")
 
 	t.Setenv("PATH", os.Getenv("PATH")+":"+newer)
-	upgrade := []string{"migrate", "--data-dir", s.Dir, "--upgrade-postgres"}
+	upgrade := []string{"node", "migrate", "--data-dir", s.Dir, "--upgrade-postgres"}
 	out, err := exec.Command(harness.Program(t), upgrade...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	require.Greater(t, harness.PostgresMajor(t, s.Dir+"/postgres/data"), before)

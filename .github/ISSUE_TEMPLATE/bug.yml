@@ -50,5 +50,5 @@ body:
     id: status
     attributes:
       label: Status and log
-      description: Paste the output of `smeshery node status`, and the lines of the log around the fault.
+      description: Paste the output of `smeshery status`, and the lines of the log around the fault.
       render: text

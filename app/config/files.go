@@ -67,7 +67,7 @@ func (c *checker) natsFiles() {
 // gpuWorkers leaves the files to the post-worker: the other services of a cluster do not have them.
 func (c *checker) gpuWorkers() {
 	if len(c.Smeshery.GPUWorkers) > 0 && c.Smeshery.GPUCerts == "" {
-		c.add("smeshery.gpu-certs", "missing: --gpu-workers requires it; smeshery gpu-worker certs creates it")
+		c.add("smeshery.gpu-certs", "missing: --gpu-workers requires it; smeshery config generate gpu-certs creates it")
 	}
 }
 

@@ -72,7 +72,7 @@ func (n *Network) write() error {
 		w.secret(filepath.Join(n.dir, KeysDir, certifierKeyFile), keyfile.FormatSeed(s.certifierKey))
 		settings := n.certifierSettings()
 		settings["listen"] = "0.0.0.0" + listener(s.CertifierURL, certifierPort)
-		w.yaml(certifierFile, "The settings of smeshery certifier, without its key.", settings)
+		w.yaml(certifierFile, "The settings of smeshery run certifier, without its key.", settings)
 	}
 	if schedules := s.schedules(); len(schedules) > 0 {
 		w.json(schedulesFile, schedules)

@@ -180,8 +180,8 @@ func (g *guide) machine() {
 			g.poetFlags(i))
 	}
 	if s.Certifier {
-		g.step("Start the certifier:", fmt.Sprintf(`CERTIFIER_SIGNING_KEY="$(cat %s)" smeshery certifier --config %s`,
-			g.in(KeysDir, certifierKeyFile), g.in(certifierFile)))
+		const start = `CERTIFIER_SIGNING_KEY="$(cat %s)" smeshery run certifier --config %s`
+		g.step("Start the certifier:", fmt.Sprintf(start, g.in(KeysDir, certifierKeyFile), g.in(certifierFile)))
 	}
 }
 

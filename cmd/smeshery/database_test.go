@@ -16,7 +16,7 @@ import (
 func TestReplay_ExternalDatabase(t *testing.T) {
 	all := recordings(t)
 	url := storetest.URL(t)
-	out, err := exec.Command("smeshery", "migrate", "--database", url).CombinedOutput()
+	out, err := exec.Command("smeshery", "node", "migrate", "--database", url).CombinedOutput()
 	require.NoError(t, err, string(out))
 	require.Contains(t, string(out), "schema consensus is up to date")
 	url = storetest.Services(t, url)
@@ -26,7 +26,7 @@ func TestReplay_ExternalDatabase(t *testing.T) {
 	report, code = run(t, "--database", url, dir)
 	requireSame(t, dir, report, code)
 	require.Equal(t, report.LastLayer, report.ResumedAfter)
-	out, err = exec.Command("smeshery", "replay", "--database", url, all[0]).CombinedOutput()
+	out, err = exec.Command("smeshery", "network", "replay", "--database", url, all[0]).CombinedOutput()
 	require.Error(t, err)
 	require.Regexp(t, "another (network|genesis)", string(out))
 }
@@ -38,7 +38,7 @@ func TestReplay_ExternalDatabaseUnavailable(t *testing.T) {
 	dir, data := recordings(t)[0], t.TempDir()
 	server := storetest.Server(t, data, nil)
 	admin := server.URL(server.Database())
-	out, err := exec.Command("smeshery", "migrate", "--database", admin).CombinedOutput()
+	out, err := exec.Command("smeshery", "node", "migrate", "--database", admin).CombinedOutput()
 	require.NoError(t, err, string(out))
 	url := storetest.Services(t, admin)
 	cmd, lines := follow(t, func(_ *exec.Cmd, line string) bool { return layerLine.MatchString(line) },

@@ -25,7 +25,7 @@ var addressField = regexp.MustCompile(`address=(\S+)`)
 
 // startGPUWorker starts a GPU worker on the OpenCL device that make setup installs.
 func startGPUWorker(t *testing.T, certs string) gpuWorker {
-	w := gpuWorker{Cmd: exec.Command("smeshery", "gpu-worker", "--certs", certs,
+	w := gpuWorker{Cmd: exec.Command("smeshery", "run", "gpu-worker", "--certs", certs,
 		"--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0")}
 	stderr, err := w.StderrPipe()
 	require.NoError(t, err)
@@ -85,8 +85,9 @@ func (w gpuWorker) killedInARange(t *testing.T) (address string, killed <-chan s
 func TestGPUWorker_InitializesLikeALocalRun(t *testing.T) {
 	dir := t.TempDir()
 	certs := filepath.Join(dir, "certs")
-	require.NoError(t, exec.Command("smeshery", "gpu-worker", "certs", certs).Run())
-	require.Error(t, exec.Command("smeshery", "gpu-worker", "certs", certs).Run(), "it replaces no certificate")
+	require.NoError(t, exec.Command("smeshery", "config", "generate", "gpu-certs", certs).Run())
+	require.Error(t, exec.Command("smeshery", "config", "generate", "gpu-certs", certs).Run(),
+		"it replaces no certificate")
 	initialize := func(name string, more ...string) *exec.Cmd {
 		id := strings.Repeat("ab", 32)
 		return exec.CommandContext(t.Context(), "smeshery", append([]string{

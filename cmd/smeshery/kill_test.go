@@ -20,7 +20,7 @@ import (
 // progress for which reached returns true.
 func follow(t *testing.T, reached func(cmd *exec.Cmd, line string) bool, args ...string) (*exec.Cmd, *bufio.Scanner) {
 	t.Helper()
-	cmd := exec.Command("smeshery", append([]string{"replay"}, args...)...)
+	cmd := exec.Command("smeshery", append([]string{"network", "replay"}, args...)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	stderr, err := cmd.StderrPipe()
 	require.NoError(t, err)
@@ -101,7 +101,7 @@ func TestReplay_SecondProcessRefused(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	first, lines := follow(t, func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "poet_proofs") },
 		"--data-dir", data, dir)
-	out, err := exec.Command("smeshery", "replay", "--data-dir", data, dir).CombinedOutput()
+	out, err := exec.Command("smeshery", "network", "replay", "--data-dir", data, dir).CombinedOutput()
 	require.Error(t, err)
 	require.Contains(t, string(out), "in use by another smeshery process")
 	for lines.Scan() {

@@ -73,10 +73,10 @@ func recordings(t *testing.T) []string {
 	return found
 }
 
-// run runs smeshery replay --json.
+// run runs smeshery network replay --json.
 func run(t *testing.T, args ...string) (*replay.Report, int) {
 	t.Helper()
-	cmd := exec.Command("smeshery", append([]string{"replay", "--json"}, args...)...)
+	cmd := exec.Command("smeshery", append([]string{"network", "replay", "--json"}, args...)...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err := cmd.Run()

@@ -22,7 +22,7 @@ func TestSnapshot_NodeContinues(t *testing.T) {
 		DELETE FROM layers WHERE id > 113; DELETE FROM ballots WHERE layer > 113; DELETE FROM blocks WHERE layer > 113;
 		DELETE FROM certificates WHERE layer > 113; DELETE FROM atxs WHERE epoch > 28`)
 	smeshery := func(args ...string) (string, error) {
-		out, err := exec.Command("smeshery", append([]string{"snapshot"}, args...)...).CombinedOutput()
+		out, err := exec.Command("smeshery", append([]string{"node", "snapshot"}, args...)...).CombinedOutput()
 		return string(out), err
 	}
 	dir := filepath.Join(t.TempDir(), "node")

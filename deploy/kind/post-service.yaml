@@ -12,7 +12,7 @@ spec:
         - -ec
         - |
           cp -r /data/node/post/*/ /tmp/post
-          exec smeshery post-service --dir /tmp/post $(smeshery post flags --preset fastnet) \
+          exec smeshery run post-service --dir /tmp/post $(smeshery post flags --preset fastnet) \
             --address https://node-3-post-services:9095 --ca-cert /tls/ca.crt --cert /tls/client.crt --key /tls/client.key
       securityContext: {runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}
       volumeMounts: [{name: data, mountPath: /data, readOnly: true}, {name: tls, mountPath: /tls}]

@@ -42,7 +42,7 @@ measured() { testnet status --json | jq -e 'all(.memory > 0 and .cpu > 0)' >/dev
 scenario_addresses() {
 	local count
 	count=$(testnet status --json | jq length)
-	bin/smeshery wait --timeout 1m http://127.0.0.1:30010/v1/info http://127.0.0.1:30088/login
+	bin/smeshery node wait --timeout 1m http://127.0.0.1:30010/v1/info http://127.0.0.1:30088/login
 	eventually "the API answers" curl -sfo /dev/null -d '{}' http://127.0.0.1:30070/v1/node/status
 	eventually "Prometheus scrapes all pods of all nodes, and the bootnode" query "count(min by (network) (up) == 1) == $count + 1"
 	eventually "Prometheus scrapes the five services of the network" query 'count(count by (network_service) (up{network_service!=""})) == 5'

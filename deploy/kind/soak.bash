@@ -171,7 +171,7 @@ scenario_peers() {
 }
 
 # connects POD ADDRESS
-connects() { kubectl exec "$1" -- smeshery wait --timeout 3s "tcp://$2" &>/dev/null; }
+connects() { kubectl exec "$1" -- smeshery node wait --timeout 3s "tcp://$2" &>/dev/null; }
 
 scenario_isolation() {
 	local address pod

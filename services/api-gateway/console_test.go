@@ -341,7 +341,7 @@ func TestConsole_DatabaseUnavailable(t *testing.T) {
 
 	_, err = pb.NewNodeServiceClient(v.conn).GetWork(t.Context(), new(pb.GetWorkRequest))
 	require.Equal(t, codes.Unavailable, status.Code(err))
-	v.expect(200, "Services reconnect automatically", "GET /")
+	v.expect(200, "The node reconnects by itself", "GET /")
 	v.expect(200, "known.key", "GET /identities")
 	v.expect(200, "The history is unavailable", "GET /identities/known")
 	v.expect(503, "Postgres is unavailable</strong> since <time", "GET /layers")

@@ -51,7 +51,7 @@ func (w *world) newCluster() *cluster {
 	c.uplink.up.Store(true)
 	c.server = storetest.Server(t, t.TempDir(), map[string]string{"max_connections": "300", "fsync": "off"})
 	c.database = c.server.Database()
-	harness.Stdout(t, "migrate", "--database", c.server.URL(c.database))
+	harness.Stdout(t, "node", "migrate", "--database", c.server.URL(c.database))
 	for i := range c.machines {
 		c.machines[i].dir = c.newDir()
 	}
@@ -155,7 +155,7 @@ func (c *cluster) administer(statement string) {
 func (c *cluster) copyDatabase(source string) string {
 	name := fmt.Sprint("copy", c.rand.Uint32())
 	c.administer("CREATE DATABASE " + name + " TEMPLATE " + source)
-	harness.Stdout(c.t, "migrate", "--database", c.server.URL(name))
+	harness.Stdout(c.t, "node", "migrate", "--database", c.server.URL(name))
 	return name
 }
 

@@ -47,7 +47,7 @@ func (f *farm) upgradePostgres() {
 		f.start()
 	}
 	f.stop()
-	harness.Stdout(f.t, "migrate", "--data-dir", f.dir, "--upgrade-postgres")
+	harness.Stdout(f.t, "node", "migrate", "--data-dir", f.dir, "--upgrade-postgres")
 	f.remove("postgres/data.old")
 }
 
@@ -83,6 +83,6 @@ func (f *farm) restoreDump() {
 	dump := filepath.Join(f.t.TempDir(), "node.dump")
 	f.shell(f.postgresProgram("pg_dump"), "--format=custom", "--file", dump, f.databaseURL())
 	f.archiveAndRestoreFiles()
-	harness.Stdout(f.t, "migrate", "--data-dir", f.dir, "--restore-dump", dump)
+	harness.Stdout(f.t, "node", "migrate", "--data-dir", f.dir, "--restore-dump", dump)
 	f.resume()
 }

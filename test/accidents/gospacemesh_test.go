@@ -21,7 +21,7 @@ func (f *farm) goBackToGoSpacemesh() string {
 	f.w.passLayers(1) // the founder stores what they have signed last
 	dir := f.t.TempDir()
 	historytest.WriteNode(f.t, dir, f.w.params.Genesis, f.keys...)
-	harness.Stdout(f.t, "snapshot", "export", filepath.Join(dir, gospacemesh.StateFile), "--for-go-spacemesh",
+	harness.Stdout(f.t, "node", "snapshot", "export", filepath.Join(dir, gospacemesh.StateFile), "--for-go-spacemesh",
 		"--data-dir", f.w.founder.Dir, "--config", f.w.config)
 	f.shell("mv", filepath.Join(f.dir, "post"), dir)
 	return dir
@@ -30,7 +30,7 @@ func (f *farm) goBackToGoSpacemesh() string {
 // importDirectory follows docs/operations/importing.md.
 func (f *farm) importDirectory() {
 	old := f.goBackToGoSpacemesh()
-	f.replaceDir(func(dir string) { harness.Stdout(f.t, "migrate", "--data-dir", dir) })
+	f.replaceDir(func(dir string) { harness.Stdout(f.t, "node", "migrate", "--data-dir", dir) })
 	f.command("identity", "import", old, "--post", "move", "--rename-keys", "--yes")
 }
 

@@ -146,7 +146,7 @@ func (w *world) passLayers(n int) {
 // snapshot exports the founder's history.
 func (w *world) snapshot(t *testing.T) string {
 	path := filepath.Join(t.TempDir(), "history.db")
-	harness.Stdout(t, "snapshot", "export", path, "--data-dir", w.founder.Dir, "--config", w.config)
+	harness.Stdout(t, "node", "snapshot", "export", path, "--data-dir", w.founder.Dir, "--config", w.config)
 	return path
 }
 

@@ -130,7 +130,7 @@ func (f *farm) resume() {
 // importSnapshot follows docs/operations/snapshots.md.
 func (f *farm) importSnapshot() {
 	f.loseDatabase()
-	f.command("snapshot", "import", f.w.snapshot(f.t))
+	f.command("node", "snapshot", "import", f.w.snapshot(f.t))
 }
 
 // replaceDir stops the node, has a new data directory created, and deletes the old one.
@@ -165,7 +165,7 @@ func (f *farm) move() {
 	f.stop()
 	files := f.exportIdentities()
 	f.replaceDir(func(dir string) {
-		harness.Stdout(f.t, "migrate", "--data-dir", dir)
+		harness.Stdout(f.t, "node", "migrate", "--data-dir", dir)
 		f.shell("mv", filepath.Join(f.dir, "post"), dir)
 	})
 	for _, key := range f.keys {

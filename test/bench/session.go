@@ -187,7 +187,7 @@ func (s *session) startNATS(ctx context.Context, all settings) error {
 	if err := errors.Join(os.RemoveAll(dir), atomicfile.Replace(file, []byte(text), 0o600)); err != nil {
 		return err
 	}
-	s.programs = append(s.programs, s.run.spawn(ctx, "nats", s.fail, "nats-server", file))
+	s.programs = append(s.programs, s.run.spawn(ctx, "nats", s.fail, "run", "nats-server", file))
 	all["smeshery.nats"] = "nats://" + address
 	return s.await(ctx, "NATS", func() (bool, error) {
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)

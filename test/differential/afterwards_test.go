@@ -119,7 +119,7 @@ func (w *world) checkDependencies(t *testing.T, n *node, to wire.LayerID) {
 
 // checkProblems checks that a Smeshery node does not report a disagreement with its network.
 func (n *node) checkProblems(t *testing.T) {
-	report, _ := harness.Command(t, "node", "status", "--json", "--data-dir", n.dir).Output() // a problem may fail it
+	report, _ := harness.Command(t, "status", "--json", "--data-dir", n.dir).Output() // a problem may fail it
 	require.True(t, json.Valid(report), "the status of %s: %s", n.name, report)
 	assert.NotRegexp(t, "BallotsRefused|ProposalsRefused", string(report), n.name)
 }

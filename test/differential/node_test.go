@@ -101,8 +101,8 @@ func (n *node) command(t *testing.T, args ...string) {
 // copyFrom gives a new node a snapshot of another one.
 func (n *node) copyFrom(t *testing.T, source *node) {
 	file := filepath.Join(t.TempDir(), "history.db")
-	source.command(t, "snapshot", "export", file)
-	n.command(t, "snapshot", "import", file, "--sample", "0") // the ATXs have no real PoST
+	source.command(t, "node", "snapshot", "export", file)
+	n.command(t, "node", "snapshot", "import", file, "--sample", "0") // the ATXs have no real PoST
 }
 
 // resume restarts a Smeshery node whose identity halts because the history has signatures of its key.

@@ -79,10 +79,17 @@ func leaveOut(service string) func(*site) func() {
 		others := slices.DeleteFunc(all, func(name string) bool { return name == service })
 		status := s.status()
 		s.node.Args[0] = "run" // standalone has no targets
-		s.node.Args = append(s.node.Args, "--preset", "standalone", "--smeshing-start",
-			"--coinbase", status.GetCoinbase(),
-			"--genesis-time", status.GetClock().GetGenesis().AsTime().Format(time.RFC3339))
-		return s.restart("--target", strings.Join(others, ","))
+		withoutTargets := slices.Concat(s.node.Args, []string{
+			"--preset", "standalone", "--smeshing-start", "--coinbase", status.GetCoinbase(),
+			"--genesis-time", status.GetClock().GetGenesis().AsTime().Format(time.RFC3339),
+		})
+		runWith := func(targets []string) {
+			s.node.Interrupt()
+			s.node.Args = append(slices.Clone(withoutTargets), "--target", strings.Join(targets, ","))
+			s.node.Launch() // with targets, it prints no addresses that Start could wait for
+		}
+		runWith(others)
+		return func() { runWith(append(others, service)) }
 	}
 }
 

@@ -59,7 +59,7 @@ func StartMachines(t *testing.T, number int) *Machines {
 	m := &Machines{t: t, dir: DataDir(t)}
 	server := storetest.Server(t, t.TempDir(), map[string]string{"max_connections": "300", "fsync": "off"})
 	database := server.URL(server.Database())
-	Stdout(t, "migrate", "--database", database)
+	Stdout(t, "node", "migrate", "--database", database)
 	m.admin = storetest.Open(t, database, "")
 	nats := StartNATS(t, nil)
 	m.createIdentities()

@@ -44,7 +44,7 @@ func (n *NATS) Name() string { return "nats" }
 // Start implements Server.
 func (n *NATS) Start() {
 	n.t.Helper()
-	n.process = Start(n.t, Command(n.t, "nats-server", n.File))
+	n.process = Start(n.t, Command(n.t, "run", "nats-server", n.File))
 	require.Eventually(n.t, func() bool {
 		c, err := net.Dial("tcp", strings.TrimPrefix(n.URL, "nats://"))
 		if err == nil {

@@ -115,7 +115,7 @@ func (r *Redundant) startNATS() {
 			`cluster {name: c, listen: "0.0.0.0:%d", advertise: "192.0.2.1:1", no_advertise: true, routes: ["%s"]}`,
 			r.port(i+1)+1, strings.Join(slices.Delete(r.natsURLs(routeClients+i, 1), i, i+1), `","`))
 		r.nats = append(r.nats, server)
-		r.run(name, "nats-server", server.File)
+		r.run(name, "run", "nats-server", server.File)
 	}
 }
 

@@ -39,7 +39,7 @@ func (r *Redundant) startDatabases() {
 	const rules = "local all,replication all trust\nhost all,replication all 127.0.0.0/8 trust\n"
 	require.NoError(r.t, atomicfile.Replace(filepath.Join(db.dir, "data", "pg_hba.conf"), []byte(rules), 0o644))
 	r.synchronize("")
-	OutputOf(r.t, Command(r.t, "migrate", "--database", db.URL(db.Database())))
+	OutputOf(r.t, Command(r.t, "node", "migrate", "--database", db.URL(db.Database())))
 	r.addStandby()
 }
 

@@ -31,7 +31,7 @@ func NewWithServers(t *testing.T, args ...string) (*Node, *NATS, *Postgres) {
 	t.Cleanup(db.Stop) // the test's context has ended by then, so it stops at once
 	nats := StartNATS(t, certtest.New(t))
 	url := db.server.URL(db.server.Database())
-	OutputOf(t, Command(t, "migrate", "--database", url))
+	OutputOf(t, Command(t, "node", "migrate", "--database", url))
 	args = append(args, "--identities", "3", "--database", storetest.Services(t, url))
 	return NewStandalone(t, append(args, nats.Flags()...)...), nats, db
 }

@@ -55,7 +55,7 @@ func StartSplit(t *testing.T, identities []string, args ...string) *Split {
 	s.createKeys(s.Dir, identities)
 	database := s.startPostgres()
 	nats := natstest.New(t, t.TempDir())
-	s.run("nats-server", "nats-server", nats.File)
+	s.run("nats-server", "run", "nats-server", nats.File)
 	args = append([]string{
 		"--nats", nats.URL, "--nats-credentials", nats.Credentials,
 		"--config", ConfigFile(t, Quick), "--data-dir", s.Dir,
@@ -123,7 +123,7 @@ func (s *Split) startPostgres() string {
 		server.Supervise(ctx, func(err error) { s.t.Error(err) })
 		server.Stop(ctx)
 	})
-	OutputOf(s.t, Command(s.t, "migrate", "--database", server.URL()))
+	OutputOf(s.t, Command(s.t, "node", "migrate", "--database", server.URL()))
 	return storetest.Services(s.t, server.URL())
 }
 

@@ -36,8 +36,8 @@ func (n *checker) export(ctx context.Context, from member) (string, error) {
 		return "", err
 	}
 	return home, statesql.ExportTo(ctx, n.Plan.GoSpacemesh, home, func(empty string) error {
-		export := exec.CommandContext(ctx, from.Process.Path, "snapshot", "export", empty, "--for-go-spacemesh",
-			"--data-dir", filepath.Join(n.dir, from.Name))
+		export := exec.CommandContext(ctx, from.Process.Path, "node", "snapshot", "export", empty,
+			"--for-go-spacemesh", "--data-dir", filepath.Join(n.dir, from.Name))
 		if out, err := export.CombinedOutput(); err != nil {
 			return fmt.Errorf("snapshot export: %w: %s", err, out)
 		}

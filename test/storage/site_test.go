@@ -99,7 +99,8 @@ func (s *site) awaitEvery(interval time.Duration, what string, holds func() bool
 }
 
 func (s *site) describe() {
-	for _, subject := range [][]string{{"node", "disks"}, {"node", "data"}, {"node", "work"}, {"identity", "list"}} {
+	subjects := [][]string{{"disk", "list"}, {"disk", "copies"}, {"worker", "tasks"}, {"identity", "list"}}
+	for _, subject := range subjects {
 		_, _ = s.try(subject...)
 	}
 }
@@ -113,7 +114,7 @@ func (s *site) invite(name string) string {
 
 // newMachine returns a machine that has not been started.
 func (s *site) newMachine(name, token string) *machine {
-	worker := harness.NewNode(s.T, filepath.Join(s.TempDir(), "worker"), "storage-worker", s.listener,
+	worker := harness.NewNode(s.T, filepath.Join(s.TempDir(), "worker"), "run", "storage-worker", s.listener,
 		"--token", token, "--copy-listener", "127.0.0.1:0", "--metrics-listener", "127.0.0.1:0",
 		"--smeshing-opts-maxfilesize", fmt.Sprint(fileSize))
 	return &machine{Node: worker, name: name, token: token}

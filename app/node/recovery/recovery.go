@@ -51,7 +51,7 @@ var (
 		"this node has no history of the network; make the checkpoint available at that address, then start again")
 	// ErrRole: the role is not allowed to change schemas.
 	ErrRole = errors.New(
-		"this role is not allowed to change schemas; use the login of smeshery migrate for the first start")
+		"this role is not allowed to change schemas; use the login of smeshery node migrate for the first start")
 )
 
 // sessionTimeout is the default of Deps.SessionTimeout.

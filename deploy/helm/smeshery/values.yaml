@@ -24,7 +24,7 @@ identities:
 snapshot:
   # An http or https URL of a snapshot that you trust; it may be compressed with zstd. Empty syncs from the genesis.
   url: ""
-  # The SHA-256 of that file, as for `smeshery snapshot import --sha256`. Empty accepts any file.
+  # The SHA-256 of that file, as for `smeshery node snapshot import --sha256`. Empty accepts any file.
   sha256: ""
   # In mode split: a temporary volume for the download and the decompressed file. Empty uses the disk of the
   # Kubernetes node. Mode single uses its own volume.
@@ -332,7 +332,7 @@ networkServices:
     url: ""
     # Its public key in base64, which the PoETs trust; required with url.
     publicKey: ""
-    # The file of `smeshery certifier` without listen, metrics and signing_key. It requires post_cfg and init_cfg.
+    # The file of `smeshery run certifier` without listen, metrics and signing_key. It requires post_cfg and init_cfg.
     config: {limits: {max_pending_requests: 100}}
     # RELEASE-certifier, on 8080.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
@@ -418,14 +418,14 @@ postgres:
 nats:
   # External servers, with commas between: nats://HOST:4222. Empty runs one server.
   url: ""
-  # With url: a Secret with the files of `smeshery nats-accounts`.
+  # With url: a Secret with the files of `smeshery config generate nats-accounts`.
   keySecret: ""
   # A Secret with the ca.crt of the servers' certificates, which are then required and verified.
   caSecret: ""
   # Servers of a cluster that store each stream.
   streamReplicas: 1
   # The chart's own server restarts with the permissions of a new release, which can cost a layer.
-  # Turn it off for releases with the same output of `smeshery nats-accounts`.
+  # Turn it off for releases with the same output of `smeshery config generate nats-accounts`.
   restartOnUpgrade: true
   # The chart's own server.
   server: {storage: 4Gi}

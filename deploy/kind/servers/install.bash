@@ -21,7 +21,7 @@ create_database() {
 }
 
 install_nats() {
-	bin/smeshery nats-accounts "$state/nats-keys" | kubectl create configmap nats-accounts --from-file=accounts.conf=/dev/stdin
+	bin/smeshery config generate nats-accounts "$state/nats-keys" | kubectl create configmap nats-accounts --from-file=accounts.conf=/dev/stdin
 	docker cp "$state/nats-keys" $control_plane:/root
 	kubectl create secret generic nats-keys --from-file=/root/nats-keys
 	sed "s/:TAG$/:$tag/" deploy/kind/servers/nats.yaml | kubectl apply -f -

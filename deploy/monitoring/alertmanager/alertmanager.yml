@@ -9,10 +9,8 @@ route:
       group_wait: 30s
       routes:
         - matchers:
-            - cause=~".+"
-          group_wait: 2m15s
-        - matchers:
-            - problem=~"NoLeaseHeld|LeaseRenewalFailing|PostDataUnavailable|TaskRequeued|DatabaseErrors"
+            - alertname="ProcessProblem"
+            - problem=~"LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LogLinesDropped|LeaseFlapping|LeaseRenewalFailing|BallotsWaiting|BallotsRefused|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|NextBeaconMissing|SigningRecordsRepaired|SigningWithoutLease|PoetFailing|PostDataSizeDiffers|GPUWorkerUnreachable|TaskRequeued|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|DiskLow|ApiErrors|ApiSlow"
           group_wait: 2m0s
 receivers:
   - name: smeshery
@@ -54,10 +52,1015 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
+      - problem="ServiceStarting"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ServiceStarting"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ServiceStarting"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ServiceStarting"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NoLeaseHeld"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NoLeaseHeld"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NoLeaseHeld"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|BootstrapDocumentOverdue|CallsFailing|ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GossipUnavailable"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="GossipUnavailable"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GossipUnavailable"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"SyncFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|BeaconMissing|NextBeaconMissing|EvidenceMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetStopped"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PoetStopped"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetStopped"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PoetWorkStalled|PoetProofMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="IdentityWithoutLease"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="IdentityWithoutLease"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayerWorkFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="LayerWorkFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayerWorkFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|DutyFailed|HareOutputLost|BeaconMissing"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayerWorkFailing"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|DutyFailed|HareOutputLost|BeaconMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="SyncFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="SyncFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="SyncFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NotSynced|CatchingUp"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="SyncFailing"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NotSynced|CatchingUp"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProcessUnable"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ProcessUnable"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProcessUnable"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|LeaseFlapping|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LeaseFlapping"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="LeaseFlapping"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LeaseFlapping"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"DutyFailed|EligibilitiesLost|ProposalInvalid|SigningWithoutLease|TaskRequeued"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LeaseRenewalFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="LeaseRenewalFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LeaseRenewalFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LeaseFlapping"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LeaseRenewalFailing"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LeaseFlapping"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NoPeers"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NoPeers"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NoPeers"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"SyncFailing|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|BeaconMissing|NextBeaconMissing|EvidenceMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue|GossipBacklog|VoteExpired"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NotSynced"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NotSynced"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NotSynced"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CatchingUp"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="CatchingUp"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CatchingUp"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CatchingUp"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NetworkSilent"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NetworkSilent"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NetworkSilent"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|BeaconMissing|NextBeaconMissing|EvidenceMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ClockBehindHistory"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ClockBehindHistory"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ClockBehindHistory"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayerNotProcessed"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="LayerNotProcessed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayerNotProcessed"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|TortoiseStalled|EligibilitiesLost|HareFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayerNotApplied"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="LayerNotApplied"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayerNotApplied"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayerNotApplied"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="StateBehind"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="StateBehind"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="StateBehind"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LayerNotApplied|NoBlocks|LayersEmpty|TortoiseStalled|EligibilitiesLost|HareFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NoBlocks"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NoBlocks"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NoBlocks"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LayersEmpty|TortoiseStalled|EligibilitiesLost|HareFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayersEmpty"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="LayersEmpty"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayersEmpty"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost|HareFailed"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayersEmpty"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost|HareFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BallotsWaiting"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="BallotsWaiting"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BallotsWaiting"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NoBlocks|LayersEmpty|TortoiseStalled|EligibilitiesLost|HareFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BallotsRefused"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="BallotsRefused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BallotsRefused"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"StateReverted|TortoiseStalled|EligibilitiesLost|ProposalsRefused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayersMissed"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="LayersMissed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayersMissed"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LayersMissed"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DutyFailed"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="DutyFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DutyFailed"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost|ProposalInvalid"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DutyFailed"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost|ProposalInvalid"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProposalsLate"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ProposalsLate"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProposalsLate"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ProposalsRefused"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProposalsLate"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ProposalsRefused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProposalInvalid"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ProposalInvalid"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProposalInvalid"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProposalsRefused"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ProposalsRefused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProposalsRefused"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="HareFailed"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="HareFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="HareFailed"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="HareFailed"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="HareOutputLost"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="HareOutputLost"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="HareOutputLost"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BootstrapServerFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="BootstrapServerFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BootstrapServerFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"BeaconMissing|NextBeaconMissing"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BootstrapServerFailing"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"BeaconMissing|NextBeaconMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BeaconMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="BeaconMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="BeaconMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GuardRefusal"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="GuardRefusal"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="SigningHalted"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="SigningHalted"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="EvidenceMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="EvidenceMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ChainBroken"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ChainBroken"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="IdentityMalicious"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="IdentityMalicious"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="KeyMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="KeyMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="IdleKeyMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="IdleKeyMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="SmeshingStopped"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="SmeshingStopped"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="StepFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="StepFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="IdentityStuck"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="IdentityStuck"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="RegistrationMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="RegistrationMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ATXNotPublished"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ATXNotPublished"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ATXMissed"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ATXMissed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ATXMissedEarlier"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ATXMissedEarlier"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PoetFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetMismatch"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PoetMismatch"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="WrongCommitment"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="WrongCommitment"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="TaskWithoutWorker"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="TaskWithoutWorker"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="TaskFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="TaskFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DataDiskFull"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="DataDiskFull"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CopyFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="CopyFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
       - problem="DiskUnavailable"
     target_matchers:
       - part_of="smeshery"
       - cause="DiskUnavailable"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="WorkerRefused"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="WorkerRefused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PostDataUnavailable"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PostDataUnavailable"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NoRoomForData"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NoRoomForData"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ProofsLate"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ProofsLate"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="TaskStalled"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="TaskStalled"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="WorkerLost"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="WorkerLost"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GPUWorkersMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="GPUWorkersMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GPUWorkerUnreachable"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="GPUWorkerUnreachable"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GPUWorkerDropped"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="GPUWorkerDropped"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GPUWorkerWrongLabels"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="GPUWorkerWrongLabels"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="TaskFailed"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="TaskFailed"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="TaskResultInvalid"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="TaskResultInvalid"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PostServiceProofsFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PostServiceProofsFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetWorkStalled"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PoetWorkStalled"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetWorkStalled"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PoetProofMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetRequestsFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PoetRequestsFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetRequestsFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"PoetFailing"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetRequestsFailing"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"PoetFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetProofMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PoetProofMissing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoetProofMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NATSDown"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NATSDown"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NATSDown"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="QueueOld"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="QueueOld"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="QueueOld"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"QueueDropping|QueueRefusing|CallsFailing"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="QueueOld"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"QueueDropping|QueueRefusing|CallsFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CallsFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="CallsFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CallsFailing"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ApiErrors"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CallsFailing"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="HandlerPanicked"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="HandlerPanicked"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="HandlerPanicked"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"CallsFailing|ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GossipBacklog"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="GossipBacklog"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="GossipBacklog"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"EligibilitiesLost|ProposalsRefused|HareFailed|VoteExpired"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ClockWrong"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ClockWrong"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ClockWrong"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"NotSynced|CatchingUp|NetworkSilent|ClockBehindHistory|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|BallotsRefused|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|BeaconMissing|NextBeaconMissing|EvidenceMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|DiskTooSlow|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|VoteExpired"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="VoteExpired"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="VoteExpired"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="VoteExpired"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"HareFailed"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="VoteExpired"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"HareFailed"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -72,5 +1075,165 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"NoLeaseHeld|LeaseRenewalFailing|DatabaseErrors"
+      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|PoolExhausted|DatabaseErrors|ApiErrors|ApiSlow"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DatabaseConnectionsExhausted"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="DatabaseConnectionsExhausted"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DatabaseConnectionsExhausted"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|ApiErrors|ApiSlow"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoolExhausted"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PoolExhausted"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoolExhausted"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LeaseRenewalFailing|ProposalsLate|QueueOld|ApiSlow"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PoolExhausted"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"LeaseRenewalFailing|ProposalsLate|QueueOld|ApiSlow"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LongTransaction"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="LongTransaction"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LongTransaction"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"PoolExhausted"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="LongTransaction"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"PoolExhausted"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DatabaseErrors"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="DatabaseErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DatabaseErrors"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"PoetRequestsFailing"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DatabaseErrors"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"PoetRequestsFailing"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DiskReadOnly"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="DiskReadOnly"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DiskReadOnly"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LogLinesDropped|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|ApiErrors|ApiSlow"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DiskFull"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="DiskFull"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DiskFull"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LogLinesDropped|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|DiskLow|ApiErrors|ApiSlow"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ApiPanicked"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ApiPanicked"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="ApiPanicked"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CertificateExpired"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="CertificateExpired"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CertificateExpired"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"GPUWorkerUnreachable"
+      - severity="warning"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="CertificateExpired"
+      - severity="critical"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"GPUWorkerUnreachable"
     equal: [network, network_service]

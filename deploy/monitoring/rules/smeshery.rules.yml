@@ -14,15 +14,20 @@ groups:
           summary: '{{ $labels.problem }}{{ with $labels.component }} in {{ . }}{{ end }}{{ with $labels.subject }}: {{ . }}{{ end }}'
           description: |-
             {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run meanwhile.
-            {{- else if eq $labels.problem "NoLeaseHeld" }}The service has no active process: without activation nothing is signed, without state no layer is applied, without consensus there are no proposals and votes, without poet no round is worked on. Each layer costs all rewards.
+            {{- else if eq $labels.problem "NoLeaseHeld" }}No process holds the lease of the service. Without activation nothing is signed, without state no layer is applied, and without consensus there are no proposals and votes. Each layer costs all rewards.
             {{- else if eq $labels.problem "GossipUnavailable" }}Nothing is published or received, so each layer costs all rewards.
+            {{- else if eq $labels.problem "PoetStopped" }}The node ran a PoET recently, and no process runs it now. Its members get no proof for the present round, and cannot register for the next one. Those without another PoET lose an epoch.
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
+            {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus or state retries a part of its work without success. Layers may be lost meanwhile.
+            {{- else if eq $labels.problem "SyncFailing" }}Gossip retries a part of its work without success, so the node may fall behind the network.
+            {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
             {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
             {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node works on, because logging never waits.
             {{- else if eq $labels.problem "LeaseFlapping" }}Leases expire because renewals are late, so other processes acquire them. Each change interrupts the duties for at least a layer. Terms and the guard prevent equivocation.
             {{- else if eq $labels.problem "LeaseRenewalFailing" }}Renewals fail. After the trust window the holder stops signing and writing.
             {{- else if eq $labels.problem "NoPeers" }}It receives nothing from the network, and its proposals and ATXs reach no other node.
-            {{- else if eq $labels.problem "NotSynced" }}Consensus is behind the clock, so it neither proposes nor votes.
+            {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and does not gain on it, so it neither proposes nor votes.
+            {{- else if eq $labels.problem "CatchingUp" }}It fetches and processes what it has missed. Until it is synced, its identities neither propose nor vote.
             {{- else if eq $labels.problem "NetworkSilent" }}Less than a quarter of the weight of the other identities has voted in the last two layers. Either the node's peers are cut off from the network too, or the network has stopped. The node goes on signing, but makes no blocks alone.
             {{- else if eq $labels.problem "ClockBehindHistory" }}The clock is behind now, or was ahead earlier. The node is not synced.
             {{- else if eq $labels.problem "LayerNotProcessed" }}Votes of recent layers are not tallied. After a few more layers the node's ballots become useless.
@@ -59,16 +64,20 @@ groups:
             {{- else if eq $labels.problem "SigningWithoutLease" }}This happens once after a change of leases. If it continues, the caller uses outdated rows.
             {{- else if eq $labels.problem "SmeshingStopped" }}The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the coming epochs.
             {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX failed, and is retried.
+            {{- else if eq $labels.problem "IdentityStuck" }}An identity that works passes all its steps in each epoch. These have stayed in one step without an error, so they publish no ATX.
             {{- else if eq $labels.problem "RegistrationMissing" }}Without a registration before the round begins, the identity has no ATX for the following epoch, and no rewards.
             {{- else if eq $labels.problem "ATXNotPublished" }}A quarter of its cycle gap has passed and it does not advance, or the gap has closed. An ATX after the gap costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.
             {{- else if eq $labels.problem "ATXMissed" }}These identities have no ATX for the epoch, so they do not participate in it. They retry for the next one.
-            {{- else if eq $labels.problem "ATXMissedEarlier" }}As ATXMissed, more than an hour ago.
+            {{- else if eq $labels.problem "ATXMissedEarlier" }}These identities missed the deadline of their ATX more than an hour ago, so they do not participate in that epoch.
             {{- else if eq $labels.problem "PoetFailing" }}The PoET has not accepted their registrations, or has not returned a valid proof for them. Another PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.
             {{- else if eq $labels.problem "PoetMismatch" }}With another phase shift, no identity registers with this PoET. With another cycle gap they do, but its proof comes at another time than the node expects, so that its forecasts are wrong.
             {{- else if eq $labels.problem "ScheduleUnknown" }}Their schedule was renamed or removed. They finish their pending ATXs, and the node chooses a schedule for them as for `auto`.
             {{- else if eq $labels.problem "WrongCommitment" }}An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs of data with another commitment, so it is useless to complete or to keep such data.
             {{- else if eq $labels.problem "PostDataSizeDiffers" }}Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, or than an unfinished growth has written. No setting deletes labels, so the identities smesh with the data that they have. Or their data is missing or damaged, and they use a smaller copy.
             {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that waits for its turn is no problem.
+            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. The identity does not advance meanwhile.
+            {{- else if eq $labels.problem "DataDiskFull" }}Other files have taken the room that the node had reserved. The labels that were written are kept.
+            {{- else if eq $labels.problem "CopyFailing" }}The worker with the new disk retries the copy without success. The identities keep proving with the old data.
             {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "DriveFailing" }}The drive expects to die soon. While it can be read, its labels are copied in hours. Later they take days to compute.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
@@ -78,7 +87,7 @@ groups:
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but makes no progress: its disk or device hangs.
-            {{- else if eq $labels.problem "WorkerLost" }}A worker has stopped reporting. Its tasks go to another worker, if one has their disk.
+            {{- else if eq $labels.problem "WorkerLost" }}The worker was killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
             {{- else if eq $labels.problem "GPUWorkersMissing" }}A storage worker with `--gpu-workers` is connected to no GPU worker. It waits, because its own cores would need months.
             {{- else if eq $labels.problem "GPUWorkerUnreachable" }}An address of `--gpu-workers` is not used. The other GPU workers compute all labels.
             {{- else if eq $labels.problem "GPUWorkerDropped" }}The GPU worker reported an error, disconnected, or did not deliver its labels in time. The other GPU workers compute them.
@@ -116,6 +125,7 @@ groups:
             {{- else if eq $labels.problem "DatabaseErrors" }}`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: shut down or cancelled; `58` and `XX`: corruption.
             {{- else if eq $labels.problem "StandbyAsynchronous" }}A fail-over to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
+            {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
             {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB: writes will fail within the hour.
             {{- else if eq $labels.problem "ApiErrors" }}Clients of the API get internal errors.
             {{- else if eq $labels.problem "ApiSlow" }}Clients wait for more than five seconds. Smeshing is not affected.
@@ -136,15 +146,20 @@ groups:
           summary: '{{ $labels.problem }}{{ with $labels.component }} in {{ . }}{{ end }}{{ with $labels.subject }}: {{ . }}{{ end }}'
           description: |-
             {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run meanwhile.
-            {{- else if eq $labels.problem "NoLeaseHeld" }}The service has no active process: without activation nothing is signed, without state no layer is applied, without consensus there are no proposals and votes, without poet no round is worked on. Each layer costs all rewards.
+            {{- else if eq $labels.problem "NoLeaseHeld" }}No process holds the lease of the service. Without activation nothing is signed, without state no layer is applied, and without consensus there are no proposals and votes. Each layer costs all rewards.
             {{- else if eq $labels.problem "GossipUnavailable" }}Nothing is published or received, so each layer costs all rewards.
+            {{- else if eq $labels.problem "PoetStopped" }}The node ran a PoET recently, and no process runs it now. Its members get no proof for the present round, and cannot register for the next one. Those without another PoET lose an epoch.
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
+            {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus or state retries a part of its work without success. Layers may be lost meanwhile.
+            {{- else if eq $labels.problem "SyncFailing" }}Gossip retries a part of its work without success, so the node may fall behind the network.
+            {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
             {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
             {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node works on, because logging never waits.
             {{- else if eq $labels.problem "LeaseFlapping" }}Leases expire because renewals are late, so other processes acquire them. Each change interrupts the duties for at least a layer. Terms and the guard prevent equivocation.
             {{- else if eq $labels.problem "LeaseRenewalFailing" }}Renewals fail. After the trust window the holder stops signing and writing.
             {{- else if eq $labels.problem "NoPeers" }}It receives nothing from the network, and its proposals and ATXs reach no other node.
-            {{- else if eq $labels.problem "NotSynced" }}Consensus is behind the clock, so it neither proposes nor votes.
+            {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and does not gain on it, so it neither proposes nor votes.
+            {{- else if eq $labels.problem "CatchingUp" }}It fetches and processes what it has missed. Until it is synced, its identities neither propose nor vote.
             {{- else if eq $labels.problem "NetworkSilent" }}Less than a quarter of the weight of the other identities has voted in the last two layers. Either the node's peers are cut off from the network too, or the network has stopped. The node goes on signing, but makes no blocks alone.
             {{- else if eq $labels.problem "ClockBehindHistory" }}The clock is behind now, or was ahead earlier. The node is not synced.
             {{- else if eq $labels.problem "LayerNotProcessed" }}Votes of recent layers are not tallied. After a few more layers the node's ballots become useless.
@@ -181,16 +196,20 @@ groups:
             {{- else if eq $labels.problem "SigningWithoutLease" }}This happens once after a change of leases. If it continues, the caller uses outdated rows.
             {{- else if eq $labels.problem "SmeshingStopped" }}The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the coming epochs.
             {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX failed, and is retried.
+            {{- else if eq $labels.problem "IdentityStuck" }}An identity that works passes all its steps in each epoch. These have stayed in one step without an error, so they publish no ATX.
             {{- else if eq $labels.problem "RegistrationMissing" }}Without a registration before the round begins, the identity has no ATX for the following epoch, and no rewards.
             {{- else if eq $labels.problem "ATXNotPublished" }}A quarter of its cycle gap has passed and it does not advance, or the gap has closed. An ATX after the gap costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.
             {{- else if eq $labels.problem "ATXMissed" }}These identities have no ATX for the epoch, so they do not participate in it. They retry for the next one.
-            {{- else if eq $labels.problem "ATXMissedEarlier" }}As ATXMissed, more than an hour ago.
+            {{- else if eq $labels.problem "ATXMissedEarlier" }}These identities missed the deadline of their ATX more than an hour ago, so they do not participate in that epoch.
             {{- else if eq $labels.problem "PoetFailing" }}The PoET has not accepted their registrations, or has not returned a valid proof for them. Another PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.
             {{- else if eq $labels.problem "PoetMismatch" }}With another phase shift, no identity registers with this PoET. With another cycle gap they do, but its proof comes at another time than the node expects, so that its forecasts are wrong.
             {{- else if eq $labels.problem "ScheduleUnknown" }}Their schedule was renamed or removed. They finish their pending ATXs, and the node chooses a schedule for them as for `auto`.
             {{- else if eq $labels.problem "WrongCommitment" }}An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs of data with another commitment, so it is useless to complete or to keep such data.
             {{- else if eq $labels.problem "PostDataSizeDiffers" }}Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, or than an unfinished growth has written. No setting deletes labels, so the identities smesh with the data that they have. Or their data is missing or damaged, and they use a smaller copy.
             {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that waits for its turn is no problem.
+            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. The identity does not advance meanwhile.
+            {{- else if eq $labels.problem "DataDiskFull" }}Other files have taken the room that the node had reserved. The labels that were written are kept.
+            {{- else if eq $labels.problem "CopyFailing" }}The worker with the new disk retries the copy without success. The identities keep proving with the old data.
             {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "DriveFailing" }}The drive expects to die soon. While it can be read, its labels are copied in hours. Later they take days to compute.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
@@ -200,7 +219,7 @@ groups:
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but makes no progress: its disk or device hangs.
-            {{- else if eq $labels.problem "WorkerLost" }}A worker has stopped reporting. Its tasks go to another worker, if one has their disk.
+            {{- else if eq $labels.problem "WorkerLost" }}The worker was killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
             {{- else if eq $labels.problem "GPUWorkersMissing" }}A storage worker with `--gpu-workers` is connected to no GPU worker. It waits, because its own cores would need months.
             {{- else if eq $labels.problem "GPUWorkerUnreachable" }}An address of `--gpu-workers` is not used. The other GPU workers compute all labels.
             {{- else if eq $labels.problem "GPUWorkerDropped" }}The GPU worker reported an error, disconnected, or did not deliver its labels in time. The other GPU workers compute them.
@@ -238,6 +257,7 @@ groups:
             {{- else if eq $labels.problem "DatabaseErrors" }}`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: shut down or cancelled; `58` and `XX`: corruption.
             {{- else if eq $labels.problem "StandbyAsynchronous" }}A fail-over to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
+            {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
             {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB: writes will fail within the hour.
             {{- else if eq $labels.problem "ApiErrors" }}Clients of the API get internal errors.
             {{- else if eq $labels.problem "ApiSlow" }}Clients wait for more than five seconds. Smeshing is not affected.

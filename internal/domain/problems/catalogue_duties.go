@@ -151,7 +151,7 @@ var (
 		Name: "EligibilitiesLost", Severity: Warning, Partial: true, Window: recentLayersTime,
 		Summary: "{count} identities lost eligibilities in the last 16 layers",
 		Meaning: "The identities could propose in a layer, and got no reward for it.",
-		Diagnosis: "The status names the reason of each loss: `smeshery node status`, or the page of the identity. " +
+		Diagnosis: "The status names the reason of each loss: `smeshery status`, or the page of the identity. " +
 			"`docs/operations/console.md` explains the reasons. For `not signed` see IdentityWithoutLease and " +
 			"GuardRefusal, and for `proposing failed` see DutyFailed.",
 		Resolution: "Check the clock, the peers and the load of the machine. This problem ends 16 layers " +

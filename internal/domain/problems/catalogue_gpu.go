@@ -14,7 +14,7 @@ var (
 			"cores would need months.",
 		Diagnosis: "The storage worker's logs `GPU workers not found` and `GPU worker dropped`; in a cluster, " +
 			"whether the pods of the GPU workers are ready.",
-		Resolution: "Start `smeshery gpu-worker` at one of the addresses. It is used within a minute.",
+		Resolution: "Start `smeshery run gpu-worker` at one of the addresses. It is used within a minute.",
 	}
 	gpuWorkerUnreachable = &Problem{
 		Name: "GPUWorkerUnreachable", For: 2 * time.Minute, Severity: Warning, Partial: true,

@@ -92,7 +92,7 @@ var (
 		Meaning: "The records of these identities may lack an ATX, and a second one would cancel them. Only a peer " +
 			"with recent ballots of other nodes can show that the network has no such ATX. No peer of this node " +
 			"has any, or all such peers have pruned an epoch that the node has synced without them.",
-		Diagnosis: "`smeshery node peers`; whether another node of the network has blocks in the last layers; logs " +
+		Diagnosis: "`smeshery peers`; whether another node of the network has blocks in the last layers; logs " +
 			"with `no witness has this epoch`.",
 		Resolution: "Connect the node to the network, and to a peer that keeps that epoch. Only if the whole network " +
 			"has stopped, has no identities of other nodes, or has no such peer: stop this node, and run " +
@@ -156,7 +156,7 @@ var (
 		Meaning: "The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the " +
 			"coming epochs.",
 		Diagnosis: "The audit shows who stopped it; otherwise the setting `smeshing-start` is off.",
-		Resolution: "Start smeshing with `smeshery node start` before the registration closes. To start it " +
+		Resolution: "Start smeshing with `smeshery node start-smeshing` before the registration closes. To start it " +
 			"at each start of the node, set `--smeshing-start`.",
 	}
 	WrongCommitment = &Problem{

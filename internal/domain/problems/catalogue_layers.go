@@ -137,7 +137,7 @@ var (
 		Meaning: "Less than a quarter of the weight of the other identities has voted in the last two layers. Either " +
 			"the node's peers are cut off from the network too, or the network has stopped. The node goes on " +
 			"signing, but makes no blocks alone.",
-		Diagnosis:  "`smeshery node peers`; whether another node of the network has blocks in these layers.",
+		Diagnosis:  "`smeshery peers`; whether another node of the network has blocks in these layers.",
 		Resolution: "Restore the machine's connection, or add a peer that is in the network to `direct`.",
 	}
 	LayerNotProcessed = &Problem{

@@ -66,7 +66,7 @@ var (
 		Summary:  "The service {service} is starting",
 		Meaning: "A service in the gateway's process has not been ready since the process started. The other " +
 			"services run meanwhile.",
-		Diagnosis: "`smeshery node status` has the reason; logs `services are starting` and `actor failed`.",
+		Diagnosis: "`smeshery status` has the reason; logs `services are starting` and `actor failed`.",
 		Resolution: "Wait while it recovers. If the reason is an error, correct what it names: the start is " +
 			"retried.",
 	}

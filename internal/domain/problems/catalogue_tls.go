@@ -10,7 +10,7 @@ const (
 		"a post-service or a client of the API. Its old certificate is reported for a day after a renewal."
 	certificateResolution = "Replace the certificate and its key. After a change of the authority, restart both " +
 		"sides. Restart a peer, so that it connects with its new certificate. If a peer no longer connects, restart " +
-		"the process that reports it. `smeshery gpu-worker certs` creates new certificates for GPU workers."
+		"the process that reports it. `smeshery config generate gpu-certs` creates new certificates for GPU workers."
 )
 
 var tlsProblems = []*Problem{

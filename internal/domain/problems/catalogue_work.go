@@ -43,7 +43,7 @@ var workProblems = []*Problem{
 		CanCause: []string{"TaskFailing"},
 		Logs:     []string{"invalid result of a worker refused"},
 		Summary:  "A worker returned an invalid result for a task of kind {subject}",
-		Meaning:  "The worker is faulty or compromised. The result was not stored, and other workers may take the task.",
+		Meaning:  "The worker is faulty or compromised. The result was not stored, and other workers get the task.",
 		Diagnosis: "Activation's log `invalid result of a worker refused` has the worker and its disk; the worker's " +
 			"log `post-worker ready` has the same name.",
 		Resolution: "Stop the worker, and check its devices and its network settings. If its machine is compromised, " +
@@ -55,7 +55,7 @@ var workProblems = []*Problem{
 		Summary:   "Tasks of kind {subject} missed their deadline",
 		Meaning:   "The deadline passed before a worker completed the task.",
 		Diagnosis: "Duration of attempts and running tasks on dashboard PoST work.",
-		Resolution: "Check with `smeshery node forecast` that the disks and the cores are fast enough, and " +
+		Resolution: "Check with `smeshery disk forecast` that the disks and the cores are fast enough, and " +
 			"that the workers run all the time.",
 	},
 	PostServiceProofsFailing,
@@ -136,7 +136,7 @@ var (
 		Summary:  "The node does not accept the disks of a storage worker",
 		Meaning: "Two machines have the same name, or one has too many disks. Identities on the refused disks cannot " +
 			"prove, and no new data is placed there.",
-		Diagnosis: "`smeshery node work` lists the running workers. The log of the refused one has the reason.",
+		Diagnosis: "`smeshery worker tasks` lists the running workers. The log of the refused one has the reason.",
 		Resolution: "Give the second machine its own name, with `smeshery worker invite`, or with `--name` if it " +
 			"logs in at NATS. Remove old disks with `smeshery disk forget`.",
 	}
@@ -144,7 +144,7 @@ var (
 		Name: "PostDataWithoutKey", For: 10 * time.Minute, Severity: Warning,
 		Summary:   "A disk has PoST data of identities whose keys this node lacks",
 		Meaning:   "That data earns nothing on this node. Its key may be in a backup, or on another node.",
-		Diagnosis: "`smeshery node data` lists each directory with its identity.",
+		Diagnosis: "`smeshery disk copies` lists each directory with its identity.",
 		Resolution: "Restore or import the key. If another node uses the data, move it out of this node's disks. " +
 			"No new key can use it.",
 	}
@@ -165,18 +165,18 @@ var (
 		Summary:  "Proofs will not be ready in time",
 		Meaning: "Proofs are expected after the end of their cycle gap. Their identities publish late and miss the " +
 			"next round, so they lose the rewards of an epoch.",
-		Diagnosis: "`smeshery node forecast` and `smeshery node work`, or the console's page of work.",
+		Diagnosis: "`smeshery disk forecast` and `smeshery worker tasks`, or the console's page of work.",
 		Resolution: "Move the late identities to a schedule with a later phase: that saves their epoch as long as " +
-			"its registration is open. `smeshery node forecast` has the numbers, and other remedies.",
+			"its registration is open. `smeshery disk forecast` has the numbers, and other remedies.",
 	}
 	DiskTooSlow = &Problem{
 		Name: "DiskTooSlow", For: 10 * time.Minute, Severity: Warning, Partial: true,
 		Summary: "The proofs of {count} disks may not fit into the cycle gap",
 		Meaning: "At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An " +
 			"identity that proves after the gap misses the next round, so it earns in every second epoch.",
-		Diagnosis: "`smeshery node forecast` has each disk's speed and margins. If a disk has become slower than the " +
+		Diagnosis: "`smeshery disk forecast` has each disk's speed and margins. If a disk has become slower than the " +
 			"others, check its cable and its SMART values, and what else reads it.",
-		Resolution: "`smeshery node forecast` states how many identities to move to which schedule or to another " +
+		Resolution: "`smeshery disk forecast` states how many identities to move to which schedule or to another " +
 			"disk, and whether more cores or other nonces are enough. `smeshery identity schedule` moves them.",
 	}
 	TaskStalled = &Problem{
@@ -216,7 +216,7 @@ var (
 		Summary:  "{count} tasks keep failing, and are retried",
 		Meaning: "A worker takes the task, fails, and tries again after a pause. The identity does not " +
 			"advance meanwhile.",
-		Diagnosis: "The status shows the last error, and `smeshery node work` each task; the worker's log " +
+		Diagnosis: "The status shows the last error, and `smeshery worker tasks` each task; the worker's log " +
 			"`task will be retried`.",
 		Resolution: "Correct what the error names, on the worker's machine. The task resumes by itself.",
 	}

@@ -42,8 +42,8 @@ type Part struct {
 
 // Errors of Check and Migrate.
 var (
-	// ErrSchemaTooOld: run `smeshery migrate`.
-	ErrSchemaTooOld = errors.New("the database schema is older than this program; run smeshery migrate")
+	// ErrSchemaTooOld: run `smeshery node migrate`.
+	ErrSchemaTooOld = errors.New("the database schema is older than this program; run smeshery node migrate")
 	// ErrSchemaTooNew: a newer release has migrated the schema incompatibly.
 	ErrSchemaTooNew = errors.New("the database schema is too new for this program; use the newer release")
 	// ErrMigrationEdited: a migration file was changed after it was applied.
@@ -116,7 +116,7 @@ CREATE TABLE IF NOT EXISTS schema_version (
 	oldest     integer     NOT NULL,
 	PRIMARY KEY (part, version)
 );
-COMMENT ON TABLE schema_version IS 'Migrations that were applied; written by smeshery migrate only.';
+COMMENT ON TABLE schema_version IS 'Migrations that were applied; written by smeshery node migrate only.';
 COMMENT ON COLUMN schema_version.oldest IS 'The version that programs must know to run beside this one.';`
 
 // Migrate applies missing migrations, in one transaction per schema, and creates the roles.

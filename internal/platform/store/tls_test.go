@@ -87,7 +87,7 @@ func TestOpen_PrivateAuthority(t *testing.T) {
 	cert, key = foreign.Issue(t)
 	require.Error(t, open(with(ca.File, cert, key)), "the server requires a certificate of its authority")
 
-	// The URL for smeshery migrate, without its user, is the URL of the services.
+	// The URL for smeshery node migrate, without its user, is the URL of the services.
 	cert, key = ca.Issue(t)
 	owner := with(ca.File, cert, key) + "&user=" + server.Query().Get("user")
 	require.NoError(t, store.Migrate(t.Context(), owner, alpha))

@@ -55,11 +55,11 @@ func TestFaults(t *testing.T) {
 	w.natsServer.stop()
 	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "NATS is unavailable")
 	w.nats.Configure(t, "tls { cert_file: %q, key_file: %q }", oldCert, oldKey)
-	expired := w.start(bin+"smeshery", "nats-server", w.nats.File)
+	expired := w.start(bin+"smeshery", "run", "nats-server", w.nats.File)
 	w.await(pool, func() bool { return strings.Contains(pool.Status.Conditions[0].Message, "certificate has expired") })
 	expired.stop()
 	w.nats.Configure(t, "tls { cert_file: %q, key_file: %q }", newCert, newKey)
-	w.start(bin+"smeshery", "nats-server", w.nats.File)
+	w.start(bin+"smeshery", "run", "nats-server", w.nats.File)
 	w.awaitHealed("second")
 
 	t.Log("fail-over")

@@ -100,11 +100,11 @@ func newWorld(t testing.TB) *world {
 
 	w.postgres = storetest.Server(t, t.TempDir(), nil) // with durable commits, for measurements
 	owner := w.postgres.URL(w.postgres.Database())
-	w.run(bin+"smeshery", "migrate", "--database", owner)
+	w.run(bin+"smeshery", "node", "migrate", "--database", owner)
 	w.db, w.database = storetest.Open(t, owner, ""), storetest.Services(t, owner)
 	w.nats = natstest.New(t, t.TempDir())
-	w.natsServer = w.start(bin+"smeshery", "nats-server", w.nats.File)
-	w.run(bin+"smeshery", "wait", strings.Replace(w.nats.URL, "nats:", "tcp:", 1))
+	w.natsServer = w.start(bin+"smeshery", "run", "nats-server", w.nats.File)
+	w.run(bin+"smeshery", "node", "wait", strings.Replace(w.nats.URL, "nats:", "tcp:", 1))
 	t.Cleanup(w.describeFailure)
 	w.startScheduler()
 	return w

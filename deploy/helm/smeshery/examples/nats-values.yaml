@@ -1,5 +1,5 @@
 # NATS for datacenter.yaml, as values of the NATS chart. Servers with these settings have run, but not that chart.
-#   smeshery nats-accounts nats-keys > accounts.conf
+#   smeshery config generate nats-accounts nats-keys > accounts.conf
 #   kubectl create secret generic nats-keys --from-file=nats-keys
 #   kubectl create configmap nats-accounts --from-file=accounts.conf
 #   helm install nats nats/nats -f nats-values.yaml

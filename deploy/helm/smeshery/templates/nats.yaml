@@ -27,7 +27,7 @@ kind: StatefulSet
             - -euc
             - |
               cp -f /secrets/*.nk /keys
-              smeshery nats-accounts /keys >/config/nats.conf
+              smeshery config generate nats-accounts /keys >/config/nats.conf
               cat >>/config/nats.conf <<END
               http_port: 8222
               max_pending: 256MB

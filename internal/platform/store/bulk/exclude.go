@@ -18,7 +18,7 @@ var (
 	ErrInUse = errors.New("services use the database; stop all processes of this node, then try again")
 	// ErrIncomplete: the database has a part of a snapshot.
 	ErrIncomplete = errors.New("the import of a snapshot has not finished; " +
-		"repeat `smeshery snapshot import` to resume it, or run `smeshery snapshot discard`")
+		"repeat `smeshery node snapshot import` to resume it, or run `smeshery node snapshot discard`")
 )
 
 // CheckComplete returns ErrIncomplete while the schema exists in which an import records its progress. Every role

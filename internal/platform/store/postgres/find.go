@@ -55,7 +55,7 @@ func FindBinDir(ctx context.Context, major int) (string, error) {
 	}
 	return "", fmt.Errorf("the data requires PostgreSQL %[1]d, which is not installed (found only %[2]s); install "+
 		"postgresql-%[1]d from your distribution or from apt.postgresql.org, or add a directory with its programs to "+
-		"PATH. Then `smeshery migrate --data-dir DIR --upgrade-postgres` can convert the data to a newer version",
+		"PATH. Then `smeshery node migrate --data-dir DIR --upgrade-postgres` can convert the data to a newer version",
 		major, strings.Join(dirs, ", "))
 }
 

@@ -107,7 +107,7 @@ func (v *FarmView) adviseOnLateProofs() {
 	}
 	late := &v.problems[i]
 	late.detail = shortage.Detail
-	late.advice = shortage.Advice + " Move those whose proofs are late: `smeshery node work` lists them first."
+	late.advice = shortage.Advice + " Move those whose proofs are late: `smeshery worker tasks` lists them first."
 }
 
 // checkDiskSpeeds raises one problem for the disks whose proofs may not fit into a cycle gap.

@@ -23,7 +23,7 @@ const (
 	helpInitStart    = "Labels are being computed for all PoST data that this identity still lacks."
 	helpInitComplete = "This identity has all its PoST data, and can prove its space from now on."
 	helpInitFailed   = "This identity has no usable PoST data, because of the error in this event. " +
-		"Run `smeshery node status` for the cause and the remedy."
+		"Run `smeshery status` for the cause and the remedy."
 
 	helpServiceStarted = "Proofs can now be requested from this node's own post-service."
 	helpServiceStopped = "This node's own post-service no longer takes requests for proofs."
@@ -31,7 +31,7 @@ const (
 	helpPostStart    = "The disk is busy now: this identity's labels are being searched for a proof of space."
 	helpPostComplete = "The search has found this identity's proof of space, which goes into its next ATX."
 	helpPostFailed   = "This attempt has produced no proof of space, and an ATX needs one. " +
-		"Run `smeshery node status` for the cause and the remedy."
+		"Run `smeshery status` for the cause and the remedy."
 	helpPostInvalid = "Other nodes would reject the proof of space that was found, so it is not used. " +
 		"The likely cause is damaged labels, which `smeshery identity check-data` looks for."
 

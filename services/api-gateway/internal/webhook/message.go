@@ -139,7 +139,7 @@ func fit(lines []string) string {
 	for i, line := range lines {
 		line = cut(harmless.Replace(strings.Join(strings.FieldsFunc(line, unicode.IsControl), " ")), maxLine)
 		if text.Len()+len(line) > maxText {
-			fmt.Fprintf(&text, "and %d more lines; see smeshery node status", len(lines)-i)
+			fmt.Fprintf(&text, "and %d more lines; see smeshery status", len(lines)-i)
 			break
 		}
 		text.WriteString(line + "\n")
