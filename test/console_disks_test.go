@@ -201,6 +201,10 @@ func (b *barn) forget() {
 	b.enter("forget-disk", "disk", "barn:memory")
 	b.submit("#confirm", "#failure", "2 identities have their data")
 	b.open("/work")
+	b.shows("#disks", "is on the same physical device") // as the node's own data
+	b.enter("drain", "disk", "barn:first", "keep-device", "yes")
+	b.confirm("Drain disk")
+	b.open("/work")
 	b.shows("#disks", "it can be removed")
 	b.enter("forget-disk", "disk", "barn:first")
 	b.preview("No file on it is changed")

@@ -64,7 +64,7 @@ func (b *browser) checkOverview(f *farm) {
 	b.shows("#verdict", "3 problems")
 	b.shows("#problems > li:nth-child(1)", "Mount the disk, or restore the file")
 	b.shows("#problems > li:nth-child(2)", "Proofs will not be ready in time")
-	b.shows("#problems > li:nth-child(3)", "worker-spare")
+	b.shows("#problems > li:nth-child(3)", "spare was last seen")
 	require.Equal(b.tb, "layer", b.eval(`document.activeElement.id`), "an update retains the focus")
 	b.until(`(document.activeElement.blur(), chart.shadowRoot.querySelector("canvas"))`)
 	b.inspect("overview-dark")

@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,7 +40,7 @@ func TestPrintedNames_AreAcceptedAndCompleted_Integration(t *testing.T) {
 	require.Contains(t, list, "last reward")
 	whole := strings.Fields(command(exitOK, "identity", "info", "local"))[1]
 	inConsole := whole[:8] + "…" + whole[len(whole)-6:]
-	identities := append(inLiveView, cell(list, 0), cell(list, 1), whole, inConsole)
+	identities := slices.Concat(inLiveView, []string{cell(list, 0), cell(list, 1), whole, inConsole})
 	coinbase := cell(inTerminal(t, exitOK, "reward", "summary", "-d", dir), 0)
 	schedule := cell(inTerminal(t, exitOK, "node", "schedules", "-d", dir), 0)
 	for _, id := range identities {

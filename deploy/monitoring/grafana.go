@@ -1,6 +1,7 @@
 package monitoring
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
@@ -96,7 +97,7 @@ func showThresholds(p *dashboard.Panel) {
 	defaults.Color = &dashboard.FieldColor{Mode: dashboard.FieldColorModeIdThresholds}
 	// The color below the first step is for the value unknown and for a query without data, so it must not be green.
 	if steps := defaults.Thresholds.Steps; steps[0].Color == green {
-		defaults.Thresholds.Steps = append(colored(red, step(0, green)).steps, steps[1:]...)
+		defaults.Thresholds.Steps = slices.Concat(colored(red, step(0, green)).steps, steps[1:])
 	}
 }
 

@@ -94,7 +94,7 @@ groups:
             {{- else if eq $labels.problem "GPUWorkerWrongLabels" }}The GPU worker is faulty or compromised. The range was not stored, and the worker is not used for an hour. Samples limit its earlier wrong labels to about 8 MiB, which proofs skip.
             {{- else if eq $labels.problem "TaskRequeued" }}The heartbeats of a worker timed out, so its task was requeued. Late results are discarded.
             {{- else if eq $labels.problem "TaskFailed" }}No attempt can succeed, for example because the data is damaged.
-            {{- else if eq $labels.problem "TaskResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers may take the task.
+            {{- else if eq $labels.problem "TaskResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the task.
             {{- else if eq $labels.problem "TaskExpired" }}The deadline passed before a worker completed the task.
             {{- else if eq $labels.problem "PostServiceProofsFailing" }}A post-service disconnected while it was proving, or its proof is invalid.
             {{- else if eq $labels.problem "PostServiceUnproven" }}Any client of the plain post listener can connect for an identity. This one does not have its data, or is too slow.
@@ -226,7 +226,7 @@ groups:
             {{- else if eq $labels.problem "GPUWorkerWrongLabels" }}The GPU worker is faulty or compromised. The range was not stored, and the worker is not used for an hour. Samples limit its earlier wrong labels to about 8 MiB, which proofs skip.
             {{- else if eq $labels.problem "TaskRequeued" }}The heartbeats of a worker timed out, so its task was requeued. Late results are discarded.
             {{- else if eq $labels.problem "TaskFailed" }}No attempt can succeed, for example because the data is damaged.
-            {{- else if eq $labels.problem "TaskResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers may take the task.
+            {{- else if eq $labels.problem "TaskResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the task.
             {{- else if eq $labels.problem "TaskExpired" }}The deadline passed before a worker completed the task.
             {{- else if eq $labels.problem "PostServiceProofsFailing" }}A post-service disconnected while it was proving, or its proof is invalid.
             {{- else if eq $labels.problem "PostServiceUnproven" }}Any client of the plain post listener can connect for an identity. This one does not have its data, or is too slow.

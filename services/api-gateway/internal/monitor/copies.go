@@ -92,10 +92,11 @@ func (v *FarmView) addDrains(farm *inventory.Farm, plans []*inventory.Plan) {
 		removal := farm.Removal(row, plans)
 		total := max(row.DrainUnits*farm.Unit, removal.Left)
 		disk.Drain = &pb.Progress{Done: total - removal.Left, Total: total}
-		disk.DrainObstacle = removal.Obstacle
+		disk.DrainObstacle = plainText(removal.Obstacle)
 		disk.DrainVerifying = uint32(removal.Verifying)
 		disk.Drain.PerSecond = v.rows.bytesLeavingPerSecond(row)
-		if end := outlook.End(v.rows.now, float64(removal.Left), disk.Drain.PerSecond); !end.IsZero() {
+		if disk.Drain.PerSecond > 0 {
+			end := outlook.End(v.rows.now, float64(removal.Left), disk.Drain.PerSecond)
 			disk.Drain.Eta = timestamppb.New(end)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
@@ -81,8 +82,9 @@ func (p *problem) describe(setup problems.Setup) *pb.Problem {
 	}
 }
 
-// codeWords are the parts of errors that only a programmer needs: the names of a package and of a statement.
-var codeWords = regexp.MustCompile(`(postdata|statement \w+): `)
+// codeWords are the parts of errors that only a programmer needs: the names of a package and of a statement,
+// and the name that the worker of a node in one process has only internally.
+var codeWords = regexp.MustCompile(`(postdata|statement \w+): |\b` + contract.SoleProcess + `:`)
 
 // plainText prepares an error for a person.
 func plainText(text string) string {

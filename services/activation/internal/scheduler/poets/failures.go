@@ -1,10 +1,10 @@
 package poets
 
 import (
-	"syscall"
 	"context"
 	"errors"
 	"fmt"
+	"syscall"
 
 	"github.com/smeshery/smeshery/internal/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
