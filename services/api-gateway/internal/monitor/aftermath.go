@@ -82,22 +82,25 @@ func (a *aftermath) separate(now time.Time, v *FarmView, all []problem) (trees [
 // includes reports whether a problem that no present problem explains is aftermath.
 func (a *aftermath) includes(now time.Time, v *FarmView, p *problem) bool {
 	causes := a.causesFor(now, p)
-	_, unexplained := v.divide(p, causes)
-	hasRecentCause := unexplained == nil || isCoveredByOther(p, causes)
-	if p.Window == 0 {
-		return hasRecentCause
+	explained, rest := v.divide(p, causes)
+	if isCoveredByOther(p, causes) {
+		explained, rest = p, nil
 	}
-	events := p.events()
+	if p.Window == 0 {
+		return rest == nil
+	}
 	hasRisen := len(p.findings) == 0 && p.Value > a.values[p.Problem]
 	a.values[p.Problem] = p.Value
-	for _, e := range events {
-		if hasRecentCause {
+	if hasRisen {
+		delete(a.excused, event{problem: p.Problem})
+	}
+	// A cause can end for one identity after another, so each loss is excused on its own.
+	if explained != nil {
+		for _, e := range explained.events() {
 			a.excused[e] = now
-		} else if hasRisen {
-			delete(a.excused, e)
 		}
 	}
-	return !slices.ContainsFunc(events, func(e event) bool { return a.excused[e].IsZero() })
+	return !slices.ContainsFunc(p.events(), func(e event) bool { return a.excused[e].IsZero() })
 }
 
 // events returns what a problem with a window reports.

@@ -149,6 +149,13 @@ func TestAftermath_HidesNoOtherLoss(t *testing.T) {
 	require.Equal(t, "ATXMissed", s.after(time.Second, missedATX(0, 31), missedATX(1, 31)))
 }
 
+func TestAftermath_CauseEndsForOneIdentityAfterAnother(t *testing.T) {
+	s := newStory()
+	s.after(0, lacksData(0), lacksData(1))
+	require.Equal(t, "PostDataUnavailable | ATXMissed", s.after(time.Second, missedATX(0, 31), lacksData(1)))
+	require.Equal(t, "| ATXMissed", s.after(time.Second, missedATX(0, 31), missedATX(1, 31)))
+}
+
 func TestAftermath_OfThePresentEndsSoon(t *testing.T) {
 	s := newStory()
 	s.after(0, firstDiskFails, lacksData(0))
