@@ -83,7 +83,7 @@ func inhibitionsBy(cause *problems.Problem) []inhibitRule {
 		return []inhibitRule{folded}
 	}
 	var names []string
-	for _, consequence := range cause.Consequences() {
+	for _, consequence := range consequencesOf(cause) {
 		names = append(names, consequence.Name)
 	}
 	ofProcesses := inhibitRule{
@@ -100,6 +100,11 @@ func inhibitionsBy(cause *problems.Problem) []inhibitRule {
 	whileCritical := ofProcesses
 	whileCritical.Source = ours(source, is("severity", string(problems.Critical)))
 	return []inhibitRule{folded, ofWarnings, whileCritical}
+}
+
+// consequencesOf returns the problems that a cause explains, in the order of the catalogue.
+func consequencesOf(cause *problems.Problem) []*problems.Problem {
+	return slices.DeleteFunc(problems.All(), func(p *problems.Problem) bool { return !cause.Explains(p) })
 }
 
 // externalInhibitions returns the rules for the alerts that only Prometheus finds. Each cause has a shorter delay than

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -158,11 +159,16 @@ func (e expectations) check(t *testing.T) {
 	a.awaitInhibited(e.inhibited)
 }
 
+// explainedBy returns the problems that a cause explains.
+func explainedBy(cause *problems.Problem) []*problems.Problem {
+	return slices.DeleteFunc(problems.All(), func(p *problems.Problem) bool { return !cause.Explains(p) })
+}
+
 // eachPair calls a function for each cause and each of its consequences, with the name of a node of their own.
 func eachPair(t *testing.T, do func(node string, cause, consequence *problems.Problem)) {
 	pairs := 0
 	for _, cause := range problems.All() {
-		for _, consequence := range cause.Consequences() {
+		for _, consequence := range explainedBy(cause) {
 			do(cause.Name+" causes "+consequence.Name, cause, consequence)
 			pairs++
 		}
@@ -192,8 +198,8 @@ func TestAlertmanager_ACauseInhibitsItsConsequences_WithTools(t *testing.T) {
 func TestAlertmanager_ACauseInhibitsNothingElse_WithTools(t *testing.T) {
 	e := newExpectations()
 	for _, cause := range problems.All() {
-		consequences := cause.Consequences()
-		if consequences == nil {
+		consequences := explainedBy(cause)
+		if len(consequences) == 0 {
 			continue
 		}
 		node := cause.Name

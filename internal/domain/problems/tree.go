@@ -40,11 +40,6 @@ func (p *Problem) reach(mayPass func(*Problem) bool) map[*Problem]bool {
 	return found
 }
 
-// Consequences returns the problems that p explains, in the order of the catalogue.
-func (p *Problem) Consequences() []*Problem {
-	return slices.DeleteFunc(All(), func(other *Problem) bool { return !p.Explains(other) })
-}
-
 // ExplainsLog reports whether a message of the log belongs to the problem, or to a problem that it explains.
 func (p *Problem) ExplainsLog(message string) bool {
 	for other := range explained()[p] {
