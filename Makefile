@@ -212,7 +212,7 @@ WITH_IO := ./app/cli/... ./app/node ./services/... ./app/... ./internal/... ./de
 # The packages with I/O, except for some.
 except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
 # The packages that have a test with this in its name, except for those that have a target of their own.
-with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm,storage} '^func Test.*($(1))' \
+with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm,storage,faults} '^func Test.*($(1))' \
 	app deploy internal pkg services test tools | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
 	./app/config ./tools/... ./internal/poet/roundstore ./app/launch ./app/history/... ./app/gospacemesh ./pkg/...
