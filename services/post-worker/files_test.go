@@ -82,8 +82,8 @@ func TestFiles_DamageIsReportedAndRepairedDataIsUsed_Integration(t *testing.T) {
 		},
 		"first file missing": {remove(first), []string{first, "missing"}},
 		"last file missing":  {remove(last), []string{last, "missing"}},
-		"file truncated":     {truncate(last, 1000), []string{last, "size is 1000"}},
-		"file emptied":       {truncate(first, 0), []string{first, "size is 0"}},
+		"file truncated":     {truncate(last, 1000), []string{last, "has 1000 bytes instead of 2048"}},
+		"file emptied":       {truncate(first, 0), []string{first, "has 0 bytes instead of 2048"}},
 		"file too long":      {truncate(last, 5000), []string{last, "size is 5000"}},
 		"most files of other labels": {func(t *testing.T, dir string) {
 			for k := range uint64(3) {
