@@ -73,6 +73,8 @@ breaking_upgrade() {
 	apply_crds .
 	install_node node-2 "$interim"
 	install_node node-0 "$interim" --wait --timeout 10m
+	# The services have new permissions on the bus. The values of node-0 leave the restart of NATS to the operator.
+	kubectl delete pod node-0-nats-0 >/dev/null
 	await_release "$interim"
 	# An epoch of this network is so short that the stop can cost a registration, and with it the rewards of the second
 	# epoch after this one. So missed layers count from the third.
