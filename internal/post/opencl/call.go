@@ -110,10 +110,15 @@ func (c *call) sample(from uint64, labels []byte) error {
 		high := count * uint64(i+1) / samples
 		places[i] = post.Place{Commitment: c.job.Commitment, Index: c.job.Start + from + low + rand.Uint64N(high-low)}
 	}
-	expected := make([]post.FullLabel, samples)
-	c.labeler.Fill(places, expected)
+	return recompute(c.labeler, places, labels, c.job.Start+from)
+}
+
+// recompute compares some labels with those of the CPU. first is the index at which labels begins.
+func recompute(labeler *post.Labeler, places []post.Place, labels []byte, first uint64) error {
+	expected := make([]post.FullLabel, len(places))
+	labeler.Fill(places, expected)
 	for i, at := range places {
-		if err := compare(&at, labels[(at.Index-c.job.Start-from)*post.LabelSize:], &expected[i]); err != nil {
+		if err := compare(&at, labels[(at.Index-first)*post.LabelSize:], &expected[i]); err != nil {
 			return err
 		}
 	}

@@ -6,8 +6,9 @@
 //
 // A call is one request for labels. The device computes it in launches, each of which is one run of the kernel.
 //
-// The kernel has variants. The first call for a scrypt cost measures them on the device, and stores the fastest
-// that works. A launch has as many labels as fit into the memory and into half a second.
+// The kernel has variants. The first call for a scrypt cost searches the fastest that works on the device, for three
+// minutes at most, and stores it. Examine measures one variant in full. A launch has as many labels as fit into the
+// memory and into half a second.
 //
 // Invariants:
 //   - Labels of each launch are recomputed on the CPU. A wrong one fails the call.
@@ -18,7 +19,7 @@
 // Terms:
 //   - A work item computes one label, and local is the number of work items in a group.
 //   - scrypt stores states of 128 bytes, which are a label's scratch memory. With a gap, only every gap-th state is
-//     stored. With teams, eight work items move each state together.
+//     stored.
 //   - The width of a launch is its number of labels, and the share is how many of them use one scratch buffer.
 //   - A call is abandoned when Labels no longer waits for it. own records an OpenCL object for its later release.
 package opencl

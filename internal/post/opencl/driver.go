@@ -95,7 +95,7 @@ func (d *driver) open() (err error) {
 		return err
 	}
 	d.local = max(uint64(multiple), 1)
-	if d.variant.Teams {
+	if d.variant.Loop == Teams {
 		return d.formTeams()
 	}
 	return nil
@@ -106,7 +106,7 @@ func (d *driver) open() (err error) {
 func (d *driver) formTeams() error {
 	d.local = roundUp(d.local, 8)
 	for i, bytes := range []uint64{9 * 16, 4} {
-		code := d.lib.setArgument(d.kernel, uint32(7+maxBuffers+i), uintptr(d.local*bytes), nil)
+		code := d.lib.setArgument(d.kernel, uint32(argFirstLocalMemory+i), uintptr(d.local*bytes), nil)
 		if err := status("clSetKernelArg", code); err != nil {
 			return err
 		}

@@ -61,12 +61,15 @@ func New(device Device, opts Options) (*Engine, error) {
 func (e *Engine) reset() {
 	e.driver = &driver{
 		lib: e.lib, device: &e.device, variants: variants{path: e.opts.Cache}, speeds: &e.speeds,
-		variant: cmp.Or(e.opts.Variant, Variant{Gap: 1}), fixed: e.opts.Variant != Variant{},
+		variant: cmp.Or(e.opts.Variant, untuned), fixed: e.opts.Variant != Variant{},
 	}
 }
 
 // Launch returns the number of labels in a launch of the last call.
 func (e *Engine) Launch() uint64 { return e.driver.size.width }
+
+// Variant returns the variant of the kernel that computed the labels of the last call.
+func (e *Engine) Variant() Variant { return e.driver.variant }
 
 // Close releases the device and its memory. Labels opens it again.
 func (e *Engine) Close() { e.driver.close() }

@@ -2,6 +2,7 @@ package opencl
 
 import (
 	"bytes"
+	"cmp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -17,7 +18,7 @@ import (
 func engine(t testing.TB, opts Options) *Engine {
 	t.Helper()
 	if opts.Cache == "" {
-		opts.Variant.Gap = max(opts.Variant.Gap, 1) // no measurement in the user's cache
+		opts.Variant = cmp.Or(opts.Variant, untuned) // no measurement in the user's cache
 	}
 	devices, err := Devices()
 	require.NoError(t, err)
@@ -45,7 +46,7 @@ func TestLabels_Vectors_WithTools(t *testing.T) {
 }
 
 func TestLabelRanges_Vectors_WithTools(t *testing.T) {
-	e := engine(t, Options{Variant: Variant{Gap: 2, Teams: true}})
+	e := engine(t, Options{Variant: Variant{Gap: 2, Loop: Teams}})
 	type labels struct {
 		Commitment   vectors.Hex
 		N            uint64 `json:"scrypt_n"`
@@ -98,7 +99,10 @@ func FuzzEngine_MatchesCPU_WithTools(f *testing.F) {
 }
 
 func matchesCPU(t testing.TB) func(*rapid.T) {
-	all := []Variant{{1, false}, {2, false}, {8, false}, {1, true}, {2, true}, {8, true}}
+	all := []Variant{
+		{Gap: 1, Loop: Lockstep}, {Gap: 3, Loop: Lockstep}, {Gap: 2, Loop: Plain}, {Gap: 5, Loop: Plain},
+		{Gap: 2, Loop: Teams}, {Gap: 12, Loop: Teams},
+	}
 	engines := make(map[Variant]*Engine)
 	for _, v := range all {
 		engines[v] = engine(t, Options{Variant: v})
@@ -130,9 +134,9 @@ func TestEngine_RejectsInvalidCost_WithTools(t *testing.T) {
 }
 
 func BenchmarkInitMainnet(b *testing.B) {
-	for name, teams := range map[string]bool{"plain": false, "teams": true} {
-		b.Run(name, func(b *testing.B) {
-			e := engine(b, Options{Variant: Variant{Teams: teams}})
+	for _, loop := range loops {
+		b.Run(string(loop), func(b *testing.B) {
+			e := engine(b, Options{Variant: Variant{Gap: 1, Loop: loop}})
 			job, out := post.LabelJob{N: 8192, Difficulty: new([32]byte)}, make([]byte, 1024*post.LabelSize)
 			_, err := e.Labels(job, out[:post.LabelSize]) // compiles the kernel
 			require.NoError(b, err)

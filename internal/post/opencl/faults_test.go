@@ -119,7 +119,7 @@ func TestVariant_MeasuredOnce_WithTools(t *testing.T) {
 	require.True(t, ok)
 	require.Equal(t, first.driver.variant, v)
 
-	other := Variant{Gap: 2, Teams: !v.Teams}
+	other := Variant{Gap: 16, Loop: Plain, Grouped: true}
 	require.NoError(t, variants{path}.put(key, other))
 	second := engine(t, Options{Cache: path})
 	requireLabels(t, second, minCost)
@@ -147,7 +147,7 @@ func TestVariant_WrongOneIsNotChosen_WithTools(t *testing.T) {
 		return sound.setArgument(kernel, index, size, value)
 	}
 	requireLabels(t, e, minCost)
-	require.False(t, e.driver.variant.Teams)
+	require.NotEqual(t, Teams, e.driver.variant.Loop)
 }
 
 func TestVariant_FailedOnesDiscardNoOthers_WithTools(t *testing.T) {
@@ -157,15 +157,35 @@ func TestVariant_FailedOnesDiscardNoOthers_WithTools(t *testing.T) {
 	build, first := e.lib.build, newCall(post.LabelJob{N: minCost}, nil, e.labeler)
 	e.lib.build = func(program handle, count uint32, devices *handle, options string, notify, data uintptr) int32 {
 		switch options {
-		case Variant{Gap: 2}.options():
+		case Variant{Gap: 2, Loop: Plain}.options():
 			return build(program, count, devices, options, notify, data)
-		case Variant{Gap: 4}.options():
+		case Variant{Gap: 4, Loop: Plain}.options():
 			first.abandon() // as if it hung; a second time would panic
 		}
 		return -5
 	}
 	require.ErrorIs(t, e.driver.compute(first), ErrHung)
 	requireLabels(t, e, minCost)
-	require.Equal(t, Variant{Gap: 2}, e.driver.variant)
+	require.Equal(t, Variant{Gap: 2, Loop: Plain}, e.driver.variant)
 	require.NoFileExists(t, e.driver.variants.path, "the next process tries the one that hung")
+}
+
+// A driver that cuts an index to 32 bits computes the first 64 GiB correctly.
+func TestExamine_FindsWrongLabelsAbove32Bits_WithTools(t *testing.T) {
+	e := faulty(t)
+	found, err := e.examine(4)
+	require.NoError(t, err)
+	require.True(t, found.Exact && found.ExactAbove32Bits)
+	require.Positive(t, found.Speed)
+
+	sound := *e.lib
+	e.lib.setArgument = func(kernel handle, index uint32, size uintptr, value unsafe.Pointer) int32 {
+		if index == argFirstLabel {
+			value = unsafe.Pointer(new(*(*uint64)(value) % (1 << 32)))
+		}
+		return sound.setArgument(kernel, index, size, value)
+	}
+	found, err = e.examine(4)
+	require.ErrorIs(t, err, ErrWrongLabel)
+	require.Equal(t, Findings{Exact: true}, found)
 }

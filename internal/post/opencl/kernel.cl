@@ -1,11 +1,10 @@
 // Labels of PoST (spec 02 §2.2): scrypt with r = p = 1, of ChaCha with 8 rounds and the
 // original Keccak-512. A work item computes the first 16 bytes of one label.
 //
-// GAP, a power of two, trades memory for time: only every GAP-th of the n states of a
-// label is stored. The others are computed again when they are needed.
+// GAP trades memory for time: only every GAP-th of the n states of a label is stored. The
+// others are computed again when they are needed.
 //
-// With TEAMS, eight neighbouring work items move each state together, through local memory.
-// Without it, each work item moves its own states.
+// One of TEAMS, PLAIN and LOCKSTEP selects the loop that reads the states. See Loop in variant.go.
 //
 // Nothing here may be named like a built-in function, such as mix, round or step: some compilers refuse that.
 
@@ -165,6 +164,17 @@ void block_mix(uint4 *x)
 	chacha(x + 4);
 }
 
+// advance mixes into x the state that lies some steps after the stored state y.
+void advance(uint4 *x, uint4 *y, uint steps)
+{
+	for (; steps > 0; steps--)
+		block_mix(y);
+#pragma unroll
+	for (int i = 0; i < 8; i++)
+		x[i] ^= y[i];
+	block_mix(x);
+}
+
 #ifdef TEAMS
 
 // ROW is the distance between the states of two work items in local memory, in units of 16
@@ -187,7 +197,7 @@ void romix(uint4 *x, uint n, global uint4 *states, ulong place, ulong stride, lo
 		for (int member = 0; member < 8; member++)
 			column[member * place + k / GAP * stride] = rows[(team + member) * ROW + lane];
 		barrier(CLK_LOCAL_MEM_FENCE);
-		for (uint left = min((uint)GAP, n); left > 0; left--)
+		for (uint left = min((uint)GAP, n - k); left > 0; left--)
 			block_mix(x);
 	}
 
@@ -205,19 +215,14 @@ void romix(uint4 *x, uint n, global uint4 *states, ulong place, ulong stride, lo
 #pragma unroll
 		for (int i = 0; i < 8; i++)
 			y[i] = rows[item * ROW + i];
-		for (uint again = j % GAP; again > 0; again--)
-			block_mix(y);
-#pragma unroll
-		for (int i = 0; i < 8; i++)
-			x[i] ^= y[i];
-		block_mix(x);
+		advance(x, y, j % GAP);
 	}
 }
 
 #else
 
-// romix turns the first state of a label into the last.
-void romix(uint4 *x, uint n, global uint4 *states, ulong stride)
+// store_states computes the n states of a label from the first, and stores every GAP-th.
+void store_states(uint4 *x, uint n, global uint4 *states, ulong stride)
 {
 	for (uint k = 0; k < n; k++) {
 		if (k % GAP == 0) {
@@ -227,6 +232,35 @@ void romix(uint4 *x, uint n, global uint4 *states, ulong stride)
 		}
 		block_mix(x);
 	}
+}
+
+#endif
+
+#ifdef PLAIN
+
+// romix turns the first state of a label into the last. Work items that run in lockstep all
+// read in the same step, and then wait for the one that computes the most states again.
+void romix(uint4 *x, uint n, global uint4 *states, ulong stride)
+{
+	store_states(x, n, states, stride);
+	for (uint k = 0; k < n; k++) {
+		const uint j = x[4].x & (n - 1);
+		uint4 y[8];
+#pragma unroll
+		for (int i = 0; i < 8; i++)
+			y[i] = states[j / GAP * stride + i];
+		advance(x, y, j % GAP);
+	}
+}
+
+#endif
+
+#ifdef LOCKSTEP
+
+// romix turns the first state of a label into the last.
+void romix(uint4 *x, uint n, global uint4 *states, ulong stride)
+{
+	store_states(x, n, states, stride);
 
 	// Every pass of this loop mixes once, either to compute a state again or to go on with
 	// the label. So work items that run in lockstep do not wait for each other at every state.
@@ -260,10 +294,10 @@ void romix(uint4 *x, uint n, global uint4 *states, ulong stride)
 #endif
 
 // labels writes the labels from start on. Each of the four buffers has the stored states of
-// share work items, which are whole groups. In units of 16 bytes, place is the distance between
-// work items, and stride the one between states of a work item.
+// share work items, which are whole groups. It consists of blocks for span work items each. In
+// a block, the k-th states of all its work items lie side by side.
 kernel void labels(
-	uint n, ulong start, ulong4 commitment, uint share, ulong place, ulong stride, global uint4 *out,
+	uint n, ulong start, ulong4 commitment, uint share, uint span, global uint4 *out,
 	global uint4 *states0, global uint4 *states1, global uint4 *states2, global uint4 *states3
 #ifdef TEAMS
 	, local uint4 *rows, local uint *slots
@@ -273,12 +307,18 @@ kernel void labels(
 	const size_t item = get_global_id(0);
 	const ulong index = start + item;
 	global uint4 *states = item < share ? states0 : item < 2 * (size_t)share ? states1 : item < 3 * (size_t)share ? states2 : states3;
-	states += item % share * place;
+
+	// Distances are in units of 16 bytes, of which a state has 8.
+	const ulong scratch = (ulong)((n + GAP - 1) / GAP) * 8;
+	const ulong stride = (ulong)span * 8; // between two states of a work item
+	const uint block = item % share / span, member = item % share % span;
+	states += block * (span * scratch) + member * 8;
 
 	uint4 x[8];
 	derive(x, commitment, index, 1);
 	derive(x + 4, commitment, index, 2);
 #ifdef TEAMS
+	const ulong place = span == 1 ? scratch : 8; // between the states of two neighbours
 	romix(x, n, states, place, stride, rows, slots);
 #else
 	romix(x, n, states, stride);

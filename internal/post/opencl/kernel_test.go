@@ -20,14 +20,13 @@ var (
 	device = flag.String("device", "", "part of the name of the first device, which runs all variants like a GPU")
 )
 
-func eachVariant(t *testing.T, tool string, test func(*testing.T, Variant)) {
+// eachVariant runs a test for the variants of a kind of device. Those of a CPU are all that compile differently.
+func eachVariant(t *testing.T, tool string, kind Kind, test func(*testing.T, Variant)) {
 	if tool == "" {
 		t.Skip("make slice-kernels runs this test")
 	}
-	for gap := uint64(1); gap <= maxGap; gap *= 2 {
-		for _, v := range []Variant{{gap, false}, {gap, true}} {
-			t.Run(v.options(), func(t *testing.T) { test(t, v) })
-		}
+	for _, v := range (&Device{Kind: kind}).Variants() {
+		t.Run(v.String(), func(t *testing.T) { test(t, v) })
 	}
 }
 
@@ -41,7 +40,7 @@ func goString(start *byte) string {
 
 // The compiler of NVIDIA's driver needs no GPU.
 func TestKernel_CompilesForNVIDIA(t *testing.T) {
-	eachVariant(t, *nvidia, func(t *testing.T, v Variant) {
+	eachVariant(t, *nvidia, CPU, func(t *testing.T, v Variant) {
 		opened, err := openLibrary(*nvidia)
 		require.NoError(t, err)
 		var compile func(sources **byte, count uint32, sizes *uintptr, options string, log, ptx **byte) int32
@@ -58,7 +57,7 @@ func TestKernel_CompilesForNVIDIA(t *testing.T) {
 
 // AMD's drivers compile with clang. Their library of built-in functions is not linked here.
 func TestKernel_CompilesForAMD(t *testing.T) {
-	eachVariant(t, *clang, func(t *testing.T, v Variant) {
+	eachVariant(t, *clang, CPU, func(t *testing.T, v Variant) {
 		for _, target := range []string{"-mcpu=gfx803 -cl-std=CL1.2", "-mcpu=gfx1030 -cl-std=CL2.0"} {
 			args := "-target amdgcn-amd-amdhsa -nogpulib -O3 -Wall -Werror -S -o - kernel.cl " + target
 			out, err := exec.Command(*clang, strings.Fields(args+" "+v.options())...).CombinedOutput()
@@ -70,16 +69,16 @@ func TestKernel_CompilesForAMD(t *testing.T) {
 
 // GPUs have another layout of memory than CPUs, in four buffers. The indices cross 2^32.
 func TestKernel_RunsLikeOnAGPU(t *testing.T) {
-	eachVariant(t, *device, func(t *testing.T, v Variant) {
+	eachVariant(t, *device, GPU, func(t *testing.T, v Variant) {
 		e := engine(t, Options{Variant: v})
-		require.Contains(t, e.device.Name, *device)
+		require.Contains(t, e.device.String(), *device)
 		require.NoError(t, e.driver.open())
 		const group = 16
 		e.driver.local = group
-		if v.Teams {
+		if v.Loop == Teams {
 			require.NoError(t, e.driver.formTeams())
 		}
-		job := post.LabelJob{Commitment: [32]byte{1, 2, 31: 3}, N: 2 * maxGap, Start: 1<<32 - 20}
+		job := post.LabelJob{Commitment: [32]byte{1, 2, 31: 3}, N: 32, Start: 1<<32 - 20}
 		d := &e.device
 		d.Kind, d.ComputeUnits, d.MaxAlloc = GPU, 2, 2*group*e.driver.scratchBytes(job.N)
 		d.Memory = 5 * d.MaxAlloc

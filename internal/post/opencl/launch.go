@@ -80,10 +80,10 @@ const (
 	argFirstLabel
 	argCommitment
 	argShare
-	argPlace
-	argStep
+	argSpan
 	argResult
 	argFirstStates
+	argFirstLocalMemory = argFirstStates + maxBuffers
 )
 
 // setJobArguments sets the arguments that all launches of a call have in common.
@@ -101,19 +101,19 @@ func (d *driver) setJobArguments(job *post.LabelJob) error {
 	if err := argument(d, argShare, uint32(d.size.share)); err != nil {
 		return err
 	}
-	// place is the distance between the memory of two labels, and step between two states of one label, both in units
-	// of 16 bytes. On GPUs the same state of neighbours is side by side, so that they write it at once. A core computes
-	// one label after another, each in memory of its own.
-	place := uint64(8)
-	step := d.size.share * 8
-	if d.device.Kind == CPU {
-		place = d.scratch / 16
-		step = 8
+	return argument(d, argSpan, uint32(d.span()))
+}
+
+// span returns the number of work items whose states lie side by side, so that a GPU writes them at once.
+func (d *driver) span() uint64 {
+	switch {
+	case d.device.Kind == CPU:
+		return 1 // a core computes one label after another
+	case d.variant.Grouped:
+		return d.local
+	default:
+		return d.size.share
 	}
-	if err := argument(d, argPlace, place); err != nil {
-		return err
-	}
-	return argument(d, argStep, step)
 }
 
 // start enqueues a launch, and returns at once. first is the index of the first label of its call.

@@ -3,5 +3,5 @@
 //
 // A Pool shares the labels of a call among its devices. A device that fails is not used for
 // some time; the others compute its labels, or the cores if there are none. Devices returns them
-// one by one instead, for a GPU worker.
+// one by one instead, for a GPU worker or a measurement.
 package provider

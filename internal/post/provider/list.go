@@ -28,7 +28,9 @@ type Provider struct {
 	ComputeUnits int    `json:"compute_units"`
 	Memory       uint64 `json:"memory,omitempty"`
 	MaxAlloc     uint64 `json:"max_allocation,omitempty"`
-	device       *opencl.Device
+	// Driver is the version of the OpenCL driver.
+	Driver string `json:"driver,omitempty"`
+	device *opencl.Device
 }
 
 // List returns all providers, the cores last. If there are no OpenCL devices because a library
@@ -39,7 +41,7 @@ func List() ([]Provider, error) {
 	for _, d := range devices {
 		out = append(out, Provider{
 			ID: d.ID, Name: d.String(), GPU: d.Kind == opencl.GPU, ComputeUnits: int(d.ComputeUnits),
-			Memory: d.Memory, MaxAlloc: d.MaxAlloc, Integrated: d.Integrated, device: &d,
+			Memory: d.Memory, MaxAlloc: d.MaxAlloc, Integrated: d.Integrated, Driver: d.Driver, device: &d,
 		})
 	}
 	return append(out, Provider{ID: CPU, Name: "[CPU] smeshery", ComputeUnits: runtime.GOMAXPROCS(0)}), err
