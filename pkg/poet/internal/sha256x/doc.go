@@ -2,8 +2,8 @@
 // in which every message is the previous digest, two such chains in parallel for
 // verification, and short messages without copies.
 //
-// Where the processor has the SHA instructions the state, the message words and the
-// digest stay in registers from one hash to the next, so a chain runs at the latency of
-// the round instruction. Other processors use crypto/sha256, with the same results. The
-// choice is made when an Engine is created.
+// Where the processor has the SHA instructions of amd64 or arm64, the state, the message
+// words and the digest stay in registers from one hash to the next, so a chain runs at the
+// latency of the round instruction. Other processors use crypto/sha256, with the same
+// results. The choice is made when an Engine is created.
 package sha256x

@@ -2,12 +2,23 @@ package sha256x
 
 import (
 	"crypto/sha256"
+	"flag"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 )
+
+var requireNative = flag.Bool("native", false, "fail unless the SHA instructions are used; scripts/kernels sets it")
+
+// Without this test, an emulator that hides the instructions would let the others pass with crypto/sha256.
+func TestBest_UsesTheInstructions(t *testing.T) {
+	if !*requireNative {
+		t.Skip("make slice-kernels runs this test")
+	}
+	require.NotEqual(t, Portable(), Best())
+}
 
 func engines() map[string]Engine {
 	return map[string]Engine{"portable": Portable(), "best": Best()}
