@@ -53,7 +53,7 @@ func (s *session) load(ctx context.Context, src history.Rows) (*Report, error) {
 		l.begin, l.atxs, l.checkUnique, l.malicious, l.marriages,
 		l.activeSets, l.ballots, l.certificates, l.beacons,
 		l.blocks, l.transactions, l.accounts, l.rewards, l.layers,
-		l.buildIndexes, l.analyze, l.updateLists, l.finish,
+		l.buildIndexes, l.analyze, l.packATXs, l.updateLists, l.finish,
 	} {
 		if err := step(ctx); err != nil {
 			return nil, err
@@ -158,6 +158,16 @@ func (l *loader) vacuum(ctx context.Context, options string, progress Progress) 
 	}
 	progress.report("analyzing tables", int64(len(tables)), int64(len(tables)))
 	return nil
+}
+
+func (l *loader) packATXs(ctx context.Context) error {
+	l.progress.report("preparing the start", 0, 0)
+	return store.InTx(ctx, l, func(tx pgx.Tx) error {
+		if err := bulk.UseTx(ctx, tx, activationSchema); err != nil {
+			return err
+		}
+		return activation.PackChunksTx(ctx, tx)
+	})
 }
 
 func (l *loader) updateLists(ctx context.Context) error {

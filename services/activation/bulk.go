@@ -42,11 +42,15 @@ func StorePoetProofTx(ctx context.Context, tx pgx.Tx, proof *wire.PoetProofMessa
 	}})
 }
 
+// PackChunksTx prepares the next start after ATXs were stored in bulk. It needs the indexes of their tables, and the
+// search path of CopyATXsTx.
+func PackChunksTx(ctx context.Context, tx pgx.Tx) error { return db.PackChunks(ctx, tx) }
+
 // isHistory reports whether a table has the network's ATXs or what follows from them. PoET proofs aside, all others
 // are about this node's identities, above all what they signed.
 func isHistory(table string) bool {
 	switch table {
-	case "atxs", "atx_blobs", "atx_epochs", "merged_posts", "marriages", "malicious", "malfeasance_v2":
+	case "atxs", "atx_blobs", "atx_chunks", "atx_epochs", "merged_posts", "marriages", "malicious", "malfeasance_v2":
 		return true
 	}
 	return false

@@ -2,6 +2,7 @@ package activation
 
 import (
 	"context"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -40,7 +41,8 @@ func BeginRestoreTx(
 			return nil, err
 		}
 	}
-	isKept := func(table string) bool { return !isHistory(table) && table != "poet_proofs" && table != "preserved" }
+	alsoArchived := []string{"poet_proofs", "unclaimed_poets", "preserved"}
+	isKept := func(table string) bool { return !isHistory(table) && !slices.Contains(alsoArchived, table) }
 	if err := Schema().ArchiveTx(ctx, tx, archive, isKept); err != nil {
 		return nil, err
 	}
@@ -74,6 +76,9 @@ func (r *Restore) Finish(ctx context.Context) (*checkpoint.Preserved, error) {
 		}
 	}
 	if err := db.DeleteRepeatedTx(ctx, r.tx, repeated); err != nil {
+		return nil, err
+	}
+	if err := db.PackChunks(ctx, r.tx); err != nil {
 		return nil, err
 	}
 	return r.preserve(ctx)

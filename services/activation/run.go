@@ -38,6 +38,7 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	group.Go(func() error { return s.outbox.Run(background) })
 	group.Go(func() error { return s.holder.Run(background) })
 	group.Spawn(func() { s.prune(background) })
+	group.Spawn(func() { s.pack(background) })
 	if err := s.scheduler.Start(ctx); err != nil {
 		return fmt.Errorf("activation: %w", err)
 	}

@@ -30,6 +30,11 @@ func ATXsByID(ctx context.Context, q store.Querier, ids []wire.ATXID) ([]ATX, er
 	return store.Query[ATX](ctx, q, statement("atxs_by_id"), ids).All()
 }
 
+// WithATX returns those identities that have signed a stored ATX, in any order.
+func WithATX(ctx context.Context, q store.Querier, nodes []wire.NodeID) ([]wire.NodeID, error) {
+	return store.Query[wire.NodeID](ctx, q, statement("with_atx"), nodes).All()
+}
+
 // Malicious is an identity with a malfeasance proof.
 type Malicious struct {
 	Seq  int64

@@ -40,12 +40,16 @@ func ATXsAfter(ctx context.Context, q store.Querier, seq int64, limit int) (out 
 // not empty, and is valid only during the call.
 func EpochATXs(ctx context.Context, q store.Querier, publish wire.EpochID, after int64, yield func([]Indexed)) error {
 	var batch []Indexed
-	err := indexed(ctx, q, func(row *Indexed) {
+	add := func(row *Indexed) {
 		if batch = append(batch, *row); len(batch) == indexedBatch {
 			yield(batch)
 			batch = batch[:0]
 		}
-	}, statement("epoch_atxs"), int64(publish), after)
+	}
+	after, err := readChunks(ctx, q, publish, after, add)
+	if err == nil {
+		err = indexed(ctx, q, add, statement("epoch_atxs"), int64(publish), after)
+	}
 	if err != nil {
 		return fmt.Errorf("read atxs of epoch %d: %w", publish, err)
 	}
@@ -55,7 +59,7 @@ func EpochATXs(ctx context.Context, q store.Querier, publish wire.EpochID, after
 	return nil
 }
 
-// indexed decodes the rows itself: a start reads ten million, and Scan takes several times as long.
+// indexed decodes the rows itself: without chunks a start reads ten million, and Scan takes several times as long.
 func indexed(ctx context.Context, q store.Querier, yield func(*Indexed), sql string, args ...any) error {
 	rows, err := q.Query(ctx, sql, append([]any{pgx.QueryResultFormats{pgx.BinaryFormatCode}}, args...)...)
 	if err != nil {

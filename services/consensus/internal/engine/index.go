@@ -13,8 +13,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// epochsAtOnce is the number of epochs that a start needs. Postgres takes longer for a row than the index does, so
-// each has a connection of its own.
+// epochsAtOnce is the number of epochs that a start needs. Each has a connection and a core of its own.
 const epochsAtOnce = 2
 
 // Index is the part of activation's tables that consensus has in memory: all malicious identities,
@@ -54,6 +53,12 @@ type unobserved struct{}
 func (unobserved) onATX(wire.EpochID, *atxcache.Entry) {}
 func (unobserved) onMalicious(wire.NodeID)             {}
 
+// unguarded is the guard of an index without an engine. Its one user loads epochs side by side, which share no memory.
+type unguarded struct{}
+
+func (unguarded) Lock()   {}
+func (unguarded) Unlock() {}
+
 // NewIndex returns an empty index. The seed prevents that peers choose colliding keys.
 func NewIndex(ctx context.Context, tables db.Activation, seed uint64, costs *Costs) (*Index, error) {
 	// The ATXs up to here are read with their epochs.
@@ -62,7 +67,7 @@ func NewIndex(ctx context.Context, tables db.Activation, seed uint64, costs *Cos
 		return nil, err
 	}
 	return &Index{
-		Cache: atxcache.New(seed), db: tables, costs: costs, guard: new(sync.Mutex), observer: unobserved{},
+		Cache: atxcache.New(seed), db: tables, costs: costs, guard: unguarded{}, observer: unobserved{},
 		loading: make(chan struct{}, 1), atxsRead: end,
 	}, nil
 }
@@ -106,6 +111,9 @@ func (x *Index) load(ctx context.Context, last wire.EpochID) error {
 		var group actor.Group
 		to := min(last, from+epochsAtOnce-1)
 		for target := from; target <= to; target++ {
+			x.open(target)
+		}
+		for target := from; target <= to; target++ {
 			group.Go(func() error { return x.loadEpoch(ctx, target, &x.loaded[target%epochsAtOnce]) })
 		}
 		if err := group.Wait(); err != nil {
@@ -116,16 +124,19 @@ func (x *Index) load(ctx context.Context, last wire.EpochID) error {
 	return nil
 }
 
-// loadEpoch reads the ATXs of a target epoch after the position loaded, which it advances. It opens the epoch before it
-// reads it: so each row arrives here, or by the feed, or by both.
-func (x *Index) loadEpoch(ctx context.Context, target wire.EpochID, loaded *int64) error {
-	defer x.costs.startTimer(workLoadATXs)()
+// open makes an epoch accept ATXs, before it is read: so each row arrives by loadEpoch, or by the feed, or by both.
+func (x *Index) open(target wire.EpochID) {
 	x.guard.Lock()
+	defer x.guard.Unlock()
 	if x.Epoch(target) == nil && uint32(target) >= x.first.Load() {
 		x.Open(target)
-		*loaded = 0
+		x.loaded[target%epochsAtOnce] = 0
 	}
-	x.guard.Unlock()
+}
+
+// loadEpoch reads the ATXs of a target epoch after the position loaded, which it advances.
+func (x *Index) loadEpoch(ctx context.Context, target wire.EpochID, loaded *int64) error {
+	defer x.costs.startTimer(workLoadATXs)()
 	if target == 0 { // an ATX targets the epoch after its publication, so none targets epoch 0
 		return nil
 	}

@@ -25,6 +25,12 @@ FROM activation.atxs
 WHERE (publish_epoch, seq) > ($1::bigint, $2::bigint) AND publish_epoch BETWEEN $1::bigint AND $1::bigint
 ORDER BY atxs.publish_epoch, seq
 
+-- name: epoch_chunks
+SELECT after_seq, packed
+FROM activation.atx_chunks
+WHERE publish_epoch = $1::bigint AND last_seq > $2::bigint
+ORDER BY after_seq
+
 -- name: epoch_ids
 -- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
 -- For the same reason, the end of the epoch is no condition of the scan.
@@ -166,3 +172,8 @@ WHERE ref = ANY ($1::bytea[])
 
 -- name: pruned
 SELECT EXISTS (SELECT FROM activation.atx_epochs WHERE publish_epoch >= $1::bigint AND pruned_seq > 0)
+
+-- name: with_atx
+SELECT n.node_id
+FROM unnest($1::bytea[]) AS n (node_id)
+WHERE EXISTS (SELECT FROM activation.atxs_of(n.node_id))
