@@ -80,6 +80,8 @@ var faults = []fault{
 	{"Another client takes all connections of Postgres", withServers, takeConnections,
 		"DatabaseConnectionsExhausted", "connections in use", "terminate other clients", ""},
 	{"NATS is killed", withServers, killNATS, "NATSDown", "NATS", "Start a NATS server", ""},
+	{"NATS has the accounts of another release", withServers, outdateAccounts,
+		"NATSDeniesAccess", "Permissions Violation", "Generate `accounts.conf` again", "NATSDown"},
 	{"A table of consensus refuses new rows", withServers, breakTable("consensus.attempts"),
 		"LayerWorkFailing", "sabotage", "Correct what the error names", "DutyFailed"},
 	{"A table of activation refuses new rows", withServers, breakTable("activation.challenges"),

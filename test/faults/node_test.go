@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -101,6 +102,19 @@ func stopPostgres(s *site) (repair func()) {
 func killNATS(s *site) (repair func()) {
 	s.nats.Stop()
 	return s.nats.Start
+}
+
+// outdateAccounts restarts NATS without the permissions for the subjects of state.
+func outdateAccounts(s *site) (repair func()) {
+	restartWith := func(config []byte) {
+		s.nats.Stop()
+		require.NoError(s, os.WriteFile(s.nats.File, config, 0o600))
+		s.nats.Start()
+	}
+	present, err := os.ReadFile(s.nats.File)
+	require.NoError(s, err)
+	restartWith(bytes.ReplaceAll(present, []byte(`"state.`), []byte(`"ledger.`)))
+	return func() { restartWith(present) }
 }
 
 // takeConnections is another client of Postgres, which leaves no connection free.

@@ -2,8 +2,27 @@ package problems
 
 import "time"
 
+// deniedWindow is longer than the pause between the retries of any service.
+const deniedWindow = 2 * time.Minute
+
 var busProblems = []*Problem{
 	NATSDown,
+	{
+		Name: "NATSDeniesAccess", Severity: Critical, Window: deniedWindow,
+		// A single denial may be the reply to a request with a forged reply subject.
+		Check: rises(metric("*_bus_denied_total"), 2, deniedWindow),
+		CanCause: []string{
+			"CallsFailing", "OutboxOld", "LayerWorkFailing", "SyncFailing", "WorkFailing", "NetworkSilent",
+			"ServiceStarting",
+		},
+		Logs:    []string{"nats error"},
+		Summary: "NATS denies {service} a subject that it needs",
+		Meaning: "The accounts of the NATS server are those of another release. The services then cannot call each " +
+			"other, and the identities may earn nothing.",
+		Diagnosis: "Logs for `nats error`, with the subject; the log of the NATS server.",
+		Resolution: "Generate `accounts.conf` again with `smeshery config generate nats-accounts`, and restart the " +
+			"NATS servers. With the chart's own server, delete its pod.",
+	},
 	{
 		Name: "QueueDropping", Severity: Warning, Window: 5 * time.Minute,
 		Check:   rises(metric("*_bus_queue_dropped_total").by("subject"), 0, 5*time.Minute),

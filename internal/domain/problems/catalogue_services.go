@@ -14,7 +14,7 @@ var servicesProblems = []*Problem{
 	{
 		Name: "ProcessUnable", For: 10 * time.Second, Severity: Critical,
 		Check:    exceeds(metric("process_unable").by("component", "cause"), 0),
-		CanCause: []string{"NoLeaseHeld", "GossipUnavailable", "PoetStopped", "LeaseFlapping", "QueueOld"},
+		CanCause: []string{"NoLeaseHeld", "GossipUnavailable", "PoetStopped", "LeaseRenewalFailing", "QueueOld"},
 		Logs:     []string{"service cannot work"},
 		Summary:  "A process cannot work: {subject}",
 		Meaning: "`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. " +

@@ -176,6 +176,9 @@ func (c *Conn) options(cfg Config) []nats.Option {
 			if sub != nil {
 				subject = sub.Subject
 			}
+			if errors.Is(err, nats.ErrPermissionViolation) {
+				c.metrics.denied.Inc()
+			}
 			c.log.Warn("nats error", telemetry.KeySubject, subject, telemetry.KeyErr, err)
 		}),
 		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) {

@@ -15,6 +15,7 @@ type metrics struct {
 	served  *prometheus.CounterVec
 	seconds *prometheus.HistogramVec
 	panics  *prometheus.CounterVec
+	denied  prometheus.Counter
 
 	length, bytes, oldest, dropped, rejected *prometheus.Desc
 }
@@ -36,7 +37,10 @@ func newMetrics(service string, c *Conn) *metrics {
 			Help:    "Time from receiving a request to its reply, including the queue.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9),
 		}, []string{"subject"}),
-		panics:   counter("panics_total", "Handlers that panicked.", "subject"),
+		panics: counter("panics_total", "Handlers that panicked.", "subject"),
+		denied: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "denied_total", Help: "Publications and subscriptions that the NATS server did not permit.",
+		}),
 		length:   desc("queue_length", "Messages in the queue."),
 		bytes:    desc("queue_bytes", "Size of the messages in the queue."),
 		oldest:   desc("queue_oldest_seconds", "Age of the oldest message in the queue."),
@@ -64,6 +68,7 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	m.served.Describe(ch)
 	m.seconds.Describe(ch)
 	m.panics.Describe(ch)
+	m.denied.Describe(ch)
 	for _, d := range []*prometheus.Desc{m.length, m.bytes, m.oldest, m.dropped, m.rejected} {
 		ch <- d
 	}
@@ -75,6 +80,7 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 	m.served.Collect(ch)
 	m.seconds.Collect(ch)
 	m.panics.Collect(ch)
+	m.denied.Collect(ch)
 	for subject, st := range m.queues() {
 		put := func(d *prometheus.Desc, t prometheus.ValueType, v float64) {
 			ch <- prometheus.MustNewConstMetric(d, t, v, subject)
