@@ -4,6 +4,8 @@ import (
 	"context"
 	"net"
 	"slices"
+
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // services are the API services that a listener may serve.
@@ -70,6 +72,10 @@ func (c *checker) limits() {
 	if n := s.ServeBandwidth; n != 0 && n < minServeBandwidth {
 		c.add("smeshery.serve-bandwidth", "%d bytes per second, expected %d or more, or 0 for no limit", n,
 			minServeBandwidth)
+	}
+	if n := c.Smeshery.PoET.MaxMembers; n == 0 || n > wire.MaxActiveSet {
+		c.add("smeshery.poet-max-members", "%d, expected 1 to %d, which is the most that nodes accept", n,
+			wire.MaxActiveSet)
 	}
 	if n := c.Smeshery.PoET.Registrations; n < 0 {
 		c.add("smeshery.poet-registrations", "%d, expected 1 or more, or 0 for no limit", n)

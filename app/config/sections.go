@@ -346,6 +346,7 @@ type Smeshery struct {
 	Disks                    []string `mapstructure:"disks"`
 	settings.Storage         `mapstructure:",squash"`
 	PostDistinctFrom         uint32 `mapstructure:"post-distinct-from"`
+	StrictFrom               uint32 `mapstructure:"strict-from"`
 	settings.RemoteWork      `mapstructure:",squash"`
 	Targets                  []string      `mapstructure:"targets"`
 	Name                     string        `mapstructure:"name"`

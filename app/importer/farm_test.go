@@ -209,7 +209,7 @@ func TestFarm_LosesNoEpoch_Integration(t *testing.T) {
 	f.id = i.Key.NodeID()
 	require.NoError(t, server.Register(poet.Registration{
 		NodeID: f.id, Challenge: poet.Node(i.Records.Progress.Registrations[0].Challenge),
-	}))
+	}, poet.Credentials{}))
 	f.clock.Set(killed)
 	packed, err := i.Pack(&importer.OldSettings{Network: &f.params, Schedules: cfg.Schedules()})
 	require.NoError(t, err)

@@ -50,7 +50,8 @@ func (n *Network) prepareRestart(o *Options) error {
 	if len(o.Accounts)+len(o.Vaults) > 0 {
 		return errors.New("a restarted network has the accounts and vaults of its checkpoint, and no others")
 	}
-	if o.GoSpacemesh && n.cfg.Smeshery.PostDistinctFrom > 0 {
+	hasOwnRules := n.cfg.Smeshery.PostDistinctFrom > 0 || n.cfg.Smeshery.StrictFrom > 0
+	if o.GoSpacemesh && hasOwnRules {
 		return errors.New("--allow-go-spacemesh: the old network rejects weak proofs, and its members keep that rule")
 	}
 	if info, err := os.Stat(o.Checkpoint); err != nil {
@@ -59,19 +60,9 @@ func (n *Network) prepareRestart(o *Options) error {
 		return fmt.Errorf("--from-checkpoint: %s is a directory, expected a checkpoint or a state.sql", o.Checkpoint)
 	}
 	genesis := &n.cfg.Genesis
-	beside := filepath.Dir(o.Checkpoint)
 	if genesis.Time.IsZero() {
-		saved, err := node.ReadGenesis(beside)
-		if errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("the genesis time of the network is unknown; %s", describeNetwork)
-		} else if err != nil {
+		if err := n.readGenesis(filepath.Dir(o.Checkpoint)); err != nil {
 			return err
-		}
-		genesis.Time = saved.Time
-		genesis.ExtraData = saved.ExtraData
-		genesis.Accounts = make(map[string]uint64)
-		for _, a := range saved.Accounts {
-			genesis.Accounts[a.Address] = a.Balance
 		}
 	}
 	now := o.Now()
@@ -90,6 +81,24 @@ func (n *Network) prepareRestart(o *Options) error {
 	n.cfg.Recovery.Layer = 0
 	n.cfg.Smeshing.Opts.NumUnits = n.cfg.Post.MinNumUnits
 	deriveGrace(n.cfg)
+	return nil
+}
+
+// readGenesis takes the genesis from the data directory of an old node.
+func (n *Network) readGenesis(dir string) error {
+	saved, err := node.ReadGenesis(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("the genesis time of the network is unknown; %s", describeNetwork)
+	} else if err != nil {
+		return err
+	}
+	genesis := &n.cfg.Genesis
+	genesis.Time = saved.Time
+	genesis.ExtraData = saved.ExtraData
+	genesis.Accounts = make(map[string]uint64)
+	for _, a := range saved.Accounts {
+		genesis.Accounts[a.Address] = a.Balance
+	}
 	return nil
 }
 
@@ -126,8 +135,7 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	n.cfg.Recovery.URI = download.Checksum(hash.Sum(nil)).Pin(n.services.CheckpointURL)
 	n.cfg.Recovery.Layer = uint32(n.Params.FirstLayer(publish + 1))
 	if !o.GoSpacemesh { // members validate old ATXs again that the checkpoint lacks, and those must stay valid
-		n.cfg.Smeshery.PostDistinctFrom = min(cmp.Or(o.Config.Smeshery.PostDistinctFrom, math.MaxUint32),
-			uint32(publish))
+		n.cfg.Smeshery.StrictFrom = min(cmp.Or(o.Config.Smeshery.StrictFrom, math.MaxUint32), uint32(publish))
 	}
 	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must keep " +
 		"its data directory: without that ATX, any further one would allow others to cancel it.")

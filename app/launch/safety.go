@@ -1,6 +1,8 @@
 package launch
 
 import (
+	"fmt"
+
 	"github.com/dustin/go-humanize"
 
 	"github.com/smeshery/smeshery/app/config"
@@ -12,24 +14,53 @@ import (
 // minPublicBytes is the least data of an identity in a public network. Each identity costs every node disk and memory.
 const minPublicBytes = 1 << 30
 
-// harden sets what a network needs beyond the rules of its preset (ADR 0077).
+const scryptNPath = "smeshing.smeshing-opts.smeshing-opts-scrypt.n"
+
+// harden sets what a network needs beyond the rules of its preset (ADR 0077, ADR 0102).
 func (n *Network) harden(o *Options) {
 	c := n.cfg
 	if !c.IsSet("post.post-k3") || o.Checkpoint != "" { // the file of an old node has the old value
 		c.Post.K3 = c.Post.K2
 	}
-	c.Smeshery.PostDistinctFrom = 1 // the first epoch whose ATXs can vote; a restart has a later one
 	if o.GoSpacemesh {
 		c.Smeshery.PostDistinctFrom = 0
-		n.notef("go-spacemesh can join, so a PoST proof may repeat one label. With mainnet's parameters, a cheater " +
-			"then gets the full weight and rewards with a thousandth of the data. Nodes of Smeshery can only report " +
-			"that. go-spacemesh also ignores the signatures of beacons and the hash of a checkpoint. " +
-			"See docs/security.md.")
+		c.Smeshery.StrictFrom = 0
+		n.notef(costOfGoSpacemesh)
+		return
 	}
+	if o.Checkpoint == "" { // a restart gets a later epoch, once its calendar is known
+		c.Smeshery.StrictFrom = 1 // the first epoch whose ATXs can vote
+	}
+}
+
+const costOfGoSpacemesh = `go-spacemesh can join, so the network has no strict rules. One participant can then:
+  - get the full weight with a thousandth of the data, by repeating one label in its PoST proof
+  - get ten times the weight, with a private PoET that runs for ten epochs
+  - take half of the rewards with a twentieth of the weight, by drawing eight times and choosing its slots
+  - empty each layer with less than a hundredth of the weight, by claiming a false state
+  - give a false beacon to nodes of go-spacemesh, and leave them without a committee for hare
+Nodes of Smeshery can only report that. go-spacemesh also ignores the signatures of beacons and the hash of a
+checkpoint. See docs/security.md.`
+
+// checkGoSpacemesh refuses labels that go-spacemesh would verify wrongly. It checks proofs of malfeasance with the
+// scrypt N of mainnet, so with any other N it accepts each honest ATX as a proof against its identity.
+func (n *Network) checkGoSpacemesh(o *Options) error {
+	expected := network.Mainnet().Post.ScryptN
+	if !o.GoSpacemesh || o.Test || n.Params.Post.ScryptN == expected {
+		return nil
+	}
+	return config.Problems{{
+		Path: scryptNPath,
+		Text: fmt.Sprintf("%d, with which anybody can make go-spacemesh cancel each identity; expected %d for "+
+			"--allow-go-spacemesh, or --test if the network's coins have no value", n.Params.Post.ScryptN, expected),
+	}}
 }
 
 // checkStrength refuses weak PoST parameters if strangers can join, and if they can still be chosen.
 func (n *Network) checkStrength(o *Options) error {
+	if err := n.checkGoSpacemesh(o); err != nil {
+		return err
+	}
 	weak := weaknesses(&n.Params.Post)
 	mustBeStrong := n.services.public && !o.Test && o.Checkpoint == ""
 	switch {
@@ -53,7 +84,7 @@ func weaknesses(p *network.PostParams) config.Problems {
 			"expected at least %s (--unit-size, --min-units)", humanize.IBytes(size), humanize.IBytes(minPublicBytes))
 	}
 	if p.ScryptN < mainnet.ScryptN {
-		c.add("smeshing.smeshing-opts.smeshing-opts-scrypt.n", "%d, so labels are cheap to compute for each proof "+
+		c.add(scryptNPath, "%d, so labels are cheap to compute for each proof "+
 			"instead of storing them; expected at least %d", p.ScryptN, mainnet.ScryptN)
 	}
 	share := min(float64(p.LabelsPerUnit)/float64(mainnet.LabelsPerUnit), 1)

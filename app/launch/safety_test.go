@@ -39,3 +39,11 @@ func TestCreate_ForGoSpacemeshStatesTheCost(t *testing.T) {
 	require.NotContains(t, string(n.public), `"smeshery"`)
 	require.Contains(t, strings.Join(n.Notes, "\n"), "a thousandth of the data")
 }
+
+func TestCreate_ForGoSpacemeshRefusesOtherLabels(t *testing.T) {
+	o := options(t, `{"smeshing":{"smeshing-opts":{"smeshing-opts-scrypt":{"n":16384}}}}`)
+	o.GoSpacemesh = true
+	require.ErrorContains(t, refusal(t, o), "cancel each identity")
+	o.Test = true
+	create(t, o)
+}

@@ -14,9 +14,11 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	readactivation "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 	"github.com/smeshery/smeshery/services/bootstrap"
@@ -52,6 +54,9 @@ func live() []module {
 			build: func(cfg Config, w wiring) (service, error) {
 				return poet.New(cfg.poet(), poet.Deps{
 					DB: w.db, Log: w.log, Registry: w.registry, Now: cfg.Now, Paused: cfg.poetPaused(&connected),
+					WithATX: func(ctx context.Context, keys []wire.NodeID) ([]wire.NodeID, error) {
+						return readactivation.WithATX(ctx, w.db, keys)
+					},
 				})
 			}},
 		{name: contract.ActivationService, schema: activation.Schema(), stage: 2,

@@ -184,7 +184,7 @@ func (p *Plan) launch(ctx context.Context, name string, o Options) error {
 	options := launch.Options{
 		Name: cmp.Or(cfg.Preset, "testnet"), Config: cfg, Start: launch.When{Delay: genesisDelay}, Now: time.Now,
 		Checkpoint: o.Checkpoint, TrustPost: true, // no node of the old network joins
-		GoSpacemesh: p.GoSpacemesh != "",
+		GoSpacemesh: p.GoSpacemesh != "", Test: true,
 		Services: launch.Services{
 			Bootnodes:    []string{net.JoinHostPort(launch.DefaultHost, path.Base(first.Listen))},
 			PoETs:        []launch.PoET{{Name: launch.MainPoET, URL: "http://" + p.PoET}},

@@ -126,8 +126,14 @@ func (r *Rules) weighV1(a *wire.ActivationTxV1, s Reader, row *Row) error {
 	return r.weigh(row, []poet.PostUnits{{Leaves: proof.Leaves, Units: row.EffectiveUnits}})
 }
 
-// weigh sets units, ticks and weight of a row (spec 04 §10.17–18).
+// weigh sets units, ticks and weight of a row (spec 04 §10.17–18, spec 10 §3).
 func (r *Rules) weigh(row *Row, posts []poet.PostUnits) error {
+	if r.Params.Strict.InEpoch(row.PublishEpoch) {
+		maxLeaves := r.Params.Strict.MaxTicks * r.Params.TickSize
+		for i := range posts {
+			posts[i].Leaves = min(posts[i].Leaves, maxLeaves)
+		}
+	}
 	total, err := poet.WeightOf(posts, r.Params.TickSize)
 	if err != nil {
 		return broken(RuleWeight, "%v", err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -21,6 +22,7 @@ type Params struct {
 	// K2 and DistinctFrom come from network.PostParams.
 	K2           uint32
 	DistinctFrom wire.EpochID
+	Strict       strict.Rules
 }
 
 // ParamsOf returns the parameters of a network.
@@ -35,7 +37,14 @@ func ParamsOf(n *network.Params) Params {
 		Versions:       n.ATXVersions,
 		K2:             n.Post.K2,
 		DistinctFrom:   n.Post.DistinctFrom,
+		Strict:         strict.Of(n),
 	}
+}
+
+// requiresDistinctLabels reports whether the ATXs of a publish epoch must not have weak PoST proofs (spec 10 §3).
+func (p *Params) requiresDistinctLabels(publish wire.EpochID) bool {
+	hasOwnRule := p.DistinctFrom > 0 && publish >= p.DistinctFrom
+	return hasOwnRule || p.Strict.InEpoch(publish)
 }
 
 // Versions lists the first publish epoch of each ATX version, ascending by epoch.

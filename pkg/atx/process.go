@@ -59,9 +59,7 @@ func (r *Rules) wellFormed(m *Message, current wire.EpochID, proofs Proofs) erro
 		return nil
 	}
 	m.weak = r.Params.hasWeakPost(m)
-	from := r.Params.DistinctFrom
-	ruleApplies := from > 0 && m.PublishEpoch() >= from
-	if m.weak && ruleApplies {
+	if m.weak && r.Params.requiresDistinctLabels(m.PublishEpoch()) {
 		return broken(RuleWeakPost, "its indices repeat, or are beyond its data")
 	}
 	var err error

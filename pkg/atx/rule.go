@@ -27,7 +27,7 @@ const (
 	RuleWeight            Rule = "weight_overflow"
 	RuleNoCommitment      Rule = "no_commitment" // identity has no commitment
 	RulePreviousGolden    Rule = "previous_golden"
-	RuleWeakPost          Rule = "weak_post" // only from Params.DistinctFrom on
+	RuleWeakPost          Rule = "weak_post" // spec 10 §3
 )
 
 // Rules of version 1 (spec 04 §9).

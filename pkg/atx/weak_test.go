@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -53,5 +54,31 @@ func TestProcess_MarksWeakPostsWithoutTheRule(t *testing.T) {
 		out := w.gossip(t, signV1(a))
 		require.Equal(t, validation.Accept, out.Action, out.Err)
 		require.Equal(t, weak, out.Effects.Weak)
+	}
+}
+
+func TestProcess_StrictRulesLimitTicksAndWeakPosts(t *testing.T) {
+	const maxTicks, longRound = 7, 70
+	for from, applies := range map[wire.EpochID]bool{0: false, 5: true, 6: false} {
+		process := func(secondIndex uint64) Outcome {
+			w := hostileWorld(Version1)
+			w.Params.K2 = 2
+			w.Params.Strict = strict.Rules{From: from, MaxTicks: maxTicks}
+			a := initialV1(func(a *wire.ActivationTxV1) {
+				a.NIPost.Post.Indices = post.PackIndices([]uint64{7, secondIndex}, post.IndexBits(100))
+			})
+			w.state.poets[a.NIPost.PostMetadata.PoetRef()] = PoetProof{
+				Statement: a.NIPostChallengeV1.Hash(), Leaves: longRound * w.Params.TickSize,
+			}
+			return w.gossip(t, signV1(a))
+		}
+		require.Equal(t, applies, RuleOf(process(7).Err) == RuleWeakPost)
+		ticks := uint64(longRound)
+		if applies {
+			ticks = maxTicks
+		}
+		row := process(8).Effects.Row
+		require.Equal(t, ticks, row.Ticks)
+		require.Equal(t, ticks*uint64(row.EffectiveUnits), row.Weight)
 	}
 }

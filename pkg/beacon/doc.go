@@ -2,7 +2,7 @@
 // (spec 05 §12–§18): identities propose values with their VRF, vote on them in rounds,
 // and break ties with a weak coin. The protocol in epoch e computes the beacon of epoch
 // e+1. Beacons may also come from ballots of other identities and from bootstrap
-// updates.
+// updates. strict.go has what the strict rules add (spec 10 §9).
 //
 // Protocol is the state machine. Its states are Idle, Proposing, FirstVoting, Voting
 // and Tossing; the last two alternate until the last round. Its inputs are Tick (the

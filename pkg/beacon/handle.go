@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -77,6 +78,9 @@ func (p *Protocol) handleProposal(now time.Time, raw []byte) Outcome {
 	if !p.verifier.VerifyVRF(m.NodeID, proposalInput(nonce, m.EpochID), m.VRFSignature) {
 		return ignored(RuleBadProof)
 	}
+	if s.isStrict() && !vrf.IsCanonical(m.VRFSignature) {
+		return ignored(RuleBadProof)
+	}
 	if _, repeated := s.proposed[m.NodeID]; repeated {
 		return ignored(RuleRepeated)
 	}
@@ -102,6 +106,9 @@ func (p *Protocol) handleFirstVote(now time.Time, raw []byte) Outcome {
 	}
 	if !p.verifier.VerifyFirstVote(m.SmesherID, m.SignedBytes(), m.Signature) {
 		return ignored(RuleBadSignature)
+	}
+	if p.params.Strict.InEpoch(m.EpochID) && repeatsProposal(&m) {
+		return ignored(RuleRepeatedProposal)
 	}
 	s, v, out := p.voter(m.EpochID, m.SmesherID, 0)
 	if v == nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -36,6 +37,7 @@ type Params struct {
 	Clock            layerclock.Clock
 	LayersPerEpoch   uint32
 	EffectiveGenesis wire.LayerID
+	Strict           strict.Rules
 }
 
 // ParamsOf returns the beacon's parameters of a network. After a checkpoint recovery,
@@ -49,6 +51,7 @@ func ParamsOf(n *network.Params, effectiveGenesis wire.LayerID) Params {
 		VotesLimit: int(b.VotesLimit), WeightUnits: int(b.SyncWeightUnits),
 		Clock:          n.Clock(),
 		LayersPerEpoch: n.LayersPerEpoch, EffectiveGenesis: effectiveGenesis,
+		Strict: strict.Of(n),
 	}
 }
 

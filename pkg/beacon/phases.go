@@ -121,6 +121,9 @@ func (p *Protocol) becomeFirstVoting(now time.Time) {
 		ValidProposals:            listed(p.running.valid),
 		PotentiallyValidProposals: listed(p.running.potential),
 	}
+	if p.running.isStrict() { // two identities may have proposed the same value, and a vote must not repeat it
+		body.PotentiallyValidProposals = slices.DeleteFunc(body.PotentiallyValidProposals, p.running.valid.has)
+	}
 	raw := codec.MustEncode(&body)
 	for _, local := range p.running.locals {
 		p.sign(SignFirstVote, local.id, raw)

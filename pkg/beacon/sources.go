@@ -63,6 +63,9 @@ type BallotReport struct {
 	Beacon wire.Beacon
 	Proofs uint32    // number of eligibility proofs
 	Per    fixed.Num // weight of one eligibility, from EligibilityWeight
+	// Quorum is the weight that the beacon needs under the strict rules, in place of a number of eligibilities (spec 10
+	// §9). It is 0 without them.
+	Quorum uint64
 }
 
 // EligibilityWeight returns the weight of one eligibility: the ATX's weight divided by
@@ -73,7 +76,11 @@ func EligibilityWeight(atxWeight uint64, eligibilities uint32) fixed.Num {
 }
 
 // ballotTally collects the reports for an epoch; sides are in order of arrival.
-type ballotTally struct{ sides []*ballotSide }
+type ballotTally struct {
+	sides    []*ballotSide
+	byBeacon map[wire.Beacon]*ballotSide
+	weight   fixed.Num
+}
 
 type ballotSide struct {
 	beacon  wire.Beacon
@@ -83,27 +90,36 @@ type ballotSide struct {
 }
 
 func (t *ballotTally) add(r BallotReport) {
-	var side *ballotSide
-	for _, s := range t.sides {
-		if s.beacon == r.Beacon {
-			side = s
-		}
-	}
+	side := t.byBeacon[r.Beacon]
 	if side == nil {
 		side = &ballotSide{beacon: r.Beacon, ballots: map[wire.BallotID]struct{}{}}
 		t.sides = append(t.sides, side)
+		t.byBeacon[r.Beacon] = side
 	}
 	if _, known := side.ballots[r.Ballot]; known {
 		return
 	}
 	var c fixed.Calc
-	weight := c.Add(side.weight, c.Mul(r.Per, fixed.Int(int64(r.Proofs))))
+	added := c.Mul(r.Per, fixed.Int(int64(r.Proofs)))
+	weight := c.Add(side.weight, added)
 	if c.Err() != nil {
 		return // more than the weight of any network
 	}
 	side.ballots[r.Ballot] = struct{}{}
 	side.weight = weight
 	side.units += int(r.Proofs)
+	t.weight = t.weight.Add(added)
+}
+
+// decide returns the beacon to adopt after a report, if there is one.
+func (t *ballotTally) decide(r BallotReport, enough int) (beacon wire.Beacon, ok bool) {
+	if r.Quorum == 0 {
+		return t.choose(enough)
+	}
+	side := t.byBeacon[r.Beacon]
+	hasQuorum := !side.weight.Less(fixed.FromUint64(r.Quorum))
+	hasMajority := side.weight.Greater(t.weight.Sub(side.weight))
+	return r.Beacon, hasQuorum && hasMajority
 }
 
 // choose returns the beacon of the majority, else the one with the most weight, and of
@@ -141,12 +157,12 @@ func (p *Protocol) ReportBallot(epoch wire.EpochID, r BallotReport) (Effects, er
 	}
 	t := p.ballots[epoch]
 	if t == nil {
-		t = &ballotTally{}
+		t = &ballotTally{byBeacon: make(map[wire.Beacon]*ballotSide)}
 		p.ballots[epoch] = t
 	}
 	t.add(r)
 	var err error
-	if beacon, ok := t.choose(p.params.WeightUnits); ok {
+	if beacon, ok := t.decide(r, p.params.WeightUnits); ok {
 		err = p.setBeacon(epoch, beacon)
 	}
 	return p.flush(), err

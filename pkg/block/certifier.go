@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -24,6 +25,7 @@ type CertifierParams struct {
 	LayerBuffer uint32
 	// LayersToKeep is the number of layers for which messages are kept.
 	LayersToKeep uint32
+	Strict       strict.Rules
 }
 
 // Validator checks what needs keys, weights and beacons.
@@ -135,7 +137,7 @@ func (c *Certifier) OnMessage(raw []byte, current wire.LayerID, rows Rows) (vali
 		return validation.Ignore, nil, err
 	}
 	l = c.layer(m.LayerID)
-	if m.EligibilityCnt > 0 && l.messages[m.SmesherID] < maxPerSmesher { // others would only fill the certificate
+	if c.counts(l, &m) {
 		l.messages[m.SmesherID]++
 		b := l.block(m.BlockID)
 		b.messages = append(b.messages, m)
@@ -146,6 +148,20 @@ func (c *Certifier) OnMessage(raw []byte, current wire.LayerID, rows Rows) (vali
 		return validation.Ignore, save, err
 	}
 	return validation.Accept, save, nil
+}
+
+// counts reports whether a valid message is collected. Others would only fill the certificate, or under the strict
+// rules count an identity's seats twice (spec 10 §10).
+func (c *Certifier) counts(l *collected, m *wire.CertifyMessage) bool {
+	if m.EligibilityCnt == 0 || l.messages[m.SmesherID] >= maxPerSmesher {
+		return false
+	}
+	b := l.blocks[m.BlockID]
+	if b == nil || !c.params.Strict.InLayer(m.LayerID) {
+		return true
+	}
+	hasSameSender := func(other wire.CertifyMessage) bool { return other.SmesherID == m.SmesherID }
+	return !slices.ContainsFunc(b.messages, hasSameSender)
 }
 
 // inTime reports whether a message for the layer is accepted now.
@@ -196,7 +212,7 @@ func (c *Certifier) Unsaved(save *Save) {
 // §11.5). With RuleInvalidCertificate there is no Save; the other results are the same as for
 // OnMessage.
 func (c *Certifier) OnCertificate(layer wire.LayerID, certificate *wire.Certificate, rows Rows) (*Save, error) {
-	ok, err := c.valid(certificate)
+	ok, err := c.valid(layer, certificate)
 	if err != nil {
 		return nil, err
 	}
@@ -208,11 +224,15 @@ func (c *Certifier) OnCertificate(layer wire.LayerID, certificate *wire.Certific
 
 // valid compares the sum of the counts of valid messages with the threshold. The sum
 // has 16 bits and wraps. Layer, block and identities of the messages are not compared,
-// as in go-spacemesh.
-func (c *Certifier) valid(certificate *wire.Certificate) (bool, error) {
+// as in go-spacemesh, unless the strict rules apply.
+func (c *Certifier) valid(layer wire.LayerID, certificate *wire.Certificate) (bool, error) {
+	messages := certificate.Signatures
+	if c.params.Strict.InLayer(layer) {
+		messages = firstOfEachSmesher(Pertinent(certificate, layer))
+	}
 	var sum uint16
-	for i := range certificate.Signatures {
-		m := &certificate.Signatures[i]
+	for i := range messages {
+		m := &messages[i]
 		if !c.validator.Signed(m) {
 			continue
 		}
@@ -225,6 +245,16 @@ func (c *Certifier) valid(certificate *wire.Certificate) (bool, error) {
 		}
 	}
 	return int(sum) >= c.params.Threshold, nil
+}
+
+// firstOfEachSmesher removes the later messages of each identity.
+func firstOfEachSmesher(messages []wire.CertifyMessage) []wire.CertifyMessage {
+	seen := make(map[wire.NodeID]bool, len(messages))
+	return slices.DeleteFunc(messages, func(m wire.CertifyMessage) bool {
+		repeated := seen[m.SmesherID]
+		seen[m.SmesherID] = true
+		return repeated
+	})
 }
 
 // save sets the validity of the other rows of the layer: an output without certificate
@@ -241,7 +271,7 @@ func (c *Certifier) save(layer wire.LayerID, certificate wire.Certificate, rows 
 		}
 		var ok bool
 		if row.Certificate != nil {
-			if ok, err = c.valid(row.Certificate); err != nil {
+			if ok, err = c.valid(layer, row.Certificate); err != nil {
 				return nil, err
 			}
 		}

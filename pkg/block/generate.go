@@ -1,10 +1,12 @@
 package block
 
 import (
+	"math/big"
 	"math/bits"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/mempool"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -29,6 +31,8 @@ type Params struct {
 	GasLimit uint64
 	// Threshold is the percentage of eligibility proofs that must agree on a mesh hash.
 	Threshold int
+	// Under the Strict rules, it is a percentage of the weight (spec 10 §10).
+	Strict strict.Rules
 }
 
 // Txs returns a stored transaction; false if it or its header is missing.
@@ -68,7 +72,12 @@ func Generate(params Params, layer wire.LayerID, candidates []Candidate, prev wi
 	if err != nil {
 		return nil, err
 	}
-	if hash, ok := majority(candidates, params.Threshold); ok {
+	vote := countProofs
+	if params.Strict.InLayer(layer) {
+		vote = weighProofs
+		plan.TickHeight = 0 // so every ballot counts for the block
+	}
+	if hash, ok := majority(candidates, params.Threshold, vote); ok {
 		if hash != prev {
 			return nil, refuse(RuleMeshHash, "proposals have %s, this node has %s", hash, prev)
 		}
@@ -82,6 +91,7 @@ func Generate(params Params, layer wire.LayerID, candidates []Candidate, prev wi
 		limit = 0
 	}
 	plan.Txs = mempool.BlockTxs(txs, seed(candidates), limit)
+	plan.Txs = plan.Txs[:min(len(plan.Txs), wire.MaxProposalTxs)] // a block with more cannot be encoded
 	return plan, nil
 }
 
@@ -137,29 +147,51 @@ func gcd(a, b uint64) uint64 {
 	return max(a, 1)
 }
 
-// majority returns the mesh hash on which enough proofs agree. The zero hash, of
-// proposers without one, never wins.
-func majority(candidates []Candidate, threshold int) (wire.Hash32, bool) {
-	total := 0
-	count := make(map[wire.Hash32]int)
+// countProofs is the vote of a proposal on the mesh hash (spec 06 §10.2).
+func countProofs(c *Candidate) *big.Int { return big.NewInt(int64(c.Proofs)) }
+
+// weightFractionBits keeps the vote of a small identity from being rounded to zero.
+const weightFractionBits = 32
+
+// weighProofs is that vote under the strict rules: the proposal's part of the weight of its ATX (spec 10 §10).
+func weighProofs(c *Candidate) *big.Int {
+	vote := new(big.Int).SetUint64(c.Weight)
+	vote.Mul(vote, big.NewInt(int64(c.Proofs)))
+	vote.Lsh(vote, weightFractionBits)
+	return vote.Quo(vote, big.NewInt(int64(c.Slots)))
+}
+
+// majority returns the mesh hash that has at least threshold percent of the votes. The zero hash, of proposers without
+// one, never wins.
+func majority(candidates []Candidate, threshold int, vote func(*Candidate) *big.Int) (best wire.Hash32, found bool) {
+	total := new(big.Int)
+	votes := make(map[wire.Hash32]*big.Int)
 	for i := range candidates {
-		total += candidates[i].Proofs
-		count[candidates[i].MeshHash] += candidates[i].Proofs
+		c := &candidates[i]
+		sum := vote(c)
+		total.Add(total, sum)
+		if earlier := votes[c.MeshHash]; earlier != nil {
+			sum.Add(sum, earlier)
+		}
+		votes[c.MeshHash] = sum
 	}
-	var best wire.Hash32
-	found := false
+	// With a threshold above 50 percent, only one hash can win; otherwise the first with the most votes wins.
 	for i := range candidates {
 		hash := candidates[i].MeshHash
-		if hash == (wire.Hash32{}) || count[hash]*100 < threshold*total {
+		if wire.IsZero(hash) {
 			continue
 		}
-		// With a threshold above 50 percent, only one can win; otherwise the highest count wins.
-		if !found || count[hash] > count[best] {
+		if !found || votes[hash].Cmp(votes[best]) > 0 {
 			best = hash
 			found = true
 		}
 	}
-	return best, found
+	if !found {
+		return best, false
+	}
+	reached := new(big.Int).Mul(votes[best], big.NewInt(100))
+	required := total.Mul(total, big.NewInt(int64(threshold)))
+	return best, reached.Cmp(required) >= 0
 }
 
 func collect(candidates []Candidate, lookup Txs) ([]mempool.BlockTx, error) {

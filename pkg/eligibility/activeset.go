@@ -38,6 +38,11 @@ func BuildActiveSet(h History, epoch wire.EpochID) (*ActiveSet, error) {
 	if members.Len() == 0 {
 		return nil, ErrEmptyActiveSet
 	}
+	return weigh(h, epoch, members)
+}
+
+// weigh returns the active set with these members. The error is ErrEvicted.
+func weigh(h History, epoch wire.EpochID, members *atxcache.Set) (*ActiveSet, error) {
 	var atxs atxcache.View
 	var surplus uint64
 	h.ReadATXs(epoch, func(e *atxcache.Epoch) {
@@ -170,6 +175,9 @@ func (u *Union) join(h History, epoch wire.EpochID, hashes []wire.Hash32, option
 		switch set, err := h.ActiveSet(epoch, hash); {
 		case err == nil:
 			u.members.Union(set)
+			u.joined[hash] = true
+		case errors.Is(err, ErrForeignSet):
+			// Any identity can name such a set. It adds no member, and must not keep all from having a committee.
 			u.joined[hash] = true
 		case errors.As(err, new(*MissingATXError)):
 			missing = cmp.Or(missing, err)

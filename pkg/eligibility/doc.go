@@ -1,6 +1,6 @@
 // Package eligibility is the hare eligibility oracle: how many committee seats an
 // identity has in a layer and round, and whether a claimed count is valid (spec 05 §2).
-// Hare and block certification share it.
+// Hare and block certification share it. strict.go has what the strict rules add (spec 10 §7).
 //
 // Invariants:
 //   - A count is the first point where the distribution exceeds the VRF fraction. The

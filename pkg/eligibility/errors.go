@@ -17,6 +17,8 @@ var (
 	ErrEmptyActiveSet  = errors.New("empty active set")
 	ErrNoBeacon        = errors.New("epoch has no beacon")
 	ErrEvicted         = errors.New("the ATXs of the epoch are no longer in memory")
+	// ErrForeignSet is returned by a History for a set whose ATXs are for another epoch.
+	ErrForeignSet = errors.New("the set belongs to another epoch")
 	// ErrNotFound is returned by a History for missing objects.
 	ErrNotFound = errors.New("not found")
 )

@@ -27,7 +27,7 @@ type History interface {
 	// FirstBallots returns the declarations of every identity's ballot in its lowest
 	// layer of the epoch, if that ballot has epoch data. Repeats may be omitted.
 	FirstBallots(wire.EpochID) ([]Declaration, error)
-	// ActiveSet returns a stored active set.
+	// ActiveSet returns a stored active set. It may fail with ErrForeignSet.
 	ActiveSet(wire.EpochID, wire.Hash32) (*atxcache.Set, error)
 	// Beacon returns the epoch's beacon.
 	Beacon(wire.EpochID) (wire.Beacon, error)

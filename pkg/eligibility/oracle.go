@@ -86,14 +86,18 @@ func (o *Oracle) Loses(s Seat) bool {
 	return err == nil && count == 0
 }
 
-// Validate reports whether the proof wins exactly the claimed number of seats. The errors are those
-// of Count.
+// Validate reports whether the proof wins exactly the claimed number of seats, or under the strict rules a number that
+// is within their tolerance. The errors are those of Count.
 func (o *Oracle) Validate(s Seat, claimed uint16) (bool, error) {
 	l, ok, err := o.prepare(s)
 	if err != nil || !ok {
 		return false, err
 	}
-	return o.tables.Valid(l, Fraction(s.Proof), claimed)
+	exact, err := o.tables.Valid(l, Fraction(s.Proof), claimed)
+	if exact || err != nil || !o.params.Strict.InLayer(s.Layer) {
+		return exact, err
+	}
+	return o.isTolerated(s, claimed)
 }
 
 // prepare implements spec 05 §2.4. ok is false if the proof is invalid.
@@ -118,6 +122,9 @@ func (o *Oracle) prepare(s Seat) (Lottery, bool, error) {
 		return Lottery{}, false, wrap("beacon", err)
 	}
 	if !o.verify(s.Node, Message(beacon, s.Round, s.Layer), s.Proof) {
+		return Lottery{}, false, nil
+	}
+	if o.params.Strict.InLayer(s.Layer) && !vrf.IsCanonical(s.Proof) {
 		return Lottery{}, false, nil
 	}
 	l, err := NewLottery(s.Committee, member.Weight, set.Total)
@@ -153,7 +160,7 @@ func (o *Oracle) position(epoch wire.EpochID) int {
 	return slices.IndexFunc(o.cache, func(s *ActiveSet) bool { return s.Epoch == epoch })
 }
 
-// Store caches a result of BuildActiveSet, unless its epoch has one. So a caller can compute a
+// Store caches a result of Params.ActiveSet, unless its epoch has one. So a caller can compute a
 // set while another goroutine uses the oracle.
 func (o *Oracle) Store(set *ActiveSet) {
 	if o.Has(set.Epoch) {
@@ -176,7 +183,7 @@ func (o *Oracle) at(layer wire.LayerID) (*ActiveSet, error) {
 		o.cache = append(slices.Delete(o.cache, i, i+1), hit)
 		return hit, nil
 	}
-	set, err := BuildActiveSet(o.history, epoch)
+	set, err := o.params.ActiveSet(o.history, epoch)
 	if err != nil {
 		return nil, fmt.Errorf("active set of epoch %d: %w", epoch, err)
 	}

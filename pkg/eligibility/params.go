@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/smeshery/smeshery/pkg/layerclock"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -15,6 +17,9 @@ type Params struct {
 	Confidence uint32
 	// EffectiveGenesis is the last layer that has no consensus.
 	EffectiveGenesis wire.LayerID
+	Strict           strict.Rules
+	// Clock is needed only for the strict rules.
+	Clock layerclock.Clock
 }
 
 // ErrConfidence means that Confidence is not less than LayersPerEpoch.

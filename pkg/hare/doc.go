@@ -1,5 +1,6 @@
 // Package hare implements the agreement on the proposals of one layer: hare3 and hare4
-// (spec 05 §3–§11). Both versions are one implementation with a parameter.
+// (spec 05 §3–§11). Both versions are one implementation with a parameter. strict.go and
+// selection.go have what the strict rules add (spec 10 §8).
 //
 // The package has two parts:
 //   - Protocol is the state machine of one layer. Its inputs are messages and round

@@ -76,7 +76,7 @@ func (p *Protocol) propose(iter uint8) []wire.ProposalID {
 			return list
 		}
 	}
-	return p.proposals(4).sorted()
+	return p.proposals(4).list()
 }
 
 // commit returns the reference to commit to, or nil.
@@ -99,8 +99,8 @@ func (p *Protocol) commit(iter uint8) *wire.Hash32 {
 		list := c.entry.list
 		ref := c.reference()
 		_, valid := p.valid[ref]
-		acceptable := valid && c.grade == 2 && s3.covers(list) &&
-			(s5.within(list) || slices.Contains(before, ref))
+		isComplete := s5.within(list) || s3.overflows(list)
+		acceptable := valid && c.grade == 2 && s3.covers(list) && (isComplete || slices.Contains(before, ref))
 		lockAllows := p.locked == nil || *p.locked == ref
 		if acceptable && lockAllows {
 			return &ref

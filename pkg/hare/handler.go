@@ -83,6 +83,11 @@ func (h *Hare) verify(in incoming) Step {
 		}
 		return refuse(broken(InvalidSignature, "sender %v", in.message.Sender))
 	}
+	if h.params.Strict.InLayer(in.message.Body.Layer) {
+		if err := checkStrictForm(&in.message.Body); err != nil {
+			return refuse(err)
+		}
+	}
 	return h.admit(in, meta.MsgHash)
 }
 

@@ -90,6 +90,7 @@ func (h *Hare) StartLayer(in LayerStart) []Effect {
 		marked:     make(map[wire.NodeID]struct{}),
 		protocol:   NewProtocol(h.params.CommitteeFor(in.Layer), h.params.IterationsLimit),
 	}
+	s.protocol.strict = h.params.Strict.InLayer(in.Layer)
 	h.sessions = slices.Insert(h.sessions, at, s)
 	effects := []Effect{AddLayer{in.Layer}}
 	return append(effects, h.prepare(s)...)

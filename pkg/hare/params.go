@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -19,7 +20,8 @@ type Params struct {
 	EffectiveGenesis wire.LayerID
 	LayerDuration    time.Duration
 	// Zdist is the number of layers for which tortoise waits for hare.
-	Zdist uint32
+	Zdist  uint32
+	Strict strict.Rules
 }
 
 // ErrParams means that the parameters are invalid.
@@ -46,6 +48,14 @@ func (p Params) disableLayer() wire.LayerID {
 		return ^wire.LayerID(0)
 	}
 	return p.DisableLayer
+}
+
+// maxProposals returns the length of the longest list that a first message can carry.
+func (p Params) maxProposals() int {
+	if p.Hare4 {
+		return wire.MaxCompactResponse
+	}
+	return wire.MaxHareProposals
 }
 
 // Runs reports whether this version handles the layer (spec 05 §6.1).

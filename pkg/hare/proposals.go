@@ -23,6 +23,8 @@ type StoredProposal struct {
 	Flagged bool
 	// Beacon is the beacon in the reference ballot.
 	Beacon wire.Beacon
+	// Slots is the number of slots in the reference ballot, and the proposal uses Proofs of them.
+	Slots, Proofs uint32
 	// FirstProof is the first eligibility proof; nil without any.
 	FirstProof *wire.VrfSignature
 }

@@ -17,6 +17,8 @@ type Protocol struct {
 	at         wire.IterRound
 	threshold  uint16
 	iterations uint8
+	// strict: the strict rules apply (spec 10 §8).
+	strict bool
 
 	initial []wire.ProposalID
 	coin    *wire.VrfSignature
@@ -68,7 +70,7 @@ type entry struct {
 	sender        wire.NodeID
 	hash          wire.Hash32
 	signature     wire.EdSignature
-	proof         wire.VrfSignature
+	proof         wire.VrfSignature // propose: what selects the leader
 	count         uint16
 	grade         uint8
 	malicious     bool
@@ -112,7 +114,7 @@ func (p *Protocol) Receive(in Input) (gossip bool, proof *wire.HareProof) {
 	default:
 		proof = p.equivocation(&log.entries[i], in)
 	}
-	p.draw(key.Round, &body.Eligibility.Proof)
+	p.draw(key.Round, &body.Eligibility)
 	return true, proof
 }
 
@@ -147,7 +149,6 @@ func (p *Protocol) newEntry(in Input) entry {
 		sender:    m.Sender,
 		hash:      in.Hash,
 		signature: m.Signature,
-		proof:     m.Body.Eligibility.Proof,
 		count:     m.Body.Eligibility.Count,
 		grade:     in.Grade,
 		malicious: in.Malicious,
@@ -161,6 +162,7 @@ func (p *Protocol) newEntry(in Input) entry {
 		e.ids = p.known.intern(value.Proposals)
 	case wire.Propose:
 		e.list = value.Proposals
+		e.proof = p.ticket(&m.Body.Eligibility)
 	default:
 		if value.Reference != nil {
 			e.reference = *value.Reference
@@ -198,11 +200,12 @@ func (e *entry) summary(layer wire.LayerID, key wire.IterRound) wire.HareProofMs
 }
 
 // draw keeps the smallest proof of a preround message for the coin.
-func (p *Protocol) draw(round wire.HareRound, proof *wire.VrfSignature) {
+func (p *Protocol) draw(round wire.HareRound, seats *wire.HareEligibility) {
 	if round != wire.Preround {
 		return
 	}
-	if p.coin == nil || vrf.Compare(*proof, *p.coin) < 0 {
-		p.coin = new(*proof)
+	ticket := p.ticket(seats)
+	if p.coin == nil || vrf.Compare(ticket, *p.coin) < 0 {
+		p.coin = &ticket
 	}
 }

@@ -73,8 +73,8 @@ func TestServe_RejectsTooLongList(t *testing.T) {
 	require.Equal(t, hare.FetchFull, rule(t, h.Signed(local)))
 }
 
-// A list with more proposals than a message may have is not sent.
-func TestHare_DoesNotSendTooLargeSet(t *testing.T) {
+// With more proposals than a message may have, the preround has as many as fit.
+func TestHare_SendsAsManyProposalsAsFit(t *testing.T) {
 	h, o, effects := openSession(t, false, wire.NodeID{7})
 	o.seats[wire.NodeID{7}] = 3
 	for n := range wire.MaxHareProposals {
@@ -85,7 +85,8 @@ func TestHare_DoesNotSendTooLargeSet(t *testing.T) {
 	}
 	prove := effects[1].(hare.Prove)
 	require.Empty(t, h.Proofs(openLayer, prove.At, []hare.Proof{{Node: wire.NodeID{7}}}))
-	require.Empty(t, h.Tick(genesisTime.Add(time.Second)))
+	sign := h.Tick(genesisTime.Add(time.Second))[0].(hare.Sign)
+	require.Len(t, sign.Messages[0].Body.Value.Proposals, wire.MaxHareProposals)
 }
 
 // The number of cached messages of senders without proven seats is limited.

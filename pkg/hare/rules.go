@@ -11,7 +11,7 @@ type Rule string
 const (
 	// Decoding: the bytes are not a hare message.
 	Decoding Rule = "decoding_error"
-	// Form: a reference in a round without references, or a missing one.
+	// Form: a reference in a round without references, or a missing one. The strict rules add more.
 	Form Rule = "validation"
 	// RoundRange: the round's number is above notify's.
 	RoundRange Rule = "round_out_of_range"

@@ -1,8 +1,10 @@
 package hare
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -12,6 +14,9 @@ type Selection struct {
 	// index for the epoch.
 	LocalHeights []uint64
 	Candidates   []Candidate
+	// Hare sets Strict and Limit. Limit is the largest number of proposals to select; 0 is any.
+	Strict bool
+	Limit  int
 }
 
 // Candidate is a stored proposal of the layer.
@@ -26,10 +31,17 @@ type Candidate struct {
 	// set.
 	Indexed    bool
 	BaseHeight uint64
+	// Weight is the proposal's part of the weight of its ATX.
+	Weight float64
+	Claim  strict.Claim
 }
 
-// SelectProposals returns the proposals that a session supports, ascending (spec 05
-// §7).
+// maxInflated is the number of proposals with an inflated claim that a session supports. Each identity can make one in
+// each layer, so the limit leaves room in hare's lists for the others.
+const maxInflated = 256
+
+// SelectProposals returns the proposals that a session supports, ascending (spec 05 §7, spec 10 §8). If there are too
+// many, it selects those with the most weight.
 func SelectProposals(beacon wire.Beacon, s Selection) []wire.ProposalID {
 	if len(s.LocalHeights) == 0 {
 		return nil
@@ -39,16 +51,45 @@ func SelectProposals(beacon wire.Beacon, s Selection) []wire.ProposalID {
 	for _, c := range s.Candidates {
 		perATX[c.ATX]++
 	}
-	out := make([]wire.ProposalID, 0, len(s.Candidates))
+	supported := make([]Candidate, 0, len(s.Candidates))
 	for _, c := range s.Candidates {
 		switch {
 		case c.Malicious || perATX[c.ATX] > 1:
 		case !c.Indexed:
 			return nil
-		case c.BaseHeight < minHeight && c.Beacon == beacon:
+		case c.Beacon == beacon && s.admits(&c, minHeight):
+			supported = append(supported, c)
+		}
+	}
+	out := heaviest(supported, cmp.Or(s.Limit, len(supported)))
+	slices.SortFunc(out, wire.Compare20[wire.ProposalID])
+	return out
+}
+
+// admits applies the rule in which the strict selection differs. It ignores heights, which one long PoET round can
+// raise for a part of the network.
+func (s *Selection) admits(c *Candidate, minHeight uint64) bool {
+	if !s.Strict {
+		return c.BaseHeight < minHeight
+	}
+	return c.Weight > 0 && c.Claim.CountsAtOnce()
+}
+
+// heaviest returns at most limit proposals, of which at most maxInflated are inflated. It reorders the candidates.
+func heaviest(candidates []Candidate, limit int) []wire.ProposalID {
+	slices.SortFunc(candidates, func(a, b Candidate) int {
+		return cmp.Or(cmp.Compare(b.Weight, a.Weight), wire.Compare20(a.ID, b.ID))
+	})
+	out := make([]wire.ProposalID, 0, len(candidates))
+	inflated := 0
+	for _, c := range candidates {
+		if c.Claim == strict.Inflated {
+			inflated++
+		}
+		isSurplus := c.Claim == strict.Inflated && inflated > maxInflated
+		if !isSurplus && len(out) < limit {
 			out = append(out, c.ID)
 		}
 	}
-	slices.SortFunc(out, wire.Compare20[wire.ProposalID])
 	return out
 }

@@ -121,7 +121,10 @@ func (h *Hare) execute(s *session) []Effect {
 	unproven := s.proving != nil
 	mayBeEligible := unproven || len(s.seats) > 0
 	if at == (wire.IterRound{}) && mayBeEligible {
-		s.protocol.SetInitial(SelectProposals(s.beacon, h.node.Selection(s.layer, s.identities)))
+		selection := h.node.Selection(s.layer, s.identities)
+		selection.Strict = s.protocol.strict
+		selection.Limit = h.params.maxProposals()
+		s.protocol.SetInitial(SelectProposals(s.beacon, selection))
 	}
 	out := s.protocol.Execute()
 	effects := h.sign(s, s.seats, out)

@@ -1,6 +1,7 @@
 package hare
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -31,12 +32,12 @@ func (p *Protocol) count(target wire.IterRound, grade uint8, add func(*entry)) {
 	worst := uint8(bestEligibility)
 	for i := range log.entries {
 		e := &log.entries[i]
-		if !e.malicious && Grade(e.received, target) >= grade {
+		if !e.malicious && p.timeliness(e.received, target) >= grade {
 			worst = min(worst, e.grade)
 		}
 	}
 	for i := range log.entries {
-		if e := &log.entries[i]; e.grade >= worst && Grade(e.received, target) >= grade {
+		if e := &log.entries[i]; e.grade >= worst && p.timeliness(e.received, target) >= grade {
 			add(e)
 		}
 	}
@@ -50,7 +51,7 @@ func (p *Protocol) proposals(grade uint8) idSet {
 			tally[id].add(e)
 		}
 	})
-	set := idSet{known: &p.known, member: make([]bool, len(tally))}
+	set := idSet{known: &p.known, member: make([]bool, len(tally)), support: tally}
 	for id, v := range tally {
 		set.member[id] = p.carries(v)
 	}
@@ -117,6 +118,22 @@ func (x *index) intern(list []wire.ProposalID) []uint32 {
 type idSet struct {
 	known  *index
 	member []bool
+	// support has the seats that have listed each known proposal.
+	support []votes
+}
+
+// list returns the proposals in ascending order. Of more than a message can have, it returns those with the most
+// seats, and of equal ones those with the lowest IDs (spec 10 §11).
+func (s idSet) list() []wire.ProposalID {
+	out := s.sorted()
+	if len(out) <= wire.MaxHareProposals {
+		return out
+	}
+	seats := func(id wire.ProposalID) uint16 { return s.support[s.known.number[id]].total }
+	slices.SortStableFunc(out, func(a, b wire.ProposalID) int { return cmp.Compare(seats(b), seats(a)) })
+	out = out[:wire.MaxHareProposals]
+	slices.SortFunc(out, wire.Compare20[wire.ProposalID])
+	return out
 }
 
 func (s idSet) sorted() []wire.ProposalID {
@@ -154,4 +171,9 @@ func (s idSet) within(list []wire.ProposalID) bool {
 		}
 	}
 	return true
+}
+
+// overflows reports whether a list is as full as a message allows, and the set has even more proposals.
+func (s idSet) overflows(list []wire.ProposalID) bool {
+	return len(list) == wire.MaxHareProposals && len(s.sorted()) > wire.MaxHareProposals
 }

@@ -43,6 +43,9 @@ type Params struct {
 	// uses the active set of the epoch before.
 	EligibilityConfidence uint32
 
+	// StrictFrom is the first epoch of the strict rules (spec 10); 0 is never, as in go-spacemesh.
+	StrictFrom wire.EpochID
+
 	// Restored is the layer at which this node resumed from a checkpoint; 0 if it has
 	// the whole history.
 	Restored wire.LayerID

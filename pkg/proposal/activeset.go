@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"time"
@@ -63,6 +64,8 @@ type ActiveSetInput struct {
 	// FirstBlock is the set of the epoch's first applied block (spec 06 §5.3), or nil
 	// if it may not be used yet or there is none.
 	FirstBlock *atxcache.Set
+	// Strict: the strict rules apply, under which the good ATXs are weighed and not counted (spec 10 §6).
+	Strict bool
 }
 
 // defaultGoodPercent is used if a network configures none.
@@ -86,6 +89,11 @@ func ChooseActiveSet(in ActiveSetInput) (*ActiveSet, error) {
 	return nil, fmt.Errorf("%w: too few good ATXs and no applied block yet", ErrNoActiveSet)
 }
 
+// HonestActiveSet returns the set of all ATXs whose identities are not malicious. The error is ErrNoActiveSet.
+func HonestActiveSet(in ActiveSetInput) (*ActiveSet, error) {
+	return usable(describe(in.Candidates, in.honest()))
+}
+
 // WholeActiveSet returns the set of all ATXs. The error is ErrNoActiveSet.
 func WholeActiveSet(atxs atxcache.View) (*ActiveSet, error) {
 	var set atxcache.Set
@@ -103,14 +111,18 @@ func (in *ActiveSetInput) good() *atxcache.Set {
 			set.Add(number)
 		}
 	}
-	percent := in.GoodPercent
-	if percent == 0 {
-		percent = defaultGoodPercent
-	}
-	if set.Len()*100/in.Candidates.Len() <= percent {
+	if !in.isEnough(&set) {
 		return nil
 	}
 	return &set
+}
+
+// isEnough reports whether the good ATXs may stand for the epoch.
+func (in *ActiveSetInput) isEnough(good *atxcache.Set) bool {
+	if in.Strict {
+		return in.hasMostWeight(good)
+	}
+	return good.Len()*100/in.Candidates.Len() > cmp.Or(in.GoodPercent, defaultGoodPercent)
 }
 
 // describe hashes a set without having all its IDs in memory.

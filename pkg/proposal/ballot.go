@@ -55,24 +55,33 @@ func (j *Validator) Ballot(w World, b *wire.Ballot) (Stored, error) {
 	if w.BallotKnown(id) {
 		return Stored{Known: true}, broke(RuleKnown, validation.Ignore, "ballot %s", id)
 	}
-	setWeight, err := j.integrity(w, b)
-	if err != nil {
-		return Stored{}, err
-	}
-	if err := w.Obtain(b); err != nil {
-		return Stored{}, missing(err)
-	}
-	if err := w.DecodeVotes(b); err != nil {
-		return Stored{}, served(RuleUndecodableVotes, "%v", err)
-	}
-	if err := CheckVotes(b.Layer, &b.Votes, j.Params.Hdist, j.Params.MaxExceptions); err != nil {
-		return Stored{}, err
-	}
 	valid := &Valid{ID: id, Hash: hash, Ballot: b}
-	if err := j.eligibility(w, valid, setWeight); err != nil {
+	if err := j.validate(w, valid); err != nil {
 		return Stored{}, err
 	}
 	return w.StoreBallot(valid)
+}
+
+// validate implements steps 2 to 6 of spec 06 §7.3. It sets the ballot's ATX, beacon and slots.
+func (j *Validator) validate(w World, v *Valid) error {
+	b := v.Ballot
+	if err := j.checkStrictForm(b); err != nil {
+		return err
+	}
+	setWeight, err := j.integrity(w, b)
+	if err != nil {
+		return err
+	}
+	if err := w.Obtain(b); err != nil {
+		return missing(err)
+	}
+	if err := w.DecodeVotes(b); err != nil {
+		return served(RuleUndecodableVotes, "%v", err)
+	}
+	if err := CheckVotes(b.Layer, &b.Votes, j.Params.Hdist, j.Params.MaxExceptions); err != nil {
+		return err
+	}
+	return j.eligibility(w, v, setWeight)
 }
 
 // missing returns the rule for an error in fetching dependencies.
@@ -106,7 +115,7 @@ func (j *Validator) integrity(w World, b *wire.Ballot) (uint64, error) {
 		return 0, nil
 	}
 	weight, err := w.ActiveSetWeight(b)
-	if err != nil {
+	if err != nil && !j.toleratesSet(b, err) {
 		return 0, missing(err)
 	}
 	return weight, nil
@@ -166,6 +175,10 @@ func (j *Validator) slots(w World, v *Valid, epoch wire.EpochID, setWeight uint6
 	if _, current := w.Layers(); epoch != current.Epoch(lpe) {
 		return nil
 	}
+	// The verdict below depends on when a ballot arrives, so the strict rules weigh false slots instead (spec 10 §5).
+	if j.Params.Strict.InEpoch(epoch) {
+		return nil
+	}
 	minWeight := network.MinWeight(j.Params.MinWeights, epoch)
 	expected, err := Slots(v.ATX.Weight, minWeight, setWeight, j.Params.LayerSize, lpe)
 	switch {
@@ -206,6 +219,9 @@ func (j *Validator) proofs(w World, v *Valid, epoch wire.EpochID) error {
 		}
 		if !w.VerifyVRF(b.SmesherID, SlotMessage(v.Beacon, epoch, v.ATX.Nonce, p.J), &p.Sig) {
 			return served(RuleVRF, "slot %d", p.J)
+		}
+		if j.Params.Strict.InEpoch(epoch) && !vrf.IsCanonical(p.Sig) {
+			return broke(RuleVRFVariant, validation.Reject, "slot %d", p.J)
 		}
 		if layer := vrf.EligibleLayer(p.Sig, epoch, j.Params.LayersPerEpoch); layer != b.Layer {
 			return broke(RuleWrongLayer, validation.Reject, "slot %d is in layer %d", p.J, layer)

@@ -1,6 +1,6 @@
 // Package proposal implements the rules for ballots and proposals: the number of slots
 // of an ATX, their layers, the active set, building a proposal, and validating received
-// ones (spec 06 §4–§7).
+// ones (spec 06 §4–§7). strict.go has what the strict rules add (spec 10 §4, §6).
 //
 // It has no I/O. A Validator reads the state of the node through World, which the
 // caller implements with its database, the tortoise and the network.

@@ -51,6 +51,13 @@ const (
 	RuleDependencyRejected Rule = "dependency_rejected"   // §7.4
 )
 
+// Strict rules (spec 10 §4).
+const (
+	RuleTooManySlots Rule = "too_many_slots"
+	RuleVoteHeight   Rule = "vote_height"
+	RuleVRFVariant   Rule = "vrf_variant"
+)
+
 // RuleError is the error of a message that broke a rule.
 type RuleError struct {
 	Rule Rule

@@ -93,7 +93,10 @@ func (j *Validator) contents(s ProposalStore, a *Arrival) error {
 	stored, err := j.Ballot(s, &a.Proposal.Ballot)
 	rule, ok := RuleOf(err)
 	alreadyKnown := ok && rule.Rule == RuleKnown
-	if err != nil && !alreadyKnown {
+	if alreadyKnown {
+		err = j.checkKnownBallot(s, &a.Proposal.Ballot)
+	}
+	if err != nil {
 		return err
 	}
 	a.Ballot = stored

@@ -3,6 +3,7 @@ package proposal
 import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -15,6 +16,7 @@ type Params struct {
 	GoldenATX        wire.ATXID
 	MinWeights       []network.EpochWeight
 	Verifier         signing.Signatures
+	Strict           strict.Rules
 }
 
 // ATX has the values of an ATX in its target epoch, from the ATX cache.

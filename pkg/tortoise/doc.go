@@ -41,7 +41,8 @@
 //   - A height is counted in PoET ticks. A ballot counts only for blocks up to the height of its ATX.
 //   - A good ballot has the right beacon, the local opinion, and at least the reference height (refHeight) of the layer
 //     before it. totalGood minus a layer's goodUncounted is the good weight that has voted on that layer.
-//   - A ballot with a bad beacon is delayed: it counts only some layers later.
+//   - A ballot with a bad beacon is delayed: it counts only some layers later. Under the strict rules, so is one with
+//     too few slots, and an ATX with two different declarations is contradicted and has no weight (spec 10 §5).
 //   - A segment is a part of a chain, and a walker carries the weight of all ballots that share a segment.
 //   - A row is a stored ballot, its kind has the values that it shares with others, and its place says where it is.
 //   - A Trial decodes ballots as if earlier ones were stored, without changing the Tortoise.

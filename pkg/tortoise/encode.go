@@ -26,7 +26,7 @@ type encoder struct {
 // to the first suitable one of the preferred ballots, or else to the newest (spec 06 §9.9). The errors are a
 // *RuleError.
 func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID) (*wire.Opinion, error) {
-	if len(t.retry) > 0 {
+	if t.waitsForBeacon(current) {
 		return nil, refuse(RuleUncounted, "%d ballots wait for a beacon", len(t.retry))
 	}
 	if current <= t.evicted+1 || current-t.evicted > maxChain {

@@ -89,9 +89,12 @@ func (t *Tortoise) startWalkers(ballots []place) []*walker {
 		if p.layer <= t.evicted { // it was delayed for longer than the window
 			continue
 		}
+		if t.awaitsBeacon(p.layer) {
+			continue
+		}
 		b := t.layers.get(p.layer).ballot(int(p.at))
-		if b.badBeacon && uint64(b.layer)+uint64(t.params.BadBeaconDelay) > uint64(t.last) {
-			at := b.layer + wire.LayerID(t.params.BadBeaconDelay)
+		if b.delayed && within(t.delayOf(b.layer), b.layer, t.last) {
+			at := b.layer + wire.LayerID(t.delayOf(b.layer))
 			t.delayed[at] = append(t.delayed[at], p)
 			continue
 		}
@@ -186,7 +189,7 @@ func (l *layer) allWeights() *heightWeights {
 	return l.weights
 }
 
-// countDelayed counts ballots with another beacon after their delay.
+// countDelayed counts delayed ballots after their delay.
 func (t *Tortoise) countDelayed(at wire.LayerID) {
 	if ballots := t.delayed[at]; len(ballots) > 0 {
 		delete(t.delayed, at)

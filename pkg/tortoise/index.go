@@ -14,6 +14,8 @@ type ATX struct {
 	Weight uint64
 	// Height is the tick height of the ATX.
 	Height uint64
+	// Number is the position of the ATX among those of its epoch, from 0. Only the strict rules need it.
+	Number uint32
 }
 
 // ATXIndex is the node's index of ATXs by target epoch (spec 06 §15). It must not

@@ -28,6 +28,7 @@ func (t *Tortoise) addWeight(e *epoch, atx *ATX) error {
 		return refuse(RuleWeightOverflow, "ATX of %s weighs %d", atx.Node, atx.Weight)
 	}
 	e.weight = sum
+	e.total += min(atx.Weight, math.MaxUint64-e.total)
 	t.expected.stale = true
 	return nil
 }
@@ -50,6 +51,7 @@ func (t *Tortoise) OnBeacon(id wire.EpochID, beacon wire.Beacon) {
 	e := t.epochAt(id)
 	e.beacon = beacon
 	e.hasBeacon = true
+	t.countWaiting(id)
 }
 
 // OnWeakCoin sets hare's weak coin of a layer.

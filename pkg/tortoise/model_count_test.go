@@ -54,7 +54,7 @@ func (m *model) count(b *modelBallot) bool {
 	if e == nil || !e.hasBeacon {
 		return false
 	}
-	b.badBeacon = b.ref.beacon != e.beacon
+	b.delayed = b.ref.beacon != e.beacon
 	m.countGood(b)
 	if b.layer <= m.counted {
 		m.countFull(b)
@@ -64,7 +64,7 @@ func (m *model) count(b *modelBallot) bool {
 
 func (m *model) countGood(b *modelBallot) {
 	before := m.layer(b.layer - 1)
-	if b.badBeacon || b.opinion() != before.opinion || before.refHeight > b.ref.height {
+	if b.delayed || b.opinion() != before.opinion || before.refHeight > b.ref.height {
 		return
 	}
 	m.totalGood = m.totalGood.Add(b.weight)
@@ -74,7 +74,7 @@ func (m *model) countGood(b *modelBallot) {
 }
 
 func (m *model) countFull(b *modelBallot) {
-	if at := b.layer + wire.LayerID(m.params.BadBeaconDelay); b.badBeacon && at > m.last {
+	if at := b.layer + wire.LayerID(m.params.BadBeaconDelay); b.delayed && at > m.last {
 		m.delayed[at] = append(m.delayed[at], b)
 		return
 	}

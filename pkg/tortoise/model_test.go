@@ -69,7 +69,7 @@ type modelBallot struct {
 	ref       *reference
 	votes     *modelVote
 	malicious bool
-	badBeacon bool
+	delayed   bool
 }
 
 func (b *modelBallot) opinion() (hash wire.Hash32) {

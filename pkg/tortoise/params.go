@@ -2,6 +2,7 @@ package tortoise
 
 import (
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -25,6 +26,7 @@ type Params struct {
 	// Standalone: this node is the only one in the network. Its votes use hare's output
 	// where they would otherwise depend on the weak coin.
 	Standalone bool
+	Strict     strict.Rules
 }
 
 // WindowInterval is the window for layers First to Last, both included.
@@ -61,6 +63,7 @@ func ParamsOf(n *network.Params, genesis wire.LayerID) Params {
 		Hdist: n.Tortoise.Hdist, Zdist: n.Tortoise.Zdist, Window: n.Tortoise.WindowSize,
 		MaxExceptions:  int(n.Tortoise.MaxExceptions),
 		BadBeaconDelay: n.Tortoise.BadBeaconDelayLayers,
+		Strict:         strict.Of(n),
 	}
 	if p.BadBeaconDelay == 0 {
 		p.BadBeaconDelay = n.LayersPerEpoch

@@ -117,7 +117,7 @@ func (t *Tortoise) startOfRecovery(r Reader) (wire.LayerID, references) {
 		hasBothOpinions := hasPrev && hasOpinion
 		if x > genesis+1 && hasBothOpinions {
 			t.recoverFrom(x, opinion, prev)
-			return x, readReferences(r, first, x)
+			return x, t.readReferences(r, first, x)
 		}
 	}
 	return genesis + 1, make(references)
@@ -125,10 +125,11 @@ func (t *Tortoise) startOfRecovery(r Reader) (wire.LayerID, references) {
 
 // readReferences reads the layers from first to before end. It omits ballots of identities with one
 // slot, which seldom have one in a later layer.
-func readReferences(r Reader, first, end wire.LayerID) references {
+func (t *Tortoise) readReferences(r Reader, first, end wire.LayerID) references {
 	found := make(references)
 	for id := first; id < end && r.Err() == nil; id++ {
 		ballots := r.Ballots(id)
+		t.recallDeclarations(id, ballots)
 		for i := range ballots {
 			if b := &ballots[i]; found.resolve(b) && b.EpochData.Slots > 1 {
 				found[b.ID] = b.EpochData

@@ -24,9 +24,10 @@ type kind struct {
 	beacon        wire.Beacon
 	slots, proofs uint32
 	// weightless: the identity was known to be malicious when the ballot was decoded. It may
-	// become malicious later, by that ballot.
+	// become malicious later, by that ballot. The ballots of a contradicted ATX are weightless, too.
 	weightless, malicious bool
-	badBeacon             bool
+	// delayed: the ballot has a bad beacon, or its claim is concentrated.
+	delayed bool
 	// inherited: the ballot has no epoch data.
 	inherited bool
 }

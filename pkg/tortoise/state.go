@@ -114,4 +114,9 @@ type epoch struct {
 	height    uint64
 	beacon    wire.Beacon
 	hasBeacon bool
+	// total is weight as an integer.
+	total uint64
+	// declarations are by the number of the ATX; the zero value is none. Only strict epochs have them.
+	declarations []declaration
+	contradicted map[wire.ATXID]struct{}
 }

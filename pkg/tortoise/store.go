@@ -17,6 +17,7 @@ func (t *Tortoise) Store(d *Decoded, malicious bool) error {
 	if malicious {
 		b.malicious = true
 	}
+	t.recordDeclaration(b)
 	l := t.layers.at(b.layer)
 	t.adoptOpinion(l, d)
 	p := l.add(b)

@@ -7,6 +7,7 @@ import "github.com/smeshery/smeshery/pkg/wire"
 func (t *Tortoise) Tally(id wire.LayerID) Effects {
 	t.updateLast(id)
 	t.drainRetries()
+	t.withdrawContradicted()
 	for t.processed < t.last {
 		t.process(t.processed + 1)
 	}

@@ -46,8 +46,10 @@ type Tortoise struct {
 	malicious map[wire.NodeID]struct{}
 	// retry has ballots that arrived before their epoch's beacon.
 	retry []place
-	// delayed has ballots with another beacon, by the layer in which they are counted.
+	// delayed has the delayed ballots, by the layer in which they are counted.
 	delayed map[wire.LayerID][]place
+	// toWithdraw has the contradicted ATXs whose earlier ballots still have weight.
+	toWithdraw map[wire.ATXID]struct{}
 	// dropped has the epochs that were evicted since the last Effects.
 	dropped []wire.EpochID
 
@@ -66,12 +68,13 @@ func New(params Params, index ATXIndex) *Tortoise {
 	t := &Tortoise{
 		params: params, index: index,
 		last: g, processed: g, pending: g, counted: g, evicted: g - 1,
-		epochs:    make(map[wire.EpochID]*epoch),
-		layers:    newLayers(g),
-		places:    newPlaces(0),
-		malicious: make(map[wire.NodeID]struct{}),
-		delayed:   make(map[wire.LayerID][]place),
-		retained:  make(map[wire.LayerID][]*segment),
+		epochs:     make(map[wire.EpochID]*epoch),
+		layers:     newLayers(g),
+		places:     newPlaces(0),
+		malicious:  make(map[wire.NodeID]struct{}),
+		toWithdraw: make(map[wire.ATXID]struct{}),
+		delayed:    make(map[wire.LayerID][]place),
+		retained:   make(map[wire.LayerID][]*segment),
 	}
 	t.layers.extend(g)
 	genesis := t.layers.get(g)

@@ -28,8 +28,10 @@ func (t *Tortoise) countVerifying(l *layer, first, end int) bool {
 		return false
 	}
 	for i := first; i < end; i++ {
-		if k := l.kinds[l.ballots[i].kind]; k.badBeacon != (k.beacon != e.beacon) {
-			k.badBeacon = !k.badBeacon
+		k := l.kinds[l.ballots[i].kind]
+		mustWait := k.beacon != e.beacon || t.isConcentrated(l.id, k.slots, l.ballots[i].atxWeight)
+		if k.delayed != mustWait {
+			k.delayed = mustWait
 			l.ballots[i].kind = l.intern(k)
 		}
 	}
@@ -48,10 +50,13 @@ func (t *Tortoise) countVerifying(l *layer, first, end int) bool {
 // goodWeight returns the weight of a layer's ballots from first to before end that count in
 // verifying mode (spec 06 §9.8.1).
 func (t *Tortoise) goodWeight(l *layer, first, end int) (good fixed.Num) {
+	if t.awaitsBeacon(l.id) {
+		return good
+	}
 	voted := t.layers.get(l.id - 1)
 	for i := first; i < end; i++ {
 		b := l.ballot(i)
-		isGood := !b.badBeacon && b.opinion.hash == voted.opinion && voted.refHeight <= b.height
+		isGood := !b.delayed && b.opinion.hash == voted.opinion && voted.refHeight <= b.height
 		if isGood {
 			good = good.Add(b.weight())
 		}

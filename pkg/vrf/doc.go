@@ -8,5 +8,6 @@
 //   - Verify is a pure function of key, message and proof; it may be cached and
 //     run in parallel.
 //   - A valid proof need not come from Prove: a prover may choose its nonce (spec 01
-//     §18.6), which matters where proofs are ordered.
+//     §18.6), which matters where proofs are ordered. The strict rules remove that choice
+//     (strict.go).
 package vrf

@@ -194,6 +194,30 @@ func TestRestart_InventedSlotsMakeNoBeacon(t *testing.T) {
 	require.False(t, known)
 }
 
+func TestBeacon_StrictRulesCountAnEquivocatorOnce(t *testing.T) {
+	params := voterParams()
+	params.StrictFrom = 1
+	params.Beacon.SyncWeightUnits = 1
+	v := voterOf(newWorld(t, params))
+	v.w.at(v.w.params.FirstLayer(3) - 1)
+	v.w.start()
+	v.join()
+	// The voter has a quarter of the weight, and the quorum is a third.
+	v.w.addATX(activation.ATX{ID: wire.ATXID{2}, PublishEpoch: 1, Node: wire.NodeID{2}, Weight: 3 * v.atx.Weight})
+	require.NoError(t, v.w.running.Engine().Follow(t.Context()))
+	for copies := 1; copies <= 60; copies++ {
+		_, r := v.send(naming(v.w.storeSet(slices.Repeat(v.set.Set, copies))))
+		require.Equal(t, validation.Accept, r.Action, r)
+	}
+	for _, when := range []string{"before a restart", "after a restart"} {
+		_, known := v.w.running.Engine().BeaconOf(2)
+		require.False(t, known, when)
+		v.w.stopService()
+		v.w.start()
+	}
+	v.w.stopService()
+}
+
 // propose has a ballot without votes stored, in the voter's first layer from one on.
 func (v *voter) propose(from wire.LayerID, change func(*wire.Ballot)) hare.Accepted {
 	var p wire.Proposal

@@ -43,7 +43,7 @@ func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Ser
 	}
 	r := registry.New(registry.Config{
 		Schedule: s.schedule, Info: info, Certifier: s.trusted.Load, PowDifficulty: s.cfg.PowDifficulty,
-		PowChallenge: identity.PowChallenge, MaxMembers: s.cfg.MaxMembers,
+		PowChallenge: identity.PowChallenge, MaxMembers: s.cfg.MaxMembers, WithATX: s.withATX,
 	}, s.deps.DB, s.deps.Now)
 	if err := r.Refresh(ctx); err != nil {
 		return err

@@ -35,6 +35,14 @@ func newMetrics(r prometheus.Registerer, s *Service) *metrics {
 			}
 			return 0
 		})
+	metric.GaugeFunc(r, prefix+"newcomer_extra_bits",
+		"Bits of work beyond the difficulty that a key needs if it has neither an ATX nor a certificate.",
+		func() float64 {
+			if r := s.registry.Load(); r != nil {
+				return float64(r.ExtraBits())
+			}
+			return 0
+		})
 	metric.GaugeFunc(r, prefix+"leaves", "Leaves of the round in progress.", func() float64 {
 		if w := s.worker.Load(); w != nil {
 			_, leaves := w.Leaves()

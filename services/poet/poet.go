@@ -27,6 +27,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 	"github.com/smeshery/smeshery/services/poet/internal/registry"
 	"github.com/smeshery/smeshery/services/poet/internal/worker"
@@ -40,8 +41,6 @@ type Config struct {
 	// Dir has the files of rounds in progress; empty runs no worker.
 	Dir        string
 	ConnLimits connlimit.Limits
-	// MaxMembers is the most members of a round; 0 is the most that nodes accept.
-	MaxMembers uint64
 	// StoredLayer is the lowest layer of the tree that is stored on disk; lower nodes are
 	// recomputed for the proof. 0 selects it by the duration of rounds.
 	StoredLayer uint8
@@ -60,6 +59,8 @@ type Deps struct {
 	Now func() time.Time
 	// Paused reports whether the clock may be wrong; nil is never.
 	Paused func() bool
+	// WithATX returns those of some keys that have an ATX, for which a round keeps places; nil knows none.
+	WithATX func(context.Context, []wire.NodeID) ([]wire.NodeID, error)
 }
 
 // Service is a replica of the PoET.
@@ -220,6 +221,23 @@ func (s *Service) reloadTrusted() error {
 	s.trusted.Store(keys)
 	s.deps.Log.Info("trusted keys reloaded", "keys", len(keys.More))
 	return nil
+}
+
+// withATX returns those of some keys that are known to have an ATX. If that cannot be read, all keys register like
+// new ones, which usually needs no further work.
+func (s *Service) withATX(ctx context.Context, keys []wire.NodeID) map[wire.NodeID]bool {
+	known := make(map[wire.NodeID]bool)
+	if s.deps.WithATX == nil {
+		return known
+	}
+	found, err := s.deps.WithATX(ctx, keys)
+	if err != nil {
+		s.deps.Log.Warn("reading the ATXs of registrations failed", telemetry.KeyErr, err)
+	}
+	for _, key := range found {
+		known[key] = true
+	}
+	return known
 }
 
 // Ready returns nil while the service serves requests and works.

@@ -50,12 +50,13 @@ func quick() network.Params {
 }
 
 type world struct {
-	t      *testing.T
-	url    string
-	cfg    Config
-	dir    string
-	clock  *clocktest.Manual // with the real clock, a slow processor would miss rounds
-	paused func() bool
+	t       *testing.T
+	url     string
+	cfg     Config
+	dir     string
+	clock   *clocktest.Manual // with the real clock, a slow processor would miss rounds
+	paused  func() bool
+	withATX func(context.Context, []wire.NodeID) ([]wire.NodeID, error)
 }
 
 func newWorld(t *testing.T) *world {
@@ -96,7 +97,7 @@ func (w *world) start(change func(*Config)) (*Service, func()) {
 	log := telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig())
 	s, err := New(cfg, Deps{
 		DB: storetest.Open(w.t, w.url, "poet"), Log: log, Registry: prometheus.NewPedanticRegistry(),
-		Now: w.clock.Now, Paused: w.paused,
+		Now: w.clock.Now, Paused: w.paused, WithATX: w.withATX,
 	})
 	require.NoError(w.t, err)
 	require.Error(w.t, s.Ready())
@@ -253,6 +254,7 @@ func TestRounds_SurviveClockChanges(t *testing.T) {
 
 func TestRegistrations_Concurrent(t *testing.T) {
 	w := newWorld(t)
+	w.withATX = func(_ context.Context, all []wire.NodeID) ([]wire.NodeID, error) { return all, nil }
 	s, _ := w.start(func(c *Config) {
 		c.Network.Poet.PhaseShift, c.Network.LayerDuration = 30*time.Second, 10*time.Second
 		c.MaxMembers = 200

@@ -26,7 +26,7 @@ func TestRoundClose_Vectors(t *testing.T) {
 		require.NoError(t, db.Open(t.Context(), rows, 0))
 		for _, r := range c.Registrations {
 			accepted, _, err := db.Register(t.Context(), rows, 0,
-				[]poet.Registration{{NodeID: r.NodeID.Array32(), Challenge: r.Challenge.Array32()}})
+				[]poet.Registration{{NodeID: r.NodeID.Array32(), Challenge: r.Challenge.Array32()}}, nil)
 			require.NoError(t, err)
 			require.Equal(t, []bool{true}, accepted)
 		}

@@ -25,6 +25,8 @@ type Config struct {
 	lease.Process
 	// Repair is how often a stale mempool is reloaded; default 5 s.
 	Repair time.Duration
+	// KeptUnexecuted is the number of transactions without a block that are kept outside the mempool; default 200,000.
+	KeptUnexecuted int
 }
 
 // Deps are the dependencies of the service. Log and Registry may be nil.

@@ -56,6 +56,7 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 	background.Spawn(func() { _ = s.relay.Run(relayCtx) })
 	background.Spawn(func() { s.reloadMempool(relayCtx) })
 	background.Spawn(func() { s.updateLists(relayCtx) })
+	background.Spawn(func() { s.sweep(relayCtx) })
 	term.Serving()
 	s.log.Info("serving", "layer", s.ledger.Tip().ID, "term", term.Term)
 	<-ctx.Done()
@@ -73,6 +74,19 @@ func (s *Service) reloadMempool(ctx context.Context) {
 	for range actor.Every(ctx, s.cfg.Repair) {
 		if err := s.pool.Repair(ctx); err != nil && ctx.Err() == nil {
 			s.log.Warn("reloading the mempool failed", "err", err)
+		}
+	}
+}
+
+// sweep deletes the surplus of unexecuted transactions whenever many were stored, until ctx ends.
+func (s *Service) sweep(ctx context.Context) {
+	for s.sweeper.Due.Sleep(ctx, actor.Never) == nil {
+		deleted, err := s.sweeper.Sweep(ctx)
+		if err != nil && ctx.Err() == nil {
+			s.log.Warn("deleting unexecuted transactions failed", "err", err)
+		}
+		if deleted > 0 {
+			s.log.Info("unexecuted transactions deleted", "count", deleted)
 		}
 	}
 }
@@ -188,7 +202,9 @@ func validateBlocks[Req any](
 	for i, call := range calls {
 		blocks[i] = blockOf(&call.Request)
 	}
+	release := s.sweeper.Hold()
 	results, err := s.blocks.Validate(ctx, blocks)
+	release()
 	for i, call := range calls {
 		if err != nil {
 			call.Fail(err)
@@ -228,6 +244,8 @@ func (s *Service) executeOptimistic(
 // leave them out. If some are missing it returns these and marks none: the proposal is
 // not accepted without them. A repeat changes nothing.
 func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (contract.SelectReply, error) {
+	release := s.sweeper.Hold()
+	defer release()
 	missing, err := s.txs.Missing(ctx, r)
 	if err != nil {
 		return contract.SelectReply{}, err

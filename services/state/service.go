@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/services/state/internal/intake"
 	"github.com/smeshery/smeshery/services/state/internal/ledger"
@@ -40,6 +41,7 @@ type Service struct {
 	pool     *pool.Pool
 	txs      *intake.Transactions
 	blocks   *intake.Blocks
+	sweeper  *intake.Sweeper
 	relay    *outbox.Relay
 	election *lease.Election
 	// term is the current leadership; nil in a standby.
@@ -52,6 +54,7 @@ type Service struct {
 // New returns a service. It validates the configuration and does no I/O.
 func New(cfg Config, deps Deps) (*Service, error) {
 	cfg.Repair = cmp.Or(cfg.Repair, 5*time.Second)
+	cfg.KeptUnexecuted = cmp.Or(cfg.KeptUnexecuted, intake.KeptUnexecuted)
 	if err := cfg.validate(deps); err != nil {
 		return nil, fmt.Errorf("state: %w", err)
 	}
@@ -98,8 +101,10 @@ func (s *Service) build() (err error) {
 		Written: s.applied, Observe: func(phase string, took time.Duration) { s.metrics.observe(phase, took) },
 	})
 	s.metrics = newMetrics(s, s.deps.Registry)
+	s.sweeper = &intake.Sweeper{DB: s.deps.DB, Pool: s.pool, Keep: s.cfg.KeptUnexecuted}
 	s.txs = &intake.Transactions{
 		DB: s.deps.DB, Ledger: s.ledger, Pool: s.pool, Now: s.deps.Now, Events: s.event, Notify: s.relay.Notify,
+		Strict: strict.Of(&s.cfg.Network), Sweeper: s.sweeper,
 	}
 	s.blocks = &intake.Blocks{DB: s.deps.DB, Pool: s.pool, Genesis: params.EffectiveGenesis, Stored: s.notifyBlocks}
 	return nil

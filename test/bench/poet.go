@@ -73,7 +73,7 @@ func (p *poetServer) status() (registered int, sent time.Time, size int) {
 }
 
 // Register implements rest.Rounds.
-func (p *poetServer) Register(r poet.Registration) error {
+func (p *poetServer) Register(r poet.Registration, _ poet.Credentials) error {
 	p.registered[r.Challenge] = true
 	return nil
 }

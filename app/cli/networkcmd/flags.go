@@ -59,7 +59,7 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 		"keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER; repeatable", f.addVault)
 	f.declareServices()
 	fs.BoolVar(&f.GoSpacemesh, "allow-go-spacemesh", false,
-		"let go-spacemesh join; cheaters can then earn with a small part of their data")
+		"let go-spacemesh join; one participant can then stop the network, or take its rewards")
 	fs.BoolVar(&f.Test, "test", false, "accept weak PoST parameters although the network has a public address")
 	fs.StringVar(&f.Checkpoint, "from-checkpoint", "",
 		"restart the network of this checkpoint, snapshot or state.sql `FILE`")
@@ -83,7 +83,7 @@ func (f *launchFlags) declareSettings() {
 	// These settings have no flag, or this command sets them in its own way.
 	replaced := []string{
 		"", "preset", "genesis-time", "genesis-extra-data", "accounts", "poet-servers", "poet-schedules",
-		"post-distinct-from",
+		"post-distinct-from", "strict-from",
 	}
 	for _, s := range config.Table() {
 		isRule := s.Kind != config.Local && s.Kind != config.Unused

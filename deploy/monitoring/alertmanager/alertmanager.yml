@@ -190,7 +190,7 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|LeaseFlapping|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+      - problem=~"NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -940,7 +940,22 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NATSDeniesAccess"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NATSDeniesAccess"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NATSDeniesAccess"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoRoomForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"

@@ -49,6 +49,7 @@ groups:
             {{- else if eq $labels.problem "HareFailed" }}Hare did not terminate on this node. If it did on others, the block comes with its certificate or is decided by the tortoise; otherwise the layer is empty.
             {{- else if eq $labels.problem "HareOutputLost" }}Hare terminated, but this node could not generate the block, so its identities cannot certify it.
             {{- else if eq $labels.problem "WeakProofsAccepted" }}Their PoST proofs repeat a label, or name one beyond their data. Such a proof needs only a small part of the data, but the rules of this network give it the full weight and the full rewards.
+            {{- else if eq $labels.problem "NetworkAttacked" }}The identity exploits a flaw of the protocol, to empty layers, to earn more than its share, or to fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.
             {{- else if eq $labels.problem "BootstrapServerFailing" }}The server is unreachable, or its documents are invalid. A network without the beacon protocol needs it for each epoch, and any other network needs it after an outage.
             {{- else if eq $labels.problem "BeaconMissing" }}Without the beacon no identity can propose or vote, so the rest of the epoch is lost.
             {{- else if eq $labels.problem "NextBeaconMissing" }}The beacon protocol of this epoch has not completed. In a network without that protocol, such as mainnet, the bootstrap document of the next epoch has not arrived.
@@ -104,11 +105,13 @@ groups:
             {{- else if eq $labels.problem "CertifierRejectsAll" }}Either the certifier has the PoST parameters of another network, so that no identity gets a certificate, or a client sends invalid proofs.
             {{- else if eq $labels.problem "PoetWorkStalled" }}Sequential work has stopped. Every lost minute costs ticks of all members.
             {{- else if eq $labels.problem "PoetRequestsFailing" }}Members cannot register or fetch proofs.
+            {{- else if eq $labels.problem "PoetFlooded" }}Very many keys without an ATX have registered for the open round. Each bit doubles the work for the next such key. Identities with an ATX or a certificate register as usual.
             {{- else if eq $labels.problem "PoetProofMissing" }}The round has ended. Its members need the proof to begin theirs, and lose an epoch if they do not finish within the gap.
             {{- else if eq $labels.problem "BootstrapDocumentOverdue" }}The network may need this document for its next or its current epoch. Without a beacon the epoch has no ballots and no rewards.
             {{- else if eq $labels.problem "BootstrapFallbackPublished" }}This node had no result of the beacon protocol, or the network made no block for a whole epoch. Nodes that cannot reach the bootstrap server may lose the epoch.
             {{- else if eq $labels.problem "BootstrapRequestsFailing" }}Nodes cannot download the active set or the checkpoint.
             {{- else if eq $labels.problem "NATSDown" }}Services cannot call each other: nothing is signed, applied or published. The status lacks the problems that other processes find.
+            {{- else if eq $labels.problem "NATSDeniesAccess" }}The accounts of the NATS server are those of another release. The services then cannot call each other, and the identities may earn nothing.
             {{- else if eq $labels.problem "QueueDropping" }}Gossip messages arrived faster than they were validated, so the oldest were dropped. Required objects are fetched later by sync.
             {{- else if eq $labels.problem "QueueRefusing" }}A queue that must not drop messages is full, so callers must retry.
             {{- else if eq $labels.problem "QueueOld" }}A handler hangs or is too slow.
@@ -181,6 +184,7 @@ groups:
             {{- else if eq $labels.problem "HareFailed" }}Hare did not terminate on this node. If it did on others, the block comes with its certificate or is decided by the tortoise; otherwise the layer is empty.
             {{- else if eq $labels.problem "HareOutputLost" }}Hare terminated, but this node could not generate the block, so its identities cannot certify it.
             {{- else if eq $labels.problem "WeakProofsAccepted" }}Their PoST proofs repeat a label, or name one beyond their data. Such a proof needs only a small part of the data, but the rules of this network give it the full weight and the full rewards.
+            {{- else if eq $labels.problem "NetworkAttacked" }}The identity exploits a flaw of the protocol, to empty layers, to earn more than its share, or to fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.
             {{- else if eq $labels.problem "BootstrapServerFailing" }}The server is unreachable, or its documents are invalid. A network without the beacon protocol needs it for each epoch, and any other network needs it after an outage.
             {{- else if eq $labels.problem "BeaconMissing" }}Without the beacon no identity can propose or vote, so the rest of the epoch is lost.
             {{- else if eq $labels.problem "NextBeaconMissing" }}The beacon protocol of this epoch has not completed. In a network without that protocol, such as mainnet, the bootstrap document of the next epoch has not arrived.
@@ -236,11 +240,13 @@ groups:
             {{- else if eq $labels.problem "CertifierRejectsAll" }}Either the certifier has the PoST parameters of another network, so that no identity gets a certificate, or a client sends invalid proofs.
             {{- else if eq $labels.problem "PoetWorkStalled" }}Sequential work has stopped. Every lost minute costs ticks of all members.
             {{- else if eq $labels.problem "PoetRequestsFailing" }}Members cannot register or fetch proofs.
+            {{- else if eq $labels.problem "PoetFlooded" }}Very many keys without an ATX have registered for the open round. Each bit doubles the work for the next such key. Identities with an ATX or a certificate register as usual.
             {{- else if eq $labels.problem "PoetProofMissing" }}The round has ended. Its members need the proof to begin theirs, and lose an epoch if they do not finish within the gap.
             {{- else if eq $labels.problem "BootstrapDocumentOverdue" }}The network may need this document for its next or its current epoch. Without a beacon the epoch has no ballots and no rewards.
             {{- else if eq $labels.problem "BootstrapFallbackPublished" }}This node had no result of the beacon protocol, or the network made no block for a whole epoch. Nodes that cannot reach the bootstrap server may lose the epoch.
             {{- else if eq $labels.problem "BootstrapRequestsFailing" }}Nodes cannot download the active set or the checkpoint.
             {{- else if eq $labels.problem "NATSDown" }}Services cannot call each other: nothing is signed, applied or published. The status lacks the problems that other processes find.
+            {{- else if eq $labels.problem "NATSDeniesAccess" }}The accounts of the NATS server are those of another release. The services then cannot call each other, and the identities may earn nothing.
             {{- else if eq $labels.problem "QueueDropping" }}Gossip messages arrived faster than they were validated, so the oldest were dropped. Required objects are fetched later by sync.
             {{- else if eq $labels.problem "QueueRefusing" }}A queue that must not drop messages is full, so callers must retry.
             {{- else if eq $labels.problem "QueueOld" }}A handler hangs or is too slow.

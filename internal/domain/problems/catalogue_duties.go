@@ -108,8 +108,19 @@ var dutiesProblems = []*Problem{
 		Meaning: "Their PoST proofs repeat a label, or name one beyond their data. Such a proof needs only a small " +
 			"part of the data, but the rules of this network give it the full weight and the full rewards.",
 		Diagnosis: "Logs of activation for `ATX with a weak PoST proof accepted`, with the identity and its units.",
-		Resolution: "Agree with all members on a future epoch for `post-distinct-from`, as `docs/security.md` " +
+		Resolution: "Agree with all members on a future epoch for `strict-from`, as `docs/security.md` " +
 			"describes. Never set it on your node alone, which would leave the network.",
+	},
+	{
+		Name: "NetworkAttacked", Severity: Warning, Window: time.Hour,
+		Check:   rises(metric("*_attacks_total").by("attack", "smesher"), 0, time.Hour),
+		Summary: "An identity attacks the network with {subject}",
+		Meaning: "The identity exploits a flaw of the protocol, to empty layers, to earn more than its share, or to " +
+			"fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.",
+		Diagnosis: "Logs for `attack on the network detected`. `docs/security.md` describes each attack.",
+		Resolution: "Agree with all members on a future epoch for `strict-from`, as `docs/security.md` describes. " +
+			"Never set it on your node alone, which would leave the network. Proofs against unknown keys cost " +
+			"only bandwidth; block their sender in your firewall.",
 	},
 	{
 		Name: "BootstrapServerFailing", Severity: Warning,

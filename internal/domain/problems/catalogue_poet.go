@@ -29,6 +29,18 @@ var poetProblems = []*Problem{
 		Resolution: "Restore Postgres, or add cores or replicas; clients retry until the round begins.",
 	},
 	{
+		Name: "PoetFlooded", Severity: Warning,
+		// Four bits are half a million new keys in one round, and sixteen times the work for the next one.
+		Check:   exceeds(metric("poet_newcomer_extra_bits"), 3),
+		Summary: "A new identity needs {count} more bits of work to register at the PoET",
+		Meaning: "Very many keys without an ATX have registered for the open round. Each bit doubles the work " +
+			"for the next such key. Identities with an ATX or a certificate register as usual.",
+		Diagnosis: "The metrics `smeshery_poet_members` and `smeshery_poet_newcomer_extra_bits`. A PoET knows the " +
+			"ATXs only if it shares the database of a synced node.",
+		Resolution: "Run a certifier, so that new identities register with their PoST data and need no further work. " +
+			"The problem ends with the round.",
+	},
+	{
 		Name: "PoetProofMissing", For: time.Minute, Severity: Critical,
 		Check:    exceeds(proofDelay, 0.1),
 		CanCause: []string{"PoetFailing"},

@@ -68,7 +68,8 @@ var byName = sync.OnceValue(func() map[string]*Problem {
 	return all
 })
 
-// Place is where a problem is. Its fields become labels, so they never name an identity, a peer or an object.
+// Place is where a problem is. Its fields become labels, so they never name a peer or an object. Only
+// NetworkAttacked names identities, and only a few.
 type Place struct {
 	Service string
 	// Subject is the queue, the method, the kind of task or whatever else the problem's summary names.

@@ -13,6 +13,8 @@ type PoET struct {
 	CertifierKeys string `mapstructure:"poet-certifier-keys"`
 	PowDifficulty uint32 `mapstructure:"poet-pow-difficulty"`
 	Registrations int    `mapstructure:"poet-registrations"`
+	// MaxMembers is the most members of a round; 0 is the most that nodes accept.
+	MaxMembers uint64 `mapstructure:"poet-max-members"`
 }
 
 // Base64 is the text of some bytes.

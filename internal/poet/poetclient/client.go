@@ -2,6 +2,7 @@ package poetclient
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -88,9 +89,13 @@ func (c *Client) Proof(ctx context.Context, round string, begin func() func(poet
 	return call(ctx, c, rest.OpProof, "proofs/"+url.PathEscape(round), []byte("{}"), read)
 }
 
-// Submit registers a challenge, and retries until the context ends.
+// Submit registers a challenge, and retries until the context ends. A flooded PoET may reply with rest.ErrMoreWork.
 func (c *Client) Submit(ctx context.Context, request *rest.SubmitRequest) (rest.Registered, error) {
-	return call(ctx, c, rest.OpSubmit, "submit", request.Body(), small(rest.ParseRegistered))
+	registered, err := call(ctx, c, rest.OpSubmit, "submit", request.Body(), small(rest.ParseRegistered))
+	if status, ok := errors.AsType[*StatusError](err); ok && rest.CodeOf(status.Body) == rest.CodeOutOfRange {
+		return registered, fmt.Errorf("%w: %w", rest.ErrMoreWork, status)
+	}
+	return registered, err
 }
 
 // call sends a request and retries it by the rules of its operation.

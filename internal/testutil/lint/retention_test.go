@@ -44,10 +44,14 @@ var untimedRetention = map[string][]string{
 	"a lease expires, but its row is never deleted": {"internal/platform/lease:DefaultTTL"},
 	"It counts epochs or layers, by the protocol or by a setting.": {
 		"pkg/atx/atxcache:Evict", "pkg/beacon:evict", "pkg/tortoise:evict", "services/consensus/internal/engine:evict",
+		"services/activation/internal/db:atx_chunks",
 		"services/activation:prune", "services/activation/internal/db:PruneBodies",
 		"services/consensus/internal/db:bootstrap", "services/consensus/internal/db:proposals",
 		"services/bootstrap/internal/db:documents", "services/bootstrap/internal/db:pieces",
 		"services/gossip/internal/db:lagging_peers",
+	},
+	"It counts entries, and keeps those that a block, a proposal or the mempool needs.": {
+		"services/state:sweep", "services/state/internal/intake:Sweep",
 	},
 	"It counts entries, as go-spacemesh does.": {"services/consensus/internal/db:set_weights"},
 	"It is a cache, and the value is read or computed again.": {

@@ -30,7 +30,7 @@ func TestChanged_SelectsTheChecksOfAPath_Integration(t *testing.T) {
 	for path, expected := range map[string]string{
 		"docs/concepts/signing.md": "test",
 		"pkg/hare/hare_test.go":    "test test-integration",
-		"pkg/hare/hare.go":         "test test-integration slice-differential",
+		"pkg/hare/hare.go":         "test test-integration slice-differential slice-strangers",
 		"services/activation/internal/keys/guard/guard.go": "test test-integration slice-accidents slice-system " +
 			"slice-race-services",
 	} {

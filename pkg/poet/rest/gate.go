@@ -60,8 +60,20 @@ func (g *Gate) Check(r *SubmitRequest, roundEnd, now time.Time) *Status {
 	return nil
 }
 
+// credentials returns what a request has shown that has passed Check.
+func (g *Gate) credentials(r *SubmitRequest) poet.Credentials {
+	if g.usesCertificate(r) {
+		return poet.Credentials{Certified: true}
+	}
+	return poet.Credentials{ExtraBits: poet.PowBits(r.Pow, r.Pubkey, r.Challenge, r.Nonce) - r.Pow.Difficulty}
+}
+
+func (g *Gate) usesCertificate(r *SubmitRequest) bool {
+	return g.Certifier != nil && r.Certificate != nil
+}
+
 func (g *Gate) authorise(r *SubmitRequest, now time.Time) *Status {
-	if g.Certifier != nil && r.Certificate != nil {
+	if g.usesCertificate(r) {
 		if err := g.Certifier.Verify(*r.Certificate, r.Hint, r.Pubkey, now); err != nil {
 			return refuse(CodeUnauthenticated, "invalid certificate\n"+err.Error())
 		}

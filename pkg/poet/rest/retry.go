@@ -23,6 +23,8 @@ var (
 	ErrUnrecognized   = errors.New("poet: unrecognized error")
 	ErrAborted        = errors.New("poet: request aborted")
 	ErrMalformed      = errors.New("poet: malformed response")
+	// ErrMoreWork means that the PoET is flooded, and accepts this key only with a harder proof of work.
+	ErrMoreWork = errors.New("poet: more work required")
 )
 
 // Retryable reports whether the request is retried after this status. A proof that is

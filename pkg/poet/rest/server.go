@@ -27,7 +27,7 @@ type Response struct {
 // Rounds stores registrations and proofs. Its errors are *Status, or internal.
 type Rounds interface {
 	// Register adds a challenge to the open round and returns when it is stored durably.
-	Register(r poet.Registration) error
+	Register(r poet.Registration, shown poet.Credentials) error
 	// Published returns a finished round; ok is false if it has no proof.
 	Published(round uint32) (*Proof, bool, error)
 }
@@ -92,7 +92,7 @@ func (s *Server) submit(body []byte, round uint32, now time.Time) ([]byte, error
 		NodeID:    [32]byte(request.Pubkey),
 		Challenge: poet.Node(request.Challenge),
 	}
-	if err := s.Rounds.Register(registration); err != nil {
+	if err := s.Rounds.Register(registration, s.Gate.credentials(&request)); err != nil {
 		return nil, err
 	}
 	registered := Registered{RoundID: poet.ProofKey(round), Remaining: end.Sub(now)}

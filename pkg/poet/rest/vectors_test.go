@@ -26,7 +26,7 @@ type memory struct {
 	published map[uint32]*rest.Proof
 }
 
-func (m *memory) Register(r poet.Registration) error {
+func (m *memory) Register(r poet.Registration, _ poet.Credentials) error {
 	_, err := m.members.Add(r)
 	return err
 }

@@ -33,6 +33,8 @@ type Changes struct {
 	Malicious []Malicious
 	Marriage  *atx.MarriageChange
 	Suspects  []Suspect
+	// Poets are the PoET proofs that the ATXs name.
+	Poets []wire.PoetProofRef
 }
 
 // Empty reports whether there is nothing to store.
@@ -59,6 +61,7 @@ func WriteTx(ctx context.Context, tx pgx.Tx, changes *Changes) (newlyMalicious [
 		return nil, err
 	}
 	batch := new(pgx.Batch)
+	queueClaim(batch, changes.Poets)
 	if changes.Marriage != nil {
 		queueMarriage(batch, changes.Marriage)
 	}
@@ -108,36 +111,6 @@ func queueMalicious(b *pgx.Batch, rows []Malicious, newlyMalicious *[]wire.NodeI
 		*newlyMalicious, err = pgx.AppendRows(*newlyMalicious, rows, pgx.RowTo[wire.NodeID])
 		return err
 	})
-}
-
-// PoetProof is a verified PoET proof to store.
-type PoetProof struct {
-	Ref                       wire.PoetProofRef
-	Leaves                    uint64
-	Statement                 wire.Hash32
-	ServiceID, RoundID, Bytes []byte
-}
-
-// StorePoets stores proofs. Those that are stored already are not changed.
-func StorePoets(ctx context.Context, db store.Execer, rows []PoetProof) error {
-	if len(rows) == 0 {
-		return nil
-	}
-	return store.Exec(ctx, db, statement("insert_poets"), pgx.StrictNamedArgs{
-		"refs":        store.Column(rows, func(p *PoetProof) []byte { return p.Ref[:] }),
-		"leaves":      store.Column(rows, func(p *PoetProof) int64 { return int64(p.Leaves) }),
-		"statements":  store.Column(rows, func(p *PoetProof) []byte { return p.Statement[:] }),
-		"service_ids": store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.ServiceID) }),
-		"round_ids":   store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.RoundID) }),
-		"blobs":       store.Column(rows, func(p *PoetProof) []byte { return p.Bytes }),
-	})
-}
-
-func nonNil(b []byte) []byte {
-	if b == nil {
-		return []byte{}
-	}
-	return b
 }
 
 // MarkValidity stores whether ATXs are valid with all their labels verified.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/domain/attacks"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -32,6 +33,7 @@ type Metrics struct {
 	Signing   *prometheus.CounterVec // by slot kind and outcome
 	Audited   prometheus.Counter
 	WeakPosts prometheus.Counter
+	Attacks   *attacks.Reporter
 	Held      prometheus.Gauge
 	// States counts the identities that entered a signing state, by the code of its signing.Reason.
 	States *prometheus.CounterVec
@@ -69,6 +71,7 @@ func New(r prometheus.Registerer) *Metrics {
 		Signing: counter("signatures_total", "Signatures requested, by kind of slot and outcome.", "slot", "outcome"),
 		WeakPosts: metric.Counter(r, prefix+"weak_posts_total",
 			"Accepted ATXs whose PoST proof repeats a label, or names one beyond its data."),
+		Attacks: attacks.NewReporter(r, "activation"),
 		Audited: metric.Counter(r, prefix+"audit_total", "Audit events written."),
 		Held:    metric.Gauge(r, prefix+"identities", "Identities held under a lease."),
 		States: counter("signing_state_changes_total",

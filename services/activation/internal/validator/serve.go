@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/attacks"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -13,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/malfeasance"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
@@ -123,16 +125,32 @@ func (v *Validator) replyATX(reply func(validation.Result), fail func(error), ou
 		fail(err)
 		return
 	}
-	// The warning asks the network to schedule the rule against weak proofs, so it ends once that rule has an epoch.
-	warnOfWeakPosts := v.cfg.Network.Post.DistinctFrom == 0 && !v.cfg.SkipPosts
-	isWeak := outcome.Effects != nil && outcome.Effects.Weak
-	if isWeak && warnOfWeakPosts {
-		row := outcome.Effects.Row
+	if outcome.Effects != nil && outcome.Effects.Row != nil {
+		v.reportCheating(outcome.Effects)
+	}
+	reply(result)
+}
+
+// maxPlausibleSpeedup is how many times as fast as strict.CountedLeavesPerSecond a PoET may be without a report. The
+// fastest processors reach about half of that.
+const maxPlausibleSpeedup = 4
+
+// reportCheating reports an accepted ATX that the strict rules would refuse, or weigh less. The reports ask the network
+// to schedule those rules, so they end once the rules have an epoch.
+func (v *Validator) reportCheating(accepted *atx.Effects) {
+	network := &v.cfg.Network
+	if network.StrictFrom > 0 || v.cfg.SkipPosts {
+		return
+	}
+	row := accepted.Row
+	if accepted.Weak && network.Post.DistinctFrom == 0 {
 		v.deps.Metrics.WeakPosts.Inc()
 		v.deps.Log.Warn("ATX with a weak PoST proof accepted", telemetry.KeySmesher, row.NodeID,
 			telemetry.KeyEpoch, row.PublishEpoch, "units", row.EffectiveUnits)
 	}
-	reply(result)
+	if row.Ticks > maxPlausibleSpeedup*strict.Of(network).MaxTicks {
+		v.deps.Metrics.Attacks.Report(v.deps.Log, attacks.LongPoetRound, row.NodeID)
+	}
 }
 
 // failAll replies to all calls of a batch with an internal error.
@@ -151,7 +169,7 @@ func (v *Validator) validatePoets(ctx context.Context, calls []*bus.Call[contrac
 		items[i] = intake.PoetItem{Ref: wire.PoetProofRef(call.Request.Hash), Blob: call.Request.Body}
 	}
 	v.deps.Metrics.Batch("poet", len(items))
-	results, err := v.intake.Poets(ctx, items)
+	results, err := v.intake.FetchedPoets(ctx, items)
 	if err != nil {
 		failAll(v, calls, "PoET proofs", err)
 		return

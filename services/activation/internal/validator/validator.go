@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/attacks"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/post/randomx"
@@ -88,6 +89,7 @@ func New(cfg *config.Config, deps Deps) (*Validator, error) {
 		Rules:        &atx.Rules{Params: atx.ParamsOf(&cfg.Network), Verifier: signing.NewVerifier(genesis[:])},
 		PostVerifier: v.posts, IsLocal: deps.Keys.HasKey, Validity: validity, Metrics: deps.Metrics,
 		Received: deps.Received, Stored: v.notifyFollowers, SkipPosts: cfg.SkipPosts,
+		OnAccusationFlood: func(key wire.NodeID) { deps.Metrics.Attacks.Report(deps.Log, attacks.UnknownAccused, key) },
 	})
 	return v, nil
 }

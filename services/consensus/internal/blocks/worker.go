@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
@@ -227,6 +228,7 @@ func (w *Worker) plan(ctx context.Context, out output) (*block.Plan, []hare.Acce
 	}
 	plan, err := block.Generate(block.Params{
 		GasLimit: w.params.BlockGasLimit, Threshold: w.params.OptimisticFilteringThreshold,
+		Strict: strict.Of(&w.params),
 	}, out.layer, candidates, prev, func(id wire.TransactionID) (mempool.BlockTx, bool) {
 		tx, ok := txs[id]
 		return tx, ok

@@ -97,7 +97,9 @@ func (x tortoiseIndex) ATX(target wire.EpochID, id wire.ATXID) (tortoise.ATX, bo
 		return tortoise.ATX{}, false
 	}
 	entry := atxs.View().At(number)
-	return countedATX(&entry), true
+	atx := countedATX(&entry)
+	atx.Number = number
+	return atx, true
 }
 
 // Heights implements tortoise.ATXIndex.

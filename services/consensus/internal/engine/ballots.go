@@ -124,7 +124,19 @@ func (v *ballotValidation) Obtain(b *wire.Ballot) error {
 	if len(v.missing) > 0 {
 		return fmt.Errorf("ballot %s is missing", v.missing[0].Hash)
 	}
+	if v.isFurtherEquivocation(b) && !v.engine.budget.spendOnEquivocation(v.engine.currentLayer(), b) {
+		return &proposal.RuleError{
+			Rule: ruleDelayed, Action: validation.Ignore, Detail: "the ATX has equivocated too often in this layer",
+		}
+	}
 	return nil
+}
+
+// isFurtherEquivocation reports whether a ballot proves nothing new, and would cost its identity nothing.
+func (v *ballotValidation) isFurtherEquivocation(b *wire.Ballot) bool {
+	v.engine.mu.RLock()
+	defer v.engine.mu.RUnlock()
+	return v.engine.index.Malicious(b.SmesherID) && v.engine.tortoise.HasBallot(b.Layer, b.AtxID)
 }
 
 // obtainATX fails unless the index has the ballot's ATX, and its signer owns that. A later rule requires that anyway,

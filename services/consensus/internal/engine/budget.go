@@ -22,7 +22,8 @@ const (
 // ruleDelayed is no rule of the protocol: the ballot is requested again in the next layer.
 const ruleDelayed proposal.Rule = "delayed"
 
-// budget limits the work for sets that identities invent (ADR 0047). It only delays: other nodes accept any number.
+// budget limits the work for sets that identities invent (ADR 0047), and for the ballots with which they equivocate. It
+// only delays: other nodes accept any number.
 type budget struct {
 	mu    sync.Mutex
 	layer wire.LayerID
@@ -47,8 +48,22 @@ func (b *budget) renewIfNewLayer(now wire.LayerID) {
 
 // spend reports whether the set of a first ballot fits into the budget of its ATX, or of a sponsor.
 func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
+	return b.pay(now, ballot, ballot.EpochData.ActiveSetHash)
+}
+
+// spendOnEquivocation is spend for a further ballot of a malicious identity in one layer, which counts as a small set.
+func (b *budget) spendOnEquivocation(now wire.LayerID, ballot *wire.Ballot) bool {
 	id := wire.Pad32(ballot.ID())
-	set := ballot.EpochData.ActiveSetHash
+	if !b.pay(now, ballot, id) {
+		return false
+	}
+	b.recordSize(id, minSetSize)
+	return true
+}
+
+// pay charges the ballot's ATX for a set, or else one of its sponsors, and reports whether any has paid.
+func (b *budget) pay(now wire.LayerID, ballot *wire.Ballot, set wire.Hash32) bool {
+	id := wire.Pad32(ballot.ID())
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.renewIfNewLayer(now)

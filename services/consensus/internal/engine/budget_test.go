@@ -48,3 +48,16 @@ func TestBudget_CountsSizesAndGrantsWhatHareNeeds(t *testing.T) {
 	b.grantOwnBudget(1, agreed.ID())
 	require.True(t, b.spend(1, agreed))
 }
+
+func TestBudget_LimitsEquivocations(t *testing.T) {
+	const perLayer = 129
+	var b budget
+	for version := range byte(perLayer) {
+		require.True(t, b.spendOnEquivocation(1, naming(1, 1, version)))
+	}
+	surplus := naming(1, 1, perLayer)
+	require.False(t, b.spendOnEquivocation(1, surplus))
+	b.addSponsors(1, naming(2, 2, 0), surplus.ID())
+	require.True(t, b.spendOnEquivocation(1, surplus), "an honest ballot depends on it")
+	require.True(t, b.spendOnEquivocation(2, naming(1, 1, perLayer+1)))
+}

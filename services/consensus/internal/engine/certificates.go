@@ -35,7 +35,7 @@ func newCertificates(e *Engine) *Certificates {
 	c.committee = cmp.Or(int(p.Certificate.CommitteeSize), int(p.Hare3.Committee))
 	c.certifier = block.NewCertifier(block.CertifierParams{ // spec 06 §2
 		EffectiveGenesis: c.engine.genesis, Threshold: c.committee/2 + 1,
-		LayerBuffer: p.Tortoise.Zdist, LayersToKeep: 2 * p.Tortoise.Zdist,
+		LayerBuffer: p.Tortoise.Zdist, LayersToKeep: 2 * p.Tortoise.Zdist, Strict: e.strict,
 	}, certifyValidator{c})
 	return c
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/domain/attacks"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
@@ -19,6 +20,7 @@ type Costs struct {
 	Bootstrap   prometheus.Histogram
 	FailedPolls prometheus.Gauge
 	work        *prometheus.HistogramVec
+	attacks     *attacks.Reporter
 }
 
 // Work that takes seconds in a large network: the values of the label of work_seconds.
@@ -68,7 +70,7 @@ func NewCosts(r prometheus.Registerer) *Costs {
 		work.WithLabelValues(name)
 	}
 	return &Costs{
-		Bootstrap: bootstrap, work: work,
+		Bootstrap: bootstrap, work: work, attacks: attacks.NewReporter(r, "consensus"),
 		FailedPolls: metric.Gauge(r, "smeshery_consensus_bootstrap_failed_polls",
 			"Polls of the bootstrap server that have failed in a row."),
 		VRF: &Cost{

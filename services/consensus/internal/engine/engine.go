@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
@@ -60,6 +61,7 @@ type Engine struct {
 	clock     layerclock.Clock
 	deps      Deps
 	validator proposal.Validator
+	strict    strict.Rules
 
 	// Each of these helpers guards its own state.
 	Sets         *ActiveSets
@@ -68,6 +70,7 @@ type Engine struct {
 	Beacons      *beacons.Service
 	budget       budget
 	refusals     refusals
+	detector     *detector
 	writer       *writer
 	// proposalRows stores proposals in batches, because the writer releases many of their handlers at once.
 	proposalRows *batcher.Batcher[db.Proposal, struct{}]
@@ -117,6 +120,7 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 		genesis:    params.EffectiveGenesis(),
 		clock:      params.Clock(),
 		deps:       deps,
+		strict:     strict.Of(&params),
 		index:      deps.Index,
 		awaited:    make(map[wire.LayerID]wire.BlockID),
 		unservable: newRecent[wire.EpochID](maxUnservable),
@@ -127,6 +131,7 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 	}
 	e.validator = proposal.Validator{Params: e.proposalParams()}
 	e.Sets = newActiveSets(e)
+	e.detector = newDetector(e)
 	e.Oracle = e.newOracle()
 	e.Certificates = newCertificates(e)
 	e.writer = newWriter(e.storeBallots, e.proposalPause())
@@ -168,7 +173,7 @@ func (e *Engine) proposalParams() proposal.Params {
 		LayersPerEpoch: e.params.LayersPerEpoch, LayerSize: e.params.LayerAverageSize,
 		Hdist: e.params.Tortoise.Hdist, MaxExceptions: e.params.Tortoise.MaxExceptions,
 		EffectiveGenesis: e.genesis, GoldenATX: e.params.Genesis.GoldenATX(),
-		Verifier: e.deps.Verifier, MinWeights: e.params.Tortoise.MinimalActiveSetWeight,
+		Verifier: e.deps.Verifier, MinWeights: e.params.Tortoise.MinimalActiveSetWeight, Strict: e.strict,
 	}
 }
 

@@ -153,11 +153,10 @@ func (h history) completeSet(epoch wire.EpochID, hash wire.Hash32) (*atxcache.Li
 		return nil, eligibility.ErrNotFound
 	case err != nil:
 		return nil, &unreadError{err}
+	case set.Size > 0 && set.Epoch != epoch:
+		return nil, fmt.Errorf("%w: %s is for epoch %d", eligibility.ErrForeignSet, hash, set.Epoch)
 	case !set.isComplete():
 		return nil, &eligibility.MissingATXError{Epoch: epoch, ATX: set.Missing[0]}
-	case set.Found > 0 && set.Epoch != epoch:
-		return nil, fmt.Errorf("set %s is for epoch %d: %w", hash, set.Epoch,
-			&eligibility.MissingATXError{Epoch: epoch})
 	}
 	return &set.List, nil
 }

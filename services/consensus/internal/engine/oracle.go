@@ -45,6 +45,7 @@ func (e *Engine) newOracle() *Oracle {
 	params := eligibility.Params{
 		LayersPerEpoch: e.params.LayersPerEpoch,
 		Confidence:     e.params.EligibilityConfidence, EffectiveGenesis: e.genesis,
+		Strict: e.strict, Clock: e.clock,
 	}
 	h := history{e, context.Background()}
 	known := newProofCache(e.verifyVRF)
@@ -140,7 +141,7 @@ func (o *Oracle) build(epoch wire.EpochID) error {
 		return err
 	}
 	done := o.engine.deps.Costs.startTimer(workBuildOracle)
-	set, err := eligibility.BuildActiveSet(h, epoch)
+	set, err := o.params.ActiveSet(h, epoch)
 	if err != nil {
 		err = fmt.Errorf("active set of epoch %d: %w", epoch, err)
 		h.ReadATXs(epoch, func(atxs *atxcache.Epoch) {

@@ -116,6 +116,7 @@ func (v *proposalValidation) StoreProposal(a *proposal.Arrival) error {
 		v.internalErr = err
 		return err
 	}
+	v.engine.detector.examine(v.ctx, a)
 	row := db.Proposal{ID: a.ID, Layer: a.Proposal.Layer, Blob: v.raw}
 	if _, err := v.engine.proposalRows.Do(v.ctx, row); err != nil {
 		v.engine.deps.Log.Warn("storing proposal for peers failed", telemetry.KeyProposal, a.ID, telemetry.KeyErr, err)

@@ -75,7 +75,7 @@ func (e *Engine) reportsOf(
 		b := &ballots[i]
 		ref, ok := e.tortoise.Reference(b.ID)
 		atx := e.index.Epoch(epoch).Get(&b.ATX)
-		if !ok || atx == nil {
+		if !ok || atx == nil || !e.mayVoteOnBeacon(ref.Layer, atx.NodeID, b.ATX, ref.Slots) {
 			continue
 		}
 		slots := e.honestSlots(epoch, atx.Weight)
@@ -87,6 +87,7 @@ func (e *Engine) reportsOf(
 			Beacon: ref.Beacon,
 			Proofs: proofs,
 			Per:    beacon.EligibilityWeight(atx.Weight, ref.Slots),
+			Quorum: e.beaconQuorum(epoch),
 		}})
 	}
 	return out

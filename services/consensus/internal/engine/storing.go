@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/pkg/beacon"
+	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
@@ -52,21 +53,31 @@ func (e *Engine) countBallots(ctx context.Context, batch []*pendingBallot) error
 	reports := make([]beacons.Report, 0, len(batch))
 	for _, pending := range batch {
 		pending.err = e.countBallot(ctx, pending)
-		epoch := e.params.Epoch(pending.row.Decoded.Layer)
-		// Before an epoch only a liar has ballots, with any number of slots, and so would decide the beacon.
-		early := epoch > e.params.Epoch(e.currentLayer())
-		if pending.err != nil || early {
+		if pending.err != nil {
 			continue
 		}
-		valid := pending.valid
-		reports = append(reports, beacons.Report{Epoch: epoch, BallotReport: beacon.BallotReport{
-			Ballot: valid.ID,
-			Beacon: valid.Beacon,
-			Proofs: uint32(len(valid.Ballot.EligibilityProofs)),
-			Per:    beacon.EligibilityWeight(valid.ATX.Weight, valid.Slots),
-		}})
+		if report, ok := e.beaconReport(pending.valid); ok {
+			reports = append(reports, report)
+		}
 	}
 	return e.Beacons.Report(ctx, reports...)
+}
+
+// beaconReport returns the vote of a counted ballot on the beacon of its epoch; false if it has none.
+func (e *Engine) beaconReport(valid *proposal.Valid) (beacons.Report, bool) {
+	b := valid.Ballot
+	report := beacons.Report{Epoch: e.params.Epoch(b.Layer), BallotReport: beacon.BallotReport{
+		Ballot: valid.ID,
+		Beacon: valid.Beacon,
+		Proofs: uint32(len(b.EligibilityProofs)),
+		Per:    beacon.EligibilityWeight(valid.ATX.Weight, valid.Slots),
+	}}
+	// Before an epoch only a liar has ballots, with any number of slots, and so would decide the beacon.
+	isEarly := report.Epoch > e.params.Epoch(e.currentLayer())
+	e.mu.RLock()
+	defer e.mu.RUnlock()
+	report.Quorum = e.beaconQuorum(report.Epoch)
+	return report, !isEarly && e.mayVoteOnBeacon(b.Layer, b.SmesherID, b.AtxID, valid.Slots)
 }
 
 // findEquivocationsTx compares each ballot with the stored or earlier ballot of its slot. The same ballot is marked as

@@ -18,6 +18,7 @@ import (
 	protocol "github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -34,6 +35,8 @@ type Node interface {
 	ATX(wire.EpochID, wire.ATXID) (atxcache.Entry, bool)
 	// Heights returns the heights of the identities' ATXs for a target epoch.
 	Heights(wire.EpochID, []wire.NodeID) []uint64
+	// Claim compares the slots that an ATX has declared with the known weight, and with its other ballots.
+	Claim(epoch wire.EpochID, atx wire.ATXID, slots uint32) strict.Claim
 	// ImportLayer stores a layer's weak coin.
 	ImportLayer(context.Context, contract.LayerData) (validation.Result, error)
 	// ReportMalfeasance marks an identity as malicious and submits the proof.
@@ -180,7 +183,7 @@ func New(params network.Params, deps Deps) (*Driver, error) {
 		core, err := protocol.New(protocol.Params{
 			HareParams: v.params, Hare4: v.hare4, LayersPerEpoch: params.LayersPerEpoch,
 			EffectiveGenesis: params.EffectiveGenesis(),
-			LayerDuration:    params.LayerDuration, Zdist: params.Tortoise.Zdist,
+			LayerDuration:    params.LayerDuration, Zdist: params.Tortoise.Zdist, Strict: strict.Of(&params),
 		}, localOracle{deps.Oracle, d}, surroundings{d})
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", v.topic, err)

@@ -110,10 +110,12 @@ func (s surroundings) Selection(layer wire.LayerID, identities []wire.NodeID) pr
 		out.Candidates = append(out.Candidates, protocol.Candidate{
 			ID: p.ID, ATX: p.ATX, Malicious: p.Flagged || s.deps.Node.IsMalicious(p.Smesher),
 			Beacon: p.Beacon, Indexed: indexed, BaseHeight: entry.BaseHeight,
+			Weight: float64(entry.Weight) * float64(p.Proofs) / float64(max(p.Slots, 1)),
+			Claim:  s.deps.Node.Claim(epoch, p.ATX, p.Slots),
 		})
 	}
 	if len(out.Candidates) > wire.MaxHareProposals {
-		s.deps.Log.Warn("proposals exceed a hare message; local identities may send none", telemetry.KeyLayer, layer,
+		s.deps.Log.Warn("proposals exceed a hare message; the lightest are left out", telemetry.KeyLayer, layer,
 			"count", len(out.Candidates), "limit", wire.MaxHareProposals)
 	}
 	return out

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/codec"
 	protocol "github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -152,6 +153,8 @@ func (n *node) ATX(_ wire.EpochID, atx wire.ATXID) (atxcache.Entry, bool) {
 }
 
 // Heights implements hare.Node.
+func (*node) Claim(wire.EpochID, wire.ATXID, uint32) strict.Claim { return strict.Plausible }
+
 func (n *node) Heights(_ wire.EpochID, ids []wire.NodeID) (out []uint64) {
 	for range ids {
 		out = append(out, 10)

@@ -44,6 +44,7 @@ func (s *Proposals) Add(a Accepted) error {
 	p := a.Proposal
 	stored := protocol.StoredProposal{
 		ID: p.ID(), Layer: p.Layer, ATX: p.AtxID, Smesher: p.SmesherID, Flagged: a.Malicious, Beacon: a.Beacon,
+		Slots: a.Slots, Proofs: uint32(len(p.EligibilityProofs)),
 	}
 	if len(p.EligibilityProofs) > 0 {
 		stored.FirstProof = &p.EligibilityProofs[0].Sig

@@ -41,8 +41,8 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 }
 
 // choose returns the first active set that is available: the set of the bootstrap document, the ATXs that arrived in
-// time, the set of the epoch's first block, and in a standalone network all ATXs. The first block is read only if
-// necessary, because that may take many stored sets.
+// time, without the strict rules the set of the epoch's first block, and in a standalone network or under the strict
+// rules all ATXs. The first block is read only if necessary, because that may take many stored sets.
 func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerID) (*proposal.ActiveSet, error) {
 	trusted, err := b.bootstrapSet(ctx, id)
 	if err != nil {
@@ -51,10 +51,13 @@ func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerI
 	in := proposal.ActiveSetInput{
 		Start: b.clock.Start(b.params.FirstLayer(id)).UnixNano(),
 		Delay: b.params.ATXGradeDelay, GoodPercent: b.params.MinerGoodATXsPercent, Trusted: trusted,
+		Strict: b.strict.InEpoch(id),
 	}
 	in.Candidates, in.Proofs = b.deps.Node.Candidates(id)
 	set, err := proposal.ChooseActiveSet(in)
-	mayUseFirstBlock := trusted == nil && layer > b.params.FirstLayer(id)
+	// An attacker can add the ATXs of cancelled identities to the first block's set, which would concentrate local
+	// slots.
+	mayUseFirstBlock := trusted == nil && !in.Strict && layer > b.params.FirstLayer(id)
 	if err != nil && mayUseFirstBlock {
 		if in.FirstBlock, err = b.deps.Node.FirstBlockSet(ctx, id); err != nil {
 			b.deps.Log.Warn("active set of the epoch's first block not available", telemetry.KeyEpoch, id,
@@ -63,11 +66,14 @@ func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerI
 		in.Candidates, in.Proofs = b.deps.Node.Candidates(id) // the set may have newer ATXs
 		set, err = proposal.ChooseActiveSet(in)
 	}
-	mayCountAll := b.deps.Standalone && in.Candidates.Len() > 0 && b.hasEpochStarted(id)
-	if errors.Is(err, proposal.ErrNoActiveSet) && mayCountAll {
+	mayCountLate := errors.Is(err, proposal.ErrNoActiveSet) && in.Candidates.Len() > 0 && b.hasEpochStarted(id)
+	switch {
+	case mayCountLate && b.deps.Standalone:
 		b.deps.Log.Warn("too few ATXs arrived in time; the standalone network counts all of them",
 			telemetry.KeyEpoch, id, "activations", in.Candidates.Len())
 		return proposal.WholeActiveSet(in.Candidates)
+	case mayCountLate && in.Strict: // waiting would leave the first block to whoever has delayed the ATXs
+		return proposal.HonestActiveSet(in)
 	}
 	return set, err
 }

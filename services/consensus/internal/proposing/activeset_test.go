@@ -75,3 +75,16 @@ func BenchmarkActiveSet_Mainnet(b *testing.B) {
 		w.prepared()
 	}
 }
+
+// Whoever is rewarded in the first block can add the ATXs of a cancelled identity to its set. With that much weight,
+// the slots of local identities would be concentrated.
+func TestActiveSet_StrictRulesIgnoreTheFirstBlock(t *testing.T) {
+	params := network.Standalone()
+	params.StrictFrom = 1
+	w := newWorld(t, params, 0)
+	w.activate(wire.NodeID{1}, 2, time.Hour)
+	w.activate(wire.NodeID{2}, 2, time.Hour)
+	w.firstBlock = new(atxcache.Set)
+	w.firstBlock.Add(0)
+	require.EqualValues(t, 200, w.prepared().Weight)
+}

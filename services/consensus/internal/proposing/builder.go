@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -75,6 +76,7 @@ type Deps struct {
 // Builder builds the proposals of all identities. It is not safe for concurrent use.
 type Builder struct {
 	params network.Params
+	strict strict.Rules
 	clock  layerclock.Clock
 	deps   Deps
 	// epochs are the current one and, once it is prepared, the next.
@@ -85,7 +87,7 @@ type Builder struct {
 func New(params network.Params, deps Deps) *Builder {
 	return &Builder{
 		params: params, deps: deps, epochs: make(map[wire.EpochID]*epoch),
-		clock: params.Clock(),
+		clock: params.Clock(), strict: strict.Of(&params),
 	}
 }
 

@@ -50,6 +50,9 @@ func (b *Builder) setSlots(e *epoch, m *member, reference *wire.Ballot) error {
 	if reference == nil {
 		slots, err := proposal.Slots(m.weight, b.params.MinimalActiveSetWeight(e.id), e.set.Weight,
 			b.params.LayerAverageSize, b.params.LayersPerEpoch)
+		if b.strict.InEpoch(e.id) { // an identity that is not in the set may outweigh it
+			slots = min(slots, b.strict.MaxSlots())
+		}
 		m.beacon = e.beacon
 		m.slots = slots
 		return err

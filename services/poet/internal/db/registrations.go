@@ -8,20 +8,23 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Register stores registrations of an open round. accepted reports for each whether the
 // round has exactly this one: an identity that registered another challenge before
-// keeps that. fresh counts the new ones. The error is ErrClosed for a closed round.
+// keeps that. fresh counts the new ones. newcomers are those of the keys that have neither an ATX
+// nor a certificate. The error is ErrClosed for a closed round.
 func Register(
-	ctx context.Context, db *store.DB, round uint32, list []poet.Registration,
+	ctx context.Context, db *store.DB, round uint32, list []poet.Registration, newcomers []wire.NodeID,
 ) (accepted []bool, fresh int, err error) {
 	accepted = make([]bool, len(list))
 	err = store.RetryTx(ctx, db, func(tx pgx.Tx) error {
 		var open int
 		err := tx.QueryRow(ctx, statement("register"), round,
 			store.Column(list, func(r *poet.Registration) []byte { return r.NodeID[:] }),
-			store.Column(list, func(r *poet.Registration) []byte { return r.Challenge[:] })).Scan(&open, &fresh)
+			store.Column(list, func(r *poet.Registration) []byte { return r.Challenge[:] }),
+			newcomers).Scan(&open, &fresh)
 		if err != nil {
 			return err
 		}
@@ -56,4 +59,9 @@ func readBack(ctx context.Context, tx pgx.Tx, round uint32, list []poet.Registra
 // Members returns the number of registrations of a round.
 func Members(ctx context.Context, db *store.DB, round uint32) (uint64, error) {
 	return store.Query[uint64](ctx, db, statement("count_members"), round).One()
+}
+
+// Newcomers returns how many keys with neither an ATX nor a certificate a round has accepted, at all front ends.
+func Newcomers(ctx context.Context, db *store.DB, round uint32) (uint64, error) {
+	return store.Query[uint64](ctx, db, statement("count_newcomers"), round).One()
 }

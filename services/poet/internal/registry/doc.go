@@ -9,6 +9,9 @@
 // If the worker closes a round before this front end does, registrations are validated
 // again for the next round.
 //
+// A newcomer is a key with neither an ATX nor a certificate. The more of them a round has, the more work the next one
+// needs, so that a flood leaves places for all others.
+//
 // A round's members are its registrations. A proof is read, cached and sent in pieces. The challenge for proofs of work
 // changes with the root of each new proof.
 package registry

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 )
 
@@ -30,6 +31,8 @@ type Config struct {
 	// MaxMembers is the most members of a round. With several front ends it is
 	// approximate.
 	MaxMembers uint64
+	// WithATX returns those of some keys that have an ATX.
+	WithATX func(context.Context, []wire.NodeID) map[wire.NodeID]bool
 }
 
 // Registry is a front end.
@@ -46,11 +49,14 @@ type Registry struct {
 	mu      sync.Mutex
 	round   uint32 // the lowest that may be open
 	members uint64
-	pow     rest.PowRotation
+	// extraBits is the further work that a newcomer needed for the last batch.
+	extraBits uint32
+	pow       rest.PowRotation
 }
 
 type entry struct {
 	poet.Registration
+	shown poet.Credentials
 	round uint32
 	done  chan error
 	// left is closed when the client does not wait any more.
@@ -105,8 +111,12 @@ func (r *Registry) write(ctx context.Context, batch []*entry) {
 	defer watcher.Stop()
 	watcher.Go(func() error { return awaitLeaving(ctx, batch) })
 	round := batch[0].round
+	admitted, newcomers := r.admit(ctx, round, batch)
+	if len(admitted) == 0 {
+		return
+	}
 	accepted, fresh, err := db.Register(ctx, r.db, round,
-		store.Column(batch, func(e **entry) poet.Registration { return (*e).Registration }))
+		store.Column(admitted, func(e **entry) poet.Registration { return (*e).Registration }), newcomers)
 	if errors.Is(err, db.ErrClosed) {
 		err = r.openOrMarkClosed(ctx, round)
 	}
@@ -115,7 +125,7 @@ func (r *Registry) write(ctx context.Context, batch []*entry) {
 		r.members += uint64(fresh)
 		r.mu.Unlock()
 	}
-	for i, e := range batch {
+	for i, e := range admitted {
 		switch {
 		case err != nil:
 			e.done <- err
@@ -171,11 +181,11 @@ func (r *Registry) Open(now time.Time) uint32 {
 }
 
 // register returns once a registration is stored.
-func (r *Registry) register(ctx context.Context, round uint32, reg poet.Registration) error {
+func (r *Registry) register(ctx context.Context, round uint32, reg poet.Registration, shown poet.Credentials) error {
 	if err := r.checkCapacity(ctx, round); err != nil {
 		return err
 	}
-	e := &entry{Registration: reg, round: round, done: make(chan error, 1), left: ctx.Done()}
+	e := &entry{Registration: reg, shown: shown, round: round, done: make(chan error, 1), left: ctx.Done()}
 	select {
 	case r.in <- e:
 	default:
@@ -284,8 +294,8 @@ type attempt struct {
 }
 
 // Register implements rest.Rounds.
-func (a *attempt) Register(reg poet.Registration) error {
-	err := a.registry.register(a.ctx, a.round, reg)
+func (a *attempt) Register(reg poet.Registration, shown poet.Credentials) error {
+	err := a.registry.register(a.ctx, a.round, reg, shown)
 	a.closed = errors.Is(err, db.ErrClosed)
 	return err
 }

@@ -64,3 +64,13 @@ func NextInclusions(
 	return store.Query[mempool.Inclusion](ctx, q, statement("next_inclusions"), ids, after).
 		Into(func(i *mempool.Inclusion) []any { return []any{&i.ID, &i.Layer, &i.Block} }).All()
 }
+
+// SurplusTransactions returns transactions that no block includes, except the newest keep of them.
+func SurplusTransactions(ctx context.Context, q store.Querier, keep int) ([]wire.TransactionID, error) {
+	return store.Query[wire.TransactionID](ctx, q, statement("surplus_transactions"), keep).All()
+}
+
+// DeleteUnexecuted deletes those of some transactions that no block includes, and returns their number.
+func DeleteUnexecuted(ctx context.Context, q store.Querier, ids []wire.TransactionID) (int64, error) {
+	return store.Query[int64](ctx, q, statement("delete_unexecuted"), ids).One()
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
 
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/services/state/internal/db"
 	"github.com/smeshery/smeshery/services/state/internal/ledger"
 )
@@ -52,6 +53,9 @@ type Transactions struct {
 	Events func(id string, body events.Body) (contract.Outgoing, error)
 	// Notify is called after messages were added to the outbox.
 	Notify func()
+	Strict strict.Rules
+	// Sweeper is told of each transaction that is stored.
+	Sweeper *Sweeper
 }
 
 // Pool is the mempool.
@@ -204,6 +208,7 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 		return fmt.Errorf("transactions: %w", err)
 	}
 	t.Notify()
+	t.Sweeper.stored(len(rows))
 	return nil
 }
 
@@ -254,15 +259,20 @@ func (t *Transactions) announcements(rows []db.Transaction) ([]contract.Outgoing
 }
 
 // Missing returns the transactions of a proposal that are not stored. A transaction that was stored for a block
-// is not validated again, as in the whole network (spec 08 §6.4).
+// is not validated again, as in the whole network (spec 08 §6.4). Under the strict rules it counts as missing if it was
+// never verified, because no block can be made of a proposal that lists it (spec 10 §10).
 func (t *Transactions) Missing(ctx context.Context, r contract.ProposedTransactions) ([]wire.TransactionID, error) {
 	known, err := db.KnownTransactions(ctx, t.DB, r.Transactions)
 	if err != nil {
 		return nil, err
 	}
+	required := mempool.Raw
+	if t.Strict.InLayer(r.Layer) {
+		required = mempool.WithHeader
+	}
 	var missing []wire.TransactionID
 	for _, id := range r.Transactions {
-		if known[id].Stored == mempool.Absent {
+		if known[id].Stored < required {
 			missing = append(missing, id)
 		}
 	}

@@ -104,6 +104,18 @@ func (p *Pool) Link(layer wire.LayerID, block wire.BlockID, ids []wire.Transacti
 	}
 }
 
+// Unneeded returns those transactions that are neither in the pool nor in a proposal of a layer that is not applied.
+func (p *Pool) Unneeded(ids []wire.TransactionID) (unneeded []wire.TransactionID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, id := range ids {
+		if !p.pool.Has(id) && p.proposed.firstLayerOf(id) == 0 {
+			unneeded = append(unneeded, id)
+		}
+	}
+	return unneeded
+}
+
 // Projection returns the next nonce and the balance of an account after all its
 // transactions in the pool.
 func (p *Pool) Projection(a wire.Address, accounts vm.AccountReader) (nonce, balance uint64, err error) {

@@ -58,8 +58,23 @@ type powSearch struct {
 	params poet.PowParams
 	nonce  uint64
 	solved bool
+	// extraBits is how much more work than params a flooded PoET has asked for.
+	extraBits uint32
 	// took is the time on a core.
 	took time.Duration
+}
+
+// target returns the parameters that the search has to meet.
+func (s *powSearch) target() poet.PowParams {
+	return poet.PowParams{Challenge: s.params.Challenge, Difficulty: s.params.Difficulty + s.extraBits}
+}
+
+// raise makes a solved search go on to the next nonce that is better. The PoET does not say in a field how much work it
+// needs, but this wastes none: the first nonce that is good enough is better than all before it.
+func (s *powSearch) raise(r *Registration) {
+	reached := poet.PowBits(s.params, r.Node[:], r.Challenge[:], s.nonce)
+	s.extraBits = reached + 1 - s.params.Difficulty
+	s.solved = false
 }
 
 // solve continues a search until it has a solution or ctx ends. It gives up its core after each step.
@@ -73,7 +88,7 @@ func (s solver) solve(ctx context.Context, search *powSearch, r *Registration) e
 	defer s.searches.Release(1)
 	for !search.solved {
 		if s.cores.Acquire(ctx, 1) != nil {
-			return fmt.Errorf("%w: %d bits: %w", ErrDifficulty, search.params.Difficulty, context.Cause(ctx))
+			return fmt.Errorf("%w: %d bits: %w", ErrDifficulty, search.target().Difficulty, context.Cause(ctx))
 		}
 		s.step(search, r)
 	}
@@ -84,7 +99,7 @@ func (s solver) solve(ctx context.Context, search *powSearch, r *Registration) e
 func (s solver) step(search *powSearch, r *Registration) {
 	defer s.cores.Release(1)
 	began := time.Now()
-	nonce, found := poet.SolvePow(search.params, r.Node[:], r.Challenge[:], search.nonce, powStep)
+	nonce, found := poet.SolvePow(search.target(), r.Node[:], r.Challenge[:], search.nonce, powStep)
 	search.took += time.Since(began)
 	search.nonce += powStep
 	if found {

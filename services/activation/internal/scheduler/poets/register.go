@@ -119,15 +119,26 @@ func (a *Attempt) submitWithPow(ctx context.Context) (rest.Registered, error) {
 		if !a.search.params.Equal(params) {
 			a.search = powSearch{params: params}
 		}
-		if err := server.solver.solve(ctx, &a.search, a.registration); err != nil {
-			return rest.Registered{}, err
-		}
-		got, err := a.submit(ctx, rest.SubmitRequest{Pow: params, Nonce: a.search.nonce})
+		got, err := a.solveAndSubmit(ctx)
 		rejected := errors.Is(err, rest.ErrInvalidRequest) || errors.Is(err, rest.ErrUnauthorized)
 		if !rejected || isRetry {
 			return got, err
 		}
 		server.pow.Invalidate() // the challenge for proofs of work may have changed (spec 03 §8.3)
+	}
+}
+
+// solveAndSubmit submits with ever better proofs of work, for as long as the PoET asks for more (spec 10 §11).
+func (a *Attempt) solveAndSubmit(ctx context.Context) (rest.Registered, error) {
+	for {
+		if err := a.server.solver.solve(ctx, &a.search, a.registration); err != nil {
+			return rest.Registered{}, err
+		}
+		got, err := a.submit(ctx, rest.SubmitRequest{Pow: a.search.params, Nonce: a.search.nonce})
+		if !errors.Is(err, rest.ErrMoreWork) {
+			return got, err
+		}
+		a.search.raise(a.registration)
 	}
 }
 

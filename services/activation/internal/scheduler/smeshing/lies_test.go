@@ -231,7 +231,7 @@ func (p *site) addLiars(t testing.TB, lies []lie) (liars []*liar) {
 func (p *site) foreignProof(t testing.TB) *rest.Proof {
 	c := clocktest.At(p.network.Genesis.Time)
 	server := poetstest.Start(t, c, &p.network, 2000)
-	require.NoError(t, server.Register(poet.Registration{Challenge: poet.Node{1}}))
+	require.NoError(t, server.Register(poet.Registration{Challenge: poet.Node{1}}, poet.Credentials{}))
 	c.Set(server.Rest.Schedule.RoundEnd(0))
 	proof, _, err := server.Published(0)
 	require.NoError(t, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/parallel"
 )
@@ -30,6 +31,8 @@ type Config struct {
 	Received func(wire.ATXID) (time.Time, bool)
 	// Stored is called after each commit, with the feeds that have new rows.
 	Stored func(atxs, malicious bool)
+	// OnAccusationFlood, if set, is called for each key without an ATX whose proof of malfeasance evicts another one.
+	OnAccusationFlood func(wire.NodeID)
 }
 
 // Intake validates and stores ATXs, PoET proofs and malfeasance proofs. It is safe for concurrent
@@ -45,6 +48,9 @@ type Intake struct {
 	received     func(wire.ATXID) (time.Time, bool)
 	notifyStored func(atxs, malicious bool)
 	memo         memo
+	// accusations has the newest proofs of malfeasance against keys without an ATX.
+	accusations       cache.LRU[wire.NodeID, db.Malicious]
+	onAccusationFlood func(wire.NodeID)
 
 	mu sync.Mutex
 }
@@ -52,12 +58,13 @@ type Intake struct {
 const memoSize = 1 << 16
 
 // New returns an Intake on a database with activation's schema.
-func New(db *store.DB, cfg Config) *Intake {
+func New(database *store.DB, cfg Config) *Intake {
 	in := &Intake{
-		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts,
+		db: database, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts,
 		isLocal: cfg.IsLocal, validity: cfg.Validity,
 		metrics: cfg.Metrics, received: cfg.Received, notifyStored: cfg.Stored,
-		memo: cache.New[key, checkResult](memoSize),
+		memo:        cache.New[key, checkResult](memoSize),
+		accusations: cache.New[wire.NodeID, db.Malicious](MaxAccusations), onAccusationFlood: cfg.OnAccusationFlood,
 	}
 	if in.notifyStored == nil {
 		in.notifyStored = func(bool, bool) {}

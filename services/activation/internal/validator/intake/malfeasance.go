@@ -62,7 +62,40 @@ func (in *Intake) Malfeasance(
 	if err != nil {
 		return nil, fmt.Errorf("validate malfeasance proofs: %w", err)
 	}
+	if err := in.withholdAccusations(reader, items, outcomes); err != nil {
+		return nil, fmt.Errorf("validate malfeasance proofs: %w", err)
+	}
 	return outcomes, in.storeProofs(ctx, items, outcomes)
+}
+
+// MaxAccusations is the number of proofs against keys without an ATX that wait in memory, in at most 4 kB each.
+const MaxAccusations = 1024
+
+// withholdAccusations moves the new proofs against keys without an ATX from the outcomes into a cache, because anybody
+// can make any number of them. They are still accepted. A cached proof is stored with its key's first ATX, and an
+// evicted one comes again with the peers' lists of malicious identities.
+func (in *Intake) withholdAccusations(reader *proofReader, items []ProofItem, outcomes []malfeasance.Outcome) error {
+	for i := range outcomes {
+		effects := outcomes[i].Effects
+		if effects == nil || effects.Store == nil || in.isLocal(effects.NodeID) {
+			continue
+		}
+		hasATX, err := reader.HasATX(effects.NodeID)
+		if err != nil {
+			return err
+		}
+		if hasATX {
+			continue
+		}
+		outcomes[i].Effects = nil
+		proof := db.Malicious{Node: effects.NodeID, Received: items[i].Received.UnixNano(), Proof: effects.Store}
+		evicted := in.accusations.Add(proof.Node, proof)
+		// The sync lists all proofs of a peer again and again, so only gossip shows a flood.
+		if evicted && !items[i].Sync && in.onAccusationFlood != nil {
+			in.onAccusationFlood(proof.Node)
+		}
+	}
+	return nil
 }
 
 // proofQuery returns what validation reads about the identities in proofs.

@@ -18,13 +18,40 @@ type PoetItem struct {
 	Blob []byte
 }
 
-// Poets verifies PoET proofs on all cores and stores the valid ones (spec 03 §17.1–17.2). Each
-// item's result is nil if its proof is stored, now or before, or the rule that it broke. The second
+// Poets verifies the PoET proofs of local identities on all cores, and stores the valid ones for good (spec 03
+// §17.1–17.2). Each item's result is nil if its proof is stored, now or before, or the rule that it broke. The second
 // result is an internal error.
 func (in *Intake) Poets(ctx context.Context, items []PoetItem) ([]error, error) {
-	stored, err := in.storedPoets(ctx, items)
+	results, rows, err := in.verifyPoets(ctx, items)
 	if err != nil {
 		return nil, err
+	}
+	if err := db.StorePoets(ctx, in.db, rows); err != nil {
+		return nil, err
+	}
+	var valid []wire.PoetProofRef // a peer may have sent some of them before
+	for i := range items {
+		if results[i] == nil {
+			valid = append(valid, items[i].Ref)
+		}
+	}
+	return results, db.ClaimPoets(ctx, in.db, valid)
+}
+
+// FetchedPoets is Poets for the proofs of peers, which are kept only if a valid ATX follows.
+func (in *Intake) FetchedPoets(ctx context.Context, items []PoetItem) ([]error, error) {
+	results, rows, err := in.verifyPoets(ctx, items)
+	if err != nil {
+		return nil, err
+	}
+	return results, db.StoreFetchedPoets(ctx, in.db, rows)
+}
+
+// verifyPoets returns the result of each item, and the rows of the valid proofs that are not stored yet.
+func (in *Intake) verifyPoets(ctx context.Context, items []PoetItem) ([]error, []db.PoetProof, error) {
+	stored, err := in.storedPoets(ctx, items)
+	if err != nil {
+		return nil, nil, err
 	}
 	results := make([]error, len(items))
 	newProofs := make([]*wire.PoetProofMessage, len(items))
@@ -43,7 +70,7 @@ func (in *Intake) Poets(ctx context.Context, items []PoetItem) ([]error, error) 
 		}
 	})
 	if err != nil {
-		return nil, fmt.Errorf("verify PoET proofs: %w", err)
+		return nil, nil, fmt.Errorf("verify PoET proofs: %w", err)
 	}
 	in.metrics.Waited(metrics.Poet, time.Since(start))
 	var rows []db.PoetProof
@@ -60,7 +87,7 @@ func (in *Intake) Poets(ctx context.Context, items []PoetItem) ([]error, error) 
 			ServiceID: msg.PoetServiceID, RoundID: []byte(msg.RoundID), Bytes: items[i].Blob,
 		})
 	}
-	return results, db.StorePoets(ctx, in.db, rows)
+	return results, rows, nil
 }
 
 func (in *Intake) storedPoets(ctx context.Context, items []PoetItem) (map[wire.PoetProofRef]struct{}, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -182,6 +183,7 @@ func (in *Intake) collect(validated []*entry) (*segment, error) {
 		received := in.receivedAt(e)
 		if effects.Row != nil {
 			in.collectRow(changes, effects, received)
+			in.collectPoets(changes, e.msg)
 		}
 		if effects.Proof == nil {
 			continue
@@ -204,6 +206,9 @@ func (in *Intake) collect(validated []*entry) (*segment, error) {
 func (in *Intake) collectRow(changes *db.Changes, e *atx.Effects, received int64) {
 	e.Row.Received = received
 	e.Row.Validity = in.validity
+	if proof, accused := in.accusations.Peek(e.Row.NodeID); accused {
+		changes.Malicious = append(changes.Malicious, proof)
+	}
 	changes.ATXs = append(changes.ATXs, db.ATX{Row: e.Row, Version: e.Version, Blob: e.Blob, Posts: e.Posts})
 	if e.Marriage != nil {
 		changes.Marriage = e.Marriage
@@ -218,6 +223,15 @@ func (in *Intake) collectRow(changes *db.Changes, e *atx.Effects, received int64
 		changes.Suspects = append(changes.Suspects, db.Suspect{
 			Nodes: []wire.NodeID{e.Row.NodeID}, ATX: e.Row.ID, Received: received,
 		})
+	}
+}
+
+// collectPoets adds the PoET proofs of an accepted ATX to the changes. Most ATXs of a batch have the same few.
+func (in *Intake) collectPoets(changes *db.Changes, m *atx.Message) {
+	for _, ref := range m.Dependencies(in.rules.Params.Golden).Poets {
+		if !slices.Contains(changes.Poets, ref) {
+			changes.Poets = append(changes.Poets, ref)
+		}
 	}
 }
 

@@ -1,4 +1,5 @@
 -- name: register
+-- $4 has those of the keys that are newcomers. Only their first registration counts.
 WITH open AS (
 	SELECT round FROM rounds WHERE round = $1 AND closed_at IS NULL FOR SHARE
 ), new AS (
@@ -8,6 +9,11 @@ WITH open AS (
 	ORDER BY r.node_id
 	ON CONFLICT DO NOTHING
 	RETURNING node_id, challenge
+), counted AS (
+	INSERT INTO newcomers AS n (round, registered)
+	SELECT $1, count(*) FROM new WHERE node_id = ANY ($4::bytea[])
+	HAVING count(*) > 0
+	ON CONFLICT (round) DO UPDATE SET registered = n.registered + excluded.registered
 )
 SELECT (SELECT count(*) FROM open), (SELECT count(*) FROM new)
 
@@ -16,3 +22,6 @@ SELECT node_id, challenge FROM registrations WHERE round = $1 AND node_id = ANY(
 
 -- name: count_members
 SELECT count(*) FROM registrations WHERE round = $1
+
+-- name: count_newcomers
+SELECT coalesce(max(registered), 0) FROM newcomers WHERE round = $1

@@ -62,3 +62,28 @@ RETURNING t.id
 SELECT t.id, t.header IS NOT NULL, t.submitted, EXISTS (SELECT FROM results r WHERE r.id = t.id)
 FROM transactions t
 WHERE t.id = ANY ($1::bytea[])
+
+-- name: surplus_transactions
+-- The transactions that no block includes, except the newest $1. At most a million are listed at a time.
+SELECT t.id
+FROM waiting
+JOIN transactions t USING (id)
+WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = t.id)
+	AND NOT EXISTS (SELECT FROM block_transactions b WHERE b.id = t.id)
+ORDER BY t.received DESC
+OFFSET $1
+LIMIT 1000000
+
+-- name: delete_unexecuted
+-- The conditions are checked again, because a block may have arrived since the transactions were listed.
+WITH deleted AS (
+	DELETE FROM transactions t
+	WHERE t.id = ANY ($1::bytea[])
+		AND NOT EXISTS (SELECT FROM results r WHERE r.id = t.id)
+		AND NOT EXISTS (SELECT FROM block_transactions b WHERE b.id = t.id)
+	RETURNING t.id
+), forgotten AS (
+	DELETE FROM waiting
+	WHERE id IN (SELECT id FROM deleted)
+)
+SELECT count(*) FROM deleted

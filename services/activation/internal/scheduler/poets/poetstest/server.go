@@ -28,6 +28,8 @@ type Server struct {
 	// Rest may be changed before the first request.
 	Rest rest.Server
 	URL  string
+	// ExtraBits makes it a flooded PoET, if it is set before the first request.
+	ExtraBits uint32
 
 	t      testing.TB
 	clock  Clock
@@ -100,7 +102,10 @@ func (p *Server) IsTampered() bool {
 }
 
 // Register implements rest.Rounds.
-func (p *Server) Register(r poet.Registration) error {
+func (p *Server) Register(r poet.Registration, shown poet.Credentials) error {
+	if !shown.Certified && shown.ExtraBits < p.ExtraBits {
+		return &rest.Status{Code: rest.CodeOutOfRange, Message: "many new keys have registered"}
+	}
 	open := p.Rest.Schedule.OpenRound(p.clock.Now())
 	if p.rounds[open] == nil {
 		p.rounds[open] = poettest.NewMembers(rest.MaxMembers)
