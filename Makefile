@@ -321,12 +321,18 @@ slice-farm: setup ## draw accidents for disks, follow all advice, and look for l
 slice-faults: setup ## inject single faults into whole nodes, and check that the status names each cause
 	$(TEST) -count=1 -v -parallel 13 ./test/faults
 
+BUILD_LAST_RELEASE = tree=$$(scripts/last-release tree) && \
+	$(THRIFTY) $(MAKE) --no-print-directory -C "$$tree" build LDFLAGS="$(LAST_LDFLAGS)"
+slice-strangers: run-setup ## let an adversary with a tenth of the weight attack whole networks
+	@$(BUILD_LAST_RELEASE)
+	$(TEST) -count=1 -v -parallel 4 ./test/strangers -last-release $(BUILD)/last-release/bin/smeshery
+
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
 	$(TEST) -count=1 -v -parallel 5 -exec 'unshare --net --mount' -run 'TestMachines/$(CELLS)' ./test/replicas
 
 slice-upgrade: run-setup ## earn with the program of the last release, upgrade, and try to go back
-	@tree=$$(scripts/last-release tree) && $(THRIFTY) $(MAKE) --no-print-directory -C "$$tree" build LDFLAGS="$(LAST_LDFLAGS)"
+	@$(BUILD_LAST_RELEASE)
 	$(TEST) -count=1 -v ./test/upgrade -last-release $(BUILD)/last-release/bin/smeshery
 
 slice-bare: ## on a minimal Debian 12, run make run and make test as a new user; COLD=1 compiles everything
@@ -337,8 +343,8 @@ slice-bare-13: ## the same on Debian 13
 	@scripts/setup mmdebstrap debian-archive-keyring
 	@scripts/bare trixie
 
-slice-kernels: ## compile the OpenCL kernel for NVIDIA and AMD, and run it with a GPU's layout of memory under Oclgrind
-	@scripts/setup ocl-icd-libopencl1 oclgrind clang-15
+slice-kernels: ## check the OpenCL kernel with the compilers of NVIDIA and AMD and with Oclgrind, and PoET's kernel for arm64
+	@scripts/setup ocl-icd-libopencl1 pocl-opencl-icd oclgrind clang-15 qemu-user-static
 	scripts/kernels
 
 slice-tutorials: setup build ## follow the tutorials that need no cluster

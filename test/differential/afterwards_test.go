@@ -97,7 +97,7 @@ func (w *world) checkDependencies(t *testing.T, n *node, to wire.LayerID) {
 			needed[hint] = append(needed[hint], hash)
 		}
 	}
-	ballots, err := w.observer.fetch(n, wire.HintBallot, needed[wire.HintBallot]...)
+	ballots, err := w.observer.Fetch(n.id, wire.HintBallot, needed[wire.HintBallot]...)
 	require.NoError(t, err, n.name)
 	for _, raw := range ballots {
 		var b wire.Ballot
@@ -110,7 +110,7 @@ func (w *world) checkDependencies(t *testing.T, n *node, to wire.LayerID) {
 		}
 	}
 	for hint, hashes := range needed {
-		served, err := w.observer.fetch(n, hint, hashes...)
+		served, err := w.observer.Fetch(n.id, hint, hashes...)
 		require.NoError(t, err, n.name)
 		lacking := slices.DeleteFunc(hashes, func(hash wire.Hash32) bool { return served[hash] != nil })
 		assert.Empty(t, lacking, "%s lists ballots, but does not serve these of %s", n.name, hint)
@@ -126,7 +126,7 @@ func (n *node) checkProblems(t *testing.T) {
 
 // checkPeers checks that a node has neither banned nor disconnected an honest peer.
 func (w *world) checkPeers(t *testing.T, n *node) {
-	assert.True(t, w.observer.connected(n), "%s has disconnected the observer", n.name)
+	assert.True(t, w.observer.IsConnected(n.id), "%s has disconnected the observer", n.name)
 	if n.upstream {
 		w.checkConnections(t, n)
 		return

@@ -36,12 +36,12 @@ func (c *trial) relayed(label string, messages ...wire.Hash32) {
 }
 
 func (c *trial) disconnected() {
-	c.whether("disconnected", func(n *node) bool { return !c.sender.connected(n) })
+	c.whether("disconnected", func(n *node) bool { return !c.sender.IsConnected(n.id) })
 }
 
 func (c *trial) serves(hint wire.Hint, hashes ...wire.Hash32) func(*node) bool {
 	return func(n *node) bool {
-		found, err := c.observer.fetch(n, hint, hashes...)
+		found, err := c.observer.Fetch(n.id, hint, hashes...)
 		require.NoError(c.t, err, n.name)
 		return len(found) == len(hashes)
 	}

@@ -28,7 +28,7 @@ type choice struct {
 
 func (w *world) observe(t *testing.T) {
 	o := &observer{scripted: newScripted(t, &w.params, w.shared)}
-	o.listen(func(from libpeer.ID, topic string, body []byte) {
+	o.OnGossip(func(from libpeer.ID, topic string, body []byte) {
 		o.add(from, peer.MessageID(topic, body))
 		if p := new(wire.Proposal); topic == peer.TopicProposal && codec.Decode(body, p) == nil {
 			o.add(p.SmesherID, p.Layer)

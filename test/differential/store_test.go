@@ -5,6 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/peerhost"
 )
 
 // store is the fetch.Store of a scripted peer. The store of a case also serves the shared one. Only the peer of a case
@@ -65,11 +66,5 @@ func (s *store) Certificate(l wire.LayerID, _ wire.BlockID) ([]byte, error) {
 }
 
 func (s *store) Parts(_ wire.Hint, keys []wire.Hash32, offset, length int) (map[wire.Hash32]fetch.Part, error) {
-	parts := make(map[wire.Hash32]fetch.Part)
-	for _, key := range keys {
-		if raw := s.get(key); raw != nil {
-			parts[key] = fetch.Part{Size: len(raw), Data: raw[min(offset, len(raw)):min(offset+length, len(raw))]}
-		}
-	}
-	return parts, nil
+	return peerhost.Parts(s.get, keys, offset, length), nil
 }

@@ -80,6 +80,8 @@ func stories() []testCase {
 			b.own(0).repeat(2).fetched()
 			c.malicious(b.s)
 		}},
+		{"chain of 900 ballots", deepChain},
+		{"ATX on a pruned predecessor, sent only to the pruned node", prunedPredecessor},
 		{"second ATX in a pruned epoch after a restart", func(c *trial) {
 			s := c.member(2)
 			c.awaitRestart()

@@ -115,7 +115,7 @@ func (c *trial) awaitRestart() {
 	c.idle()
 	<-c.restarted
 	for _, n := range c.targets {
-		if !c.sender.connected(n) {
+		if !c.sender.IsConnected(n.id) {
 			c.sender.connect(c.t, n)
 		}
 	}
@@ -148,7 +148,7 @@ func (c *trial) send(topic string, body []byte) wire.Hash32 {
 
 func (c *trial) publish(topic string, body []byte) wire.Hash32 {
 	for _, n := range c.targets {
-		c.sender.publish(n, topic, body)
+		c.sender.Publish(n.id, topic, body)
 	}
 	return peer.MessageID(topic, body)
 }
