@@ -24,7 +24,7 @@
 //
 // A further test checks that the memory of consensus does not grow with the number of layers.
 //
-// A seed determines the network, its keys, its faults, and the delays and losses of its messages. It does
+// A seed determines the network, its rules, its keys, its faults, and the delays and losses of its messages. It does
 // not determine the order of goroutines that run at the same moment, or which peers the syncer asks
 // and when. So two runs of a seed are similar, but not equal, and a failure may need several runs to
 // occur again.

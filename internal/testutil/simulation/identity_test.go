@@ -63,22 +63,26 @@ func (i *identity) forge(r signing.Request) wire.EdSignature {
 // with keys of its own. All others would take most of the time, and are hashes, which are as random.
 func (i *identity) prove(message []byte) wire.VrfSignature {
 	if codec.Decode(message, new(vrf.VotingMessage)) != nil {
-		return hashProof(i.id, message)
+		return i.net.hashProof(i.id, message)
 	}
 	proof := vrf.Prove(i.seed, message)
 	i.net.valid.add(wire.Sum(i.id[:], proof[:], message))
 	return proof
 }
 
-func hashProof(id wire.NodeID, message []byte) (proof wire.VrfSignature) {
+func (w *network) hashProof(id wire.NodeID, message []byte) (proof wire.VrfSignature) {
 	hash := wire.Sum(id[:], message)
 	copy(proof[:], slices.Repeat(hash[:], 3))
+	if w.params.StrictFrom > 0 { // the proof must begin with a point of prime order, as any public key is
+		point := signing.NewKey(hash).NodeID()
+		copy(proof[:], point[:])
+	}
 	return proof
 }
 
 // VerifyVRF reports whether a proof is one of prove.
 func (w *network) VerifyVRF(id wire.NodeID, message []byte, proof wire.VrfSignature) bool {
-	return proof == hashProof(id, message) || w.valid.has(wire.Sum(id[:], proof[:], message)) ||
+	return proof == w.hashProof(id, message) || w.valid.has(wire.Sum(id[:], proof[:], message)) ||
 		vrf.Verify(id, message, proof)
 }
 

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 var (
@@ -14,6 +16,10 @@ var (
 	first = flag.Uint64("first", 1, "seed of the first simulated network")
 	trace = flag.Bool("trace", false, "print what the nodes of the simulation do")
 )
+
+// strictFrom is by the seed. Half of the networks have the rules of go-spacemesh, a quarter the strict rules, and a
+// quarter switches to those after two epochs with ballots.
+var strictFrom = []wire.EpochID{0, 1, 0, 4}
 
 // A network has little data and thousands of goroutines, whose stacks each collection scans.
 func TestMain(m *testing.M) {
@@ -29,7 +35,9 @@ func TestSimulation_Integration(t *testing.T) {
 		seed := *first + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			inNetwork(t, seed, networkParams(), func(w *network) {
+			params := networkParams()
+			params.StrictFrom = strictFrom[seed%uint64(len(strictFrom))]
+			inNetwork(t, seed, params, func(w *network) {
 				w.populate()
 				w.simulate()
 			})
