@@ -120,12 +120,18 @@ func (a *adversary) play() []string {
 	places := a.registerNewKeys() // before the honest identities first register, which have no ATX yet either
 	a.reach(a.params.FirstLayer(firstEpoch-1)+2, 0)
 	a.activateAll(firstEpoch)
-	sent := a.flood(3 * layerTime) // before the first ballots, so that its load empties no layer
 	for i, s := range plan {
 		a.playEpoch(firstEpoch+wire.EpochID(i), s)
 	}
-	a.reach(a.params.FirstLayer(firstEpoch+wire.EpochID(len(plan)))+1, 0)
-	findings := slices.Concat(a.judgeEpochs(), a.judgeBeacons(), a.judgeFlood(sent), a.judgeRound(places))
+	end := a.params.FirstLayer(firstEpoch + wire.EpochID(len(plan)))
+	a.reach(end+1, 0)
+	findings := slices.Concat(a.judgeRound(places), a.judgeEpochs(), a.judgeBeacons())
+
+	// The floods take all cores, which would shorten the PoET rounds of the networks that have started later.
+	a.reach(end+3, 0)
+	sent := a.flood(3 * layerTime)
+	a.reach(end+7, 0)
+	findings = append(findings, a.judgeFlood(sent)...)
 	a.t.Logf("findings: %q", findings)
 	return findings
 }
