@@ -1,5 +1,9 @@
 package post
 
+import (
+	"github.com/smeshery/smeshery/pkg/hugepage"
+)
+
 // maxLanes is the maximum number of labels that a kernel mixes in parallel.
 const maxLanes = 8
 
@@ -16,7 +20,7 @@ type scratch []uint32
 
 func (s *scratch) lanes(count int, n uint64) []uint32 {
 	if need := count * laneWords(n); len(*s) < need {
-		*s = newScratch(need)
+		*s = hugepage.Words(need)
 	}
 	return *s
 }

@@ -28,6 +28,22 @@ type Ballot struct {
 	Malicious bool
 	// inherited: Restore has set EpochData to the data of the reference.
 	inherited bool
+	// atx is known if Restore has looked it up already.
+	atx atxValues
+}
+
+// atxValues are what a ballot gets from its ATX.
+type atxValues struct {
+	weight, height uint64
+	known          bool
+}
+
+func (t *Tortoise) atxValuesOf(b *Ballot) atxValues {
+	if b.atx.known {
+		return b.atx
+	}
+	atx, known := t.index.ATX(t.epochOf(b.Layer), b.ATX)
+	return atxValues{weight: atx.Weight, height: atx.Height, known: known}
 }
 
 // BallotOf returns the values of a message.
@@ -206,14 +222,13 @@ func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 	if b.EpochData.Slots == 0 {
 		return refuse(RuleNoEligibility, "ballot %s", b.ID)
 	}
-	target := r.t.epochOf(b.Layer)
-	atx, ok := r.t.index.ATX(target, b.ATX)
-	if !ok {
-		return refuse(RuleATXMissing, "%s in epoch %d", b.ATX, target)
+	atx := r.t.atxValuesOf(b)
+	if !atx.known {
+		return refuse(RuleATXMissing, "%s in epoch %d", b.ATX, r.t.epochOf(b.Layer))
 	}
 	fresh.atx = b.ATX
-	fresh.atxWeight = atx.Weight
-	fresh.height = atx.Height
+	fresh.atxWeight = atx.weight
+	fresh.height = atx.height
 	fresh.beacon = b.EpochData.Beacon
 	fresh.slots = b.EpochData.Slots
 	fresh.inherited = b.inherited

@@ -14,16 +14,26 @@ var errDigest = errors.New("a ballot refers to a value that the digest does not 
 // digest has what counting needs of some ballots of one layer. Most of them agree in their votes
 // and declarations, which it has once: a ballot takes 55 bytes.
 type digest struct {
-	opinions []wire.Opinion
-	declared []EpochData
-	ballots  []digestEntry
+	sharedValues
+	ballots []digestEntry
 }
 
 // Serialize implements codec.Serializer.
 func (d *digest) Serialize(c *codec.Coder) {
-	codec.List(c, &d.opinions, math.MaxUint32)
-	codec.List(c, &d.declared, math.MaxUint32)
+	d.sharedValues.Serialize(c)
 	codec.List(c, &d.ballots, math.MaxUint32)
+}
+
+// sharedValues are those to which the entries of a digest refer.
+type sharedValues struct {
+	opinions []wire.Opinion
+	declared []EpochData
+}
+
+// Serialize implements codec.Serializer.
+func (v *sharedValues) Serialize(c *codec.Coder) {
+	codec.List(c, &v.opinions, math.MaxUint32)
+	codec.List(c, &v.declared, math.MaxUint32)
 }
 
 type digestEntry struct {
@@ -89,22 +99,47 @@ func EncodeDigest(ballots []Ballot) ([]byte, error) {
 // DecodeDigest appends the ballots of a digest to dst. They share their votes and their epoch data,
 // and have no Smesher: that is the identity of their ATX.
 func DecodeDigest(dst []Ballot, layer wire.LayerID, raw []byte) ([]Ballot, error) {
-	var d digest
+	d := digestDecoder{layer: layer, ballots: dst}
 	if err := codec.Decode(raw, &d); err != nil {
 		return dst, fmt.Errorf("digest of layer %d: %w", layer, err)
 	}
-	for i := range d.ballots {
-		e := &d.ballots[i]
+	return d.ballots, nil
+}
+
+// digestDecoder reads a digest without a list of its entries, because a start reads ten million.
+type digestDecoder struct {
+	sharedValues
+	layer   wire.LayerID
+	ballots []Ballot
+}
+
+// Serialize implements codec.Serializer, only for reading.
+func (d *digestDecoder) Serialize(c *codec.Coder) {
+	d.sharedValues.Serialize(c)
+	var count uint32
+	c.Compact32(&count)
+	for ; count > 0 && c.Err() == nil; count-- {
+		var e digestEntry
+		e.Serialize(c)
 		if int(e.opinion) >= len(d.opinions) || int(e.declared) > len(d.declared) {
-			return dst, fmt.Errorf("digest of layer %d: %w", layer, errDigest)
+			c.Fail(errDigest)
+			return
 		}
-		o := &d.opinions[e.opinion]
-		dst = append(dst, Ballot{
-			ID: e.id, Layer: layer, ATX: e.atx, Opinion: o.Hash, Proofs: int(e.proofs), Ref: e.ref, Votes: o.Votes,
-		})
-		if e.declared > 0 {
-			dst[len(dst)-1].EpochData = &d.declared[e.declared-1]
-		}
+		d.add(&e)
 	}
-	return dst, nil
+}
+
+func (d *digestDecoder) add(e *digestEntry) {
+	d.ballots = append(d.ballots, Ballot{})
+	b := &d.ballots[len(d.ballots)-1]
+	b.ID = e.id
+	b.Layer = d.layer
+	b.ATX = e.atx
+	b.Proofs = int(e.proofs)
+	b.Ref = e.ref
+	b.Opinion = d.opinions[e.opinion].Hash
+	b.Votes = d.opinions[e.opinion].Votes
+	if e.declared > 0 {
+		b.EpochData = &d.declared[e.declared-1]
+	}
 }

@@ -26,7 +26,7 @@ func TestRestore_IgnoresVotesThatWereNeverDecoded(t *testing.T) {
 	s.must(Input{Ballot: honest})
 	s.must(Input{Ballot: &liar})
 
-	restored, err := Restore(s.params, s.index, s.disk)
+	restored, err := s.disk.restore(s.params, s.index)
 	require.NoError(t, err)
 	require.Len(t, restored.stored(honest.ID).opinion.vote(honest.Layer-1).support, 1)
 	require.True(t, restored.Knows(liar.ID))

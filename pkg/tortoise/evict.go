@@ -37,7 +37,7 @@ func (t *Tortoise) evict() {
 	t.cutChains()
 }
 
-// dropPlaces removes the IDs of the ballots before a layer. A map does not shrink, so the others get
+// dropPlaces removes the IDs of the ballots before a layer. The table does not shrink, so the others get
 // a new one if many are removed, as after a start.
 func (t *Tortoise) dropPlaces(start wire.LayerID) {
 	n := start - t.layers.first
@@ -48,7 +48,7 @@ func (t *Tortoise) dropPlaces(start wire.LayerID) {
 	layers := t.layers.row[:n]
 	change := t.places.remove
 	if dropped > t.places.len()/4 {
-		t.places = newPlaces(t.places.len() - dropped)
+		t.places = newPlaces(t.places.len()-dropped, t.params.Seed)
 		layers = slices.AppendSeq(slices.Clone(t.layers.row[n:]), maps.Values(t.layers.ahead))
 		change = t.places.add
 	}

@@ -60,6 +60,7 @@ func (d *digested) Ballots(layer wire.LayerID) []Ballot {
 
 func newDigested(b *testing.B, p Params, layers int) *digested {
 	d := &digested{disk: newDisk(), digests: make(map[wire.LayerID][]byte)}
+	d.index = formula{}
 	rng, ballots := rand.New(rand.NewSource(1)), make([]Ballot, mainnetBallots)
 	opinion := wire.Opinion{Hash: OpinionHash(nil, false, nil)}
 	for layer := p.EffectiveGenesis + 1; layer <= p.EffectiveGenesis+wire.LayerID(layers); layer++ {

@@ -26,7 +26,9 @@ type Params struct {
 	// Standalone: this node is the only one in the network. Its votes use hare's output
 	// where they would otherwise depend on the weak coin.
 	Standalone bool
-	Strict     strict.Rules
+	// Seed should be random and secret, so that peers cannot choose colliding IDs. No result depends on it.
+	Seed   uint64
+	Strict strict.Rules
 }
 
 // WindowInterval is the window for layers First to Last, both included.

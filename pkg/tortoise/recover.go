@@ -28,6 +28,8 @@ type Reader interface {
 	// Malicious returns all identities with a malfeasance proof.
 	Malicious() []wire.NodeID
 	ATXs(target wire.EpochID) iter.Seq[ATX]
+	// ATXsByID calls found for each ID that the ATXIndex has, with its place in the list.
+	ATXsByID(target wire.EpochID, ids []wire.ATXID, found func(i int, atx ATX))
 	Beacon(epoch wire.EpochID) (wire.Beacon, bool)
 	// Opinion returns the aggregated hash of a layer.
 	Opinion(layer wire.LayerID) (wire.Hash32, bool)
@@ -65,11 +67,14 @@ func (t *Tortoise) rebuild(r Reader) {
 	}
 	last := r.LastCounted()
 	t.updateLast(last)
+	atxs := 0
 	for e := t.epochOf(start); e <= r.LastEpoch() && r.Err() == nil; e++ {
-		t.recoverEpoch(r, e)
+		atxs = max(atxs, t.recoverEpoch(r, e))
 	}
+	t.reserveBallots(atxs, uint32(max(last, start)-start))
+	var memory recoveryMemory
 	for id, end := start, r.LastLayer(); id <= end && r.Err() == nil; id++ {
-		t.recoverLayer(r, id, references)
+		t.recoverLayer(r, id, references, &memory)
 	}
 	if last < start || r.Err() != nil {
 		return
@@ -167,9 +172,18 @@ func (x references) read(r Reader, id wire.BallotID) {
 	}
 }
 
-func (t *Tortoise) recoverEpoch(r Reader, id wire.EpochID) {
+// reserveBallots makes room for the ballots of some layers, before any is stored. Nearly each ATX makes one ballot in
+// its epoch.
+func (t *Tortoise) reserveBallots(atxs int, layers uint32) {
+	epoch := int64(t.params.LayersPerEpoch)
+	t.places = newPlaces(int(int64(atxs)*min(int64(layers), epoch)/epoch), t.params.Seed)
+}
+
+// recoverEpoch adds the weight and the beacon of an epoch, and returns the number of its ATXs.
+func (t *Tortoise) recoverEpoch(r Reader, id wire.EpochID) (atxs int) {
 	var e *epoch
 	for atx := range r.ATXs(id) {
+		atxs++
 		if e == nil {
 			e = t.epochAt(id)
 		}
@@ -180,9 +194,10 @@ func (t *Tortoise) recoverEpoch(r Reader, id wire.EpochID) {
 	if beacon, ok := r.Beacon(id); ok {
 		t.OnBeacon(id, beacon)
 	}
+	return atxs
 }
 
-func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID, evicted references) {
+func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID, evicted references, memory *recoveryMemory) {
 	blocks := r.Blocks(id)
 	var hare *wire.BlockID
 	// Hare's output counts however old it is: an undecided block is applied by it, and a standalone
@@ -193,85 +208,10 @@ func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID, evicted references) {
 		}
 	}
 	t.recoverBlocks(id, blocks, hare)
-	t.recoverBallots(r, id, evicted)
+	t.recoverBallots(r, id, evicted, memory)
 	if coin, known := r.Coin(id); known {
 		t.OnWeakCoin(id, coin)
 	}
-}
-
-// recoverBallots adds the ballots of a layer in their order. None may be lost, because later ones get their votes
-// from their bases.
-func (t *Tortoise) recoverBallots(r Reader, id wire.LayerID, absent references) {
-	ballots := r.Ballots(id)
-	if len(ballots) == 0 {
-		return
-	}
-	l := t.layers.at(id)
-	l.ballots = make([]row, 0, len(ballots))
-	for i := range ballots {
-		atx, _ := t.index.ATX(t.epochOf(id), ballots[i].ATX)
-		ballots[i].Smesher = atx.Node
-	}
-	for i := range ballots {
-		b := &ballots[i]
-		if !absent.resolve(b) && !t.Knows(b.Ref) {
-			absent.read(r, b.Ref)
-			absent.resolve(b)
-		}
-		opinionIsUnknown := id > t.evicted+1 && l.knownOpinion(b.Opinion) == nil
-		if opinionIsUnknown && !t.reproduces(b) {
-			t.findVotes(r, b, ballots[i+1:])
-		}
-		t.recoverBallot(b)
-	}
-}
-
-// findVotes gives a ballot the votes of another one with its opinion. The ballots of a snapshot are not in the order in
-// which they were accepted, and only the first one's votes were checked (spec 06 §9.5 step 6).
-func (t *Tortoise) findVotes(r Reader, b *Ballot, others []Ballot) {
-	for i := range others {
-		if others[i].Opinion != b.Opinion {
-			continue
-		}
-		if other, ok := r.Ballot(others[i].ID); ok && t.reproduces(&other) {
-			b.Votes = other.Votes
-			return
-		}
-	}
-}
-
-// reproduces reports whether the votes of a stored ballot have its opinion's hash.
-func (t *Tortoise) reproduces(b *Ballot) bool {
-	base, _ := (&Trial{t: t}).base(b)
-	if base == nil {
-		return false
-	}
-	votes, err := t.decodeStored(b, base)
-	return err == nil && votes.hash == b.Opinion
-}
-
-// decodeStored decodes votes of which some may be on layers that are evicted by now. If the ballot agreed with this
-// node on those, the hashes within the window begin with the node's own, and so are right for ballots that build on it.
-func (t *Tortoise) decodeStored(b *Ballot, base *opinion) (*decoded, error) {
-	votes, err := t.decodeVotes(base, &b.Votes, b.Layer, 0)
-	first := t.evicted + 1
-	if err != nil {
-		return votes, err
-	}
-	needsNoRepair := votes.hash == b.Opinion || votes.start > first || b.Layer == first
-	if needsNoRepair {
-		return votes, nil
-	}
-	window := &decoded{
-		base: emptyOpinion(first), start: first, from: votes.from, votes: votes.votes[first-votes.start:],
-	}
-	window.base.hash = t.before
-	window.base.hasHash = true
-	t.hashVotes(window)
-	if window.hash == b.Opinion {
-		return window, nil
-	}
-	return votes, nil
 }
 
 // recoverFrom makes a layer the first one that is retained, with two stored opinions
@@ -325,12 +265,4 @@ func (t *Tortoise) recoverBlocks(id wire.LayerID, blocks []RecoveredBlock, hare 
 			}
 		}
 	}
-}
-
-// recoverBallot adds a stored ballot. It returns false if the ballot cannot be used any
-// more.
-func (t *Tortoise) recoverBallot(b *Ballot) bool {
-	t.recovering = true
-	defer func() { t.recovering = false }()
-	return t.OnBallot(b) == nil
 }

@@ -66,7 +66,7 @@ func (n *node) start() {
 		}
 	}
 	var err error
-	if n.t, err = Restore(n.params, n.index, n.disk); err != nil {
+	if n.t, err = n.disk.restore(n.params, n.index); err != nil {
 		panic(err)
 	}
 	n.mesh = mesh.Restore(n.disk.counted, n.Last())

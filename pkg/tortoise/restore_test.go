@@ -26,6 +26,7 @@ type disk struct {
 	ballots  map[wire.LayerID][]Ballot
 	coins    map[wire.LayerID]bool
 	nodes    []wire.NodeID
+	index    ATXIndex
 	err      error
 }
 
@@ -99,6 +100,19 @@ func (d *disk) Ballots(l wire.LayerID) []Ballot {
 	ballots, also := DecodeDigest(nil, l, raw)
 	d.err = errors.Join(d.err, err, also)
 	return ballots
+}
+
+func (d *disk) restore(params Params, index ATXIndex) (*Tortoise, error) {
+	d.index = index
+	return Restore(params, index, d)
+}
+
+func (d *disk) ATXsByID(target wire.EpochID, ids []wire.ATXID, found func(int, ATX)) {
+	for i, id := range ids {
+		if atx, ok := d.index.ATX(target, id); ok {
+			found(i, atx)
+		}
+	}
 }
 
 func (d *disk) Ballot(id wire.BallotID) (Ballot, bool) {
@@ -177,7 +191,7 @@ func TestRestore_RebuildMatchesOriginal(t *testing.T) {
 	for layer := s.params.EffectiveGenesis + 1; layer < 60; layer++ {
 		s.layer(layer)
 		s.disk.counted = layer
-		rebuilt, err := Restore(s.params, s.index, s.disk)
+		rebuilt, err := s.disk.restore(s.params, s.index)
 		require.NoError(t, err)
 		require.Equal(t, s.t.verified, rebuilt.verified)
 		require.Equal(t, s.t.mode, rebuilt.mode)

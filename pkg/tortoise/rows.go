@@ -1,8 +1,6 @@
 package tortoise
 
 import (
-	"encoding/binary"
-
 	"github.com/smeshery/smeshery/pkg/fixed"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -117,55 +115,4 @@ func (l *layer) shrink() {
 	if n := len(l.ballots); cap(l.ballots) > n+n/16 {
 		l.ballots = append(make([]row, 0, n), l.ballots...)
 	}
-}
-
-// place is where a ballot is stored.
-type place struct {
-	layer wire.LayerID
-	at    uint32
-}
-
-// places finds ballots by their IDs. Most are found by the first four bytes, which takes less than
-// half the memory; only those that share these bytes with an earlier one have their whole ID as key.
-type places struct {
-	short map[uint32]place
-	long  map[wire.BallotID]place
-}
-
-func newPlaces(size int) places {
-	return places{short: make(map[uint32]place, size), long: make(map[wire.BallotID]place)}
-}
-
-func shortID(id *wire.BallotID) uint32 { return binary.LittleEndian.Uint32(id[:]) }
-
-func (x *places) len() int { return len(x.short) + len(x.long) }
-
-// add adds an ID that is new.
-func (x *places) add(id *wire.BallotID, p place) {
-	if _, used := x.short[shortID(id)]; used {
-		x.long[*id] = p
-	} else {
-		x.short[shortID(id)] = p
-	}
-}
-
-func (x *places) remove(id *wire.BallotID, p place) {
-	if x.short[shortID(id)] == p {
-		delete(x.short, shortID(id))
-	} else {
-		delete(x.long, *id)
-	}
-}
-
-// find returns the layer of a stored ballot and its index there; nil for an unknown one.
-func (t *Tortoise) find(id *wire.BallotID) (*layer, int) {
-	if p, ok := t.places.short[shortID(id)]; ok {
-		if l := t.layers.get(p.layer); l.ballots[p.at].id == *id {
-			return l, int(p.at)
-		}
-	}
-	if p, ok := t.places.long[*id]; ok {
-		return t.layers.get(p.layer), int(p.at)
-	}
-	return nil, 0
 }

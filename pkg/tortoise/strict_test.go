@@ -185,7 +185,7 @@ func TestStrict_RestartRemembersDeclarationsOfEvictedLayers(t *testing.T) {
 	for layer, slots := range map[wire.LayerID]uint32{strictFirst: 1, strictLast: fairSlots} {
 		stored.ballots[layer] = []Ballot{*firstBallot(0, layer, EpochData{Beacon: strictBeacon, Slots: slots})}
 	}
-	after, err := Restore(params, before.index, stored)
+	after, err := stored.restore(params, before.index)
 	require.NoError(t, err)
 	require.Greater(t, after.evicted, wire.LayerID(strictFirst))
 	require.Equal(t, strict.Contradicted, after.Claim(strictEpoch, wire.ATXID{0}, fairSlots))

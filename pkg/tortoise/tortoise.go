@@ -70,7 +70,7 @@ func New(params Params, index ATXIndex) *Tortoise {
 		last: g, processed: g, pending: g, counted: g, evicted: g - 1,
 		epochs:     make(map[wire.EpochID]*epoch),
 		layers:     newLayers(g),
-		places:     newPlaces(0),
+		places:     newPlaces(0, params.Seed),
 		malicious:  make(map[wire.NodeID]struct{}),
 		toWithdraw: make(map[wire.ATXID]struct{}),
 		delayed:    make(map[wire.LayerID][]place),

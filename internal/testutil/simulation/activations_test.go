@@ -218,6 +218,11 @@ func (t *activations) EpochATXs(
 	return err
 }
 
+func (t *activations) CountATXs(ctx context.Context, publish wire.EpochID) (count int64, _ error) {
+	err := t.EpochATXs(ctx, publish, 0, func(rows []read.Indexed) { count += int64(len(rows)) })
+	return count, err
+}
+
 func (t *activations) RecentATXs(_ context.Context, ids []wire.NodeID, from wire.EpochID) (out []wire.ATXID, _ error) {
 	defer t.node.net.lock()()
 	for _, r := range t.atxs {

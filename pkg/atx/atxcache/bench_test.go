@@ -23,13 +23,8 @@ func randomEpoch(n int) (*Epoch, *Set) {
 			random.Read(batch[i].ID[:])
 			random.Read(batch[i].NodeID[:])
 		}
-		for i := range batch {
-			e.Prefetch(&batch[i])
-		}
-		for i := range batch {
-			all.Add(uint32(e.View().Len()))
-			e.Add(&batch[i])
-		}
+		e.AddAll(len(batch), func(i int) *Entry { return &batch[i] },
+			func(*Entry) { all.Add(uint32(e.View().Len() - 1)) })
 	}
 	return e, all
 }

@@ -92,10 +92,10 @@ func TestCache_OnlyOpenEpochsAcceptEntries(t *testing.T) {
 	c.Open(4)
 	require.True(t, c.Epoch(3).Add(entry))
 	c.Open(3)
-	require.True(t, c.Epoch(3).Has(&entry.ID))
+	require.NotNil(t, c.Epoch(3).Get(&entry.ID))
 	c.Evict(4)
 	require.False(t, c.Epoch(3).Add(entry))
-	require.False(t, c.Epoch(3).Has(&entry.ID))
+	require.Nil(t, c.Epoch(3).Get(&entry.ID))
 	require.NotNil(t, c.Epoch(4))
 }
 

@@ -11,6 +11,7 @@ type Epoch struct {
 	target wire.EpochID
 	hash   hasher
 	view   View
+	chunks allocator
 	weight uint64
 	// kindAt has the indexes of the view's kinds.
 	kindAt map[kind]uint32
@@ -20,7 +21,7 @@ type Epoch struct {
 	// later has the other ATXs of an identity by the number of its first, and isLater has all of them.
 	later   map[uint32][]uint32
 	isLater Set
-	// prefetched keeps the compiler from removing the loads of Prefetch.
+	// prefetched keeps the compiler from removing the loads of prefetch.
 	prefetched uint32
 }
 
@@ -48,70 +49,6 @@ func (e *Epoch) View() View {
 	return e.view
 }
 
-// Add adds an entry, and reports whether its ATX is new.
-func (e *Epoch) Add(entry *Entry) bool {
-	if e == nil || e.Has(&entry.ID) {
-		return false
-	}
-	if e.byID.full(e.view.Len()) {
-		e.grow()
-	}
-	number := e.view.add(entry, e.intern(entry))
-	e.weight += entry.Weight
-	e.byID.insert(e.hashID(&entry.ID), number)
-	if first, ok := e.first(&entry.NodeID); ok {
-		e.later[first] = append(e.later[first], number)
-		e.isLater.Add(number)
-	} else {
-		e.byNode.insert(e.hashNode(&entry.NodeID), number)
-	}
-	return true
-}
-
-// intern returns the index of an entry's kind, which it adds if it is new.
-func (e *Epoch) intern(entry *Entry) uint32 {
-	k := kind{weight: entry.Weight, baseHeight: entry.BaseHeight, ticks: entry.Ticks, units: uint64(entry.Units)}
-	at, known := e.kindAt[k]
-	if !known {
-		at = uint32(len(e.view.kinds))
-		e.view.kinds = append(e.view.kinds, k)
-		e.kindAt[k] = at
-	}
-	return at
-}
-
-// Prefetch starts to load the memory that Add reads for an entry. The time of Add is mostly memory
-// latency: calls for some hundred entries in a row wait for it at the same time. It counts as a write.
-func (e *Epoch) Prefetch(entry *Entry) {
-	if e != nil {
-		e.prefetched += e.byID.home(e.hashID(&entry.ID)) + e.byNode.home(e.hashNode(&entry.NodeID))
-	}
-}
-
-func (e *Epoch) grow() {
-	size := 2 * len(e.byID)
-	e.byID = make(index, size)
-	e.byNode = make(index, size)
-	var ids, nodes [chunkEntries]uint64
-	for first := uint32(0); first < e.view.n; first += chunkEntries {
-		n := min(chunkEntries, e.view.n-first)
-		for i := range n {
-			r := e.view.row(first + i)
-			ids[i] = e.hashID(&r.id)
-			nodes[i] = e.hashNode(&r.node)
-		}
-		for i := range n { // as in Prefetch
-			e.prefetched += e.byID.home(ids[i]) + e.byNode.home(nodes[i])
-		}
-		for i := range n {
-			e.byID.insert(ids[i], first+i)
-			if !e.isLater.Has(first + i) {
-				e.byNode.insert(nodes[i], first+i)
-			}
-		}
-	}
-}
-
 func (e *Epoch) hashID(id *wire.ATXID) uint64    { return e.hash.of((*[32]byte)(id)) }
 func (e *Epoch) hashNode(id *wire.NodeID) uint64 { return e.hash.of((*[32]byte)(id)) }
 
@@ -120,13 +57,11 @@ func (e *Epoch) Number(id *wire.ATXID) (uint32, bool) {
 	if e == nil {
 		return 0, false
 	}
-	return e.byID.search(e.hashID(id), func(n uint32) bool { return e.view.row(n).id == *id })
+	return e.searchID(id, e.hashID(id))
 }
 
-// Has reports whether the epoch has an ATX.
-func (e *Epoch) Has(id *wire.ATXID) bool {
-	_, ok := e.Number(id)
-	return ok
+func (e *Epoch) searchID(id *wire.ATXID, hash uint64) (uint32, bool) {
+	return e.byID.search(hash, func(n uint32) bool { return e.view.row(n).id == *id })
 }
 
 // Get returns a copy of the entry of an ATX, or nil.
@@ -141,7 +76,11 @@ func (e *Epoch) first(id *wire.NodeID) (uint32, bool) {
 	if e == nil {
 		return 0, false
 	}
-	return e.byNode.search(e.hashNode(id), func(n uint32) bool { return e.view.row(n).node == *id })
+	return e.searchNode(id, e.hashNode(id))
+}
+
+func (e *Epoch) searchNode(id *wire.NodeID, hash uint64) (uint32, bool) {
+	return e.byNode.search(hash, func(n uint32) bool { return e.view.row(n).node == *id })
 }
 
 // First returns a copy of the entry of an identity that was added first, or nil.

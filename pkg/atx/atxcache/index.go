@@ -39,8 +39,8 @@ type index []uint32
 // minSlots is the size of a new index.
 const minSlots = 16
 
-// full reports whether n entries fill three quarters of the index.
-func (x index) full(n int) bool { return n >= len(x)/4*3 }
+// holds reports whether some entries fill at most three quarters of an index.
+func holds(slots, entries int) bool { return entries <= slots/4*3 }
 
 func (x index) mask() uint32 { return uint32(len(x) - 1) }
 

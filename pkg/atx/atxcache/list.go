@@ -1,10 +1,6 @@
 package atxcache
 
-import (
-	"slices"
-
-	"github.com/smeshery/smeshery/pkg/wire"
-)
+import "github.com/smeshery/smeshery/pkg/wire"
 
 // List is what an epoch has of a list of IDs.
 type List struct {
@@ -24,7 +20,7 @@ const lanes = 64
 func (e *Epoch) Resolve(ids []wire.ATXID, l *List, numbers []uint32) []uint32 {
 	before := len(numbers)
 	weight := uint64(0)
-	l.Missing = e.lookUp(ids, l.Missing, func(number, kind uint32) {
+	l.Missing = e.lookUp(ids, l.Missing, func(_ int, number, kind uint32) {
 		numbers = append(numbers, number)
 		weight += e.view.kinds[kind].weight
 	})
@@ -34,22 +30,29 @@ func (e *Epoch) Resolve(ids []wire.ATXID, l *List, numbers []uint32) []uint32 {
 
 // Missing returns those IDs that the epoch lacks.
 func (e *Epoch) Missing(ids []wire.ATXID) []wire.ATXID {
-	return e.lookUp(ids, nil, func(_, _ uint32) {})
+	return e.lookUp(ids, nil, func(int, uint32, uint32) {})
 }
 
-// lookUp calls found for the IDs that the epoch has, and appends the others to missing.
-func (e *Epoch) lookUp(ids, missing []wire.ATXID, found func(number, kind uint32)) []wire.ATXID {
+// Numbers calls found with the index and the number of each ID that the epoch has. It takes a fraction of the time of
+// as many calls of Number.
+func (e *Epoch) Numbers(ids []wire.ATXID, found func(i int, number uint32)) {
+	e.lookUp(ids, nil, func(i int, number, _ uint32) { found(i, number) })
+}
+
+// lookUp calls found for the IDs that the epoch has, with their indexes, and appends the others to missing.
+func (e *Epoch) lookUp(ids, missing []wire.ATXID, found func(i int, number, kind uint32)) []wire.ATXID {
 	if e.View().Len() == 0 {
 		return append(missing, ids...)
 	}
 	var guesses [lanes]guess
-	for batch := range slices.Chunk(ids, lanes) {
+	for first := 0; first < len(ids); first += lanes {
+		batch := ids[first:min(first+lanes, len(ids))]
 		e.guess(batch, &guesses)
 		for i := range batch {
 			if g := &guesses[i]; g.id == batch[i] {
-				found(g.number, g.kind)
+				found(first+i, g.number, g.kind)
 			} else if number, ok := e.Number(&batch[i]); ok {
-				found(number, e.view.row(number).kind)
+				found(first+i, number, e.view.row(number).kind)
 			} else {
 				missing = append(missing, batch[i])
 			}

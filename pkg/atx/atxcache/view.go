@@ -5,12 +5,17 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/smeshery/smeshery/pkg/hugepage"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// chunkEntries is the number of entries that are allocated together. They nearly fill a size class
+// chunkEntries is the least number of entries that are allocated together. They nearly fill a size class
 // of Go's allocator, and an epoch of a small network wastes little.
 const chunkEntries = 256
+
+// An epoch allocates the chunks for a sixteenth of its size at once, so that a large one gets huge pages. Spare chunks
+// are not touched, so most of them take no memory.
+const growthShare = 16
 
 // View has the entries that an epoch had at some time. It may be read while the epoch grows.
 // The sets that are passed to it must not have later entries.
@@ -20,9 +25,25 @@ type View struct {
 	n      uint32
 }
 
-func (v *View) add(entry *Entry, kind uint32) (number uint32) {
+// allocator hands out the chunks of an epoch.
+type allocator struct {
+	used  int
+	spare [][chunkEntries]row
+}
+
+func (a *allocator) next() *[chunkEntries]row {
+	if len(a.spare) == 0 {
+		a.spare = hugepage.Make[[chunkEntries]row](1 + a.used/growthShare)
+	}
+	chunk := &a.spare[0]
+	a.spare = a.spare[1:]
+	a.used++
+	return chunk
+}
+
+func (v *View) add(entry *Entry, kind uint32, chunks *allocator) (number uint32) {
 	if v.n%chunkEntries == 0 {
-		v.chunks = append(v.chunks, new([chunkEntries]row))
+		v.chunks = append(v.chunks, chunks.next())
 	}
 	r := v.row(v.n)
 	r.id = entry.ID

@@ -102,9 +102,14 @@ func (q queries) mergeLayer(ctx context.Context, layer wire.LayerID) error {
 // digestRun is the number of layers whose digests are read at a time: 5 MB on mainnet.
 const digestRun = 64
 
+// DigestSource has the digests of layers, as BallotQueries does.
+type DigestSource interface {
+	Digests(ctx context.Context, from, to wire.LayerID) ([]Digest, error)
+}
+
 // DigestReader reads the ballots of ascending layers from their digests, with few statements.
 type DigestReader struct {
-	q BallotQueries
+	q DigestSource
 	// rows has the digests of the layers before end that were not returned yet.
 	rows    []Digest
 	end     wire.LayerID
@@ -112,7 +117,7 @@ type DigestReader struct {
 }
 
 // NewDigestReader returns a reader that has read nothing.
-func NewDigestReader(q BallotQueries) *DigestReader { return &DigestReader{q: q} }
+func NewDigestReader(q DigestSource) *DigestReader { return &DigestReader{q: q} }
 
 // Layer returns the ballots of a layer, which must follow the layer of the previous call. The
 // result is valid until the next call.

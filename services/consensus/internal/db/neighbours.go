@@ -31,6 +31,10 @@ func (q queries) EpochATXs(
 	return activation.EpochATXs(ctx, q, publish, after, yield)
 }
 
+func (q queries) CountATXs(ctx context.Context, publish wire.EpochID) (int64, error) {
+	return activation.CountATXs(ctx, q, &publish)
+}
+
 func (q queries) LastATXSeq(ctx context.Context) (int64, error) { return activation.LastATXSeq(ctx, q) }
 
 func (q queries) RecentATXs(ctx context.Context, ids []wire.NodeID, from wire.EpochID) ([]wire.ATXID, error) {

@@ -117,6 +117,7 @@ type EpochQueries interface {
 type Activation interface {
 	ATXsAfter(ctx context.Context, seq int64, limit int) ([]activation.Indexed, error)
 	ATXsByID(ctx context.Context, ids []wire.ATXID) ([]activation.ATX, error)
+	CountATXs(ctx context.Context, publish wire.EpochID) (int64, error)
 	LastATXSeq(ctx context.Context) (int64, error)
 	MaliciousAfter(ctx context.Context, seq int64, limit int) ([]activation.Malicious, error)
 	Suspects(ctx context.Context) ([]wire.NodeID, error)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/pkg/hugepage"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/tortoise"
@@ -92,20 +93,24 @@ type tortoiseIndex struct{ cache *atxcache.Cache }
 // ATX implements tortoise.ATXIndex.
 func (x tortoiseIndex) ATX(target wire.EpochID, id wire.ATXID) (tortoise.ATX, bool) {
 	atxs := x.cache.Epoch(target)
-	number, ok := atxs.Number(&id) // Get would allocate for each of the millions of ballots of a start
+	number, ok := atxs.Number(&id) // Get would allocate
 	if !ok {
 		return tortoise.ATX{}, false
 	}
-	entry := atxs.View().At(number)
+	return numberedATX(new(atxs.View()), number), true
+}
+
+func numberedATX(atxs *atxcache.View, number uint32) tortoise.ATX {
+	entry := atxs.At(number)
 	atx := countedATX(&entry)
 	atx.Number = number
-	return atx, true
+	return atx
 }
 
 // Heights implements tortoise.ATXIndex.
 func (x tortoiseIndex) Heights(target wire.EpochID) []uint64 {
 	atxs := x.cache.Epoch(target).View()
-	heights := make([]uint64, 0, atxs.Len())
+	heights := hugepage.Make[uint64](atxs.Len())[:0]
 	for _, entry := range atxs.All {
 		if !x.cache.Excluded(entry.NodeID) {
 			heights = append(heights, entry.Height())

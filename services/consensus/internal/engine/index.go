@@ -140,20 +140,32 @@ func (x *Index) loadEpoch(ctx context.Context, target wire.EpochID, loaded *int6
 	if target == 0 { // an ATX targets the epoch after its publication, so none targets epoch 0
 		return nil
 	}
+	count, err := x.db.CountATXs(ctx, target-1)
+	if err != nil {
+		return err
+	}
+	x.guard.Lock()
+	x.Epoch(target).Reserve(int(count))
+	x.guard.Unlock()
 	return x.db.EpochATXs(ctx, target-1, *loaded, func(rows []activation.Indexed) {
-		x.add(rows)
+		x.addOfEpoch(target, rows)
 		*loaded = rows[len(rows)-1].Seq
 	})
+}
+
+// addOfEpoch is add for many ATXs of one target epoch, and is several times faster.
+func (x *Index) addOfEpoch(target wire.EpochID, rows []activation.Indexed) {
+	x.guard.Lock()
+	defer x.guard.Unlock()
+	x.Epoch(target).AddAll(len(rows),
+		func(i int) *atxcache.Entry { return &rows[i].Entry },
+		func(added *atxcache.Entry) { x.observer.onATX(target, added) })
 }
 
 // add adds those ATXs that are new, and whose epoch is open.
 func (x *Index) add(rows []activation.Indexed) {
 	x.guard.Lock()
 	defer x.guard.Unlock()
-	for i := range rows {
-		// This only warms the processor's cache for the next loop.
-		x.Epoch(rows[i].Target).Prefetch(&rows[i].Entry)
-	}
 	for i := range rows {
 		if row := &rows[i]; x.Epoch(row.Target).Add(&row.Entry) {
 			x.observer.onATX(row.Target, &row.Entry)

@@ -47,6 +47,10 @@ func generatedID(i int) (id wire.ATXID) {
 	return id
 }
 
+func (g *generated) CountATXs(context.Context, wire.EpochID) (int64, error) {
+	return int64(g.atxs), nil
+}
+
 func (g *generated) LastATXSeq(context.Context) (int64, error) { return 0, nil }
 
 func (g *generated) ATXsAfter(context.Context, int64, int) ([]activation.Indexed, error) {

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/tortoise"
@@ -24,7 +23,10 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	}
 	params := tortoise.ParamsOf(&e.params, e.genesis)
 	params.Standalone = e.deps.Standalone
-	stored, err := e.readStored(ctx, &params)
+	params.Seed = e.deps.Seed
+	digests := db.ReadAhead(ctx, e.deps.DB)
+	defer digests.Stop()
+	stored, err := e.readStored(ctx, &params, db.NewDigestReader(digests))
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +72,10 @@ type storedHistory struct {
 }
 
 // readStored reads how far the node had come, and all that the tortoise needs except ballots and ATXs.
-func (e *Engine) readStored(ctx context.Context, params *tortoise.Params) (_ *storedHistory, err error) {
-	stored := &storedHistory{engine: e, ctx: ctx, applied: e.genesis, digests: db.NewDigestReader(e.deps.DB)}
+func (e *Engine) readStored(
+	ctx context.Context, params *tortoise.Params, digests *db.DigestReader,
+) (_ *storedHistory, err error) {
+	stored := &storedHistory{engine: e, ctx: ctx, applied: e.genesis, digests: digests}
 	if stored.lastBallot, err = e.deps.DB.LastBallotLayer(ctx); err != nil {
 		return nil, err
 	}
@@ -248,10 +252,14 @@ func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
 func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
 	ballots, err := r.digests.Layer(r.ctx, layer)
 	r.keepFirstError(err)
-	// Looked up together, the ATXs reach the processor's cache in a fraction of the time.
-	atxs := store.Column(ballots, func(b *tortoise.Ballot) wire.ATXID { return b.ATX })
-	r.engine.index.Epoch(r.engine.params.Epoch(layer)).Missing(atxs)
 	return ballots
+}
+
+// ATXsByID implements tortoise.Reader.
+func (r *storedHistory) ATXsByID(target wire.EpochID, ids []wire.ATXID, found func(i int, atx tortoise.ATX)) {
+	atxs := r.engine.index.Epoch(target)
+	view := atxs.View()
+	atxs.Numbers(ids, func(i int, number uint32) { found(i, numberedATX(&view, number)) })
 }
 
 // Ballot implements tortoise.Reader.

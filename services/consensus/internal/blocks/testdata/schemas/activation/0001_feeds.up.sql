@@ -5,6 +5,7 @@ CREATE TABLE atxs (
 	vrf_nonce bigint NOT NULL, received bigint NOT NULL, effective_units bigint NOT NULL DEFAULT 1
 );
 CREATE TABLE atx_chunks (publish_epoch integer, after_seq bigint, last_seq bigint, packed bytea);
+CREATE VIEW atx_epochs AS SELECT publish_epoch, count(*) AS atxs FROM atxs GROUP BY publish_epoch;
 CREATE TABLE malicious (seq bigint NOT NULL UNIQUE, node_id bytea PRIMARY KEY, received bigint NOT NULL);
 CREATE TABLE lease (name text PRIMARY KEY, term bigint NOT NULL, holder text NOT NULL, expires_at timestamptz NOT NULL);
 CREATE TABLE signing_records (node_id bytea PRIMARY KEY, stopped boolean NOT NULL);
