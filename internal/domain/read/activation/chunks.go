@@ -3,6 +3,7 @@ package activation
 import (
 	"context"
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgtype"
@@ -21,14 +22,18 @@ type chunk struct {
 	packed pgtype.DriverBytes
 }
 
-// readChunks reads those ATXs of an epoch after a place in the feed that chunks have without a gap, and returns the
-// place of the last one. Postgres sends a chunk in a fraction of the time that it needs for its rows (ADR 0103).
+// allChunks is no limit for readChunks.
+const allChunks = math.MaxInt64
+
+// readChunks reads those ATXs of an epoch after a place in the feed that some number of chunks have without a gap, and
+// returns the place of the last one. Postgres sends a chunk in a fraction of the time that it needs for its rows (ADR
+// 0103).
 func readChunks(
-	ctx context.Context, q store.Querier, publish wire.EpochID, after int64, yield func(*Indexed),
+	ctx context.Context, q store.Querier, publish wire.EpochID, after, limit int64, yield func(*Indexed),
 ) (last int64, _ error) {
 	last = after
 	row := Indexed{Target: publish + 1}
-	chunks := store.Query[chunk](ctx, q, statement("epoch_chunks"), int64(publish), after).
+	chunks := store.Query[chunk](ctx, q, statement("epoch_chunks"), int64(publish), after, limit).
 		Into(func(c *chunk) []any { return []any{&c.after, &c.packed} })
 	err := chunks.Each(func(c chunk) {
 		if c.after > last {

@@ -46,7 +46,7 @@ func EpochATXs(ctx context.Context, q store.Querier, publish wire.EpochID, after
 			batch = batch[:0]
 		}
 	}
-	after, err := readChunks(ctx, q, publish, after, add)
+	after, err := readChunks(ctx, q, publish, after, allChunks, add)
 	if err == nil {
 		err = indexed(ctx, q, add, statement("epoch_atxs"), int64(publish), after)
 	}

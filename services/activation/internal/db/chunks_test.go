@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -19,6 +20,21 @@ func (h history) epochATXs(epoch wire.EpochID, after int64) (all []read.Indexed)
 		all = append(all, batch...)
 	}))
 	return all
+}
+
+// requireList checks the list of an epoch's ids, with pages that are shorter and longer than a chunk.
+func (h history) requireList(epoch wire.EpochID, rows []read.Indexed) {
+	list, err := read.EpochIDs(h.Context(), h.tx, epoch)
+	require.NoError(h, err)
+	for _, size := range []int{smallChunk / 7, 2 * smallChunk} {
+		var ids []wire.Hash32
+		for page, err := range list.Pages(h.Context(), h.tx, size) {
+			require.NoError(h, err)
+			require.LessOrEqual(h, len(page), size)
+			ids = append(ids, page...)
+		}
+		require.Equal(h, store.Column(rows, func(row *read.Indexed) wire.Hash32 { return wire.Hash32(row.ID) }), ids)
+	}
 }
 
 func (h history) chunkEpochs() (epochs []int) {
@@ -41,10 +57,12 @@ func TestChunks_HaveWhatTheRowsHave(t *testing.T) {
 	for _, skipped := range []int{1, smallChunk - 1, smallChunk, smallChunk + 1, 2 * smallChunk, identities - 1} {
 		require.Equal(t, rows[skipped:], h.epochATXs(epoch, rows[skipped-1].Seq), "after %d ATXs", skipped)
 	}
+	h.requireList(epoch, rows)
 
 	// One replica may delete the chunks of an epoch while another one adds the next.
 	h.exec("DELETE FROM atx_chunks WHERE after_seq = 0")
 	require.Equal(t, rows, h.epochATXs(epoch, 0))
+	h.requireList(epoch, rows)
 }
 
 func TestChunks_FollowTheNewestEpochs(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -27,16 +28,13 @@ func (s *Syncer) readEpoch(ctx context.Context, publish wire.EpochID) (epoch, er
 // atxWidth is the number of peers that are asked for ATXs at once: one more than are needed.
 func (s *Syncer) atxWidth() int { return max(s.cfg.ATXPeers+1, catchup.Panel) }
 
-// atxRound returns the round that fetches the ATXs of some epochs.
-func (s *Syncer) atxRound(epochs []epoch) round {
-	return s.newRound(s.atxWidth(), &s.atxTurns,
-		func(ctx context.Context, from peer.ID) (bool, error) { return s.fetchListedATXs(ctx, from, epochs) })
-}
+// atxRound returns the round for a task that fetches ATXs.
+func (s *Syncer) atxRound(do task) round { return s.newRound(s.atxWidth(), &s.atxTurns, do) }
 
 // fetchListedATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4). It records the
 // peer as a source of each past epoch that it has delivered. listed is false if the last list was empty.
-func (s *Syncer) fetchListedATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
-	claimed := &claim{from: from, kind: wire.HintATX}
+func (s *Syncer) fetchListedATXs(ctx context.Context, claimed *claim, epochs []epoch) (listed bool, _ error) {
+	from := claimed.from
 	current := s.presentEpoch()
 	if s.deps.Clock().Doubted { // the present epoch would be recorded as a past one
 		return false, errClock
@@ -82,7 +80,7 @@ func (s *Syncer) listATXs(ctx context.Context, c *claim, epochs []epoch) (lists 
 			return append(lists, list), fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
 		}
 		s.recordLength(e.publish, c.from, list.length)
-		c.stored.Add(int64(min(list.matched, len(list.known)))) // known ATXs count as delivered
+		c.stored.Add(int64(min(list.matched, list.known.count))) // known ATXs count as delivered
 		lists = append(lists, list)
 		room -= len(list.unknown)
 	}
@@ -112,19 +110,41 @@ func interleave(lists []*listing) []wire.Hash32 {
 func (s *Syncer) followATXs(ctx context.Context) {
 	_, begin := s.followedEpoch(s.current())
 	pause := min(s.cfg.ATXInterval, s.cfg.Network.Clock().Until(s.deps.Now(), begin))
+	pace := listPace{configured: s.cfg.ATXInterval, layer: s.cfg.Network.LayerDuration}
 	failures := 0
 	for actor.Sleep(ctx, pause) == nil {
 		publish, next := s.followedEpoch(s.current())
-		pause = s.cfg.ATXInterval
-		if err := s.followEpoch(ctx, publish); err != nil && ctx.Err() == nil {
+		err := s.followEpoch(ctx, publish, &pace.fetched)
+		pause = pace.next()
+		if err != nil && ctx.Err() == nil {
 			s.deps.Log.Debug("fetching ATXs failed; retrying", telemetry.KeyEpoch, publish, telemetry.KeyErr, err)
 			failures++
-			pause = min(pause, s.relistAfter(failures))
+			pause = min(s.cfg.ATXInterval, s.relistAfter(failures))
 		} else {
 			failures = 0
 		}
 		pause = min(withJitter(pause), s.cfg.Network.Clock().Until(s.deps.Now(), next))
 	}
+}
+
+// listPace chooses the pauses between the lists of the followed epoch. They only repair what gossip has lost. So while
+// they bring nothing, a configured interval that is shorter than a layer doubles up to that length (ADR 0076). That
+// also leaves the lists of a peer to new nodes: go-spacemesh serves one in a second to all its peers together.
+type listPace struct {
+	configured, layer time.Duration
+	// fetched is set when a list has brought an ATX.
+	fetched atomic.Bool
+	// rounds counts those since then.
+	rounds int
+}
+
+// next returns the pause after a round.
+func (p *listPace) next() time.Duration {
+	if p.fetched.Swap(false) {
+		p.rounds = 0
+	}
+	p.rounds++
+	return actor.Backoff{Initial: p.configured, Max: max(p.layer, p.configured)}.Longest(p.rounds)
 }
 
 // relistAfter returns the pause after some failed rounds in a row. A round receives hundreds of MB, so that the
@@ -133,7 +153,8 @@ func (s *Syncer) relistAfter(failures int) time.Duration {
 	return max(s.cfg.Interval, s.cfg.ATXInterval>>max(5-failures, 0))
 }
 
-func (s *Syncer) followEpoch(ctx context.Context, publish wire.EpochID) error {
+// followEpoch runs a round for an epoch. Its tasks set fetched when they store an ATX, also after the round.
+func (s *Syncer) followEpoch(ctx context.Context, publish wire.EpochID, fetched *atomic.Bool) error {
 	if publish == 0 {
 		return nil
 	}
@@ -141,7 +162,9 @@ func (s *Syncer) followEpoch(ctx context.Context, publish wire.EpochID) error {
 	if err != nil {
 		return err
 	}
-	return s.runRound(ctx, s.atxRound([]epoch{e}))
+	return s.runRound(ctx, s.atxRound(func(ctx context.Context, from peer.ID) (bool, error) {
+		return s.fetchListedATXs(ctx, &claim{from: from, kind: wire.HintATX, fetched: fetched}, []epoch{e})
+	}))
 }
 
 // followedEpoch returns the epoch whose ATXs are followed in a layer, and the layer in which the next

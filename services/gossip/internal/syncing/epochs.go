@@ -134,7 +134,7 @@ func (s *Syncer) runEpochsRound(ctx context.Context, first, end wire.EpochID, mi
 			wanted, _ := s.listingState(e.publish, from)
 			return !wanted
 		})
-		listed, err := s.fetchListedATXs(ctx, from, ofPeer)
+		listed, err := s.fetchListedATXs(ctx, &claim{from: from, kind: wire.HintATX}, ofPeer)
 		if err != nil {
 			s.pastEpochFailed.Store(true)
 		}
@@ -164,7 +164,7 @@ func (s *Syncer) readEpochs(
 			return nil, err
 		}
 		epochs = append(epochs, e)
-		size += len(e.known)
+		size += e.known.count
 	}
 	return epochs, nil
 }

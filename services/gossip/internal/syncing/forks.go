@@ -101,7 +101,7 @@ func (s *Syncer) importFork(ctx context.Context, from peer.ID, disputed span) er
 	if err != nil {
 		return err
 	}
-	if _, err := s.fetchListedATXs(ctx, from, []epoch{e}); err != nil {
+	if _, err := s.fetchListedATXs(ctx, &claim{from: from, kind: wire.HintATX}, []epoch{e}); err != nil {
 		return err
 	}
 	end := s.current() - 1

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +13,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/spool"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
-	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -27,30 +25,6 @@ const maxUnknown = 1 << 20
 const listDisk = 1 << 30
 
 var errListDisk = errors.New("the lists of other peers fill the space for temporary files")
-
-// known has the first eight bytes of the ids that the node has of a list, in order. To hide an object by a collision
-// takes a great effort, and is possible only for its author.
-type known []uint64
-
-func prefix(id *wire.Hash32) uint64 { return binary.BigEndian.Uint64(id[:]) }
-
-// knownOf returns the ids of a list in the store.
-func knownOf(ids fetch.IDs, err error) (known, error) {
-	if err != nil {
-		return nil, err
-	}
-	k := make(known, 0, ids.Count)
-	for piece, err := range ids.Pieces {
-		if err != nil {
-			return nil, err
-		}
-		for i := range piece {
-			k = append(k, prefix(&piece[i]))
-		}
-	}
-	slices.Sort(k)
-	return k, nil
-}
 
 // listing is what remains of a peer's list while it arrives. It must be closed.
 type listing struct {
@@ -82,16 +56,16 @@ func (l *listing) close() {
 func (l *listing) add(ids []wire.Hash32) {
 	l.length += len(ids)
 	var more []byte
-	for i := range ids {
-		switch _, ok := slices.BinarySearch(l.known, prefix(&ids[i])); {
-		case ok:
+	l.known.lookUp(ids, func(id *wire.Hash32, isKnown bool) {
+		switch {
+		case isKnown:
 			l.matched++
 		case len(l.unknown) < l.room:
-			l.unknown = append(l.unknown, ids[i])
+			l.unknown = append(l.unknown, *id)
 		default:
-			more = append(more, ids[i][:]...)
+			more = append(more, id[:]...)
 		}
-	}
+	})
 	if len(more) > 0 && l.err == nil {
 		l.err = l.store(more)
 	}
@@ -140,4 +114,4 @@ func (l *listing) sorted() []wire.Hash32 {
 func (l *listing) empty() bool { return l.matched+len(l.unknown) == 0 }
 
 // isWhole reports whether the list can come from a node which has synced it: it has nearly all that is known.
-func (l *listing) isWhole() bool { return !l.empty() && 10*l.matched >= 9*len(l.known) }
+func (l *listing) isWhole() bool { return !l.empty() && 10*l.matched >= 9*l.known.count }

@@ -39,7 +39,7 @@ func withDisk(size int64) (*Syncer, <-chan []wire.Hash32) {
 func TestListing_SharesTheDisk(t *testing.T) {
 	s, asked := withDisk(8 * 32)
 	list := func(from int) *listing {
-		l := s.newListing(peertest.ID(from), nil, 0)
+		l := s.newListing(peertest.ID(from), known{}, 0)
 		for i := range byte(100) {
 			l.add([]wire.Hash32{{i}})
 		}
@@ -59,7 +59,9 @@ func TestListing_SharesTheDisk(t *testing.T) {
 // A list of 173 MB is not requested again for the ids that had no room.
 func TestListing_RetainsIDsWithoutRoom(t *testing.T) {
 	s, asked := withDisk(listDisk)
-	l := s.newListing(peertest.ID(1), known{prefix(&wire.Hash32{4})}, 2)
+	stored, err := knownOf(fetch.IDsOf([]wire.Hash32{{4}}), nil)
+	require.NoError(t, err)
+	l := s.newListing(peertest.ID(1), stored, 2)
 	defer l.close()
 	l.add([]wire.Hash32{{1}, {2}, {5}})
 	l.add([]wire.Hash32{{4}, {3}})

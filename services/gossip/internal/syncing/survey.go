@@ -366,7 +366,7 @@ func (v *survey) fetchATXs(ctx context.Context, from peer.ID) answer {
 			return answer{from: from, err: err}
 		}
 		for _, list := range lists {
-			omitsKnownATXs := len(list.known) > 0 && !list.isWhole()
+			omitsKnownATXs := list.known.count > 0 && !list.isWhole()
 			listsAny = listsAny || !list.empty()
 			listsTooFew = listsTooFew || omitsKnownATXs
 		}

@@ -16,7 +16,10 @@ FROM activation.atxs
 WHERE id = ANY ($1::bytea[])
 
 -- name: count_atxs
-SELECT coalesce(sum(atxs), 0)::bigint FROM activation.atx_epochs WHERE $1::bigint IS NULL OR publish_epoch = $1
+-- The condition has no OR, with which Postgres would plan the statement again for each list that a peer asks for.
+SELECT coalesce(sum(atxs), 0)::bigint
+FROM activation.atx_epochs
+WHERE publish_epoch = coalesce($1::bigint, publish_epoch)
 
 -- name: epoch_atxs
 -- With publish_epoch = $1, the planner could scan the whole feed.
@@ -26,10 +29,17 @@ WHERE (publish_epoch, seq) > ($1::bigint, $2::bigint) AND publish_epoch BETWEEN 
 ORDER BY atxs.publish_epoch, seq
 
 -- name: epoch_chunks
+-- At most $3 chunks of an epoch, from the one on that may have the next ATX after the place $2.
+WITH first_chunk AS (
+	SELECT coalesce(max(after_seq), 0) AS after_seq
+	FROM activation.atx_chunks
+	WHERE publish_epoch = $1::bigint AND after_seq <= $2::bigint
+)
 SELECT after_seq, packed
 FROM activation.atx_chunks
-WHERE publish_epoch = $1::bigint AND last_seq > $2::bigint
+WHERE publish_epoch = $1 AND after_seq >= (SELECT after_seq FROM first_chunk) AND last_seq > $2
 ORDER BY after_seq
+LIMIT $3
 
 -- name: epoch_ids
 -- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
