@@ -106,9 +106,9 @@ func TestPostVerifier_HandlesAllSizes(t *testing.T) {
 	for _, claim := range []post.NonceClaim{
 		{}, {NumUnits: 8, LabelsPerUnit: 1}, {NumUnits: 4, LabelsPerUnit: 1 << 62},
 	} {
-		valid, err := s.Nonce(claim)
+		valid, err := s.Nonces([]post.NonceClaim{claim})
 		require.NoError(t, err)
-		require.False(t, valid)
+		require.Equal(t, []bool{false}, valid)
 	}
 	found, errs := s.Posts([]PostCheck{
 		{Post: &wire.PostV1{}},

@@ -76,13 +76,16 @@ func postFinding(err error) (PostFinding, error) {
 	return PostFinding{}, err
 }
 
-// Nonce reports whether a VRF nonce is valid.
-func (s PostVerifier) Nonce(c post.NonceClaim) (bool, error) {
-	err := s.Verifier.VerifyNonce(&c)
-	if _, ok := errors.AsType[*post.RuleError](err); ok {
-		return false, nil
+// Nonces reports for each VRF nonce whether it is valid. After an error, none is.
+func (s PostVerifier) Nonces(claims []post.NonceClaim) ([]bool, error) {
+	valid := make([]bool, len(claims))
+	for i, err := range s.Verifier.VerifyNonces(claims) {
+		if _, breaksRule := errors.AsType[*post.RuleError](err); err != nil && !breaksRule {
+			return make([]bool, len(claims)), err
+		}
+		valid[i] = err == nil
 	}
-	return err == nil, err
+	return valid, nil
 }
 
 // hasWeakPost reports whether a proof of a message has post.WeakIndices. That is no part of Proofs, whose findings can

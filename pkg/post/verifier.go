@@ -99,10 +99,13 @@ func (b *batch) flush() {
 }
 
 // VerifyNonce verifies a VRF nonce (spec 02 §9.5). It fails like Verify.
-func (v *Verifier) VerifyNonce(c *NonceClaim) error {
+func (v *Verifier) VerifyNonce(c *NonceClaim) error { return v.VerifyNonces([]NonceClaim{*c})[0] }
+
+// VerifyNonces is VerifyNonce for many claims, as VerifyBatch is for proofs.
+func (v *Verifier) VerifyNonces(claims []NonceClaim) []error {
 	labeler := <-v.labelers
 	defer func() { v.labelers <- labeler }()
-	return labeler.CheckNonce(c)
+	return labeler.CheckNonces(claims)
 }
 
 // VerifySolution verifies a proof of work without a proof. It fails like Verify.

@@ -81,14 +81,31 @@ func (c *NonceClaim) Difficulty() ([32]byte, error) {
 
 // CheckNonce verifies that the label of a VRF nonce is below the difficulty (spec 02
 // §9.5). The error is a *RuleError. It computes one label.
-func (l *Labeler) CheckNonce(c *NonceClaim) error {
+func (l *Labeler) CheckNonce(c *NonceClaim) error { return l.CheckNonces([]NonceClaim{*c})[0] }
+
+// CheckNonces returns the result of CheckNonce for each claim. Their labels share the lanes of the vector kernel, which
+// makes each several times cheaper.
+func (l *Labeler) CheckNonces(claims []NonceClaim) []error {
+	places := make([]Place, len(claims))
+	for i, c := range claims {
+		places[i] = Place{Commitment: Commitment(c.NodeID, c.CommitmentATX), Index: c.Nonce}
+	}
+	labels := make([]FullLabel, len(claims))
+	l.Fill(places, labels)
+	errs := make([]error, len(claims))
+	for i := range claims {
+		errs[i] = claims[i].check(&labels[i])
+	}
+	return errs
+}
+
+func (c *NonceClaim) check(label *FullLabel) error {
 	limit, err := c.Difficulty()
 	if err != nil {
 		return err
 	}
-	label := l.Label(Place{Commitment: Commitment(c.NodeID, c.CommitmentATX), Index: c.Nonce})
 	if bytes.Compare(label[:], limit[:]) >= 0 {
-		return broken(RuleVRFNonce, "label %d is %x, difficulty %x", c.Nonce, label, limit)
+		return broken(RuleVRFNonce, "label %d is %x, difficulty %x", c.Nonce, *label, limit)
 	}
 	return nil
 }

@@ -204,7 +204,7 @@ func (anyPost) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostC
 	return slices.Repeat([]atx.PostFinding{{Valid: true}}, len(checks)), make([]error, len(checks))
 }
 
-func (anyPost) Nonce(*post.NonceClaim) (bool, error) { return true, nil }
+func (anyPost) Nonces([]post.NonceClaim) ([]bool, error) { return []bool{true}, nil }
 
 // The honest PoET is unreachable until all identities have their challenges ("prepare"). "register" is the time from
 // then until it has all registrations, with proofs of work of 10 bits and mainnet's pauses. "publish" is the time from

@@ -147,17 +147,17 @@ func (w *worker) validateProof(ctx context.Context, challenge wire.Hash32, proof
 	case data.LabelsPerUnit != w.cfg.Network.Post.LabelsPerUnit:
 		return fmt.Errorf("%w: the data has %d labels per unit", errUnusableProof, data.LabelsPerUnit)
 	}
-	validNonce, err := w.deps.PostVerifier.Nonce(&post.NonceClaim{
+	validNonce, err := w.deps.PostVerifier.Nonces([]post.NonceClaim{{
 		NodeID:        w.id,
 		CommitmentATX: data.Commitment,
 		NumUnits:      data.Units,
 		LabelsPerUnit: data.LabelsPerUnit,
 		Nonce:         *data.Nonce,
-	})
+	}})
 	if err != nil {
 		return err
 	}
-	if !validNonce {
+	if !validNonce[0] {
 		return fmt.Errorf("%w: the VRF nonce is not valid", errUnusableProof)
 	}
 	valid, err := w.isValidPost(ctx, &proof.Post, post.Statement{

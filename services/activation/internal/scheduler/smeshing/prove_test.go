@@ -24,7 +24,7 @@ func (nonceVerifier) Posts(_ context.Context, _ verifying.Priority, c []atx.Post
 	return slices.Repeat([]atx.PostFinding{{Valid: true}}, len(c)), make([]error, len(c))
 }
 
-func (v nonceVerifier) Nonce(*post.NonceClaim) (bool, error) { return v.valid, v.err }
+func (v nonceVerifier) Nonces([]post.NonceClaim) ([]bool, error) { return []bool{v.valid}, v.err }
 
 // An ATX with an invalid nonce would use the only signature of its epoch.
 func TestPostProofs_NeedAValidVRFNonce(t *testing.T) {

@@ -107,7 +107,7 @@ func (broken) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostCh
 	return make([]atx.PostFinding, len(checks)), errs
 }
 
-func (broken) Nonce(*post.NonceClaim) (bool, error) { return false, errBroken }
+func (broken) Nonces([]post.NonceClaim) ([]bool, error) { return nil, errBroken }
 
 func TestHandle_InternalErrorIsNoResult(t *testing.T) {
 	t.Parallel()
@@ -142,7 +142,9 @@ func (moody) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostChe
 	return found, make([]error, len(checks))
 }
 
-func (moody) Nonce(c *post.NonceClaim) (bool, error) { return nonceKey(c)[0]%8 != 0, nil }
+func (moody) Nonces(claims []post.NonceClaim) ([]bool, error) {
+	return store.Column(claims, func(c *post.NonceClaim) bool { return nonceKey(c)[0]%8 != 0 }), nil
+}
 
 // twist makes an ATX collide with others: another coinbase for the same slot, or another epoch on
 // the same previous ATX.

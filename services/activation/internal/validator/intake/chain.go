@@ -65,7 +65,7 @@ func (p *inline) Post(c atx.PostCheck) (atx.PostFinding, error) {
 
 // Nonce implements atx.Proofs.
 func (p *inline) Nonce(c post.NonceClaim) (bool, error) {
-	a := p.verifyNonce(&c)
+	a := p.verifyNonces([]post.NonceClaim{c})[0]
 	return a.post.Valid, a.err
 }
 

@@ -44,7 +44,9 @@ func (anything) Posts(_ context.Context, _ verifying.Priority, checks []atx.Post
 	return found, make([]error, len(checks))
 }
 
-func (anything) Nonce(*post.NonceClaim) (bool, error) { return true, nil }
+func (anything) Nonces(claims []post.NonceClaim) ([]bool, error) {
+	return store.Column(claims, func(*post.NonceClaim) bool { return true }), nil
+}
 
 func newChain(identities int) *chain {
 	c := &chain{

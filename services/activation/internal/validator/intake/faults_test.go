@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -20,7 +21,9 @@ type refusesNonce struct {
 	of wire.NodeID
 }
 
-func (r refusesNonce) Nonce(c *post.NonceClaim) (bool, error) { return c.NodeID != r.of, nil }
+func (r refusesNonce) Nonces(claims []post.NonceClaim) ([]bool, error) {
+	return store.Column(claims, func(c *post.NonceClaim) bool { return c.NodeID != r.of }), nil
+}
 
 // An invalid proof has its batch decoded and validated again, without a second verification of signatures.
 func TestHandle_ForgedSignatureBesideAnInvalidProof(t *testing.T) {
@@ -105,7 +108,9 @@ func TestHandle_ConflictWithAPrunedATXIsAccepted(t *testing.T) {
 // acceptsOneNonce refuses the VRF nonces of all other identities.
 type acceptsOneNonce refusesNonce
 
-func (r acceptsOneNonce) Nonce(c *post.NonceClaim) (bool, error) { return c.NodeID == r.of, nil }
+func (r acceptsOneNonce) Nonces(claims []post.NonceClaim) ([]bool, error) {
+	return store.Column(claims, func(c *post.NonceClaim) bool { return c.NodeID == r.of }), nil
+}
 
 // The id of an ATX does not cover its signer.
 func TestHandle_CopiesWithOtherSignersFailNoBatch(t *testing.T) {

@@ -59,7 +59,9 @@ func (scripted) Posts(_ context.Context, _ verifying.Priority, checks []atx.Post
 	return found, make([]error, len(checks))
 }
 
-func (scripted) Nonce(c *post.NonceClaim) (bool, error) { return c.Nonce != 6060606, nil }
+func (scripted) Nonces(claims []post.NonceClaim) ([]bool, error) {
+	return store.Column(claims, func(c *post.NonceClaim) bool { return c.Nonce != 6060606 }), nil
+}
 
 // world is a node over Postgres with the state that a vector describes.
 type world struct {

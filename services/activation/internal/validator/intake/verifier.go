@@ -16,7 +16,8 @@ import (
 // concurrent use. Its errors are internal ones.
 type PostVerifier interface {
 	Posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error)
-	Nonce(claim *post.NonceClaim) (bool, error)
+	// Nonces has a result for each claim, unless it fails.
+	Nonces(claims []post.NonceClaim) ([]bool, error)
 }
 
 // CPU is the PostVerifier for production. It runs atx.PostVerifier with a pool.
@@ -34,8 +35,8 @@ func (c CPU) Posts(
 	return c.rules().Posts(checks, func(tasks []post.Task) []error { return c.Pool.Verify(ctx, priority, tasks) })
 }
 
-// Nonce verifies a VRF nonce.
-func (c CPU) Nonce(claim *post.NonceClaim) (bool, error) { return c.rules().Nonce(*claim) }
+// Nonces verifies VRF nonces on the calling goroutine.
+func (c CPU) Nonces(claims []post.NonceClaim) ([]bool, error) { return c.rules().Nonces(claims) }
 
 func (c CPU) rules() atx.PostVerifier { return atx.PostVerifier{Verifier: c.Verifier, Seed: c.Seed} }
 
@@ -62,9 +63,8 @@ func (in *Intake) verifyDeferred(
 	postsDone := time.Now()
 	in.metrics.Waited(metrics.Post, postsDone.Sub(start))
 	nonces := make([]checkResult, len(deferred.nonces))
-	const pieceSize = 1
-	if err := parallel.Spread(ctx, len(deferred.nonces), pieceSize, func(i, _ int) {
-		nonces[i] = in.verifyNonce(&deferred.nonces[i])
+	if err := parallel.Spread(ctx, len(deferred.nonces), verifying.MaxBatch, func(from, to int) {
+		copy(nonces[from:to], in.verifyNonces(deferred.nonces[from:to]))
 	}); err != nil {
 		return false, err
 	}
@@ -89,11 +89,18 @@ func (in *Intake) verifyPosts(ctx context.Context, priority verifying.Priority, 
 	return results
 }
 
-func (in *Intake) verifyNonce(claim *post.NonceClaim) checkResult {
+func (in *Intake) verifyNonces(claims []post.NonceClaim) []checkResult {
 	start := time.Now()
-	valid, err := in.verifier.Nonce(claim)
-	in.metrics.Verified(metrics.VRFNonce, 1, time.Since(start))
-	return checkResult{post: atx.PostFinding{Valid: valid}, err: err}
+	valid, err := in.verifier.Nonces(claims)
+	in.metrics.Verified(metrics.VRFNonce, len(claims), time.Since(start))
+	if err != nil {
+		return slices.Repeat([]checkResult{{err: err}}, len(claims))
+	}
+	results := make([]checkResult, len(claims))
+	for i := range results {
+		results[i].post.Valid = valid[i]
+	}
+	return results
 }
 
 // cacheResults caches results, and reports whether all are valid.

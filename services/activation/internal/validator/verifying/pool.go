@@ -24,8 +24,8 @@ const (
 const (
 	// queueLength is the number of proofs of a priority that wait; then callers do.
 	queueLength = 1024
-	// maxBatch fills the widest kernel with one label of each proof.
-	maxBatch = 8
+	// MaxBatch fills the widest kernel with one label of each proof.
+	MaxBatch = 8
 )
 
 // Config configures a Pool.
@@ -124,7 +124,7 @@ func (p *Pool) next() []job {
 		// A worker beyond the limit gets no jobs, and so ends.
 		if waiting := len(queue); waiting > 0 && p.workers <= limit {
 			share := (waiting + limit - 1) / limit // rounded up
-			jobs := make([]job, min(share, maxBatch))
+			jobs := make([]job, min(share, MaxBatch))
 			for i := range jobs {
 				jobs[i] = <-queue
 			}

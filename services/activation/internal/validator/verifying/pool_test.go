@@ -73,7 +73,7 @@ func TestPool_UrgentProofsOvertake(t *testing.T) {
 		finished := make(chan Priority)
 		for _, priority := range []Priority{Sync, Gossip, Local} {
 			go func() {
-				p.Verify(t.Context(), priority, proofs(3*maxBatch, 1))
+				p.Verify(t.Context(), priority, proofs(3*MaxBatch, 1))
 				finished <- priority
 			}()
 			synctest.Wait()
@@ -88,7 +88,7 @@ func TestPool_ShrinksWhileProving(t *testing.T) {
 		proving := func() bool { return time.Since(began)/(100*time.Second) == 1 }
 		slowPool(t, Config{Workers: 4, MinWorkers: 1, Proving: proving}).Verify(t.Context(), Sync,
 			proofs(400+100+400, 1))
-		require.InDelta(t, 300, time.Since(began).Seconds(), 2*maxBatch)
+		require.InDelta(t, 300, time.Since(began).Seconds(), 2*MaxBatch)
 	})
 }
 
@@ -101,7 +101,7 @@ func TestPool_DropsCancelledProofs(t *testing.T) {
 			require.ErrorIs(t, err, context.DeadlineExceeded)
 		}
 		require.Equal(t, []error{nil}, p.Verify(t.Context(), Sync, proofs(1, 1)))
-		require.LessOrEqual(t, time.Since(began), (maxBatch+1)*time.Second)
+		require.LessOrEqual(t, time.Since(began), (MaxBatch+1)*time.Second)
 	})
 }
 
