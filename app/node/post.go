@@ -41,7 +41,7 @@ func (c *Config) pow() randomx.Config {
 func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
 	pow := cfg.pow()
 	pow.Log = cfg.Log
-	// Longer than the epochs of test networks: all their nodes would fill RandomX's cache at once, during hare.
+	// Longer than the epochs of test networks: all their nodes would build RandomX's dataset at once, during hare.
 	const idle = 3 * time.Minute
 	return randomx.NewLazy(pow, idle), postdata.NewScheduler(pow.Solvers)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
@@ -58,7 +59,7 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 		w.noteRefusal(err)
 		if err == nil {
 			failures = 0
-			pause = s.cfg.Scan
+			pause = actor.OnBeat(time.Now(), s.cfg.Scan)
 			continue
 		}
 		failures++

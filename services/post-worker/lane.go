@@ -108,7 +108,7 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 				l.notify()
 			})
 		}
-		_ = l.notified.Sleep(ctx, s.pollPause(l)) // the loop checks ctx
+		_ = l.notified.Sleep(ctx, actor.OnBeat(time.Now(), s.pollPause(l))) // the loop checks ctx
 	}
 }
 

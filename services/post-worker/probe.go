@@ -21,7 +21,7 @@ const probeTries = 3
 // seek. It does not wait for scans, which can be rare and slow.
 func (d *disk) monitor(ctx context.Context, interval time.Duration) {
 	hadOutage := false
-	for actor.Sleep(ctx, interval) == nil {
+	for actor.Sleep(ctx, actor.OnBeat(time.Now(), interval)) == nil {
 		d.mu.Lock()
 		lastScan := d.lastScan
 		wasFailing := d.probeErr != nil

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/provider"
 )
@@ -39,7 +40,7 @@ func (s *Service) report(ctx context.Context, lanes []*lane, server contract.Lab
 			requests.setOpen(reply.Requests)
 		}
 		cancel()
-		_ = requests.reportNow.Sleep(ctx, contract.WorkerReportInterval)
+		_ = requests.reportNow.Sleep(ctx, actor.OnBeat(time.Now(), contract.WorkerReportInterval))
 	}
 }
 

@@ -17,6 +17,7 @@ type Sampler struct {
 	now      time.Time
 	families []*dto.MetricFamily
 	counters map[window]map[Place]*counter
+	patterns map[string]*regexp.Regexp
 }
 
 type window struct {
@@ -26,7 +27,7 @@ type window struct {
 
 // NewSampler returns a sampler without samples.
 func NewSampler() *Sampler {
-	return &Sampler{counters: make(map[window]map[Place]*counter)}
+	return &Sampler{counters: make(map[window]map[Place]*counter), patterns: make(map[string]*regexp.Regexp)}
 }
 
 // Find returns the problems in the next sample of the metrics.
@@ -47,7 +48,7 @@ func (s *Sampler) Find(now time.Time, families []*dto.MetricFamily) (found []Fin
 // Value implements Metrics. It sums up the series that a query selects, for each service and subject.
 func (s *Sampler) Value(q Query) Values {
 	out := make(Values)
-	match := regexp.MustCompile("^(?:" + q.Match + ")$")
+	match := s.pattern(q.Match)
 	for _, family := range s.families {
 		service, ok := q.Selects(family.GetName())
 		if !ok {
@@ -64,6 +65,14 @@ func (s *Sampler) Value(q Query) Values {
 		}
 	}
 	return out
+}
+
+// pattern compiles the expression of a query only once. The catalogue has a fixed number of them.
+func (s *Sampler) pattern(expression string) *regexp.Regexp {
+	if s.patterns[expression] == nil {
+		s.patterns[expression] = regexp.MustCompile("^(?:" + expression + ")$")
+	}
+	return s.patterns[expression]
 }
 
 // Selects reports whether the query is for the metric with a name, and returns its service. The

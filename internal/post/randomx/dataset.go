@@ -15,6 +15,9 @@ const (
 	lightRate = 10
 	// reviewInterval is how often it is checked whether memory can be freed.
 	reviewInterval = 5 * time.Second
+	// cachePatience is the number of idle times for which an unused cache stays. It has an eighth of a dataset's size,
+	// and filling it costs as much as 30 hashes: more than a small network needs in an epoch.
+	cachePatience = 20
 	// retryDelay is the pause after memory was short.
 	retryDelay = 10 * time.Minute
 )
@@ -118,7 +121,7 @@ func (l *Lazy) free() {
 			l.cfg.Log.Info("RandomX dataset freed", "reason", reason)
 		}
 	}
-	lightIsSpare := l.closed || l.fast != nil || now.Sub(l.used) >= l.idle
+	lightIsSpare := l.closed || l.fast != nil || now.Sub(l.used) >= cachePatience*l.idle
 	if l.light != nil && lightIsSpare {
 		l.light.Close()
 		l.light = nil

@@ -76,7 +76,9 @@ func TestLazy_HasDatasetOnlyForBacklog(t *testing.T) {
 		require.True(m.t, m.verify(20, 10*time.Minute))
 		require.False(m.t, m.verify(1, 5*time.Minute), "a trickle does not keep the dataset")
 		require.EqualValues(m.t, 1, m.builds.Load())
-		time.Sleep(4 * time.Minute)
+		time.Sleep(59 * time.Minute)
+		require.True(m.t, m.Open(), "the next epoch of a small network needs the cache")
+		time.Sleep(2 * time.Minute)
 		require.False(m.t, m.Open())
 	})
 }
@@ -97,6 +99,10 @@ func TestLazy_HonoursFlags(t *testing.T) {
 		require.False(m.t, m.verify(80, 2*time.Minute))
 	})
 	onMachine(t, Config{Verifying: DatasetFor(106 | FlagFullMem)}, func(m *machine) {
+		require.NoError(m.t, m.SelfTest())
+		time.Sleep(time.Minute)
+		_, hasDataset := m.holds()
+		require.True(m.t, hasDataset, "before the first proof")
 		require.True(m.t, m.verify(1, time.Minute))
 		time.Sleep(time.Hour)
 		require.True(m.t, m.verify(1, time.Second))

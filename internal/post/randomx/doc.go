@@ -11,6 +11,6 @@
 // number of virtual machines of about 2 MiB. It is safe for concurrent use; callers
 // wait while all machines are in use.
 //
-// A Lazy opens its light and its fast Hasher on demand. A regular review closes those that were unused for the idle
-// time; with an idle time of 0 they stay open. A pow is a number whose hash must be below a difficulty.
+// A Lazy opens its light and its fast Hasher on demand. A regular review closes those that were unused for long;
+// with an idle time of 0 they stay open. A pow is a number whose hash must be below a difficulty.
 package randomx

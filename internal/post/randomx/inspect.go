@@ -51,7 +51,8 @@ func (c Config) availableMemory() int64 { return availableMemory(os.DirFS("/"), 
 func (c Config) usesDataset() bool { return c.Mode == Fast || c.Verifying == DatasetAlways }
 
 // SelfTest opens the light hasher now, and so returns the errors of New before a proof depends on it. The cache stays
-// open for the first proof, unless its memory is better left for a dataset.
+// open for the first proof, unless its memory is better left for a dataset. With DatasetAlways, it begins to build
+// that in the background, so that the first proofs have it too.
 func (l *Lazy) SelfTest() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -62,6 +63,9 @@ func (l *Lazy) SelfTest() error {
 	if l.cfg.usesDataset() && cacheIsIdle {
 		l.light.Close()
 		l.light = nil
+	}
+	if l.cfg.Verifying == DatasetAlways {
+		l.build()
 	}
 	return nil
 }

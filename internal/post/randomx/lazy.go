@@ -36,8 +36,8 @@ type Lazy struct {
 
 var _ post.PowHasher = (*Lazy)(nil)
 
-// NewLazy does not open the Hasher yet. idle is the time after the last use when memory
-// is freed; 0 means at Close.
+// NewLazy does not open the Hasher yet. idle is the time after the last use when a dataset
+// is freed, and a cache stays cachePatience times as long; 0 means until Close.
 func NewLazy(cfg Config, idle time.Duration) *Lazy {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)

@@ -36,15 +36,15 @@ func (w *worker) prepare(ctx context.Context) error {
 
 // ensureInitialPost makes the initial PoST proof, unless the identity has such a proof, a challenge or an ATX.
 func (w *worker) ensureInitialPost(ctx context.Context) error {
+	if last, err := w.store.lastStoredATX(ctx); err != nil || last != nil {
+		return err
+	}
 	progress, err := w.store.load(ctx)
 	if err != nil {
 		return err
 	}
 	if progress.initialPost != nil || progress.challenge != nil {
 		return nil
-	}
-	if last, err := w.store.lastStoredATX(ctx); err != nil || last != nil {
-		return err
 	}
 	if err := w.waitSynced(ctx); err != nil {
 		return err
