@@ -452,7 +452,7 @@ screenshots: browser ## rewrite the console's pictures in docs/images
 bench: setup ## run the benchmarks
 	$(GO) test -run '^$$' -bench . -benchmem ./...
 
-.PHONY: lab bench-network bench-sync
+.PHONY: lab bench-network bench-sync bench-proofs
 lab: build ## build bin/smeshery-lab, which measures and checks bin/smeshery
 	@$(GO) build -C test -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery-lab ./cmd/smeshery-lab
 
@@ -461,3 +461,6 @@ bench-network: lab ## measure a node in a network of mainnet's size; see docs/be
 
 bench-sync: lab ## measure how fast new nodes sync; GO_SPACEMESH=PATH compares with that program
 	@$(BIN)/smeshery-lab bench-sync --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" $(RUNFLAGS)
+
+bench-proofs: lab ## measure what a first sync with PoST proofs costs; GO_SPACEMESH=PATH compares with that program
+	@$(BIN)/smeshery-lab bench-proofs --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" $(RUNFLAGS)

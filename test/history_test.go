@@ -23,7 +23,7 @@ type history struct {
 }
 
 func newHistory(t *testing.T, epochs, identities int) *history {
-	return &history{signedhistory.New(epochs, identities, network.Fastnet().LayerDuration), t}
+	return &history{signedhistory.New(network.Fastnet(), epochs, identities), t}
 }
 
 // serve serves the history through a peer until stop is called, and returns the peer's address.

@@ -20,12 +20,16 @@ import (
 // The names of the two programs.
 const smeshery, goSpacemesh = "Smeshery", "go-spacemesh"
 
+// verifyingDisabled is the setting with which either program accepts all PoST proofs.
+const verifyingDisabled = "smeshing.smeshing-verifying-opts.smeshing-opts-verifying-disable"
+
 // implementation is one of the two programs.
 type implementation struct{ name, path string }
 
 // follower is a whole node of either program, which does not smesh.
 type follower struct {
 	*program
+	dir string
 	// address is for its peers.
 	address string
 	api     *grpc.ClientConn
@@ -37,16 +41,16 @@ type follower struct {
 
 // start starts a follower whose files and log are all in one directory.
 func (i implementation) start(ctx context.Context, dir string, network settings) (_ *follower, err error) {
-	f := new(follower)
+	f := &follower{dir: dir}
 	ctx, f.end = context.WithCancelCause(ctx)
 	f.err = func() error { return context.Cause(ctx) }
-	all := loopback().add(network).add(settings{
+	all := loopback().add(settings{
 		"main.data-folder": dir, "smeshing.smeshing-start": false, "api.grpc-json-listener": "",
 		"api.grpc-private-listener": "127.0.0.1:0", "api.grpc-post-listener": "127.0.0.1:0",
 		"api.grpc-tls-listener": "",
 		// Otherwise much of the time and of the memory would go to one library, RandomX.
-		"smeshing.smeshing-verifying-opts.smeshing-opts-verifying-disable": true,
-	})
+		verifyingDisabled: true,
+	}).add(network)
 	file := filepath.Join(dir, configFile)
 	args := []string{
 		"--config", file, "--filelock", filepath.Join(dir, "lock"),

@@ -8,10 +8,15 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/history/historyfile"
+	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/snapshot"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/services/activation"
 )
 
@@ -30,6 +35,25 @@ func (r *run) load(ctx context.Context) error {
 	}
 	r.plan.Loaded = took
 	return r.plan.save(r.Dir)
+}
+
+// upgrade takes over a history that an earlier release has loaded, so that both are measured on the same one. It also
+// packs the ATXs, which a node does in its first minutes.
+func (r *run) upgrade(ctx context.Context) error {
+	if err := store.Migrate(ctx, r.adminURL(), node.Schemas()...); err != nil {
+		return err
+	}
+	conn, err := store.Connect(ctx, r.adminURL())
+	if err != nil {
+		return err
+	}
+	defer conn.Close(ctx)
+	return store.InTx(ctx, conn, func(tx pgx.Tx) error {
+		if err := bulk.UseTx(ctx, tx, activation.Schema().Name); err != nil {
+			return err
+		}
+		return activation.PackChunksTx(ctx, tx)
+	})
 }
 
 // everyMinute returns a progress that reports the start of each step, and then a line a minute.

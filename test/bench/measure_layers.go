@@ -17,6 +17,23 @@ func (s *session) measureStart(context.Context) (string, error) {
 	return durationText(s.following.Sub(s.started)), nil
 }
 
+// measureFirstLayers observes the first layers that begin after the start, in which the node also lists the ATXs of its
+// peers and prepares its epoch.
+func (s *session) measureFirstLayers(ctx context.Context) (string, error) {
+	const count = 2
+	layers, err := s.awaitLayers(ctx, s.params.Clock().LayerAt(s.following)+1, count)
+	if err != nil {
+		return "", err
+	}
+	proposed := 0
+	for _, l := range layers {
+		proposed += len(s.peer.arrivals(l.id))
+	}
+	used := readProcessorTimes().since(layers[0].processor)
+	return fmt.Sprintf("%d of %d layers missed, %d local proposals; %s of CPU (%s)", missed(layers), count, proposed,
+		durationText(used.sum()), s.splitText(used)), nil
+}
+
 // measureProposal adds what the node prepares before its first layer, but not the wait for that layer.
 func (s *session) measureProposal(ctx context.Context) (string, error) {
 	var delay time.Duration

@@ -81,12 +81,23 @@ func (r *run) intake(ctx context.Context, count int, withPost bool) (string, err
 		return "", err
 	}
 	s.peer.offer(in)
+	first := s.currentLayer()
 	text, err := s.awaitIntake(ctx, count)
 	if err != nil {
 		return "", err
 	}
 	written, err := r.number(ctx, "wal_bytes")
-	return fmt.Sprintf("%s; %s of WAL each", text, bytesText((written-wal)/float64(count))), err
+	if err != nil {
+		return "", err
+	}
+	last := s.currentLayer()
+	layers, err := s.awaitLayers(ctx, first, int(last-first)+1)
+	change := ""
+	if s.params.Epoch(first) != s.params.Epoch(last) {
+		change = ", across the change of an epoch"
+	}
+	return fmt.Sprintf("%s; %s of WAL each; %d of %d layers missed%s", text, bytesText((written-wal)/float64(count)),
+		missed(layers), len(layers), change), err
 }
 
 // awaitIntake describes the rate from the node's first request on, and the rate and the CPU time in the last third.

@@ -15,19 +15,23 @@ type row struct {
 	measure             func(*run, context.Context) (string, error)
 }
 
+// noTarget marks a plain measurement.
+const noTarget = "none"
+
 // rows returns all in the order in which they are measured. Those up to "epoch" need few layers, so that they precede
 // the epoch's change.
 func rows() []row {
 	return []row{
 		{"load", "loading the history, with generating it", "30,000 ATXs and ballots a second", (*run).measureLoad},
-		{"disk", "disk for an identity and epoch", "2.2 kB", (*run).measureDisk},
-		{"recovery", "a start of Smeshery; of go-spacemesh", "less time and memory", (*run).measureRecovery},
-		{"start", "from start to following the clock", "20 s, whatever the history", live((*session).measureStart)},
+		{"disk", "disk for an identity and epoch", noTarget, (*run).measureDisk},
+		{"recovery", "a start of Smeshery; of go-spacemesh", "15 times as fast, at size small", (*run).measureRecovery},
+		{"start", "from start to following the clock", "0.4 times that of 0.2.0", live((*session).measureStart)},
+		{"first", "the first layers after a start", "no layer missed", live((*session).measureFirstLayers)},
 		{"proposal", "first proposal after a start in mid-epoch", "15 s", live((*session).measureProposal)},
 		{"prepare", "preparing the active set; hare's oracle", "5 s; 2 s", live((*session).measurePreparing)},
 		{"bootstrap", "the bootstrap document", "15 s", live((*session).measureDocument)},
 		{"set", "a foreign active set, fetched and weighed", "10 s, once", live((*session).measureSet)},
-		{"layer", "a layer", "2.5 s of CPU with 1,340 proposals", live((*session).measureLayers)},
+		{"layer", "a layer", noTarget, live((*session).measureLayers)},
 		{"api", "the slowest API call; the slowest console page", "50 ms", live((*session).measureRequests)},
 		{"epoch", "an epoch's change", "no layer missed", live((*session).measureChange)},
 		{
@@ -35,8 +39,8 @@ func rows() []row {
 			live((*session).measureMemory),
 		},
 		{"takeover", "a standby of consensus takes over", "no layer missed", live((*session).measureTakeover)},
-		{"intake", "ATX intake without PoST", "5,000/s, 6 kB of WAL each", (*run).measureIntake},
-		{"post", "ATX intake with PoST", "400/s", (*run).measurePost},
+		{"intake", "ATX intake without PoST", "no layer missed", (*run).measureIntake},
+		{"post", "ATX intake with PoST", noTarget, (*run).measurePost},
 		{"poet", "the positioning ATX; a PoET's round", "1 s; none", (*run).measureRound},
 		{"checkpoint", "a checkpoint, written; restored", "5 min each, 1 GB", (*run).measureCheckpoint},
 	}

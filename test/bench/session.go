@@ -231,6 +231,9 @@ func (s *session) startServices(ctx context.Context, name string, services ...st
 // awaitFollowing waits until the node is ready and synced, and has processed the layers that hare is done with.
 func (s *session) awaitFollowing(ctx context.Context) error {
 	return s.await(ctx, "the node to follow the clock", func() (bool, error) {
+		if !s.consensus.ready(ctx) { // gathering its metrics ten times a second would delay the start
+			return false, nil
+		}
 		m := s.consensus.metrics(ctx)
 		open := m.sum("consensus_clock_layer") - m.sum("consensus_processed_layer")
 		return m.sum("consensus_leading") == 1 && m.sum("consensus_synced") == 1 &&

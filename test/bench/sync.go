@@ -17,6 +17,8 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
 	"github.com/smeshery/smeshery/test/peerhost"
 	"github.com/smeshery/smeshery/test/signedhistory"
@@ -28,7 +30,7 @@ const MinSyncEpochs = 3
 // syncLayer is so long that the later nodes of a run have no further epochs to sync.
 const syncLayer = 5 * time.Minute
 
-// SyncOptions describe a run of Sync.
+// SyncOptions describe a run of Sync or Proofs.
 type SyncOptions struct {
 	// Program and GoSpacemesh are the paths of the two programs. The second one may be empty.
 	Program, GoSpacemesh string
@@ -40,11 +42,13 @@ type SyncOptions struct {
 	Progress func(format string, args ...any)
 }
 
-// syncRun is the state of Sync.
+// syncRun is the state of Sync or Proofs.
 type syncRun struct {
 	SyncOptions
 	dir     string
 	history *signedhistory.History
+	// nodes is the number of those that were started.
+	nodes int
 	// rows have been measured so far.
 	rows []string
 }
@@ -55,32 +59,52 @@ type origin struct {
 	processor     func() time.Duration
 }
 
-// Sync has new nodes sync a generated history, one at a time, and returns a table of those that have finished.
-func Sync(ctx context.Context, o SyncOptions) (table string, err error) {
+// syncedFastnet returns the parameters of the history that nodes sync.
+func syncedFastnet() network.Params {
+	params := network.Fastnet()
+	params.LayerDuration = syncLayer
+	return params
+}
+
+// run generates a history, and calls measure while the directory of the nodes exists.
+func (o SyncOptions) run(params network.Params, measure func(*syncRun) error) (err error) {
 	if err := hostos.RequireLinux("the benchmark"); err != nil {
-		return "", err
+		return err
 	}
 	r := &syncRun{SyncOptions: o}
 	if r.dir, err = os.MkdirTemp("", "smeshery-sync-"); err != nil {
-		return "", err
+		return err
 	}
 	if !o.Retain {
 		defer func() { err = errors.Join(err, os.RemoveAll(r.dir)) }()
 	}
 	if err := os.Chmod(r.dir, 0o711); err != nil { // Postgres may run as another user
-		return "", err
+		return err
 	}
 	r.Progress("generating the history; the nodes and their logs are in %s", r.dir)
-	r.history = signedhistory.New(o.Epochs, o.Identities, syncLayer)
+	r.history = signedhistory.New(params, o.Epochs, o.Identities)
+	return measure(r)
+}
+
+// Sync has new nodes sync a generated history, one at a time, and returns a table of those that have finished.
+func Sync(ctx context.Context, o SyncOptions) (table string, err error) {
 	ours := implementation{smeshery, o.Program}
 	theirs := implementation{goSpacemesh, o.GoSpacemesh}
-	if err = r.syncFrom(ctx, ours, ours); err == nil && o.GoSpacemesh != "" {
-		err = r.syncFrom(ctx, theirs, theirs, ours)
-	}
+	err = o.run(syncedFastnet(), func(r *syncRun) error {
+		defer func() { table = r.table() }()
+		if err := r.syncFrom(ctx, ours, ours); err != nil || o.GoSpacemesh == "" {
+			return err
+		}
+		return r.syncFrom(ctx, theirs, theirs, ours)
+	})
+	return table, err
+}
+
+func (r *syncRun) table() string {
 	return fmt.Sprintf("%s identities, %d epochs and %d decided layers, on %d cores.\n\n"+
 		"| new node | its peer | time | its CPU | the peer's CPU | its start before |\n|---|---|---|---|---|---|\n%s",
-		countText(o.Identities), o.Epochs, r.history.Decided()-r.history.Params.EffectiveGenesis(), runtime.NumCPU(),
-		strings.Join(r.rows, "")), err
+		countText(r.Identities), r.Epochs, r.history.Decided()-r.history.Params.EffectiveGenesis(), runtime.NumCPU(),
+		strings.Join(r.rows, ""))
 }
 
 // syncFrom gives the history to one node, from which the others then sync.
@@ -102,22 +126,56 @@ func (r *syncRun) syncFrom(ctx context.Context, first implementation, others ...
 
 // seed returns a node that has synced from the generator, and has no peer any more.
 func (r *syncRun) seed(ctx context.Context, i implementation) (*follower, error) {
+	generator, err := r.listen(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer generator.stop()
+	generator.serve(r.history)
+	return r.sync(ctx, i, generator.origin)
+}
+
+// generator is this process as the peer of a new node.
+type generator struct {
+	origin
+	// serve makes it answer requests. It is called at most once.
+	serve func(fetch.Store)
+	stop  func()
+}
+
+// listen returns a generator that has an address, and does not answer yet.
+func (r *syncRun) listen(ctx context.Context) (*generator, error) {
 	host, err := peerhost.Listen(r.history.Params, filepath.Join(r.dir, "generator"))
 	if err != nil {
 		return nil, err
 	}
 	tasks, serving := actor.NewGroup(ctx)
-	defer tasks.Stop()
-	generator := &peertest.Peer{Store: r.history, Unlimited: true}
-	handlers := peerhost.Handlers(generator, func(contract.GossipTopic, []byte) {})
-	tasks.Go(func() error { return host.Run(serving, handlers) })
+	stores := make(chan fetch.Store, 1)
+	tasks.Go(func() error {
+		peer := &peertest.Peer{Unlimited: true}
+		select {
+		case peer.Store = <-stores:
+		case <-serving.Done(): // Run then only closes the host
+		}
+		return host.Run(serving, peerhost.Handlers(peer, func(contract.GossipTopic, []byte) {}))
+	})
 	own := func() time.Duration { return timesOf(family(os.Getpid())[:1]).sum() }
-	return r.sync(ctx, i, origin{"the generator", host.Addrs()[0], own})
+	return &generator{
+		origin: origin{"the generator", host.Addrs()[0], own},
+		serve:  func(listed fetch.Store) { stores <- listed },
+		stop:   tasks.Stop,
+	}, nil
+}
+
+// startNode starts a node in a new directory.
+func (r *syncRun) startNode(ctx context.Context, i implementation, all settings) (*follower, error) {
+	r.nodes++
+	return i.start(ctx, filepath.Join(r.dir, fmt.Sprint("node-", r.nodes)), all)
 }
 
 // sync adds the row of a new node, and returns when it has the history.
 func (r *syncRun) sync(ctx context.Context, i implementation, from origin) (*follower, error) {
-	f, err := i.start(ctx, filepath.Join(r.dir, fmt.Sprint("node-", len(r.rows)+1)), r.settings(from.address))
+	f, err := r.startNode(ctx, i, r.settings(from.address))
 	if err != nil {
 		return nil, err
 	}
@@ -146,9 +204,12 @@ func (r *syncRun) sync(ctx context.Context, i implementation, from origin) (*fol
 
 // settings are the same for both programs.
 func (r *syncRun) settings(peer string) settings {
+	post := &r.history.Params.Post
 	return settings{
 		"preset": "fastnet", "genesis.genesis-time": r.history.Params.Genesis.Time.Format(time.RFC3339),
 		"genesis.accounts": r.history.Accounts(), "post.post-min-numunits": 1, "main.layer-duration": syncLayer,
+		"post.post-k1": post.K1, "post.post-k2": post.K2, "post.post-k3": post.K3,
+		"post.post-labels-per-unit": post.LabelsPerUnit, "smeshing.smeshing-opts.smeshing-opts-scrypt.n": post.ScryptN,
 		"p2p.bootnodes": []string{peer}, "bootstrap.bootstrap-url": "",
 		// No node should wait for a timer, or time out on a peer that shares its cores.
 		"syncer.interval": time.Second, "fetch.request-timeout": 25 * time.Second,

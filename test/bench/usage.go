@@ -112,7 +112,7 @@ func (m *meter) add() sample {
 }
 
 // since returns the median and the largest sample from a time until now.
-func (m *meter) since(from time.Time) (median, peak sample) {
+func (m *meter) since(from time.Time) (steady, peak sample) {
 	m.add()
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -120,3 +120,9 @@ func (m *meter) since(from time.Time) (median, peak sample) {
 	slices.SortFunc(samples, func(a, b sample) int { return int(a.all - b.all) })
 	return samples[len(samples)/2], samples[len(samples)-1]
 }
+
+// repeats is the number of measurements of each program, where a result is their median.
+const repeats = 3
+
+// median returns the middle one of some durations.
+func median(all []time.Duration) time.Duration { return slices.Sorted(slices.Values(all))[len(all)/2] }

@@ -79,7 +79,7 @@ func Run(ctx context.Context, network *testnet.Network, dir string, epochs int) 
 		return n.transact(ctx, founders)
 	})
 	_ = actor.Sleep(ctx, time.Until(n.start(end-2)))
-	r = append(r, Check{Name: "processor", Found: sampleTimes(founders).since(before)})
+	r = append(r, Check{Name: "processor", Found: sampleTimes(founders).since(before).String()})
 	n.checkEnd(ctx, &r, founders, end)
 	if r.Passed() {
 		n.checkRestart(ctx, &r, founders)
@@ -91,7 +91,8 @@ func Run(ctx context.Context, network *testnet.Network, dir string, epochs int) 
 func (n *checker) checkEnd(ctx context.Context, r *Report, founders []member, end wire.EpochID) {
 	params := n.Params()
 	r.check(ctx, "sync", n.start(end+2), func(ctx context.Context) (string, error) {
-		return n.syncNewNodes(ctx, founders)
+		took, err := n.syncNewNodes(ctx, founders)
+		return took.String(), err
 	})
 	r.check(ctx, "export", n.start(end+2), func(ctx context.Context) (string, error) {
 		return n.continueExport(ctx, founders[0])
@@ -107,10 +108,18 @@ func (n *checker) checkEnd(ctx context.Context, r *Report, founders []member, en
 	r.check(ctx, "processes", soon, func(context.Context) (string, error) { return n.uninterrupted() })
 }
 
+// syncTimes are the times in which a new node of each kind has synced.
+type syncTimes struct{ smeshery, goSpacemesh time.Duration }
+
+func (t syncTimes) String() string {
+	return fmt.Sprintf("new nodes: Smeshery from go-spacemesh in %s, go-spacemesh from Smeshery in %s",
+		t.smeshery.Round(time.Second), t.goSpacemesh.Round(time.Second))
+}
+
 // syncNewNodes adds a node of each kind whose only peers are of the other kind, and waits until both are synced.
-func (n *checker) syncNewNodes(ctx context.Context, founders []member) (string, error) {
+func (n *checker) syncNewNodes(ctx context.Context, founders []member) (syncTimes, error) {
 	var syncs actor.Group
-	found := make([]string, 2)
+	took := make([]time.Duration, 2)
 	failures := make([]error, 2)
 	for i, goSpacemesh := range []bool{false, true} {
 		node := testnet.Node{GoSpacemesh: goSpacemesh}
@@ -129,11 +138,11 @@ func (n *checker) syncNewNodes(ctx context.Context, founders []member) (string, 
 		layer := n.Params().Clock().LayerAt(time.Now())
 		syncs.Spawn(func() {
 			failures[i] = testnet.Await(ctx, func() error { return member{m}.reached(ctx, layer) })
-			found[i] = fmt.Sprintf("%s from %s in %s", kind(node), kind(other), time.Since(since).Round(time.Second))
+			took[i] = time.Since(since)
 		})
 	}
 	syncs.Join()
-	return "new nodes: " + strings.Join(found, ", "), errors.Join(failures...)
+	return syncTimes{smeshery: took[0], goSpacemesh: took[1]}, errors.Join(failures...)
 }
 
 // reached returns nil if the node is synced and has applied a layer.

@@ -67,14 +67,24 @@ func sampleTimes(nodes []member) times {
 	return times{time.Now(), mean(false), mean(true)}
 }
 
-// since describes what the nodes have used since an earlier sample.
-func (t times) since(before times) string {
-	used := func(now, before cost) (all, children float64) {
-		return now.own - before.own + now.children - before.children, now.children - before.children
-	}
-	smeshery, postgres := used(t.smeshery, before.smeshery)
-	other, service := used(t.goSpacemesh, before.goSpacemesh)
+// period has what the nodes have used between two samples.
+type period struct {
+	length                time.Duration
+	smeshery, goSpacemesh cost
+}
+
+func (t times) since(before times) period {
+	return period{t.at.Sub(before.at), t.smeshery.since(before.smeshery), t.goSpacemesh.since(before.goSpacemesh)}
+}
+
+func (c cost) since(before cost) cost { return cost{c.own - before.own, c.children - before.children} }
+
+func (c cost) total() float64 { return c.own + c.children }
+
+func (p period) ratio() float64 { return p.smeshery.total() / p.goSpacemesh.total() }
+
+func (p period) String() string {
 	return fmt.Sprintf("in %s a Smeshery node used %.1f s (Postgres %.1f), go-spacemesh %.1f s (post-service %.1f): "+
-		"%.2f times as much", t.at.Sub(before.at).Round(time.Second),
-		smeshery, postgres, other, service, smeshery/other)
+		"%.2f times as much", p.length.Round(time.Second),
+		p.smeshery.total(), p.smeshery.children, p.goSpacemesh.total(), p.goSpacemesh.children, p.ratio())
 }

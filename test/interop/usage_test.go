@@ -19,5 +19,5 @@ func TestTimes_CompareTheKinds(t *testing.T) {
 	before := times{smeshery: cost{1, 1}, goSpacemesh: cost{2, 0}}
 	after := times{before.at.Add(time.Minute), cost{3, 2}, cost{7, 1}}
 	require.Equal(t, "in 1m0s a Smeshery node used 3.0 s (Postgres 1.0), go-spacemesh 6.0 s (post-service 1.0): "+
-		"0.50 times as much", after.since(before))
+		"0.50 times as much", after.since(before).String())
 }

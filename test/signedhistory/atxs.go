@@ -2,7 +2,9 @@ package signedhistory
 
 import (
 	"encoding/binary"
+	"runtime"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -29,6 +31,17 @@ type smesher struct {
 	atx       wire.ATXID
 	slots     map[wire.LayerID][]wire.VotingEligibility
 	reference wire.BallotID
+}
+
+// addSmeshers computes the labels of the identities on all cores.
+func (h *History) addSmeshers(count int) {
+	h.smeshers = make([]*smesher, count)
+	var cores actor.Group
+	cores.SetLimit(runtime.GOMAXPROCS(0))
+	for i := range count {
+		cores.Spawn(func() { h.smeshers[i] = h.newSmesher(i) })
+	}
+	must(cores.Wait())
 }
 
 func (h *History) newSmesher(number int) *smesher {

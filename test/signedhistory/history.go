@@ -38,16 +38,16 @@ type History struct {
 	wallet   signing.WalletKey
 }
 
-// New returns a history that has ballots in the given number of epochs, and ends now.
-func New(epochs, identities int, layerDuration time.Duration) *History {
+// New returns a history that has ballots in the given number of epochs, and ends now. It replaces the time of the
+// genesis in the parameters, under which any proof of work must be valid for one unit.
+func New(params network.Params, epochs, identities int) *History {
 	h := &History{
-		Params:  network.Fastnet(),
+		Params:  params,
 		objects: make(map[wire.Hash32][]byte), atxs: make(map[wire.EpochID][]wire.ATXID),
 		owners:  make(map[wire.ATXID]*smesher),
 		ballots: make(map[wire.LayerID][]wire.BallotID), Roots: make(map[wire.LayerID]wire.Hash32),
 		accounts: make(map[wire.Address]wire.Account), wallet: signing.NewWalletKey([32]byte{1}),
 	}
-	h.Params.LayerDuration = layerDuration
 	end := wire.EpochID(2 + epochs)
 	h.Last = h.Params.FirstLayer(end) - 1
 	h.Params.Genesis.Time = time.Now().Add(-time.Duration(h.Last+1) * h.Params.LayerDuration).UTC().
@@ -56,9 +56,7 @@ func New(epochs, identities int, layerDuration time.Duration) *History {
 	h.tortoise = tortoise.New(tortoise.ParamsOf(&h.Params, h.Params.EffectiveGenesis()), h)
 	h.executor = executor.New(vm.New(vm.ParamsOf(&h.Params), signing.NewVerifier(h.prefix[:])), h.Params.LayersPerEpoch)
 	h.accounts[h.payer()] = wire.Account{Address: h.payer(), Balance: funds}
-	for i := range identities {
-		h.smeshers = append(h.smeshers, h.newSmesher(i))
-	}
+	h.addSmeshers(identities)
 	for epoch := wire.EpochID(2); epoch < end; epoch++ {
 		h.activate(epoch - 1)
 		data := h.beginEpoch(epoch)
@@ -78,6 +76,14 @@ func must(err error) {
 
 // Decided returns the last layer on which enough ballots vote.
 func (h *History) Decided() wire.LayerID { return h.Last - wire.LayerID(2*h.Params.LayersPerEpoch) }
+
+// CountBallots returns the number of all ballots.
+func (h *History) CountBallots() (count int) {
+	for _, ids := range h.ballots {
+		count += len(ids)
+	}
+	return count
+}
 
 // Accounts returns the setting genesis.accounts.
 func (h *History) Accounts() map[string]uint64 {

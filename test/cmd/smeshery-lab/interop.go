@@ -30,6 +30,8 @@ func interopCommand(program *string) *cobra.Command {
 	dir := c.Flags().String("data-dir", "", "new `directory` of the network")
 	epochs := c.Flags().Int("epochs", 10, "`number` of epochs with ballots")
 	long := c.Flags().Bool("long-layers", false, "only compare the processor time, with layers of five minutes")
+	speed := c.Flags().Bool("speed", false, "only compare the processor time, and the sync of new nodes")
+	c.MarkFlagsMutuallyExclusive("epochs", "long-layers", "speed")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		files, _ := os.ReadDir(*dir) // it need not exist
 		switch {
@@ -48,26 +50,56 @@ func interopCommand(program *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return runInterop(c.Context(), *dir, smeshery, goSpacemesh, *epochs, *long)
+		chosen := allChecks(*epochs)
+		if *speed {
+			chosen = speedChecks()
+		}
+		if *long {
+			chosen = longLayerChecks()
+		}
+		return runInterop(c.Context(), *dir, smeshery, goSpacemesh, chosen)
 	}
 	return c
 }
 
-func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs int, long bool) error {
+// checks are what a run does with its network.
+type checks struct {
+	minutes int
+	// config has the settings that differ from fastnet's; it may be empty.
+	config string
+	run    func(ctx context.Context, n *testnet.Network, dir string) interop.Report
+}
+
+func allChecks(epochs int) checks {
+	return checks{minutes: epochs + 13, run: func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
+		return interop.Run(ctx, n, dir, epochs)
+	}}
+}
+
+func speedChecks() checks {
+	const epochsOfPeriod = 2
+	return checks{minutes: 13, run: func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
+		return append(interop.MeasureProcessor(ctx, n, dir, epochsOfPeriod), interop.MeasureSync(ctx, n, dir)...)
+	}}
+}
+
+func longLayerChecks() checks {
+	const epochsOfPeriod = 1
+	run := func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
+		return interop.MeasureProcessor(ctx, n, dir, epochsOfPeriod)
+	}
+	return checks{minutes: 51, config: interop.LongLayers, run: run}
+}
+
+func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, chosen checks) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return err
 	}
 	o := testnet.Options{Preset: "fastnet", Nodes: 4, Identities: 1, GoSpacemesh: goSpacemesh}
-	minutes := epochs + 13
-	run := func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
-		return interop.Run(ctx, n, dir, epochs)
-	}
-	if long {
-		minutes = 41
-		run = interop.Measure
-		o.Config = filepath.Join(dir, "long-layers.json")
-		err := errors.Join(os.MkdirAll(dir, 0o711), atomicfile.Replace(o.Config, []byte(interop.LongLayers), 0o600))
+	if chosen.config != "" {
+		o.Config = filepath.Join(dir, "settings.json")
+		err := errors.Join(os.MkdirAll(dir, 0o711), atomicfile.Replace(o.Config, []byte(chosen.config), 0o600))
 		if err != nil {
 			return err
 		}
@@ -82,10 +114,10 @@ func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs i
 	if err != nil {
 		return err
 	}
-	fmt.Printf("The checks take about %d minutes. This command shows the nodes:\n", minutes)
+	fmt.Printf("The checks take about %d minutes. This command shows the nodes:\n", chosen.minutes)
 	fmt.Printf("  %s testnet status --data-dir %s\n\n", smeshery, dir)
 	return n.Run(ctx, func(ctx context.Context) error {
-		report := run(ctx, n, dir)
+		report := chosen.run(ctx, n, dir)
 		if ctx.Err() != nil {
 			return fmt.Errorf("checks aborted: %w", ctx.Err())
 		}
