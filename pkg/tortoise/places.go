@@ -34,7 +34,7 @@ type slot struct {
 // minSlots is the size of a new table.
 const minSlots = 16
 
-// golden is 2^64 divided by the golden ratio. It makes a good multiplier of a seed with few bits, too.
+// golden is 2^64 divided by the golden ratio. With it, even the seed 0 gives a good multiplier.
 const golden = 0x9e3779b97f4a7c15
 
 // newPlaces returns a table with room for some number of ballots.

@@ -16,7 +16,7 @@ const (
 	// reviewInterval is how often it is checked whether memory can be freed.
 	reviewInterval = 5 * time.Second
 	// cachePatience is the number of idle times for which an unused cache stays. It has an eighth of a dataset's size,
-	// and filling it costs as much as 30 hashes: more than a small network needs in an epoch.
+	// and filling it costs as much as 25 hashes: more than a small network needs in an epoch.
 	cachePatience = 20
 	// retryDelay is the pause after memory was short.
 	retryDelay = 10 * time.Minute

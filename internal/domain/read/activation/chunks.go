@@ -25,9 +25,9 @@ type chunk struct {
 // allChunks is no limit for readChunks.
 const allChunks = math.MaxInt64
 
-// readChunks reads those ATXs of an epoch after a place in the feed that some number of chunks have without a gap, and
-// returns the place of the last one. Postgres sends a chunk in a fraction of the time that it needs for its rows (ADR
-// 0103).
+// readChunks reads an epoch's ATXs after a place in the feed, from at most limit chunks. It stops at a missing chunk,
+// and returns the place of the last ATX that it has read. Postgres sends a chunk in a fraction of the time that it
+// needs for its rows (ADR 0103).
 func readChunks(
 	ctx context.Context, q store.Querier, publish wire.EpochID, after, limit int64, yield func(*Indexed),
 ) (last int64, _ error) {

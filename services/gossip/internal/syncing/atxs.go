@@ -134,7 +134,7 @@ type listPace struct {
 	configured, layer time.Duration
 	// fetched is set when a list has brought an ATX.
 	fetched atomic.Bool
-	// rounds counts those since then.
+	// rounds is the number of rounds since a list last brought an ATX.
 	rounds int
 }
 

@@ -29,7 +29,7 @@ WHERE (publish_epoch, seq) > ($1::bigint, $2::bigint) AND publish_epoch BETWEEN 
 ORDER BY atxs.publish_epoch, seq
 
 -- name: epoch_chunks
--- At most $3 chunks of an epoch, from the one on that may have the next ATX after the place $2.
+-- At most $3 chunks of the epoch $1 that have ATXs after the place $2. first_chunk lets the index skip earlier ones.
 WITH first_chunk AS (
 	SELECT coalesce(max(after_seq), 0) AS after_seq
 	FROM activation.atx_chunks
