@@ -146,7 +146,10 @@ kind: build image-programs ## run a network of six nodes in Kubernetes; see depl
 kind-status: ## show and compare its nodes
 	@deploy/kind/status
 
-LAST_LDFLAGS = -X $(VERSION).linkedCommit=$$(scripts/last-release commit) -X $(VERSION).linkedRelease=v$$(scripts/last-release version)
+# A target sets EARLIER to the version of a release if it needs that one instead of the last.
+EARLIER :=
+LAST_LDFLAGS = -X $(VERSION).linkedCommit=$$(scripts/last-release commit $(EARLIER)) \
+	-X $(VERSION).linkedRelease=v$$(scripts/last-release version $(EARLIER))
 
 # The last release is built by its own Makefile. The two trees share Go's cache and RandomX.
 last-release-programs: image-programs
@@ -321,11 +324,12 @@ slice-farm: setup ## draw accidents for disks, follow all advice, and look for l
 slice-faults: setup ## inject single faults into whole nodes, and check that the status names each cause
 	$(TEST) -count=1 -v -parallel 13 ./test/faults
 
-BUILD_LAST_RELEASE = tree=$$(scripts/last-release tree) && \
+BUILD_LAST_RELEASE = tree=$$(scripts/last-release tree $(EARLIER)) && \
 	$(THRIFTY) $(MAKE) --no-print-directory -C "$$tree" build LDFLAGS="$(LAST_LDFLAGS)"
+slice-strangers: EARLIER := 0.2.0
 slice-strangers: run-setup ## let an adversary with a tenth of the weight attack whole networks
 	@$(BUILD_LAST_RELEASE)
-	$(TEST) -count=1 -v -parallel 4 ./test/strangers -last-release $(BUILD)/last-release/bin/smeshery
+	$(TEST) -count=1 -v -parallel 4 ./test/strangers -vulnerable $(BUILD)/release-$(EARLIER)/bin/smeshery
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas

@@ -91,7 +91,7 @@ func launch(t *testing.T, program string, flags ...string) *honestNetwork {
 		filepath.Join(files, "keys", "poet-main.key"),
 		"--cycle-gap", "58s", // the PoET computes for two seconds, which leaves the cores to the other processes
 	}
-	if program != *lastRelease {
+	if program != *vulnerable {
 		servers = append(servers, "--poet-max-members", strconv.Itoa(poetPlaces))
 	}
 	n.founder = start("founder", bootnode, bootnodeKey, servers...)

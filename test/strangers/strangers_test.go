@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/test/harness"
 )
 
-var lastRelease = flag.String("last-release", "", "`path` of the program of release 0.2.0")
+var vulnerable = flag.String("vulnerable", "", "`path` of the program of release 0.2.0")
 
 // strategy is what the adversary does in each layer of an epoch.
 type strategy struct {
@@ -92,12 +92,12 @@ func TestOpenNetwork_NodesNameTheAdversary(t *testing.T) {
 	require.Contains(t, status.String(), "NetworkAttacked")
 }
 
-func TestLastRelease_AdversarySucceeds(t *testing.T) {
-	if *lastRelease == "" {
-		t.Skip("it needs -last-release; make slice-strangers passes that")
+func TestVulnerableRelease_AdversarySucceeds(t *testing.T) {
+	if *vulnerable == "" {
+		t.Skip("it needs -vulnerable; make slice-strangers passes that")
 	}
 	t.Parallel()
-	require.Subset(t, attack(t, *lastRelease).play(),
+	require.Subset(t, attack(t, *vulnerable).play(),
 		[]string{"greedy", "false state", "repeats in hare", "foreign set", "combined", splitBeacon,
 			storedAccusations, storedRounds, filledRound})
 }

@@ -84,3 +84,13 @@ func TestLastRelease_OnlyOneUpgradeMayBreak(t *testing.T) {
 	r.commit(entry("0.3.0", second) + entry("0.2.0", first))
 	require.Equal(t, "rolling", r.succeeds(lastRelease, "upgrade"))
 }
+
+func TestLastRelease_SelectsAnEarlierRelease(t *testing.T) {
+	r := newRepository(t, "last-release")
+	first := r.commit("## Unreleased\n")
+	second := r.commit(entry("0.2.0", first))
+	r.commit(entry("0.3.0", second) + entry("0.2.0", first))
+	require.Equal(t, first, r.succeeds(lastRelease, "commit", "0.2.0"))
+	require.NotEqual(t, r.succeeds(lastRelease, "tree"), r.succeeds(lastRelease, "tree", "0.2.0"))
+	require.Contains(t, r.fails(lastRelease, "commit", "0.1.0"), "names no commit for release 0.1.0")
+}
