@@ -41,6 +41,8 @@ type disk struct {
 	device  string
 	unplug  func()
 	removed bool
+	// lower is the disk below an overlay; nil for other disks.
+	lower *disk
 }
 
 // place leaves out the worker if that is the node's own, which has no name.

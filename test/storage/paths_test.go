@@ -157,6 +157,7 @@ func overlayOfDisk(s *site, first *disk, m *machine, id string) *disk {
 	// The overlay has a secret of its own, as a copy of a directory to a new disk has.
 	s.shell(`cd "$1"; mkdir upper work; echo "$2" >"upper/$3"`, own, rand.Text(), postdata.SecretFile)
 	second := s.emptyBay(m, "d2", filepath.Join(own, "upper"))
+	second.lower = first
 	s.copySomeFiles(first, second.root, id)
 	options := "lowerdir=" + first.root + ",upperdir=" + second.root + ",workdir=" + filepath.Join(own, "work")
 	second.unplug = s.mount("overlay", second.path(), "overlay", 0, options)

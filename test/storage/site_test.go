@@ -254,6 +254,10 @@ func (s *site) judge() {
 		}
 	}
 	for _, d := range s.disks {
-		require.Empty(s, d.find(hiddenFiles))
+		// An overlay lists no files in a directory whose lower half is gone, so no worker can put those back.
+		hasLostLowerDisk := d.lower != nil && d.lower.removed
+		if !hasLostLowerDisk {
+			require.Empty(s, d.find(hiddenFiles))
+		}
 	}
 }
