@@ -74,6 +74,17 @@ func TestChecks_AllResumesUntilAllHavePassed(t *testing.T) {
 	require.Contains(t, r.fails("scripts/checks", "all", "slice-d"), "unknown slice slice-d")
 }
 
+// A slice that is not in the list runs neither in make test-all nor in CI.
+func TestChecks_ListHasEachSliceOfTheProject(t *testing.T) {
+	makefile, err := os.ReadFile(filepath.Join(projectRoot, "Makefile"))
+	require.NoError(t, err)
+	r := newRepository(t, "checks")
+	r.write("Makefile", string(makefile))
+
+	listed := strings.Fields(r.succeeds("scripts/checks", "list"))
+	require.ElementsMatch(t, wordsOf(t, "Makefile", `(?m)^(slice-\S+):.*## `), listed)
+}
+
 func TestChecks_HashSelectsEachSlice(t *testing.T) {
 	r := threeSlices(t)
 	r.env = append(r.env, "PATH="+filepath.Join(r.dir, "bin")+":"+os.Getenv("PATH"))
