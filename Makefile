@@ -56,7 +56,7 @@ RUNFLAGS  ?=
 
 help: ## show the targets
 	@awk -F':.*## ' '/^##@ /{printf "%s%s\n", groups++ ? "\n" : "", substr($$0, 5)} \
-		/^[a-z-]+:.*## /{printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+		/^[a-z0-9-]+:.*## /{printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: run-setup
 run-setup: ## install what building and running need
@@ -337,13 +337,13 @@ slice-replicas: setup ## kill, freeze and disconnect each component of a node wi
 
 slice-upgrade: run-setup ## earn with the program of the last release, upgrade, and try to go back
 	@$(BUILD_LAST_RELEASE)
-	$(TEST) -count=1 -v ./test/upgrade -last-release $(BUILD)/last-release/bin/smeshery
+	$(TEST) -count=1 -v ./test/upgrade -last-release "$$(scripts/last-release tree $(EARLIER))/bin/smeshery"
 
 slice-bare: ## on a minimal Debian 12, run make run and make test as a new user; COLD=1 compiles everything
 	@scripts/setup mmdebstrap debian-archive-keyring
 	@scripts/bare bookworm
 
-slice-bare-13: ## the same on Debian 13
+slice-bare-13: ## on a minimal Debian 13, do the same as slice-bare
 	@scripts/setup mmdebstrap debian-archive-keyring
 	@scripts/bare trixie
 

@@ -26,7 +26,10 @@ func lastRelease(t *testing.T) string {
 // isBreaking reports whether the upgrade from the last release stops all services, and has no way back.
 func isBreaking(t *testing.T) bool {
 	t.Helper()
-	return strings.TrimSpace(run(t, "../../scripts/last-release", "upgrade")) == "breaking"
+	printed := run(t, lastRelease(t), "version") // such as "smeshery v0.2.0"
+	version := strings.TrimPrefix(strings.Fields(printed)[1], "v")
+	upgrade := run(t, "../../scripts/last-release", "upgrade", version)
+	return strings.TrimSpace(upgrade) == "breaking"
 }
 
 func run(t *testing.T, program string, args ...string) string {

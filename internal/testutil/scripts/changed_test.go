@@ -72,7 +72,7 @@ func TestPaths_Exist(t *testing.T) {
 
 func TestPaths_NameEachSlice(t *testing.T) {
 	named := wordsOf(t, pathsFile, `(?m)^(slice-\S+)`)
-	slices := wordsOf(t, "Makefile", `(?m)^(slice-[\w-]+):.*## `)
+	slices := slicesOfProject(t)
 	require.Subset(t, named, slices, "add the paths of the new slice to "+pathsFile)
 	require.Subset(t, slices, named)
 }

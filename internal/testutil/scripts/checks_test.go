@@ -2,6 +2,7 @@ package scripts
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -74,6 +75,11 @@ func TestChecks_AllResumesUntilAllHavePassed(t *testing.T) {
 	require.Contains(t, r.fails("scripts/checks", "all", "slice-d"), "unknown slice slice-d")
 }
 
+func slicesOfProject(t *testing.T) []string {
+	t.Helper()
+	return wordsOf(t, "Makefile", `(?m)^(slice-\S+):.*## `)
+}
+
 // A slice that is not in the list runs neither in make test-all nor in CI.
 func TestChecks_ListHasEachSliceOfTheProject(t *testing.T) {
 	makefile, err := os.ReadFile(filepath.Join(projectRoot, "Makefile"))
@@ -82,7 +88,7 @@ func TestChecks_ListHasEachSliceOfTheProject(t *testing.T) {
 	r.write("Makefile", string(makefile))
 
 	listed := strings.Fields(r.succeeds("scripts/checks", "list"))
-	require.ElementsMatch(t, wordsOf(t, "Makefile", `(?m)^(slice-\S+):.*## `), listed)
+	require.ElementsMatch(t, slicesOfProject(t), listed)
 }
 
 func TestChecks_HashSelectsEachSlice(t *testing.T) {
@@ -94,4 +100,10 @@ func TestChecks_HashSelectsEachSlice(t *testing.T) {
 	}
 	r.write("bin/git", "#!/bin/sh\nexit 128\n")
 	r.fails("scripts/checks", "select")
+}
+
+func TestHelp_DescribesEachSlice(t *testing.T) {
+	help, err := exec.CommandContext(t.Context(), "make", "--directory", projectRoot, "help").Output()
+	require.NoError(t, err)
+	require.Subset(t, strings.Fields(string(help)), slicesOfProject(t))
 }
