@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
 	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -153,11 +154,11 @@ func TestGossipMessageID_Vectors(t *testing.T) {
 		require.Equal(t, wire.Hash32(c.ID), MessageID(c.Topic, c.Data))
 		if c.Message != nil {
 			message := &pb.Message{Topic: &c.Topic, Data: append([]byte{}, c.Data...)}
-			encoded, err := message.Marshal()
+			encoded, err := proto.Marshal(message)
 			require.NoError(t, err)
 			require.Equal(t, []byte(c.Message), encoded)
 			rpc := &pb.RPC{Publish: []*pb.Message{message}}
-			encoded, err = rpc.Marshal()
+			encoded, err = proto.Marshal(rpc)
 			require.NoError(t, err)
 			require.Equal(t, []byte(c.RPC), encoded)
 		}

@@ -20,6 +20,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/muxer/yamux"
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -90,7 +91,7 @@ func (p *Scripted) OnGossip(receive func(from libpeer.ID, topic string, body []b
 		defer s.Close()
 		for in := bufio.NewReader(s); ; {
 			var rpc pb.RPC
-			if raw, err := peer.ReadRequest(in, maxRPC); err != nil || rpc.Unmarshal(raw) != nil {
+			if raw, err := peer.ReadRequest(in, maxRPC); err != nil || proto.Unmarshal(raw, &rpc) != nil {
 				return
 			}
 			for _, m := range rpc.Publish {
@@ -131,7 +132,7 @@ func (p *Scripted) Publish(node libpeer.ID, topic string, body []byte) {
 
 // write ignores errors, because a closed connection is part of a verdict.
 func (p *Scripted) write(node libpeer.ID, rpc *pb.RPC) {
-	raw, _ := rpc.Marshal()
+	raw, _ := proto.Marshal(rpc)
 	_, _ = p.streams[node].Write(append(binary.AppendUvarint(nil, uint64(len(raw))), raw...))
 }
 

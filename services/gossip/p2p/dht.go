@@ -13,7 +13,7 @@ import (
 const dhtPrefix = "/spacekad"
 
 // startDHT joins the network's DHT (spec 08 §3.1). It has to be closed.
-func (h *Host) startDHT(ctx context.Context) (*dht.IpfsDHT, error) {
+func (h *Host) startDHT() (*dht.IpfsDHT, error) {
 	mode := dht.ModeAutoServer
 	if h.cfg.Bootnode || h.cfg.ForceDHTServer {
 		mode = dht.ModeServer
@@ -33,7 +33,7 @@ func (h *Host) startDHT(ctx context.Context) (*dht.IpfsDHT, error) {
 		options = append(options, dht.QueryFilter(dht.PublicQueryFilter),
 			dht.RoutingTableFilter(dht.PublicRoutingTableFilter))
 	}
-	d, err := dht.New(ctx, h.libp2p, options...)
+	d, err := dht.New(h.libp2p, options...)
 	if err != nil {
 		return nil, fmt.Errorf("dht: %w", err)
 	}

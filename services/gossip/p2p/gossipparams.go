@@ -31,6 +31,7 @@ func (h *Host) gossipOptions() []pubsub.Option {
 		pubsub.WithGossipSubProtocols(protocol.ConvertFromStrings(peer.GossipProtocols()),
 			pubsub.GossipSubDefaultFeatures),
 		pubsub.WithMaxMessageSize(c.MaxMessageSize),
+		pubsub.WithMaxControlMessageSize(c.MaxMessageSize), // go-spacemesh knows no lower limit for these
 		pubsub.WithPeerOutboundQueueSize(c.OutboundQueue),
 		pubsub.WithValidateQueueSize(c.GossipQueue),
 		pubsub.WithValidateThrottle(c.libraryThrottle()),

@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"sync"
+	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
@@ -130,3 +131,5 @@ func (untraced) ThrottlePeer(libpeer.ID)              {}
 func (untraced) RecvRPC(*pubsub.RPC)                  {}
 func (untraced) SendRPC(*pubsub.RPC, libpeer.ID)      {}
 func (untraced) UndeliverableMessage(*pubsub.Message) {}
+
+func (untraced) SendRPCCompleted(*pubsub.RPC, libpeer.ID, time.Duration) {}

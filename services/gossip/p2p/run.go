@@ -22,7 +22,7 @@ func (h *Host) Run(ctx context.Context, handlers gossip.Handlers) (err error) {
 		h.newServer(protocol, serve).start(ctx)
 	}
 	if !h.cfg.DisableDHT {
-		if h.dht, err = h.startDHT(ctx); err != nil {
+		if h.dht, err = h.startDHT(); err != nil {
 			return startError(ctx, err)
 		}
 		defer func() { err = errors.Join(err, h.dht.Close()) }()
