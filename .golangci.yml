@@ -110,7 +110,7 @@ linters:
       - path: _test\.go
         linters: [exhaustive, gocognit, nestif]
       # The harness runs only in tests, whose time limit ends its calls.
-      - path: test/harness/
+      - path: test/e2e/harness/
         linters: [noctx]
       # Grafana's SDK prefers a model of dashboards that only the newest Grafana reads.
       - path: deploy/monitoring/

@@ -234,12 +234,12 @@ test: run-setup ## run the unit and service tests, and one live network; needs o
 	@scripts/checks run test test-compile test-services test-live+test-pure
 
 test-compile:
-	@$(THRIFTY) scripts/compile -test $(WITH_IO) ./pkg/... ./test ./cmd/smeshery
+	@$(THRIFTY) scripts/compile -test $(WITH_IO) ./pkg/... ./test/e2e/system ./cmd/smeshery
 	@cd services/operator && $(THRIFTY) ../../scripts/compile -test ./...
 test-services: test-path
 	@$(CONFINED_TEST) -p $(TEST_JOBS) $(QUICK) $(call except,$(NO_DEADLINES))
 test-live: test-path
-	@$(CONFINED_TEST) -run '$(LIVE)' ./test
+	@$(CONFINED_TEST) -run '$(LIVE)' ./test/e2e/system
 test-pure: test-path
 	@failed=0; \
 	nice -n 19 env $(CONFINED_TEST) $(QUICK) $(NO_DEADLINES) || failed=1; \
@@ -291,7 +291,7 @@ test-all: ## run all slices, or those in SLICES, and print a table; again to res
 NEEDS_MICROMAMBA = command -v micromamba >/dev/null || { echo "setup: install micromamba, which provides a newer Postgres" >&2; exit 1; }
 slice-extended: setup vectors ## tests of whole programs, all simulations, and tests with root, tools or the largest objects
 	@$(NEEDS_MICROMAMBA)
-	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation ./test/bench/... ./test/harness ./test/interop
+	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation ./test/bench/... ./test/e2e/harness ./test/interop
 	$(TEST) -count=1 -run '_AsRoot|_WithTools' $(call with-tests,_AsRoot|_WithTools)
 	$(TEST) -count=1 -p 1 -run _Largest $(call with-tests,_Largest)
 
@@ -301,43 +301,43 @@ slice-system: browser ## the system tests, which inject faults into live network
 # System tests mostly wait for layers, so two halves run side by side. Those that need most of the CPU are in the first.
 HALF := ^Test(Testnet|Sync|Replay|Attacked|Console|Split|Post|SlowDisk)
 system-test-first:
-	$(TEST) -count=1 -run '$(HALF)' ./test
+	$(TEST) -count=1 -run '$(HALF)' ./test/e2e/system
 system-test-second:
-	$(TEST) -count=1 -skip '$(HALF)|$(LIVE)|_WithTools' ./test
+	$(TEST) -count=1 -skip '$(HALF)|$(LIVE)|_WithTools' ./test/e2e/system
 
 # Each commit draws other sequences.
 slice-accidents: SEED ?= 0x$(shell $(GIT) rev-parse --short=8 HEAD 2>/dev/null || echo 1)
 slice-accidents: run-setup ## draw accidents for whole nodes, and look for proofs of malfeasance; ROUNDS of ten sequences
 	@$(NEEDS_MICROMAMBA)
-	$(TEST) -count=1 -timeout 0 -v -parallel 3 ./test/accidents -rounds $(or $(ROUNDS),2) -seed $(SEED)
+	$(TEST) -count=1 -timeout 0 -v -parallel 3 ./test/e2e/chaos -rounds $(or $(ROUNDS),2) -seed $(SEED)
 
 DIFFERENTIAL = rm -rf $(BUILD)/differential && mkdir -p $(BUILD)/differential && \
-	$(TEST) -count=1 -artifacts -outputdir $(BUILD)/differential ./test/differential
+	$(TEST) -count=1 -artifacts -outputdir $(BUILD)/differential ./test/e2e/differential
 slice-differential: run-setup ## send unusual objects to whole nodes, and compare with the recorded verdicts of go-spacemesh
 	$(DIFFERENTIAL)
 
 slice-farm: SEED ?= 0x$(shell $(GIT) rev-parse --short=8 HEAD 2>/dev/null || echo 1)
 slice-farm: setup ## draw accidents for disks, follow all advice, and look for lost labels
-	$(TEST) -count=1 -v ./internal/farm/inventory ./test/farm
-	$(TEST) -count=1 -v -parallel 5 ./test/storage -seed $(SEED)
+	$(TEST) -count=1 -v ./internal/farm/inventory ./test/e2e/farm
+	$(TEST) -count=1 -v -parallel 5 ./test/e2e/storage -seed $(SEED)
 
 slice-faults: setup ## inject single faults into whole nodes, and check that the status names each cause
-	$(TEST) -count=1 -v -parallel 13 ./test/faults
+	$(TEST) -count=1 -v -parallel 13 ./test/e2e/faults
 
 BUILD_LAST_RELEASE = tree=$$(scripts/last-release tree $(EARLIER)) && \
 	$(THRIFTY) $(MAKE) --no-print-directory -C "$$tree" build LDFLAGS="$(LAST_LDFLAGS)"
 slice-strangers: EARLIER := 0.2.0
 slice-strangers: run-setup ## let an adversary with a tenth of the weight attack whole networks
 	@$(BUILD_LAST_RELEASE)
-	$(TEST) -count=1 -v -parallel 4 ./test/strangers -vulnerable $(BUILD)/release-$(EARLIER)/bin/smeshery
+	$(TEST) -count=1 -v -parallel 4 ./test/e2e/byzantine -vulnerable $(BUILD)/release-$(EARLIER)/bin/smeshery
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
-	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
-	$(TEST) -count=1 -v -parallel 5 -exec 'unshare --net --mount' -run 'TestMachines/$(CELLS)' ./test/replicas
+	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/e2e/failover
+	$(TEST) -count=1 -v -parallel 5 -exec 'unshare --net --mount' -run 'TestMachines/$(CELLS)' ./test/e2e/failover
 
 slice-upgrade: run-setup ## earn with the program of the last release, upgrade, and try to go back
 	@$(BUILD_LAST_RELEASE)
-	$(TEST) -count=1 -v ./test/upgrade -last-release "$$(scripts/last-release tree $(EARLIER))/bin/smeshery"
+	$(TEST) -count=1 -v ./test/e2e/upgrade -last-release "$$(scripts/last-release tree $(EARLIER))/bin/smeshery"
 
 slice-bare: ## on a minimal Debian 12, run make run and make test as a new user; COLD=1 compiles everything
 	@scripts/setup mmdebstrap debian-archive-keyring
@@ -352,7 +352,7 @@ slice-kernels: ## check the OpenCL kernel with the compilers of NVIDIA and AMD a
 	scripts/kernels
 
 slice-tutorials: setup build ## follow the tutorials that need no cluster
-	$(TEST) -count=1 ./test/tutorials
+	$(TEST) -count=1 ./test/e2e/tutorials
 
 # The tests of settings and the lint compute for minutes under the detector, and start no goroutine.
 RACE := $(TEST) -race -exec $(CURDIR)/scripts/race -count=1 -p $(TEST_JOBS) -short -skip '_AsRoot|^TestSettings_'
@@ -361,8 +361,8 @@ slice-race-services: setup ## the services under the race detector
 	cd services/operator && $(RACE) ./...
 
 slice-race-node: setup ## all other packages with I/O, and a live network, under the race detector
-	$(RACE) $(call except,./services/... ./app/config ./internal/testutil/lint) ./test/harness
-	$(RACE) -run '$(LIVE)' ./test
+	$(RACE) $(call except,./services/... ./app/config ./internal/testutil/lint) ./test/e2e/harness
+	$(RACE) -run '$(LIVE)' ./test/e2e/system
 
 slice-fuzz: FUZZTIME = 5s
 slice-fuzz: fuzz ## fuzz each target briefly
@@ -449,7 +449,7 @@ docs-serve: ## serve that site on this machine
 	@scripts/docs $(MERMAID_VERSION) serve
 
 screenshots: browser ## rewrite the console's pictures in docs/images
-	$(GO) test -count=1 ./test -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
+	$(GO) test -count=1 ./test/e2e/system -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
 
 ##@ Benchmarks
 

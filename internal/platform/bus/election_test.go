@@ -12,7 +12,7 @@ import (
 )
 
 // electing is a consumer whose first request gets no reply, and whose second finds no leader. The times of a real
-// election are random; test/replicas has those.
+// election are random; test/e2e/failover has those.
 type electing struct {
 	jetstream.Consumer
 	requests int

@@ -170,7 +170,7 @@ func TestFiles_WrittenAtomically(t *testing.T) {
 // Tests must not sleep, except with synctest, where time is virtual.
 func TestTests_NoSleep(t *testing.T) {
 	for _, f := range sources(t) {
-		if !f.isTest() && f.dir() != "test/harness" || slices.Contains(f.imports(), "testing/synctest") {
+		if !f.isTest() && f.dir() != "test/e2e/harness" || slices.Contains(f.imports(), "testing/synctest") {
 			continue
 		}
 		ast.Inspect(f.ast, func(n ast.Node) bool {

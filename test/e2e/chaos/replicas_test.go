@@ -1,0 +1,168 @@
+package chaos
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/test/e2e/harness"
+)
+
+// accidentsOfReplicas are what the sequence of a cluster is drawn from. Each begins with running machines, and may
+// leave them stopped.
+var accidentsOfReplicas = []struct {
+	name   string
+	happen func(*cluster)
+}{
+	{"crash of one machine", func(c *cluster) { c.crash(c.anyMachine()) }},
+	{"crash of both machines", func(c *cluster) { c.crash(0); c.crash(1) }},
+	{"back up", (*cluster).backUp},
+	{"restore the database", func(c *cluster) { c.replaceDatabase(c.dump) }},
+	{"restore the keys of one machine", func(c *cluster) { c.restoreKeys(c.anyMachine()) }},
+	{"restore all, with a late uplink", (*cluster).restoreWithLateUplink},
+	{"move the database", (*cluster).moveDatabase},
+	{"move one machine to a copy of the database", func(c *cluster) { c.moveOneMachine(c.nats) }},
+	{"move one machine to a copy of the database, and to another NATS", (*cluster).moveOneMachineToOtherServers},
+	{"run one machine with a wrong clock", (*cluster).runWithWrongClock},
+}
+
+func (c *cluster) anyMachine() int { return c.rand.IntN(len(c.machines)) }
+
+func (c *cluster) crash(i int) {
+	require.NoError(c.t, c.machines[i].process.Kill())
+	c.machines[i].process = nil
+}
+
+func (c *cluster) backUp() {
+	c.stopMachines()
+	if c.dump != "" {
+		c.dropDatabase(c.dump)
+	}
+	c.dump = c.copyDatabase(c.database)
+	for _, m := range c.machines {
+		require.NoError(c.t, os.RemoveAll(m.keysBackup()))
+		c.shell("cp", "-a", filepath.Join(m.dir, keyfile.Dir), m.keysBackup())
+	}
+}
+
+func (c *cluster) restoreKeys(i int) {
+	c.stopMachine(i)
+	m := &c.machines[i]
+	require.NoError(c.t, os.RemoveAll(filepath.Join(m.dir, keyfile.Dir)))
+	c.shell("cp", "-a", m.keysBackup(), filepath.Join(m.dir, keyfile.Dir))
+}
+
+// restoreWithLateUplink follows docs/operations/backups.md. The machines have only each other until the identities have
+// had the time to listen, and to sign.
+func (c *cluster) restoreWithLateUplink() {
+	c.replaceDatabase(c.dump)
+	for i := range c.machines {
+		c.restoreKeys(i)
+	}
+	c.renewHosts()
+	c.resume()
+	c.uplink.up.Store(false)
+	c.startMachines()
+	c.w.passLayers(layersToSign + 2)
+	c.w.requireNoProof(c.t)
+	c.uplink.up.Store(true)
+}
+
+// moveDatabase follows docs/operations/external-servers.md.
+func (c *cluster) moveDatabase() { c.replaceDatabase(c.database) }
+
+// moveOneMachine begins a rolling restart onto a copy of the database by mistake. The operator gives up after the
+// second machine has had its chance to publish, register and vote.
+func (c *cluster) moveOneMachine(nats *harness.NATS) {
+	c.stopMachines()
+	moved := c.copyDatabase(c.database)
+	c.startMachines()
+	c.stopMachine(1)
+	c.startMachine(1, launch{database: moved, nats: nats})
+	c.w.awaitNextEpoch()
+	c.w.awaitNextEpoch()
+	c.w.awaitMoment(c.w.period - layer)
+	c.stopMachine(1)
+	if sharesNoServer := nats != c.nats; sharesNoServer {
+		require.True(c.t, c.hasHaltedIdentities(moved))
+	}
+	c.dropDatabase(moved)
+}
+
+func (c *cluster) moveOneMachineToOtherServers() {
+	other := harness.StartNATS(c.t, nil)
+	defer other.Stop()
+	c.moveOneMachine(other)
+}
+
+func (c *cluster) runWithWrongClock() {
+	i := c.anyMachine()
+	c.stopMachine(i)
+	clock := harness.NewClock(c.t)
+	clock.Shift(c.anyClockShift())
+	c.startMachine(i, launch{database: c.database, nats: c.nats, env: []string{clock.Env}})
+	c.w.passLayers(layersToSign)
+	c.stopMachine(i)
+}
+
+// sequence draws up to three accidents.
+func (c *cluster) sequence() {
+	for range 1 + c.rand.IntN(3) {
+		c.startMachines()
+		c.w.awaitMoment(c.anyMoment())
+		accident := accidentsOfReplicas[c.rand.IntN(len(accidentsOfReplicas))]
+		c.note("%s", accident.name)
+		accident.happen(c)
+	}
+	c.settle()
+}
+
+// sequencesOfReplicas is their number for each of the rounds. They run one after the other.
+const sequencesOfReplicas = 2
+
+func TestSequencesOfReplicas(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 4)
+	c := w.newCluster()
+	c.settle()
+	w.awaitMoment(c.anyMoment())
+	c.backUp()
+	for range *rounds * sequencesOfReplicas {
+		c.sequence()
+		c.note("sequence passed")
+	}
+	w.founder.RequireNoneMalicious()
+	w.requireNoProof(t)
+}
+
+// Each of these has cancelled identities in release 0.2.0.
+func TestKnownFaultsOfReplicas(t *testing.T) {
+	t.Parallel()
+	t.Run("replicas are restored, and have only each other until the uplink comes", func(t *testing.T) {
+		w := newWorld(t, 16) // long enough for a restore and a start
+		c := w.newCluster()
+		c.awaitATXs(1)
+		w.awaitMoment(w.period/2 + layer) // the identities have registered
+		c.backUp()
+		c.startMachines()
+		lost := w.epoch() + 1
+		c.awaitATXs(lost)
+		c.restoreWithLateUplink()
+		c.awaitATXs(lost + 1)
+	})
+	t.Run("the database moves, and one replica after the other", func(t *testing.T) {
+		w := newWorld(t, 8)
+		c := w.newCluster()
+		c.awaitATXs(1)
+		c.moveOneMachine(c.nats)
+		w.requireNoProof(t)
+		require.Contains(t, c.logOf(1), "different databases")
+
+		c.moveDatabase()
+		c.startMachines()
+		c.awaitATXs(w.epoch() + 1)
+	})
+}

@@ -1,0 +1,186 @@
+package faults
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/test/e2e/harness"
+)
+
+// fault is a single fault, with what the node must say about it.
+type fault struct {
+	// name is the row in the documents.
+	name    string
+	prepare func(*site)
+	// inject returns a function that does what the advice says.
+	inject func(*site) (followAdvice func())
+	// The status must have this problem. Its summary or its detail must have evidence, and its advice must have advice.
+	problem, evidence, advice string
+	// before is the true problem of a step that leads to the fault; optional.
+	before string
+}
+
+var faults = []fault{
+	{"A file of labels is deleted", standalone, deleteLabelFile,
+		"PostDataUnavailable", "postdata_1.bin is missing", "smeshery identity initialize", ""},
+	{"A file of labels is truncated", standalone, truncateLabelFile,
+		"PostDataUnavailable", "postdata_1.bin has 65536 bytes instead of 131072", "restore the file", ""},
+	{"A directory of PoST data is moved away", standalone, moveDataAway,
+		"PostDataUnavailable", "is missing on its disk", "restore", ""},
+	{"A disk is unmounted", standalone, unmountDisk, "DiskUnavailable", "no disk is mounted", "mount it again", ""},
+	{"A disk hangs", standalone, hangDisk, "DiskUnavailable", "does not respond", "umount -l", ""},
+	{"A disk fills up while labels are written", standalone, fillDisk,
+		"DataDiskFull", "no space left on device", "Delete other files", "PostDataUnavailable"},
+	{"A new identity fits on no disk", standalone, createTooMuch,
+		"NoRoomForData", "room for 16 units", "smeshery disk add", ""},
+	{"A disk has data of an unknown identity", standalone, bringForeignData,
+		"PostDataWithoutKey", "foreign", "move it out", ""},
+	{"The settings have fewer units than the data", standalone, requestFewerUnits,
+		"PostDataSizeDiffers", "larger than requested", "Set the size", ""},
+
+	{"A storage worker is killed", withStorageListener, killWorker, "WorkerLost", "rack", "Start the worker", ""},
+	{"A storage worker is frozen", withStorageListener, freezeWorker, "WorkerLost", "rack", "Start the worker", ""},
+	{"A storage worker is stopped", withStorageListener, stopWorker,
+		"DiskUnavailable", "its storage worker is not running", "start it", ""},
+	{"A firewall blocks copies between workers", withStorageListener, blockCopies,
+		"CopyFailing", "connection refused", "--copy-address", ""},
+
+	{"A key file is lost", standalone, loseKey, "KeyMissing", "1 identity", "Put the key files back", ""},
+	{"The data directory is restored from a backup", standalone, restoreBackup,
+		"SigningHalted", "copied", "smeshery identity resume", ""},
+	{"Smeshing is stopped", standalone, stopSmeshing, "SmeshingStopped", "stopped", "Start smeshing", ""},
+	{"The data directory is read-only", withSystemDisk, protectDataDirectory,
+		"DiskReadOnly", "cannot be written", "mount it for writing", ""},
+	{"The directory of the keys is read-only", standalone, protectKeys,
+		"ProcessUnable", "read-only file system", "writable again", ""},
+	{"The disk of the data directory is full", withSystemDisk, fillSystemDisk,
+		"DiskFull", "are free", "Free space", ""},
+	{"A TLS certificate has expired", standalone, expireCertificate,
+		"CertificateExpired", "has expired", "Replace the certificate", ""},
+
+	{"The PoET is dead", withForeignPoet, killPoet,
+		"PoetFailing", "connection refused", "Check that the PoET runs", ""},
+	{"A proxy cannot reach the PoET", withForeignPoet, failPoetsGateway, "PoetFailing", "502", "proxy", ""},
+	{"A login page replies in place of the PoET", withForeignPoet, garblePoet,
+		"PoetFailing", "invalid reply", "proxy", ""},
+	{"The PoET has another phase than its schedule", withForeignPoet, shiftPoetsPhase,
+		"PoetMismatch", "phase-shift", "Set `phase-shift`", ""},
+	{"`--poet-listener` is forgotten", standalone, forgetPoetListener,
+		"PoetStopped", "PoET has stopped", "--poet-listener", ""},
+
+	{"Postgres is stopped", withServers, stopPostgres, "DatabaseDown", "Postgres", "Start the Postgres server", ""},
+	{"Another client takes all connections of Postgres", withServers, takeConnections,
+		"DatabaseConnectionsExhausted", "connections in use", "terminate other clients", ""},
+	{"NATS is killed", withServers, killNATS, "NATSDown", "NATS", "Start a NATS server", ""},
+	{"NATS has the accounts of another release", withServers, outdateAccounts,
+		"NATSDeniesAccess", "Permissions Violation", "Generate `accounts.conf` again", "NATSDown"},
+	{"A table of consensus refuses new rows", withServers, breakTable("consensus.attempts"),
+		"LayerWorkFailing", "sabotage", "Correct what the error names", "DutyFailed"},
+	{"A table of activation refuses new rows", withServers, breakTable("activation.challenges"),
+		"StepFailing", "sabotage", "Correct what the error names", ""},
+	{"`--target` lacks consensus", withServers, leaveOut("consensus"), "NoLeaseHeld", "consensus", "--target", ""},
+	{"`--target` lacks state", withServers, leaveOut("state"), "NoLeaseHeld", "state", "--target", ""},
+	{"`--target` lacks gossip", withServers, leaveOut("gossip"), "GossipUnavailable", "gossip", "--target", ""},
+
+	{"The clock is a minute behind", withPeer, shiftClock(-time.Minute), "ClockWrong", "behind", "NTP", ""},
+	{"The clock is ten minutes ahead", withPeer, shiftClock(10 * time.Minute), "ClockWrong", "ahead", "NTP", ""},
+}
+
+func TestFaults_AsRoot(t *testing.T) {
+	asroot.Require(t)
+	t.Parallel()
+	harness.Program(t)
+	for _, f := range faults {
+		t.Run(strings.ReplaceAll(f.name, "`", ""), func(t *testing.T) {
+			t.Parallel()
+			f.check(newSite(t, f.prepare))
+		})
+	}
+}
+
+func (f *fault) check(s *site) {
+	require.Empty(s, s.status().GetProblems(), "before the fault")
+	stopWatching := s.watch(f.problem, f.before)
+	followAdvice := f.inject(s)
+	hasEvidence := func(p *pb.Problem) bool { return strings.Contains(p.GetSummary()+p.GetDetail(), f.evidence) }
+	var named *pb.Problem
+	found := s.await(f.problem+" names "+f.evidence, func() bool {
+		named = find(s.status().GetProblems(), f.problem)
+		return hasEvidence(named)
+	})
+	require.Contains(s, named.Resolution, f.advice)
+	s.requireSentences(named)
+
+	s.passEpoch()
+	var later *pb.Status
+	s.await(f.problem+" is still there", func() bool { // an identity that waits for its next round has no error
+		later = s.status()
+		return find(later.GetProblems(), f.problem) != nil
+	})
+	s.Log(describe(later))
+	require.Len(s, later.Problems, 1)
+	stopWatching()
+
+	followAdvice()
+	ended := s.await(f.problem+" has ended", func() bool {
+		status := s.status()
+		return status != nil && find(status.Problems, f.problem) == nil && find(status.Notices, f.problem) == nil
+	})
+	s.Logf("result: named after %.0f s, ended after %.0f s", found.Seconds(), ended.Seconds())
+}
+
+func TestHealthy_AsRoot(t *testing.T) {
+	asroot.Require(t)
+	t.Parallel()
+	harness.Program(t)
+	for name, play := range map[string]func(*site){
+		"restart and kill": restartAndKill, "export and import": exportAndImport, "new worker": restartWorker,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSite(t, withStorageListener)
+			defer s.watch()()
+			s.await("the identities have weight", func() bool { return s.identity(s.firstIdentity()).GetWeight() > 0 })
+			play(s)
+			s.passEpoch()
+			s.passEpoch()
+		})
+	}
+}
+
+func restartAndKill(s *site) {
+	s.restart()
+	s.passEpoch()
+	s.node.Kill()
+	s.node.Start()
+}
+
+// exportAndImport lets an identity with weight listen, as it does on the node to which it has moved.
+func exportAndImport(s *site) {
+	records := filepath.Join(s.TempDir(), "records.json")
+	s.run("identity", "export", s.firstIdentity(), records)
+	s.whileStopped(func() { s.run("identity", "import", records, "--yes") })
+}
+
+func restartWorker(s *site) {
+	s.addWorker()
+	s.worker.Interrupt()
+	s.worker.Launch()
+}
+
+func TestFaults_AreInTheDocuments(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/concepts/problems.md")
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, len(faults), 30)
+	for _, f := range faults {
+		require.Contains(t, string(page), fmt.Sprintf("| %s. | [`%s`]", f.name, f.problem))
+	}
+}

@@ -1,0 +1,155 @@
+package faults
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+
+	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/test/e2e/harness"
+)
+
+func (s *site) shell(script string, args ...string) {
+	cmd := exec.CommandContext(s.Context(), "sh", append([]string{"-ec", script, "sh"}, args...)...)
+	harness.OutputOf(s.T, cmd)
+}
+
+func loseKey(s *site) (repair func()) {
+	key := filepath.Join(s.node.Dir, "identities", s.firstIdentity())
+	backup := filepath.Join(s.TempDir(), "backup.key")
+	s.node.Args = append(s.node.Args, "--identities", "1") // or the node would create another key
+	s.await("the identity has weight", func() bool { return s.identity(filepath.Base(key)).GetWeight() > 0 })
+	s.whileStopped(func() { s.shell(`mv "$1" "$2"`, key, backup) })
+	return func() { s.whileStopped(func() { s.shell(`mv "$1" "$2"`, backup, key) }) }
+}
+
+func restoreBackup(s *site) (repair func()) {
+	s.whileStopped(func() { s.shell(`cp -a "$1" "$1.backup"; rm -r "$1"; mv "$1.backup" "$1"`, s.node.Dir) })
+	return func() { s.whileStopped(func() { s.run("identity", "resume", "--all", "--yes") }) }
+}
+
+func stopSmeshing(s *site) (repair func()) {
+	s.run("node", "stop")
+	return func() { s.run("node", "start") }
+}
+
+// coverReadOnly lets no new access write to a directory. A remount would be refused, because files there are open.
+func (s *site) coverReadOnly(dir string) (uncover func()) {
+	require.NoError(s, unix.Mount(dir, dir, "", unix.MS_BIND, ""))
+	require.NoError(s, unix.Mount("", dir, "", unix.MS_REMOUNT|unix.MS_BIND|unix.MS_RDONLY, ""))
+	s.Cleanup(func() { _ = unix.Unmount(dir, unix.MNT_DETACH) }) // it fails after uncover
+	return func() { require.NoError(s, unix.Unmount(dir, unix.MNT_DETACH)) }
+}
+
+func protectDataDirectory(s *site) (repair func()) { return s.coverReadOnly(s.node.Dir) }
+
+func protectKeys(s *site) (repair func()) {
+	return s.coverReadOnly(filepath.Join(s.node.Dir, "identities"))
+}
+
+func fillSystemDisk(s *site) (repair func()) {
+	s.system.Fill()
+	return s.system.Free
+}
+
+func expireCertificate(s *site) (repair func()) {
+	authority := certtest.New(s.T)
+	cert, key := authority.IssueUntil(s.T, time.Now().Add(-time.Minute))
+	s.restart("--grpc-tls-listener", porttest.Reserve(s.T), "--gprc-tls-ca-cert", authority.File,
+		"--grpc-tls-cert", cert, "--grpc-tls-key", key)
+	return func() {
+		newCert, newKey := authority.IssueUntil(s.T, time.Now().AddDate(0, 3, 0))
+		require.NoError(s, os.Rename(newKey, key))
+		require.NoError(s, os.Rename(newCert, cert))
+	}
+}
+
+// leaveOut returns the fault of a --target that lacks a service.
+func leaveOut(service string) func(*site) func() {
+	return func(s *site) func() {
+		all := []string{"gossip", "poet", "activation", "post-worker", "state", "consensus", "api-gateway"}
+		others := slices.DeleteFunc(all, func(name string) bool { return name == service })
+		status := s.status()
+		s.node.Args[0] = "run" // standalone has no targets
+		withoutTargets := slices.Concat(s.node.Args, []string{
+			"--preset", "standalone", "--smeshing-start", "--coinbase", status.GetCoinbase(),
+			"--genesis-time", status.GetClock().GetGenesis().AsTime().Format(time.RFC3339),
+		})
+		runWith := func(targets []string) {
+			s.node.Interrupt()
+			s.node.Args = append(slices.Clone(withoutTargets), "--target", strings.Join(targets, ","))
+			s.node.Launch() // with targets, it prints no addresses that Start could wait for
+		}
+		runWith(others)
+		return func() { runWith(append(others, service)) }
+	}
+}
+
+func stopPostgres(s *site) (repair func()) {
+	s.postgres.Stop()
+	return s.postgres.Start
+}
+
+func killNATS(s *site) (repair func()) {
+	s.nats.Stop()
+	return s.nats.Start
+}
+
+// outdateAccounts restarts NATS without the permissions for the subjects of state.
+func outdateAccounts(s *site) (repair func()) {
+	restartWith := func(config []byte) {
+		s.nats.Stop()
+		require.NoError(s, os.WriteFile(s.nats.File, config, 0o600))
+		s.nats.Start()
+	}
+	present, err := os.ReadFile(s.nats.File)
+	require.NoError(s, err)
+	restartWith(bytes.ReplaceAll(present, []byte(`"state.`), []byte(`"ledger.`)))
+	return func() { restartWith(present) }
+}
+
+// takeConnections is another client of Postgres, which leaves no connection free.
+func takeConnections(s *site) (repair func()) {
+	var taken []*pgx.Conn
+	for {
+		conn, err := pgx.Connect(s.Context(), s.postgres.URL())
+		if err != nil {
+			break
+		}
+		taken = append(taken, conn)
+	}
+	return func() {
+		for _, conn := range taken {
+			require.NoError(s, conn.Close(s.Context()))
+		}
+	}
+}
+
+// breakTable returns a fault for which no problem was written: a table refuses all new rows.
+func breakTable(table string) func(*site) func() {
+	return func(s *site) func() {
+		admin := s.postgres.Admin()
+		alter := func(change string) {
+			_, err := admin.Exec(s.Context(), "ALTER TABLE "+table+" "+change)
+			require.NoError(s, err)
+		}
+		alter("ADD CONSTRAINT sabotage CHECK (false) NOT VALID")
+		return func() { alter("DROP CONSTRAINT sabotage") }
+	}
+}
+
+func shiftClock(by time.Duration) func(*site) func() {
+	return func(s *site) func() {
+		s.clock.Shift(by)
+		return func() { s.clock.Shift(0) }
+	}
+}

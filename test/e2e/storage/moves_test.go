@@ -1,0 +1,196 @@
+package storage
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+
+	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
+	"github.com/smeshery/smeshery/test/e2e/harness"
+)
+
+// glance is short enough to see a task at work: a worker hides files for at least one heartbeat.
+const glance = 100 * time.Millisecond
+
+// victim chooses the process that is killed within the tasks of a move.
+type victim func(node *harness.Node, source, target *machine) *harness.Node
+
+func nodeIsKilled(node *harness.Node, _, _ *machine) *harness.Node { return node }
+
+func sourceIsKilled(_ *harness.Node, source, _ *machine) *harness.Node { return source.Node }
+
+func targetIsKilled(_ *harness.Node, _, target *machine) *harness.Node { return target.Node }
+
+// moveBetweenMachines kills a process while labels are copied, and again while the old ones are hidden.
+func moveBetweenMachines(s *site, choose victim) {
+	source := s.addNew(s.join("a"), "d1")
+	target := s.addNew(s.join("b"), "d1")
+	s.fill(source, 2)
+	killed := choose(s.node, source.machine, target.machine)
+
+	command := draw(s, "command",
+		[]string{"identity", "move", s.pattern(), target.place()},
+		[]string{"disk", "drain", source.place(), "--to", target.place()},
+		[]string{"worker", "drain", source.machine.name, "--to", target.machine.name})
+	s.run(append(command, "--dry-run")...)
+	s.move(append(command, "--rate", lowestRate)...) // without --yes, it would refuse to compute labels
+	begun := draw(s, "files before the kill", 1, files/2, files)
+	s.awaitEvery(glance, "the copy has begun", func() bool { return len(target.find(labelFiles)) >= begun })
+	s.killAndStart(killed)
+
+	isMove := command[0] == "identity"
+	if isMove { // a drain hides by itself
+		s.awaitAllOn(target)
+		s.await("a prune is advised", s.pruneIfAdvised)
+	}
+	s.awaitEvery(glance, "files are hidden", func() bool {
+		s.repeatIfAdvised()
+		return len(source.find(hiddenFiles)) > 0
+	})
+	s.killAndStart(killed)
+
+	s.followAdvice("the old disk is empty", func() bool { return len(source.find("postdata_*")) == 0 })
+	s.awaitAllOn(target)
+	require.NotContains(s, target.machine.Output(), "computing the labels")
+	require.NotContains(s, source.machine.Output(), `msg="task failed"`)
+}
+
+func (s *site) killAndStart(process *harness.Node) {
+	process.Kill()
+	process.Launch()
+	if process == s.node {
+		process.Await()
+	}
+}
+
+// drainPartition drains one half of a device. The other half has the most room, but leaves the machine with it.
+func drainPartition(s *site) {
+	m := s.join("a")
+	first, second := s.newPartitions()
+	drained := s.add(s.plug(m, "d1", first))
+	neighbour := s.plug(draw(s, "machine of the second partition", m, s.join("b")), "d2", second)
+	neighbour.device = drained.device
+	s.add(neighbour)
+	s.fill(drained, 1)
+	s.requireRefusal("same physical device", "disk", "replace", drained.place(), "--with", neighbour.place())
+
+	healthy := s.addNew(neighbour.machine, "d3")
+	s.move("disk", "drain", drained.place(), "--to", neighbour.machine.name)
+	s.followAdvice("the device is removed", func() bool { return drained.removed })
+	s.awaitAllOn(healthy)
+}
+
+// drainReadOnlyDisk has a disk whose files cannot be hidden, as after errors of its file system.
+func drainReadOnlyDisk(s *site) {
+	failing := smalldisk.New(s.T, 8)
+	source := s.add(s.plug(s.join("a"), "d1", failing.Dir))
+	s.fill(source, 1)
+	target := s.addNew(draw(s, "machine of the new disk", source.machine, s.join("b")), "d2")
+	s.await("the disk has no open files for writing", func() bool { return remountReadOnly(failing.Dir) == nil })
+	s.await("the disk is read-only", func() bool { return s.statusOf(source).GetReadOnly() })
+
+	s.move("disk", "drain", source.place(), "--to", target.place())
+	s.followAdvice("the node asks for an unmount", func() bool {
+		return strings.Contains(s.statusOf(source).GetDrainObstacle(), "unmount its disk")
+	})
+	source.unplug()
+	failing.ReadOnly(false) // so that it can be wiped
+	s.followAdvice("the disk is removed", func() bool { return source.removed })
+	s.awaitAllOn(target)
+}
+
+func remountReadOnly(root string) error {
+	return unix.Mount("", root, "", unix.MS_REMOUNT|unix.MS_RDONLY, "")
+}
+
+// moveThroughNode moves an identity to a disk of the node's own worker, and back.
+func moveThroughNode(s *site) {
+	remote := s.addNew(s.join("a"), "d1")
+	s.fill(remote, 1)
+	own := s.addNew(&machine{Node: s.node}, s.name)
+	for _, move := range [][2]*disk{{remote, own}, {own, remote}} {
+		from, to := move[0], move[1]
+		s.move("identity", "move", s.pattern(), to.place())
+		s.followAdvice("the old copy is deleted", func() bool { return len(from.find("postdata_*")) == 0 })
+		s.awaitAllOn(to)
+	}
+	s.run("disk", "forget", own.place(), "--yes")
+}
+
+// replaceDeadDisk loses all labels. The same ones must be computed again, although the placement names the dead disk.
+func replaceDeadDisk(s *site, inSameBay bool) {
+	m := s.join("a")
+	dead := s.addNew(m, "d1")
+	s.fill(dead, 2)
+	s.remove(dead)
+	s.await("the disk is missed", func() bool { return s.statusOf(dead).GetError() != "" })
+	s.requireRefusal("move them first", "disk", "forget", dead.place(), "--yes")
+
+	command := []string{"disk", "replace", dead.place()}
+	var successor *disk
+	if inSameBay {
+		s.requireRefusal("no disk is mounted", command...)
+		successor = s.plug(m, dead.bay, dead.root) // it is wiped, and has the same number, as a new drive would get
+	} else {
+		successor = s.addNew(s.join("b"), "d1")
+		command = append(command, "--with", successor.place())
+	}
+	s.requireRefusal("--yes", command...)
+	s.run(append(command, "--yes")...)
+	s.awaitAllOn(successor)
+}
+
+// shareFileSystem gives two machines a directory each on one file system, which has room for three identities.
+func shareFileSystem(s *site) {
+	shared := s.newFileSystem(4)
+	var disks []*disk
+	for _, name := range []string{"a", "b"} {
+		root := filepath.Join(shared, name)
+		require.NoError(s, os.Mkdir(root, 0o755))
+		disks = append(disks, s.add(s.plug(s.join(name), "d1", root)))
+	}
+	fill := func(d *disk, count string) []string {
+		return []string{"disk", "fill", d.place(), "--units", "1", "--count", count, "--yes"}
+	}
+	s.requireRefusal("room for 3 more units", fill(disks[0], "4")...)
+	s.run(fill(disks[0], "2")...)
+	s.requireRefusal("room for 1 more units", fill(disks[1], "2")...)
+	s.run(fill(disks[1], "1")...)
+	s.await("all identities are complete", func() bool {
+		complete := 0
+		for _, identity := range s.identities() {
+			if identity.GetStorage().GetComplete() {
+				complete++
+			}
+		}
+		return complete == 3
+	})
+}
+
+// addUnmountedDisk has a new disk whose mount fails at first.
+func addUnmountedDisk(s *site) {
+	m := s.join("a")
+	d := s.emptyBay(m, "d1", s.newFileSystem(8))
+	s.requireRefusal("--system-disk", "disk", "add", d.place(), d.path())
+	s.requireRefusal("--disk-root", "disk", "add", d.place(), d.root)
+
+	m.Args = append(m.Args, "--disk", d.bay+"="+d.path())
+	s.killAndStart(m.Node)
+	s.await("the bay is listed", func() bool { return s.statusOf(d).GetError() != "" })
+	require.Contains(s, s.statusOf(d).GetError(), "disk of the system")
+	s.run("identity", "create", s.name+"-1.key", "--units", "1", "--placement", d.place())
+	s.await("the identity exists", func() bool { return len(s.identities()) == 1 })
+
+	d.unplug = s.bind(d.root, d.path())
+	s.keepNumber(d)
+	s.awaitAllOn(d)
+	s.rememberLabels(d)
+	d.unplug()
+	onSystemDisk, err := os.ReadDir(d.path())
+	require.NoError(s, err)
+	require.Empty(s, onSystemDisk)
+}

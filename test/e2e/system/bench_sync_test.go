@@ -1,0 +1,15 @@
+package system
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/test/e2e/harness"
+)
+
+// The figures depend on the machine, so none is checked.
+func TestBenchSync_MeasuresSmesheryAlone(t *testing.T) {
+	table := harness.OutputOf(t, harness.Lab(t, "bench-sync", "--epochs", "3", "--identities", "20"))
+	require.Contains(t, table, "| Smeshery | Smeshery |")
+}

@@ -1,0 +1,223 @@
+package upgrade
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/test/e2e/harness"
+)
+
+const (
+	// Two identities have their data on the node, and one on a storage worker.
+	identities = 3
+	perEpoch   = harness.QuickPerEpoch
+
+	journal       = "identities/signing/records"
+	keysAndLabels = `/identities/[^/]+\.key$|/postdata_\d+\.bin$`
+)
+
+// An epoch has 64 seconds. The PoET begins its round in second 50, and the cycle gap is long enough for a restart.
+var settings = map[string]any{
+	"main": map[string]any{
+		"layer-duration": "8s", "layers-per-epoch": perEpoch, "atx-grade-delay": "3s", "tick-size": 1,
+	},
+	"poet": map[string]any{
+		"phase-shift": "50s", "cycle-gap": "48s", "grace-period": "20s",
+		"positioning-atx-selection-timeout": "2s", "poet-request-timeout": "6s",
+	},
+	"hare3":  map[string]any{"preround-delay": "2s", "round-duration": "400ms"},
+	"beacon": harness.Quick["beacon"],
+}
+
+// The node stops when its identities have registered with the PoET, so the next ATXs need the work of both releases.
+// The storage worker stays on the last release, as one on another machine does for a while, unless that is 0.2.0.
+func TestUpgrade_OfAnEarningNode(t *testing.T) {
+	node, worker, disk := startLastRelease(t)
+	epoch := awaitEarning(t, node)
+	node.AwaitLayer((epoch+1)*perEpoch - 1)
+	node.Interrupt()
+	original := filesIn(t, keysAndLabels, node.Dir, disk)
+	require.GreaterOrEqual(t, len(original), 2*identities)
+	// The slow comparisons use this copy later, so that the stop is as short as a real one.
+	backup := node.Dir + "-backup"
+	run(t, "cp", "-a", node.Dir, backup)
+
+	node.Program = harness.Program(t)
+	node.Start()
+	if isBreaking(t) {
+		inviteAgain(t, node, worker)
+	}
+	node.AwaitPublished(epoch+1, identities)
+	node.AwaitPublished(epoch+2, identities)
+	awaitRewards(t, node, (epoch+2)*perEpoch)
+	node.Interrupt()
+
+	if isBreaking(t) {
+		t.Run("the last release refuses the database", func(t *testing.T) { refusesDatabase(t, node) })
+		t.Run("the last release refuses the journal", func(t *testing.T) { refusesJournal(t, node, backup) })
+	} else {
+		node.Program = lastRelease(t)
+	}
+	// After a refusal the new release must still work. Otherwise this goes back to the last release.
+	node.Start()
+	epoch = node.Status().Current/perEpoch + 2 // this longer stop may have cost a registration
+	node.Reach(epoch*perEpoch - 1)
+	node.AwaitPublished(epoch, identities)
+	node.RequireNoneMalicious()
+	node.Interrupt()
+
+	t.Run("keys and labels are untouched", func(t *testing.T) {
+		require.Equal(t, original, filesIn(t, keysAndLabels, node.Dir, disk))
+	})
+	t.Run("each identity has one chain of ATXs", func(t *testing.T) { hasUnbrokenChains(t, node.Dir) })
+	t.Run("the migration keeps all rows", func(t *testing.T) { migrationKeepsRows(t, backup) })
+}
+
+func TestMigrate_WaitsUntilTheLastReleaseHasStopped(t *testing.T) {
+	program := lastRelease(t)
+	if !isBreaking(t) {
+		t.Skip("the last release may run beside this migration")
+	}
+	url := storetest.URL(t)
+	run(t, program, "migrate", "--database", url)
+	node := harness.NewStandalone(t, "--database", storetest.Services(t, url))
+	node.Program = program
+	node.Start()
+
+	migration := harness.NewNode(t, harness.DataDir(t), "migrate", "--database", url)
+	migration.Launch()
+	migration.AwaitOutput(store.ErrServicesRunning.Error())
+	run(t, program, "wait", "--timeout", "10s", storetest.Services(t, url)) // it still accepts the schemas
+	node.Interrupt()
+	require.NoError(t, migration.Wait())
+	requireRefusal(t, "schema is too new", node.Args...)
+}
+
+// startLastRelease returns a running standalone network, its storage worker, and the disk of that worker.
+func startLastRelease(t *testing.T) (node, worker *harness.Node, disk string) {
+	program := lastRelease(t)
+	listener := porttest.Reserve(t)
+	node = harness.NewStandalone(t, "--config", harness.ConfigFile(t, settings),
+		"--identities", "2", "--storage-listener", listener)
+	node.Program = program
+	node.Start()
+
+	disk = t.TempDir()
+	worker = harness.NewNode(t, filepath.Join(harness.DataDir(t), "worker"), "storage-worker", listener,
+		"--name", "rack", "--disk", "d1="+disk, "--metrics-listener", "127.0.0.1:0")
+	if isBreaking(t) { // all workers of 0.2.0 share a login
+		worker.Args = append(worker.Args, "--login", filepath.Join(node.Dir, "storage-workers/login"))
+	} else {
+		worker.Args = slices.Concat(worker.Args, invite(t, program, node), []string{"--allow-system-disk"})
+	}
+	worker.Program = program
+	worker.Launch()
+	require.Eventually(t, func() bool {
+		return strings.Contains(run(t, program, "node", "disks", "--data-dir", node.Dir), "rack")
+	}, time.Minute, time.Second)
+	run(t, program, "identity", "create", "far.key", "--units", "1", "--placement", "rack", "--data-dir", node.Dir)
+	return node, worker, disk
+}
+
+// invite returns the flags with which the storage worker joins a node.
+func invite(t *testing.T, program string, node *harness.Node) []string {
+	printed := run(t, program, "worker", "invite", "rack", "--data-dir", node.Dir)
+	_, token, found := strings.Cut(printed, "--token ")
+	require.True(t, found, printed)
+	return []string{"--token", strings.Fields(token)[0], "--copy-listener", "127.0.0.1:0"}
+}
+
+// inviteAgain upgrades a storage worker of 0.2.0, which a later node does not let in. Its disk needs no new flag,
+// although it is on the disk of the system.
+func inviteAgain(t *testing.T, node, worker *harness.Node) {
+	worker.Interrupt()
+	login := slices.Index(worker.Args, "--login")
+	worker.Program = harness.Program(t)
+	worker.Args = append(worker.Args[:login], invite(t, worker.Program, node)...)
+	worker.Launch()
+}
+
+// awaitEarning returns an epoch in which the node has earned, and all identities have published.
+func awaitEarning(t *testing.T, node *harness.Node) (epoch uint32) {
+	require.Eventually(t, func() bool {
+		layer := node.Status().Current
+		epoch = layer / perEpoch
+		return len(node.SmeshersIn(epoch)) == identities && len(node.Rewards(0, layer)) > 0
+	}, 8*time.Minute, time.Second)
+	return epoch
+}
+
+// awaitRewards waits until each identity has a reward in a layer from first on.
+func awaitRewards(t *testing.T, node *harness.Node, first uint32) {
+	require.Eventually(t, func() bool {
+		rewarded := make(map[string]bool)
+		for _, reward := range node.Rewards(first, node.Status().Current) {
+			rewarded[string(reward.Smesher)] = true
+		}
+		return len(rewarded) == identities
+	}, 5*time.Minute, time.Second)
+}
+
+func refusesDatabase(t *testing.T, node *harness.Node) {
+	rows := contentsOf(t, node.Dir)
+	files := filesIn(t, "/identities/", node.Dir)
+	requireRefusal(t, "schema is too new", node.Args...)
+	requireRefusal(t, "schema is too new", "migrate", "--data-dir", node.Dir)
+	require.Equal(t, rows, contentsOf(t, node.Dir))
+	require.Equal(t, files, filesIn(t, "/identities/", node.Dir))
+}
+
+// refusesJournal gives the last release its own database, as a restore would, beside the journal of the new release.
+func refusesJournal(t *testing.T, node *harness.Node, backup string) {
+	restored := node.Dir + "-restored"
+	run(t, "cp", "-a", backup, restored)
+	records, err := os.ReadFile(filepath.Join(node.Dir, journal))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(restored, journal), records, 0o600))
+	files := filesIn(t, "/identities/", restored)
+
+	const reason = "unknown format of signing records"
+	requireRefusal(t, reason, slices.Concat(node.Args, []string{"--data-dir", restored})...)
+	requireRefusal(t, reason, "identity", "create", "new.key", "--data-dir", restored)
+	require.Equal(t, files, filesIn(t, "/identities/", restored))
+}
+
+func hasUnbrokenChains(t *testing.T, dir string) {
+	withDatabase(t, dir, func(conn *pgx.Conn) {
+		linked, err := store.Query[bool](t.Context(), conn, `
+			SELECT previous IS NOT DISTINCT FROM lag(id) OVER (PARTITION BY node_id ORDER BY publish_epoch)
+			FROM activation.atxs`).All()
+		require.NoError(t, err)
+		require.GreaterOrEqual(t, len(linked), 4*identities)
+		require.NotContains(t, linked, false)
+	})
+}
+
+// migrationKeepsRows compares all columns that keep their names and types. A migration's own test has the others.
+func migrationKeepsRows(t *testing.T, dir string) {
+	before := contentsOf(t, dir)
+	require.Equal(t, identities, before.rows["activation.signing_records"])
+	harness.Stdout(t, "migrate", "--data-dir", dir)
+	after := contentsOf(t, dir)
+	require.Subset(t, after.rows, before.rows)
+	if isBreaking(t) { // the error "cancelled" has become a state
+		delete(after.values, column{Table: "activation.tasks", Name: "error", Type: "text"})
+	}
+	for c, expected := range before.values {
+		if hash, kept := after.values[c]; kept {
+			require.Equal(t, expected, hash, "%v", c)
+		} else {
+			t.Logf("converted, renamed or dropped: %v", c)
+		}
+	}
+}

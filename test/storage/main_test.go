@@ -1,9 +1,0 @@
-package storage
-
-import (
-	"testing"
-
-	"github.com/smeshery/smeshery/test/harness"
-)
-
-func TestMain(m *testing.M) { harness.MainWithOwnMounts(m) }
