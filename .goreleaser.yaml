@@ -21,7 +21,7 @@ builds:
     env: [CGO_ENABLED=1, 'CC={{ if ne .Runtime.Goarch "amd64" }}x86_64-linux-gnu-{{ end }}gcc']
     skip: '{{ not (contains .Env.ARCHES "amd64") }}'
     flags: [-trimpath]
-    ldflags: ["-s {{ .Env.PROGRAM_LDFLAGS }}"]
+    ldflags: ["-s {{ .Env.GO_LDFLAGS }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
   - <<: *build
     id: arm64

@@ -7,7 +7,6 @@ updates:
       - /
       - /services/operator
       - /test
-      - /test/post-conformance
     schedule:
       interval: weekly
     commit-message:

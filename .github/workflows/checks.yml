@@ -4,7 +4,7 @@ on:
   workflow_call:
     inputs:
       targets:
-        description: A JSON list. Each entry is a job, and has the targets of make for it.
+        description: A JSON list. Each entry is a job, and has the arguments of make for it.
         type: string
         required: true
 permissions:
@@ -19,7 +19,7 @@ jobs:
       fail-fast: false
       matrix:
         targets: ${{ fromJSON(inputs.targets) }}
-    # The slices that need Docker or create a system run on the machine itself, and all others in Debian.
+    # The suites that need Docker or create a system run on the machine itself, and all others in Debian.
     container:
       image: ${{ !contains(matrix.targets, 'kind') && !contains(matrix.targets, 'packages') && !contains(matrix.targets, 'docker') && !contains(matrix.targets, 'bare') && 'golang:1.26-bookworm' || '' }}
       options: --privileged # some tests mount disks and create network namespaces
@@ -41,12 +41,12 @@ jobs:
         run: |
           root=()
           [[ $(id -u) == 0 ]] || root=(sudo --preserve-env env "PATH=$PATH")
-          "${root[@]}" scripts/checks run ci ${{ matrix.targets }}
+          "${root[@]}" make --keep-going ${{ matrix.targets }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.targets }}
           include-hidden-files: true
           path: |
-            .build/checks
+            .build/e2e
             **/testdata/fuzz

@@ -1,5 +1,5 @@
-# The same targets as .ci/run, in jobs that run side by side. A test compares the two files. A push runs the slice that
-# its commit selects. A pull request runs the slices of make test-changed instead.
+# The same targets as .ci/run, in jobs that run side by side. A test compares the two files. A push runs the suite that
+# its commit selects. A pull request runs the suites of its changed paths instead.
 name: CI
 on:
   push:
@@ -25,15 +25,15 @@ jobs:
       - id: select
         shell: bash
         env:
-          ALWAYS: '["build test test-integration", "lint verify compatibility chart-test"]'
+          ALWAYS: '["build test test-integration", "lint verify compatibility e2e SUITE=chart"]'
           BASE: ${{ github.event.pull_request.base.sha }}
         run: |
           if [[ $BASE ]]; then
-            slices=$(scripts/checks changed "$BASE" | sed -n '/^slice-/p')
+            suites=$(scripts/e2e changed "$BASE")
           else
-            slices=$(scripts/checks select)
+            suites=$(scripts/e2e select)
           fi
-          targets=$(xargs jq -nc "$ALWAYS + \$ARGS.positional" --args <<<"$slices")
+          targets=$(xargs jq -nc "$ALWAYS"' + ["e2e SUITE=" + $ARGS.positional[]]' --args <<<"$suites")
           echo "targets=$targets" >>"$GITHUB_OUTPUT"
 
   checks:

@@ -1,4 +1,4 @@
-# The slices of make test-all, side by side.
+# All end-to-end suites, side by side.
 name: Nightly
 on:
   schedule:
@@ -12,16 +12,16 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     outputs:
-      slices: ${{ steps.select.outputs.slices }}
+      suites: ${{ steps.select.outputs.suites }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - id: select
-        run: echo "slices=$(scripts/checks list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "suites=$(scripts/e2e list | jq -Rnc '["e2e SUITE=" + inputs]')" >>"$GITHUB_OUTPUT"
 
   checks:
     needs: select
     uses: ./.github/workflows/checks.yml
     with:
-      targets: ${{ needs.select.outputs.slices }}
+      targets: ${{ needs.select.outputs.suites }}

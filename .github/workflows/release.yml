@@ -7,7 +7,7 @@ permissions:
   contents: read
 
 jobs:
-  # In a job of its own, because it changes go.work.sum, and a release needs unchanged files.
+  # In a job of its own, because it needs no permission to publish.
   check:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

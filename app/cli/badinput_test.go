@@ -14,7 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
@@ -30,7 +30,8 @@ func refused(t *testing.T, args ...string) string {
 	return stderr.String()
 }
 
-func TestStandalone_RefusesInvalidSettings_Integration(t *testing.T) {
+func TestStandalone_RefusesInvalidSettings(t *testing.T) {
+	needs.Time(t)
 	dir := filepath.Join(t.TempDir(), "net")
 	for args, want := range map[string]string{
 		"--layer-duration 0s":                       "--layer-duration (main.layer-duration): 0s, expected more than 0",
@@ -110,8 +111,8 @@ func TestStandalone_RefusesForeignDirectoryAndExposedKey(t *testing.T) {
 
 // A start on a full or read-only disk fails. Once that is fixed, the same command continues
 // with the same keys.
-func TestStandalone_FullOrReadOnlyDisk_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestStandalone_FullOrReadOnlyDisk(t *testing.T) {
+	needs.Root(t)
 	disk := place(t)
 	require.NoError(t, os.Mkdir(disk, 0o711))
 	require.NoError(t, unix.Mount("tmpfs", disk, "tmpfs", 0, "size=4m,mode=711"))
@@ -141,7 +142,8 @@ func TestStandalone_FullOrReadOnlyDisk_AsRoot(t *testing.T) {
 
 // A start refuses the database of another network, and does not change PoST data of another
 // identity, which the live view reports.
-func TestStandalone_DatabaseOrDataOfOthers_Integration(t *testing.T) {
+func TestStandalone_DatabaseOrDataOfOthers(t *testing.T) {
+	needs.Time(t)
 	ports := func(poet string) []string {
 		return []string{
 			"standalone", "--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 func TestTestnetCompare_ExitsWith1IfNodesDiffer(t *testing.T) {
@@ -25,7 +26,8 @@ func TestTestnetCompare_ExitsWith1IfNodesDiffer(t *testing.T) {
 	commandsOf(t, "--data-dir", dir)(exitDifferent, "testnet", "compare", "--json")
 }
 
-func TestPostProve_ExitsWith1IfTheLabelsAreWrong_Integration(t *testing.T) {
+func TestPostProve_ExitsWith1IfTheLabelsAreWrong(t *testing.T) {
+	needs.Time(t)
 	dir := t.TempDir()
 	command := commandsOf(t, "--dir", dir, "--preset", "fastnet")
 	command(exitOK, "post", "init", "--num-units", "2", "--commitment", strings.Repeat("ab", 32))

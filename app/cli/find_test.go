@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // emptyMachine leaves no node in the usual places, and returns the home directory.
@@ -39,7 +40,8 @@ func member(t *testing.T, dir, preset, name string) string {
 	return file
 }
 
-func TestCommands_RefuseTheNodeOfAnotherNetwork_Integration(t *testing.T) {
+func TestCommands_RefuseTheNodeOfAnotherNetwork(t *testing.T) {
+	needs.Time(t)
 	dir := emptyMachine(t) + "/spacemesh"
 	own, other := member(t, dir, "mainnet", "a"), member(t, t.TempDir(), "mainnet", "b")
 	for _, command := range []func(int, ...string) string{commandsOf(t), commandsOf(t, "-d", dir)} {
@@ -92,7 +94,8 @@ func TestStorageWorker_ExplainsTheEndOfTheSharedLogin(t *testing.T) {
 	require.Contains(t, text, "smeshery worker invite NAME")
 }
 
-func TestCommands_FindTheSameNode_Integration(t *testing.T) {
+func TestCommands_FindTheSameNode(t *testing.T) {
+	needs.Time(t)
 	home, command := emptyMachine(t), commandsOf(t)
 	create := func(name, content string) string {
 		path := filepath.Join(home, name, datadir.NetworkFile)

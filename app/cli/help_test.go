@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 func TestHelp_HasEveryFlagWithAnEffect(t *testing.T) {
@@ -41,7 +42,8 @@ func eachCommand(t *testing.T, c *cobra.Command, check func(*testing.T, *cobra.C
 	}
 }
 
-func TestHelp_EveryPageFitsAndHasValidExamples_Integration(t *testing.T) {
+func TestHelp_EveryPageFitsAndHasValidExamples(t *testing.T) {
+	needs.Time(t)
 	t.Setenv("HOME", "/home/ada") // defaults have it
 	t.Setenv("XDG_DATA_HOME", "")
 	commandLine := regexp.MustCompile(`(?m)^ *(?:sudo .*?)?smeshery ([^\n>|]*)`)

@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -67,7 +68,8 @@ func formerNode(t *testing.T, params *network.Params, name string) (dir string, 
 	return dir, key, postDir
 }
 
-func TestIdentityImport_FromGoSpacemesh_Integration(t *testing.T) {
+func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
+	needs.Time(t)
 	dir := place(t)
 	params := prepared(t, dir)
 	existing, err := keyfile.Load(filepath.Join(dir, keyfile.Dir))
@@ -152,7 +154,8 @@ func TestIdentityImport_SeveralDirectories(t *testing.T) {
 	require.Equal(t, []string{"local.key.moved"}, filesIn(t, filepath.Join(first, keyfile.Dir)))
 }
 
-func TestIdentityImport_WritesNothingToADiskWithTheData_Integration(t *testing.T) {
+func TestIdentityImport_WritesNothingToADiskWithTheData(t *testing.T) {
+	needs.Time(t)
 	dir := place(t)
 	params := prepared(t, dir)
 	command := commandsOf(t, "--data-dir", dir)
@@ -164,7 +167,8 @@ func TestIdentityImport_WritesNothingToADiskWithTheData_Integration(t *testing.T
 }
 
 // --post=move moves PoST data; --post=leave leaves it to a post-service.
-func TestIdentityImport_PostData_Integration(t *testing.T) {
+func TestIdentityImport_PostData(t *testing.T) {
+	needs.Time(t)
 	for _, where := range []string{"move", "leave"} {
 		t.Run(where, func(t *testing.T) {
 			dir := place(t)
@@ -189,7 +193,8 @@ func TestIdentityImport_PostData_Integration(t *testing.T) {
 }
 
 // The first start would validate the copied ATXs with other parameters, and so prove the identity malicious itself.
-func TestIdentityImport_PinsANewDirectory_Integration(t *testing.T) {
+func TestIdentityImport_PinsANewDirectory(t *testing.T) {
+	needs.Time(t)
 	dir, params := place(t), network.Testnet()
 	old, _, _ := formerNode(t, &params, "local.key")
 	command := commandsOf(t, "--data-dir", dir)

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/importer"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
@@ -72,7 +73,8 @@ func (n *changingNode) SetUnits(_ context.Context, r *pb.SetUnitsRequest) (*pb.S
 	return reply, nil
 }
 
-func TestIdentityPack_RealDirectory_Integration(t *testing.T) {
+func TestIdentityPack_RealDirectory(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	old, file := t.TempDir(), filepath.Join(t.TempDir(), "farm.json")
 	keys := filepath.Join(old, keyfile.Dir)

@@ -15,11 +15,13 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // The commands work without a private listener, and every change is in the audit.
-func TestIdentity_OfARunningAndAStoppedNode_Integration(t *testing.T) {
+func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
+	needs.Time(t)
 	dir, file := place(t), filepath.Join(t.TempDir(), "records.json")
 	command := commandsOf(t, "--data-dir", dir)
 	poet := porttest.Reserve(t)
@@ -78,7 +80,8 @@ func TestIdentity_CreatesNoDatabaseForARefusedFile(t *testing.T) {
 	require.False(t, database.Exists("", dir))
 }
 
-func TestIdentity_NeitherMigratesNorJoinsARunningNode_Integration(t *testing.T) {
+func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
+	needs.Time(t)
 	dir, url := place(t), storetest.URL(t, node.Schemas()...)
 	prepared(t, dir)
 	owner, err := store.Connect(t.Context(), url)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
@@ -26,7 +27,8 @@ func completions(t *testing.T, args ...string) []string {
 	return strings.Fields(out)
 }
 
-func TestPrintedNames_AreAcceptedAndCompleted_Integration(t *testing.T) {
+func TestPrintedNames_AreAcceptedAndCompleted(t *testing.T) {
+	needs.Time(t)
 	dir := place(t)
 	out, stop := start(t, "standalone", "--data-dir", dir, "--grpc-public-listener", "127.0.0.1:0",
 		"--grpc-private-listener", "", "--poet-listener", porttest.Reserve(t), "--metrics-listener", "127.0.0.1:0")

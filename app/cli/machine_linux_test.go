@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/internal/testutil/confinetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
@@ -44,7 +45,8 @@ func TestWorker_RefusesTheRandomXOfAnotherCoin(t *testing.T) {
 	})
 }
 
-func TestStandalone_ProvesWithoutExecutableMemory_Integration(t *testing.T) {
+func TestStandalone_ProvesWithoutExecutableMemory(t *testing.T) {
+	needs.Time(t)
 	confinetest.Run(t, nil, func() {
 		confinetest.DenyWriteExecute(t)
 		out, stop := start(t, "standalone", "-d", place(t), "--layer-duration=5m", "--phase-shift=40m",

@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -61,7 +62,8 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 	}
 }
 
-func TestNetworkCreate_AsksUntilTheRepliesWork_Integration(t *testing.T) {
+func TestNetworkCreate_AsksUntilTheRepliesWork(t *testing.T) {
+	needs.Time(t)
 	var out bytes.Buffer
 	dir := filepath.Join(t.TempDir(), "net")
 	args := []string{"network", "create", "--out", dir, "--host", "10.0.0.1"}

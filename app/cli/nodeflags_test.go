@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
@@ -96,7 +97,8 @@ func awaitInitialProof(t *testing.T, out *output) {
 	require.Eventually(t, proven, 3*time.Minute, 100*time.Millisecond, "%s", withLog{out})
 }
 
-func TestGoSpacemesh_PresetStandaloneIsAWholeNetwork_Integration(t *testing.T) {
+func TestGoSpacemesh_PresetStandaloneIsAWholeNetwork(t *testing.T) {
+	needs.Time(t)
 	out, stop := start(t, "--preset=standalone", "--genesis-time", time.Now().Format(time.RFC3339),
 		"--data-folder", place(t), "--layer-duration=5m", "--phase-shift=40m",
 		"--grpc-public-listener=127.0.0.1:0", "--grpc-private-listener=", "--metrics-listener=",

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -101,7 +102,8 @@ func TestPostVerify_FindsAWrongNonce(t *testing.T) {
 	require.Equal(t, exitOK, code, stderr)
 }
 
-func TestPost_ForeignFilesChangeNoLabels_Integration(t *testing.T) {
+func TestPost_ForeignFilesChangeNoLabels(t *testing.T) {
+	needs.Time(t)
 	other := fourFiles(t)
 	for _, c := range []struct{ file, command, expected string }{
 		{post.MetadataFile, "repair", "no label in"},

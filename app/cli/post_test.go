@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/provider"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -25,7 +26,8 @@ func postRun(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	return code, out.String(), err.String()
 }
 
-func TestPost_WholeCycle_Integration(t *testing.T) {
+func TestPost_WholeCycle(t *testing.T) {
+	needs.Time(t)
 	dir := filepath.Join(t.TempDir(), "data")
 	small := []string{"--dir", dir, "--preset", "fastnet"}
 	with := func(command string, more ...string) []string {
@@ -149,7 +151,8 @@ func TestPost_ReportsUsageErrors(t *testing.T) {
 	require.Contains(t, stdout, "--challenge")
 }
 
-func TestPostInit_OnDevice_WithTools(t *testing.T) {
+func TestPostInit_OnDevice(t *testing.T) {
+	needs.OpenCL(t)
 	id, commitment := strings.Repeat("11", 32), strings.Repeat("ab", 32)
 	var labels [][]byte
 	for _, provider := range []string{"0", "4294967295"} {
@@ -170,7 +173,8 @@ func TestPostInit_OnDevice_WithTools(t *testing.T) {
 	require.Contains(t, stderr, "unknown PoST provider 99")
 }
 
-func TestPostProviders_ListAndBench_WithTools(t *testing.T) {
+func TestPostProviders_ListAndBench(t *testing.T) {
+	needs.OpenCL(t)
 	code, stdout, stderr := postRun(t, "providers")
 	require.Equal(t, exitOK, code, stderr)
 	require.Contains(t, stdout, "4294967295  [CPU] smeshery")
@@ -178,7 +182,7 @@ func TestPostProviders_ListAndBench_WithTools(t *testing.T) {
 	require.Equal(t, exitOK, code, stderr)
 	var all []provider.Provider
 	require.NoError(t, json.Unmarshal([]byte(stdout), &all))
-	require.Greater(t, len(all), 1, "make setup installs an OpenCL device")
+	require.Greater(t, len(all), 1, "PoCL is a device")
 	require.Positive(t, all[0].Memory)
 
 	code, stdout, stderr = postRun(t, "bench", "--scrypt-n", "2", "--duration", "1ms", "--json")

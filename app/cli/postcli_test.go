@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -48,7 +49,8 @@ func TestPostcli_PrintsTheNumberOfFiles(t *testing.T) {
 	require.Contains(t, stderr, "--dir and --address are required")
 }
 
-func TestPostcli_RunsShareADirectory_Integration(t *testing.T) {
+func TestPostcli_RunsShareADirectory(t *testing.T) {
+	needs.Time(t)
 	whole, parts := t.TempDir(), filepath.Join(t.TempDir(), "new")
 	code, _, stderr := runLine(t, "postcli -datadir %s %s -toFile -1", whole, eightFiles)
 	require.Equal(t, exitOK, code, stderr)
@@ -65,7 +67,8 @@ func TestPostcli_RunsShareADirectory_Integration(t *testing.T) {
 	require.Equal(t, exitOK, code, stdout, stderr)
 }
 
-func TestPost_AsksBeforeLabelsAreLost_Integration(t *testing.T) {
+func TestPost_AsksBeforeLabelsAreLost(t *testing.T) {
+	needs.Time(t)
 	for command, statement := range map[string]string{
 		"smeshery post init --preset fastnet --num-units 2": "4.0 KiB of labels (in 4 files, postdata_4.bin to",
 		"smeshery post repair --preset fastnet":             "postdata_1.bin: 1 of 1 checked labels are wrong",
@@ -88,7 +91,8 @@ func TestPost_AsksBeforeLabelsAreLost_Integration(t *testing.T) {
 	}
 }
 
-func TestPostInit_AsksBeforeDataThatTheNetworkRejects_Integration(t *testing.T) {
+func TestPostInit_AsksBeforeDataThatTheNetworkRejects(t *testing.T) {
+	needs.Time(t)
 	for _, flag := range []string{"-numUnits 5", "-labelsPerUnit 64", "-scryptN 4"} {
 		dir := filepath.Join(t.TempDir(), "new")
 		_, _, stderr := runLine(t, "postcli -datadir %s %s %s", dir, eightFiles, flag)

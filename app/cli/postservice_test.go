@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/postcmd"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // smallData initializes data with the names of postcli's flags.
@@ -36,7 +37,8 @@ func TestPost_PrintsJSON(t *testing.T) {
 }
 
 // The flags are those with which go-spacemesh starts it (spec 02 §14.1).
-func TestPostService_EndsWithWatchedProcess_Integration(t *testing.T) {
+func TestPostService_EndsWithWatchedProcess(t *testing.T) {
+	needs.Time(t)
 	zombie := exec.CommandContext(t.Context(), "true")
 	require.NoError(t, zombie.Start())
 	defer func() { require.NoError(t, zombie.Wait()) }()

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -53,7 +54,8 @@ func printed(t *testing.T, text string) (commands [][]string) {
 	return commands
 }
 
-func TestRun_PrintsTheCommandsThatImportARealNode_Integration(t *testing.T) {
+func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	old, command := place(t)+"'s old", commandsOf(t)
 	historytest.RealNode(t, realCases, old)
@@ -86,7 +88,8 @@ func TestRun_PrintsTheCommandsThatImportARealNode_Integration(t *testing.T) {
 	require.Regexp(t, `preserved ATXs validated.* accepted=31 total=31`, logged(t, old+"-smeshery/smeshery.log"))
 }
 
-func TestRun_RefusesKeysOfGoSpacemesh_Integration(t *testing.T) {
+func TestRun_RefusesKeysOfGoSpacemesh(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	params := network.Testnet()
 	old, _, _ := formerNode(t, &params, keyfile.LocalName)

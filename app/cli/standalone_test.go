@@ -11,10 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
-func TestStandalone_StartsAndResumes_Integration(t *testing.T) {
+func TestStandalone_StartsAndResumes(t *testing.T) {
+	needs.Time(t)
 	dir := place(t)
 	ports := []string{
 		"--layer-duration", "5m", "--phase-shift", "40m", // no deadline that a busy machine would miss

@@ -8,6 +8,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 func TestStatus_ShowsTheCauseWithItsAdviceCostAndConsequences(t *testing.T) {
@@ -69,7 +70,8 @@ func TestStatus_NodeWithoutIdentitiesDoesNotSmesh(t *testing.T) {
 	}
 }
 
-func TestWatch_ShowsChangesAndOutlastsARestart_Integration(t *testing.T) {
+func TestWatch_ShowsChangesAndOutlastsARestart(t *testing.T) {
+	needs.Time(t)
 	node := serveFixed(t, &pb.Status{Notices: []*pb.Problem{{Summary: "The node syncs"}}})
 	out, stop := start(t, append(node.flags, "status", "--watch")...)
 	await(t, out, "The node syncs")

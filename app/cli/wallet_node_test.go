@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -47,7 +48,8 @@ func fakeAPI(t *testing.T, template string, submit func(wire.TransactionID) erro
 	return l.Addr().String()
 }
 
-func TestWallet_NamesATransactionThatMayStillBeExecuted_Integration(t *testing.T) {
+func TestWallet_NamesATransactionThatMayStillBeExecuted(t *testing.T) {
+	needs.Time(t)
 	file := t.TempDir() + "/wallet.json"
 	command := commandsOf(t, "--file", file)
 	command(exitOK, "wallet", "create", "--password-file", os.DevNull)
@@ -74,7 +76,8 @@ func TestWallet_NamesATransactionThatMayStillBeExecuted_Integration(t *testing.T
 		command(exitError, "wallet", "spawn", "--api", api))
 }
 
-func TestWalletSend_ShowsItsCostAndAsksAboutAnUnusualFee_Integration(t *testing.T) {
+func TestWalletSend_ShowsItsCostAndAsksAboutAnUnusualFee(t *testing.T) {
+	needs.Time(t)
 	file := t.TempDir() + "/wallet.json"
 	command := commandsOf(t, "--file", file)
 	command(exitOK, "wallet", "create", "--password-file", os.DevNull)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 func resolve(t *testing.T, file string, args ...string) *Config {
@@ -320,7 +321,8 @@ func TestChanges_ListsWhatDiffersFromThePreset(t *testing.T) {
 }
 
 // No value of any type makes a setting panic.
-func TestResolve_ValuesOfWrongTypes_Integration(t *testing.T) {
+func TestResolve_ValuesOfWrongTypes(t *testing.T) {
+	needs.Time(t)
 	seen := make(map[reflect.Type]bool)
 	for _, s := range new(Settings).leaves() {
 		values := []string{`-7.5`, `""`}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -88,7 +89,8 @@ var options = regexp.MustCompile(`options \[[a-z ]*\]`)
 
 func message(text string) string { return options.ReplaceAllString(text, "options") }
 
-func TestResolve_MatchesVectors_Integration(t *testing.T) {
+func TestResolve_MatchesVectors(t *testing.T) {
+	needs.Time(t)
 	type vector struct {
 		File    json.RawMessage
 		Raw     *string `json:"file_raw"`

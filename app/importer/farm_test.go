@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -187,7 +188,8 @@ func (f *farm) drain() (place string) {
 
 // The real node was killed in layer 126, registered with its PoET. Its identity publishes in each following epoch,
 // while it moves in, grows, leaves a disk, loses the next one, and shrinks.
-func TestFarm_LosesNoEpoch_Integration(t *testing.T) {
+func TestFarm_LosesNoEpoch(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	const cases = "../../testdata/go-spacemesh"
 	cfg, _, err := config.Resolve(config.Input{Path: cases + "/config.json"})

@@ -9,10 +9,12 @@ import (
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/oldproofs"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestRead_DirectoryOfARealNode_Integration(t *testing.T) {
+func TestRead_DirectoryOfARealNode(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	const cases = "../../testdata/go-spacemesh"
 	cfg, _, err := config.Resolve(config.Input{Path: cases + "/config.json"})

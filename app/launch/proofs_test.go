@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/oldproofs"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -28,7 +29,8 @@ func (r *remembered) Hash(input []byte) ([32]byte, error) {
 	return hash, err
 }
 
-func TestRestart_RefusesEachChangedPostParameter_Integration(t *testing.T) {
+func TestRestart_RefusesEachChangedPostParameter(t *testing.T) {
+	needs.Time(t)
 	o, _ := stopped(t, "--config", cases+"/config.json")
 	n, _ := create(t, o)
 	o.TrustPost = true
@@ -52,7 +54,8 @@ func TestRestart_RefusesEachChangedPostParameter_Integration(t *testing.T) {
 	}
 }
 
-func TestRestart_PrunedDatabaseNeedsTrust_Integration(t *testing.T) {
+func TestRestart_PrunedDatabaseNeedsTrust(t *testing.T) {
+	needs.Time(t)
 	o, _ := stopped(t, "--config", cases+"/config.json")
 	db, err := sql.Open("sqlite", o.Checkpoint)
 	require.NoError(t, err)

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/oldproofs"
 	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -36,7 +37,8 @@ func stopped(t *testing.T, args ...string) (o Options, dir string) {
 	return o, dir
 }
 
-func TestRestart_FromTheDatabaseOfARealNode_Integration(t *testing.T) {
+func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
+	needs.Time(t)
 	o, dir := stopped(t, "--config", cases+"/config.json")
 	n, member := create(t, o)
 	require.NoError(t, node.CheckDir(dir, n.Params.Genesis), "members keep their data directories")

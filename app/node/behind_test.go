@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -95,7 +96,8 @@ func (h *replayedNode) roots() []state.Applied {
 }
 
 // If state lost layers, consensus has them executed again, with the same state roots.
-func TestState_CatchesUpWithConsensus_Integration(t *testing.T) {
+func TestState_CatchesUpWithConsensus(t *testing.T) {
+	needs.Time(t)
 	const reached = 40
 	params := network.Fastnet()
 	for _, left := range []wire.LayerID{reached - 1, reached - 20, params.EffectiveGenesis()} {
@@ -125,7 +127,8 @@ func TestState_CatchesUpWithConsensus_Integration(t *testing.T) {
 }
 
 // Layers before the tortoise's window are executed again as their rows say.
-func TestState_CatchesUpFromBeforeTortoiseWindow_Integration(t *testing.T) {
+func TestState_CatchesUpFromBeforeTortoiseWindow(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	h := newReplayedNode(t)
 	h.window = 12

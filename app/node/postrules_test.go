@@ -11,11 +11,13 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/state"
 )
 
-func TestRecover_RefusesOtherPostParameters_Integration(t *testing.T) {
+func TestRecover_RefusesOtherPostParameters(t *testing.T) {
+	needs.Time(t)
 	c := Config{Network: network.Fastnet()}
 	db, log := storetest.Open(t, storetest.URL(t, Schemas()...), "state"), slog.New(slog.DiscardHandler)
 	require.NoError(t, store.RetryTx(t.Context(), db, func(tx pgx.Tx) error {

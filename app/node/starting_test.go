@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -33,7 +34,8 @@ func (w watchedLog) Write(line []byte) (int, error) {
 }
 
 // A server in a smart shutdown replies to new clients with 57P03, like one that starts, until its last client leaves.
-func TestStart_WaitsWhilePostgresCannotConnectNow_Integration(t *testing.T) {
+func TestStart_WaitsWhilePostgresCannotConnectNow(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	dir := t.TempDir()
 	server := storetest.Server(t, dir, map[string]string{"fsync": "off"})

@@ -29,11 +29,13 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestImport_RealNode_Integration(t *testing.T) {
+func TestImport_RealNode(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	before := w.structure()
@@ -134,7 +136,8 @@ func TestImport_RejectsDamagedExport(t *testing.T) {
 	require.Equal(t, before, w.structure())
 }
 
-func TestImport_RejectsBeforeAnyChange_Integration(t *testing.T) {
+func TestImport_RejectsBeforeAnyChange(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	before := w.structure()
@@ -178,7 +181,8 @@ func TestImport_RejectsBeforeAnyChange_Integration(t *testing.T) {
 }
 
 // The other node was stopped while it applied a layer, or had not yet rewritten the hashes of unverified layers.
-func TestImport_LeavesOutUnfinishedLayers_Integration(t *testing.T) {
+func TestImport_LeavesOutUnfinishedLayers(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	report := w.mustImport(w.changed(`UPDATE blocks SET validity = NULL WHERE layer > 19;
@@ -194,7 +198,8 @@ func TestImport_LeavesOutUnfinishedLayers_Integration(t *testing.T) {
 }
 
 // A node that has just synced or healed has applied what the ballots decide, while its newest hashes still follow hare.
-func TestImport_LeavesOutLayersInWhichHareWasOutvoted_Integration(t *testing.T) {
+func TestImport_LeavesOutLayersInWhichHareWasOutvoted(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	const layer = 124
 	rehash := func(previous *wire.Hash32, abstain bool) string {
@@ -239,7 +244,8 @@ func (w *world) interrupt(path string, stop func(step string, done int64) bool) 
 	return s.load(ctx, w.open(path))
 }
 
-func TestLoad_Resumes_Integration(t *testing.T) {
+func TestLoad_Resumes(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	before := w.structure()
@@ -296,7 +302,8 @@ func (w *world) addLocalRows() []string {
 	return w.localRows()
 }
 
-func TestLoad_Unfinished_Integration(t *testing.T) {
+func TestLoad_Unfinished(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	before, local := w.structure(), w.addLocalRows()
@@ -324,7 +331,8 @@ func TestLoad_Unfinished_Integration(t *testing.T) {
 	require.Equal(t, local, w.localRows())
 }
 
-func TestLoad_RefusesRunningNode_Integration(t *testing.T) {
+func TestLoad_RefusesRunningNode(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	reader, err := store.Open(t.Context(), store.Config{URL: storetest.Services(t, w.o.Database), ReadOnly: true})
@@ -335,7 +343,8 @@ func TestLoad_RefusesRunningNode_Integration(t *testing.T) {
 	require.NoError(t, bulk.CheckComplete(t.Context(), w.admin))
 }
 
-func TestExport_HasNothingLocal_Integration(t *testing.T) {
+func TestExport_HasNothingLocal(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	w.mustImport(w.file)
@@ -357,7 +366,8 @@ func TestExport_HasNothingLocal_Integration(t *testing.T) {
 		state.transactions`), slices.Compact(tables))
 }
 
-func TestImport_ResumesCompressedDownload_Integration(t *testing.T) {
+func TestImport_ResumesCompressedDownload(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	other := newWorld(t)
 	other.mustImport(other.file)
@@ -406,7 +416,8 @@ func TestImport_ResumesCompressedDownload_Integration(t *testing.T) {
 	require.Empty(t, left)
 }
 
-func TestImport_RequestsAgainAfterErrorPage_Integration(t *testing.T) {
+func TestImport_RequestsAgainAfterErrorPage(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	answers := make(chan []byte, 2)
@@ -465,7 +476,8 @@ func TestImport_ChecksDiskSpace(t *testing.T) {
 	require.ErrorIs(t, err, ErrSpace)
 }
 
-func TestImport_ForgedBalancesChangeTheChecksum_Integration(t *testing.T) {
+func TestImport_ForgedBalancesChangeTheChecksum(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	published := w.changed("SELECT 1")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/history/historytest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -62,7 +63,8 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 }
 
 // The old network's configuration names services that are gone, and has settings of a single node.
-func TestPlan_FromACheckpoint_Integration(t *testing.T) {
+func TestPlan_FromACheckpoint(t *testing.T) {
+	needs.Time(t)
 	const cases = "../../testdata/go-spacemesh"
 	old := t.TempDir()
 	historytest.RealNode(t, cases, old)

@@ -9,12 +9,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -24,24 +26,29 @@ import (
 var libraries string
 
 func TestMain(m *testing.M) {
-	os.Exit(func() int {
-		if _, err := exec.LookPath("cc"); err == nil {
-			if libraries, err = os.MkdirTemp("", "libpost"); err != nil {
-				panic(err)
-			}
-			defer os.RemoveAll(libraries)
-			if out, err := exec.Command("../../scripts/libpost", libraries).CombinedOutput(); err != nil {
-				panic(fmt.Sprintf("%v: %s", err, out))
-			}
-		}
-		return m.Run()
-	}())
+	m.Run()
+	_ = os.RemoveAll(libraries)
+}
+
+// build fills libraries, and returns the output of the compiler.
+var build = sync.OnceValues(func() (out []byte, err error) {
+	libraries, err = os.MkdirTemp("", "libpost")
+	if err != nil {
+		return nil, err
+	}
+	return exec.Command("../../scripts/libpost", libraries).CombinedOutput()
+})
+
+func requireLibraries(t *testing.T) {
+	t.Helper()
+	needs.Time(t)
+	out, err := build()
+	require.NoError(t, err, "%s", out)
 }
 
 // compile returns a program of testdata that is linked with library.
 func compile(t *testing.T, source string, library ...string) string {
 	t.Helper()
-	require.NotEmpty(t, libraries, "a C compiler (cc) is missing; make setup installs one")
 	program := filepath.Join(t.TempDir(), "program")
 	args := []string{
 		"-std=c11", "-D_DEFAULT_SOURCE", "-Wall", "-Wextra", "-Werror", "-I", libraries, "-o",
@@ -57,6 +64,7 @@ func shared() []string {
 }
 
 func TestLibpost_Functions(t *testing.T) {
+	requireLibraries(t)
 	for name, library := range map[string][]string{
 		"shared": shared(), "static": {filepath.Join(libraries, "libpost.a"), "-lpthread", "-ldl", "-lm"},
 	} {
@@ -111,6 +119,7 @@ type proofCheck struct {
 }
 
 func TestLibpost_ProofVectors(t *testing.T) {
+	requireLibraries(t)
 	command := exec.CommandContext(t.Context(), compile(t, "verify.c", shared()...))
 	calls, err := command.StdinPipe()
 	require.NoError(t, err)

@@ -10,10 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // An external database replaces the private one, and belongs to one network, too.
 func TestReplay_ExternalDatabase(t *testing.T) {
+	needs.Time(t)
 	all := recordings(t)
 	url := storetest.URL(t)
 	out, err := exec.Command("smeshery", "node", "migrate", "--database", url).CombinedOutput()
@@ -35,6 +37,7 @@ var waitingLine = regexp.MustCompile(`waiting since \d+s: [a-z]+ .*: (internal|u
 
 // If an external database becomes unavailable, the replay reports that, waits, and resumes.
 func TestReplay_ExternalDatabaseUnavailable(t *testing.T) {
+	needs.Time(t)
 	dir, data := recordings(t)[0], t.TempDir()
 	server := storetest.Server(t, data, nil)
 	admin := server.URL(server.Database())

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 type gpuWorker struct {
@@ -23,7 +25,7 @@ type gpuWorker struct {
 
 var addressField = regexp.MustCompile(`address=(\S+)`)
 
-// startGPUWorker starts a GPU worker on the OpenCL device that make setup installs.
+// startGPUWorker starts a GPU worker on the OpenCL device of PoCL.
 func startGPUWorker(t *testing.T, certs string) gpuWorker {
 	w := gpuWorker{Cmd: exec.Command("smeshery", "run", "gpu-worker", "--certs", certs,
 		"--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0")}
@@ -83,6 +85,7 @@ func (w gpuWorker) killedInARange(t *testing.T) (address string, killed <-chan s
 }
 
 func TestGPUWorker_InitializesLikeALocalRun(t *testing.T) {
+	needs.OpenCL(t)
 	dir := t.TempDir()
 	certs := filepath.Join(dir, "certs")
 	require.NoError(t, exec.Command("smeshery", "config", "generate", "gpu-certs", certs).Run())

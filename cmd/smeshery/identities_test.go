@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/replay"
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -85,6 +86,7 @@ func named(report *replay.Report) (out []string) {
 }
 
 func TestReplay_ComparesMarriagesAndMaliciousIdentities(t *testing.T) {
+	needs.Time(t)
 	f := newFamily(t)
 	data := filepath.Join(t.TempDir(), "data")
 	report, code := run(t, "--data-dir", data, f.dir)

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/replay"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
@@ -29,6 +30,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestScripts(t *testing.T) {
+	needs.Time(t)
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(env *testscript.Env) error {
@@ -128,6 +130,7 @@ func tally(t *testing.T, report *replay.Report, k history.Kind) *replay.Tally {
 }
 
 func TestReplay_Recordings(t *testing.T) {
+	needs.Time(t)
 	for _, dir := range recordings(t) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			report, code := run(t, dir)
@@ -145,6 +148,7 @@ func TestReplay_Recordings(t *testing.T) {
 }
 
 func TestReplay_StateSQL(t *testing.T) {
+	needs.Time(t)
 	dir := recordings(t)[len(recordings(t))-1]
 	src, err := historyfile.Open(t.Context(), dir, nil)
 	require.NoError(t, err)
@@ -156,6 +160,7 @@ func TestReplay_StateSQL(t *testing.T) {
 }
 
 func TestReplay_Snapshot(t *testing.T) {
+	needs.Time(t)
 	dir := recordings(t)[len(recordings(t))-1]
 	src, err := historyfile.Open(t.Context(), dir, nil)
 	require.NoError(t, err)
@@ -168,6 +173,7 @@ func TestReplay_Snapshot(t *testing.T) {
 
 // Every field of the source is compared: each change is found, by name.
 func TestReplay_ComparesEveryField(t *testing.T) {
+	needs.Time(t)
 	dir := historytest.Copy(t, recordings(t)[len(recordings(t))-1])
 	changes := []struct{ kind, field, old, new string }{
 		{"atxs", "weight", `"weight":`, `"weight":1`},

@@ -9,11 +9,13 @@ import (
 
 	"github.com/smeshery/smeshery/app/gospacemesh"
 	"github.com/smeshery/smeshery/app/history/historytest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // A node starts from the snapshot of a real one, receives the layers after it, and has the results of the real node
 // for all layers.
 func TestSnapshot_NodeContinues(t *testing.T) {
+	needs.Time(t)
 	const cases = "../../testdata/go-spacemesh"
 	config, whole, earlier := filepath.Join(cases, "config.json"), t.TempDir(), t.TempDir()
 	historytest.RealNode(t, cases, whole)

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/history/historytest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // nodeDirectory creates the data directory of the node that made a recording: its state.sql,
@@ -46,6 +47,7 @@ func nodeDirectory(t *testing.T, recording string) (database string) {
 // in the middle of a layer: with its ballots, but before it is processed. None of that is a
 // difference.
 func TestReplay_DirectoryOfRestartedNode(t *testing.T) {
+	needs.Time(t)
 	dir := recordings(t)[0]
 	path := nodeDirectory(t, dir)
 	const last = 49 // the layer before the last
@@ -73,6 +75,7 @@ func TestReplay_DirectoryOfRestartedNode(t *testing.T) {
 // An object that a service rejects, and those that depend on it, are reported once, with the
 // reason, and the replay ends.
 func TestReplay_ReportsRejectedObjectsOnce(t *testing.T) {
+	needs.Time(t)
 	path := nodeDirectory(t, recordings(t)[len(recordings(t))-1])
 	// The first ballots of an epoch carry what later ones refer to.
 	historytest.Exec(t, path, `UPDATE ballots SET ballot = substr(ballot, 1, length(ballot) - 1) || x'ff'

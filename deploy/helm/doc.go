@@ -1,3 +1,3 @@
 // Package helm has the tests of the charts that need no cluster. They require helm and
-// bin/smeshery, and so the build tag "helm": run them with `make chart-test`.
+// bin/smeshery, and so the build tag "helm": run them with `make e2e SUITE=chart`.
 package helm

@@ -1,4 +1,4 @@
-# The scenarios import and checkpoint of `make kind-test`, for the script test.
+# The scenarios import and checkpoint, for the script test.
 
 # Prints the owner, the mode, the inode and the times of the old data.
 old_files() { docker exec $control_plane find /var/old/post -printf '%p %U:%G %m %i %T@ %C@\n' | sort; }

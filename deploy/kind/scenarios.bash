@@ -1,4 +1,4 @@
-# The scenarios of `make kind-test`, for the script test.
+# The scenarios, for the script test.
 
 # The API server accepts the chart with each file of values. Pod Security refuses only pods, and warns about their templates.
 scenario_values() {

@@ -1,4 +1,4 @@
-# The scenarios of `make kind-soak`, for the script test.
+# The scenarios that take machines and servers away, for the script test.
 
 # The identity farm-0, for SQL.
 farm="(SELECT node_id FROM activation.identity_options WHERE key_file = 'farm-0.k8s.key') AS farm"

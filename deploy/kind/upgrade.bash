@@ -115,7 +115,7 @@ scenario_upgrade() {
 	new=$(bin/smeshery version | awk 'NR == 1 { print $2 }')
 	applied=$(migrations)
 	id=$(kubectl get identity farm-0 -o 'jsonpath={.status.id}')
-	[[ $old != "$tag" ]] || fail "node-0 does not run the last release; use make kind-test, which installs it"
+	[[ $old != "$tag" ]] || fail "node-0 does not run the last release; use make e2e SUITE=kind-upgrade, which installs it"
 	[[ $version != 0.0.0 ]] || say "nothing is released yet, so HEAD stands in for the last release"
 
 	if [[ $(scripts/last-release upgrade) == breaking ]]; then breaking_upgrade; else rolling_upgrade; fi

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/deploy/monitoring/monitoringtest"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 const patience, tick = 30 * time.Second, 20 * time.Millisecond
@@ -176,7 +177,8 @@ func eachPair(t *testing.T, do func(node string, cause, consequence *problems.Pr
 	require.NotZero(t, pairs)
 }
 
-func TestAlertmanager_ACauseInhibitsItsConsequences_WithTools(t *testing.T) {
+func TestAlertmanager_ACauseInhibitsItsConsequences(t *testing.T) {
+	needs.Programs(t, "prometheus-alertmanager")
 	e := newExpectations()
 	eachPair(t, func(node string, cause, consequence *problems.Problem) {
 		e.add(node, alertOf("NodeProblem", node, cause), false)
@@ -195,7 +197,8 @@ func TestAlertmanager_ACauseInhibitsItsConsequences_WithTools(t *testing.T) {
 	e.check(t)
 }
 
-func TestAlertmanager_ACauseInhibitsNothingElse_WithTools(t *testing.T) {
+func TestAlertmanager_ACauseInhibitsNothingElse(t *testing.T) {
+	needs.Programs(t, "prometheus-alertmanager")
 	e := newExpectations()
 	for _, cause := range problems.All() {
 		consequences := explainedBy(cause)
@@ -222,7 +225,8 @@ func TestAlertmanager_ACauseInhibitsNothingElse_WithTools(t *testing.T) {
 	e.check(t)
 }
 
-func TestAlertmanager_ExternalAlertsHaveTheirPlace_WithTools(t *testing.T) {
+func TestAlertmanager_ExternalAlertsHaveTheirPlace(t *testing.T) {
+	needs.Programs(t, "prometheus-alertmanager")
 	for name, consequences := range map[string][]string{
 		"NothingScraped":        {"NodeMissing", "NetworkServiceMissing", "OperatorMissing", "ProcessDown"},
 		"NodeMissing":           {"NetworkServiceMissing", "OperatorMissing", "ProcessDown"},
@@ -253,7 +257,8 @@ func TestAlertmanager_ExternalAlertsHaveTheirPlace_WithTools(t *testing.T) {
 	}
 }
 
-func TestAlertmanager_AConsequenceWaitsForItsCause_WithTools(t *testing.T) {
+func TestAlertmanager_AConsequenceWaitsForItsCause(t *testing.T) {
+	needs.Programs(t, "prometheus-alertmanager")
 	// A cause can be found and scraped this much later than its consequence.
 	const spread = time.Minute
 	early, causes := make(map[string]firing), make(map[string]firing)

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/deploy/monitoring/monitoringtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // Some panels, by their dashboards and titles.
@@ -147,7 +148,8 @@ func (w world) rows(t *testing.T, where, nodes string) (rows []string) {
 	return rows
 }
 
-func TestDashboards_ShowTheStateOfAFleet_WithTools(t *testing.T) {
+func TestDashboards_ShowTheStateOfAFleet(t *testing.T) {
+	needs.Programs(t, "prometheus", "promtool")
 	w := fleet(t)
 	for _, c := range []struct{ panel, nodes, shown string }{
 		{health, "healthy", "green All is well"},

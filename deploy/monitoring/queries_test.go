@@ -15,6 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/deploy/monitoring/monitoringtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 var (
@@ -57,7 +58,8 @@ func newWorlds(t *testing.T, queries []monitoringtest.Query) *worlds {
 	}
 }
 
-func TestQueries_ShowOnlyOurNodesAndHideNone_WithTools(t *testing.T) {
+func TestQueries_ShowOnlyOurNodesAndHideNone(t *testing.T) {
+	needs.Programs(t, "prometheus", "promtool")
 	queries := append(panelQueries(t), ruleQueries()...)
 	mistakes := plantedMistakes(t)
 	all := slices.Clone(queries)

@@ -13,15 +13,18 @@ import (
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/deploy/monitoring/monitoringtest"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
-func TestRules_PassPromtool_WithTools(t *testing.T) {
+func TestRules_PassPromtool(t *testing.T) {
+	needs.Programs(t, "promtool")
 	out, err := monitoringtest.Promtool(t.Context(), "check", "rules", "rules/smeshery.rules.yml")
 	require.NoError(t, err, out)
 	require.Contains(t, out, "SUCCESS")
 }
 
-func TestRules_PassTheirTests_WithTools(t *testing.T) {
+func TestRules_PassTheirTests(t *testing.T) {
+	needs.Programs(t, "promtool")
 	cases, err := filepath.Glob("rules/*.test.yml")
 	require.NoError(t, err)
 	require.NotEmpty(t, cases)
@@ -53,7 +56,8 @@ func TestRules_LinkToTheSite(t *testing.T) {
 
 type object = map[string]any
 
-func TestRules_DescribeEachProblem_WithTools(t *testing.T) {
+func TestRules_DescribeEachProblem(t *testing.T) {
+	needs.Programs(t, "promtool")
 	var checks []object
 	var input []object
 	for alert, metric := range map[string]string{

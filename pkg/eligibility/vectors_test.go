@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/eligibilitytest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/vrf"
@@ -31,7 +32,8 @@ func twoIdentities(weight, total uint64) (*eligibility.Oracle, wire.NodeID) {
 	return eligibility.NewOracle(p, records, anyProof), node
 }
 
-func TestCounts_Vectors_Integration(t *testing.T) {
+func TestCounts_Vectors(t *testing.T) {
+	needs.Time(t)
 	type countCase struct {
 		Weight      vectors.Uint64
 		TotalWeight vectors.Uint64 `json:"total_weight"`

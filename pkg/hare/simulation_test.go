@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -270,7 +271,8 @@ func seeds(n uint64) []uint64 {
 	return out
 }
 
-func TestSimulation_Agreement_Integration(t *testing.T) {
+func TestSimulation_Agreement(t *testing.T) {
+	needs.Time(t)
 	for name, s := range map[string]simulation{
 		"hare3 quiet":        {nodes: 5},
 		"hare4 quiet":        {nodes: 5, hare4: true},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -46,7 +47,8 @@ func finish(t testing.TB, work *poet.Work, stored []byte, count int) wire.PoetPr
 	return opening.Proof()
 }
 
-func TestProofs_Vectors_Integration(t *testing.T) {
+func TestProofs_Vectors(t *testing.T) {
+	needs.Time(t)
 	vectors.Run(t, "poet/posw_proofs", func(t *testing.T, c workCase) {
 		layers := []uint8{0, 1, 3, 6, 12}
 		if c.LeafCount > 3000 {

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -39,7 +40,8 @@ type constant struct {
 	Ranges          [][4]uint32
 }
 
-func TestUpstreamConstants_Vectors_Integration(t *testing.T) {
+func TestUpstreamConstants_Vectors(t *testing.T) {
+	needs.Time(t)
 	checks := map[string]func(*testing.T, *constant){
 		"scrypt": requireScrypt, "scrypt-negative": requireScrypt, "randomx": requireRandomX, "vrf": requireVRF,
 		"prover": requireProver, "ed25519_keypair": requireKeypair, "identity": requireIdentity,

@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -170,7 +171,8 @@ func (c *proofCheck) requireOutcome(t *testing.T, err error) {
 	}
 }
 
-func TestProofs_Vectors_Integration(t *testing.T) {
+func TestProofs_Vectors(t *testing.T) {
+	needs.Time(t)
 	h := &memo{hasher: pow(t), hashes: make(map[string][32]byte)}
 	vectors.Run(t, "post/proofs", func(t *testing.T, c proofCase) {
 		requireDerived(t, &c)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/zeebo/blake3"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -87,7 +88,8 @@ func TestVRFDifficulty_Vectors(t *testing.T) {
 	})
 }
 
-func TestVRFSearch_Vectors_Integration(t *testing.T) {
+func TestVRFSearch_Vectors(t *testing.T) {
+	needs.Time(t)
 	type search struct {
 		Commitment vectors.Hex
 		N          uint64 `json:"scrypt_n"`

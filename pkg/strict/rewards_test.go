@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -61,7 +62,8 @@ var (
 	}
 )
 
-func TestRewards_NoStrategyBeatsItsShare_Integration(t *testing.T) {
+func TestRewards_NoStrategyBeatsItsShare(t *testing.T) {
+	needs.Time(t)
 	for _, identities := range []int{1, 50} {
 		for _, s := range strategies {
 			t.Run(fmt.Sprintf("%d identities/%s", identities, s.name), func(t *testing.T) {

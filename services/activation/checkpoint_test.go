@@ -13,6 +13,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
@@ -24,7 +25,8 @@ import (
 // All but the last two epochs of recorded networks are restored from a checkpoint. A local identity
 // has the rest of its chain when the service is ready, validated again, and only those ATXs of
 // others that it builds on.
-func TestRestore_PreservesLocalATXs_Integration(t *testing.T) {
+func TestRestore_PreservesLocalATXs(t *testing.T) {
+	needs.Time(t)
 	for _, name := range vectors.Recordings(t) {
 		t.Run(name, func(t *testing.T) { restoreRecording(t, name) })
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -172,7 +173,8 @@ func withBrokenPow(t *testing.T) (*world, recordedATX) {
 	return w, a
 }
 
-func TestGossip_FailedVerificationIsNoResult_Integration(t *testing.T) {
+func TestGossip_FailedVerificationIsNoResult(t *testing.T) {
+	needs.Time(t)
 	w, a := withBrokenPow(t)
 	_, err := bus.Request(t.Context(), w.gossip, contract.GossipIn(contract.TopicATX),
 		contract.PeerMessage{Body: a.Blob})

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -97,7 +98,8 @@ func (o *owner) signs(layer wire.LayerID) (signed bool) {
 	return signed
 }
 
-func TestKeyImport_TicketIsValidOnce_Integration(t *testing.T) {
+func TestKeyImport_TicketIsValidOnce(t *testing.T) {
+	needs.Time(t)
 	dir := t.TempDir()
 	o := newOwner(t, dir, newDatabase(t))
 	first := o.transfer(nil, true)
@@ -121,7 +123,8 @@ func TestKeyImport_TicketIsValidOnce_Integration(t *testing.T) {
 }
 
 // Either record shows that the identity belongs here, or has left.
-func TestKeyImport_OneLostRecordNeedsNoConfirmation_Integration(t *testing.T) {
+func TestKeyImport_OneLostRecordNeedsNoConfirmation(t *testing.T) {
+	needs.Time(t)
 	o := newOwner(t, t.TempDir(), newDatabase(t))
 	require.True(t, o.imported(o.transfer(nil, true)))
 	require.True(t, o.signs(1))
@@ -190,7 +193,8 @@ func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 	require.ErrorContains(t, err, "the records are of")
 }
 
-func TestKeyImport_KeepsTheExportedSchedule_Integration(t *testing.T) {
+func TestKeyImport_KeepsTheExportedSchedule(t *testing.T) {
+	needs.Time(t)
 	from, to := newOwner(t, t.TempDir(), newDatabase(t)), newOwner(t, t.TempDir(), newDatabase(t))
 	request := func(o *owner, schedule string, h *contract.KeyTransfer) string {
 		reply, err := bus.Request(t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{

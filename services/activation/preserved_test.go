@@ -6,10 +6,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // After a checkpoint, no peer has the ATXs that local identities build on.
-func TestPreserved_InternalErrorDeletesNoATX_Integration(t *testing.T) {
+func TestPreserved_InternalErrorDeletesNoATX(t *testing.T) {
+	needs.Time(t)
 	w, a := withBrokenPow(t)
 	w.stop()
 	_, err := w.db.Exec(t.Context(), "INSERT INTO preserved (id, received, blob) VALUES ($1, $2, $3)",

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
@@ -78,7 +79,8 @@ func paramsOf(t testing.TB, recording string) network.Params {
 }
 
 // ATXs of recorded networks result in the same rows here, with all proofs verified.
-func TestATXs_MatchRecordings_Integration(t *testing.T) {
+func TestATXs_MatchRecordings(t *testing.T) {
+	needs.Time(t)
 	for _, name := range vectors.Recordings(t) {
 		t.Run(name, func(t *testing.T) { replay(t, name) })
 	}

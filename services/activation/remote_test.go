@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -218,7 +219,8 @@ func (f *farm) reach(step read.Step) {
 // Identities whose keys are not local.key wait for their post-services and use their data. Either
 // side may be restarted at any time, and the node requires a post-service only when there is
 // something to prove.
-func TestPostServices_RestartsOfBothSides_Integration(t *testing.T) {
+func TestPostServices_RestartsOfBothSides(t *testing.T) {
+	needs.Time(t)
 	n := network.Fastnet()
 	n.Genesis.Time = time.Unix(1_700_000_000, 0).UTC()
 	n.Poet.CycleGap += 10 * time.Second // to wait before publishing

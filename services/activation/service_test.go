@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -109,7 +110,8 @@ func TestATX_Gossiped(t *testing.T) {
 	})
 }
 
-func TestSkipPosts_LeavesValidityUnknown_Integration(t *testing.T) {
+func TestSkipPosts_LeavesValidityUnknown(t *testing.T) {
+	needs.Time(t)
 	name := vectors.Recordings(t)[0]
 	a, poets := first(t, name)
 	params := paramsOf(t, name)

@@ -9,11 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 )
 
-func TestReplicas_OneThatCannotWorkLeavesItsIdentities_Integration(t *testing.T) {
+func TestReplicas_OneThatCannotWorkLeavesItsIdentities(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	dir, _ := identities(t, 20)
 	keys, err := keyfile.Load(dir)

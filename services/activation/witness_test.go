@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -63,7 +64,8 @@ func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 
 // Another node signs an ATX with the key of an identity that has published here. The identity signs
 // nothing any more, so that it is not proven malicious by its next ballot.
-func TestWitness_ATXOfAnotherNodeHalts_Integration(t *testing.T) {
+func TestWitness_ATXOfAnotherNodeHalts(t *testing.T) {
+	needs.Time(t)
 	for _, version := range []uint8{atx.Version1, atx.Version2} {
 		t.Run(fmt.Sprintf("v%d", version), func(t *testing.T) {
 			n := network.Fastnet()

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
@@ -33,7 +34,8 @@ func (v *visitor) signIn(token string) string {
 	return cookie
 }
 
-func TestConsole_SignOutEndsTheSessionEverywhere_Integration(t *testing.T) {
+func TestConsole_SignOutEndsTheSessionEverywhere(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	first := replica(t, nil)
 	second := replica(t, first.gateway)
@@ -70,7 +72,8 @@ func TestConsole_SignOutEndsTheSessionEverywhere_Integration(t *testing.T) {
 	late.expect(200, "Sign out", "GET /", "Cookie", late.signIn(viewerToken))
 }
 
-func TestConsole_EndedSessionsAreBounded_Integration(t *testing.T) {
+func TestConsole_EndedSessionsAreBounded(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	v := replica(t, nil)
 	v.RunActivation()

@@ -25,6 +25,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -224,7 +225,8 @@ func TestConsole_BadInput(t *testing.T) {
 }
 
 // The compiler does not check templates. So this follows some links of each kind.
-func TestConsole_LinkedPagesRender_Integration(t *testing.T) {
+func TestConsole_LinkedPagesRender(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "local"})
 	var smesher []byte
@@ -265,7 +267,8 @@ func FuzzConsole_Addresses(f *testing.F) {
 	})
 }
 
-func TestConsole_SearchAndExport_Integration(t *testing.T) {
+func TestConsole_SearchAndExport(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "local"})
 	db := storetest.Open(t, v.URL, "state")

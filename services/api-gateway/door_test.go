@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
@@ -47,7 +48,8 @@ func (g *gateway) serveAudit(t testing.TB) {
 	require.NoError(t, err)
 }
 
-func TestAudit_OfChangesOverSpacemeshV1_Integration(t *testing.T) {
+func TestAudit_OfChangesOverSpacemeshV1(t *testing.T) {
+	needs.Time(t)
 	g := startWithRequests(t, func(d *apigateway.Deps) {
 		d.Levels, d.Stop = telemetry.LevelsOf(telemetry.NewLogger(io.Discard, telemetry.LogConfig{})), func() {}
 	})

@@ -15,11 +15,13 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
 // The gateway has no console and no client. No process of consensus runs.
-func TestProblems_AreExportedWithoutClients_Integration(t *testing.T) {
+func TestProblems_AreExportedWithoutClients(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	registry := prometheus.NewPedanticRegistry()
 	var passed atomic.Int64

@@ -20,6 +20,7 @@ import (
 	reflectionpb "google.golang.org/grpc/reflection/grpc_reflection_v1"
 	"google.golang.org/grpc/status"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 	"github.com/smeshery/smeshery/services/api-gateway/gatewaytest"
@@ -113,7 +114,8 @@ func TestJSON_V2betaOverGET(t *testing.T) {
 	require.Equal(t, http.StatusNotImplemented, code, body)
 }
 
-func TestJSON_CORS_Integration(t *testing.T) {
+func TestJSON_CORS(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	for _, c := range []struct {
 		allowed  []string

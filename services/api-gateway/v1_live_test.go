@@ -21,6 +21,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -137,8 +138,9 @@ func TestStreams_SendExecutedLayers(t *testing.T) {
 	require.Equal(t, uint64(7), receive(t, status).GetStatus().GetConnectedPeers())
 }
 
-// TestStreams_SlowClientsOverflow_Integration expects that the hub never waits for a slow client.
-func TestStreams_SlowClientsOverflow_Integration(t *testing.T) {
+// TestStreams_SlowClientsOverflow expects that the hub never waits for a slow client.
+func TestStreams_SlowClientsOverflow(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		open     func(g *gateway, ctx context.Context) (func() error, error)

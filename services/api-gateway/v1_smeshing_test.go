@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/wire"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -173,9 +174,10 @@ func TestStartSmeshing_WithoutLocalKey(t *testing.T) {
 	require.Equal(t, codes.FailedPrecondition, status.Code(err))
 }
 
-// TestSmesherService_RequestsActivation_Integration simulates an activation service with one
+// TestSmesherService_RequestsActivation simulates an activation service with one
 // identity.
-func TestSmesherService_RequestsActivation_Integration(t *testing.T) {
+func TestSmesherService_RequestsActivation(t *testing.T) {
+	needs.Time(t)
 	g := startWithRequests(t)
 	node := wire.NodeID{1, 2, 3}
 	requested := g.activation(t, node)

@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -210,7 +211,8 @@ func (s *script) steps(t testing.TB) (out []step) {
 	return out
 }
 
-func TestEventsStream_Vectors_Integration(top *testing.T) {
+func TestEventsStream_Vectors(top *testing.T) {
+	needs.Time(top)
 	vectors.Run(top, "api/events", func(t *testing.T, s script) {
 		g := start(t)
 		activation := g.Connect(contract.ActivationService)

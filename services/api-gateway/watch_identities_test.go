@@ -9,9 +9,11 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
-func TestWatchIdentities_FollowsRows_Integration(t *testing.T) {
+func TestWatchIdentities_FollowsRows(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	g := start(t)
 	db := storetest.Open(t, g.URL, "activation")

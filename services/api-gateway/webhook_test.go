@@ -13,10 +13,12 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
-func TestWebhook_TestMessage_Integration(t *testing.T) {
+func TestWebhook_TestMessage(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	bodies := make(chan string, 16)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

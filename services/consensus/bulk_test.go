@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus"
@@ -53,7 +54,8 @@ func TestCopyBallotsTx_SizeOnDisk(t *testing.T) {
 }
 
 // After a bulk load, the first start counts the ballots as if they had been validated here.
-func TestCopyBallotsTx_CountsAtTheStart_Integration(t *testing.T) {
+func TestCopyBallotsTx_CountsAtTheStart(t *testing.T) {
+	needs.Time(t)
 	const reached = 40
 	w, r := follow(t, reached)
 	w.stopService()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/settest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -50,8 +51,6 @@ func requireSetIsStored(t *testing.T, size int) {
 func TestActiveSet_ByReference(t *testing.T) { requireSetIsStored(t, 50_000) }
 
 func TestActiveSet_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("large")
-	}
+	needs.Suite(t)
 	requireSetIsStored(t, wire.MaxActiveSet)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -133,7 +134,8 @@ func (n *liveNet) awaitBeacon(at time.Time) {
 
 // A network of one identity runs from the first layers with weight until after the end of
 // an epoch.
-func TestLive_FirstEpoch_Integration(t *testing.T) {
+func TestLive_FirstEpoch(t *testing.T) {
+	needs.Time(t)
 	n := newLiveNet(t, liveParams(), 1)
 	for target := wire.EpochID(2); target < 5; target++ {
 		n.activate(target)
@@ -202,7 +204,8 @@ func (n *liveNet) awaitLeader(p *process) {
 
 // A second process takes over from one that dies in the middle of a layer, and the first
 // returns as the standby of the second. Before the preround, that costs no layer.
-func TestLeader_StandbyTakesOver_Integration(t *testing.T) {
+func TestLeader_StandbyTakesOver(t *testing.T) {
+	needs.Time(t)
 	n := newLiveNet(t, liveParams(), 1)
 	for target := wire.EpochID(2); target < 5; target++ {
 		n.activate(target)
@@ -318,10 +321,11 @@ func TestRestart_InALayer(t *testing.T) {
 	n.end(p)
 }
 
-// TestRestart_AfterEveryLayer_Integration stops the process before there is any ballot, after each
+// TestRestart_AfterEveryLayer stops the process before there is any ballot, after each
 // layer from then on, and for some layers at the end. Layers have blocks all the same, and
 // none is reverted.
-func TestRestart_AfterEveryLayer_Integration(t *testing.T) {
+func TestRestart_AfterEveryLayer(t *testing.T) {
+	needs.Time(t)
 	n := newLiveNet(t, liveParams(), 1)
 	n.clock.Set(n.start(1))
 	p := n.run("a")
@@ -363,7 +367,8 @@ func TestRestart_AfterEveryLayer_Integration(t *testing.T) {
 
 // In the next layer a leader detects that another client reverted the state, and has all
 // layers applied again.
-func TestState_RevertedByAnotherClient_Integration(t *testing.T) {
+func TestState_RevertedByAnotherClient(t *testing.T) {
+	needs.Time(t)
 	n := newLiveNet(t, liveParams(), 1)
 	n.activate(2)
 	p := n.run("a")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -33,7 +34,8 @@ func (r *recorded) feedBetween(w *world, after, to wire.LayerID) {
 
 // An older backup of state lacks blocks, too, and the positions of its feed of blocks
 // start at the lower number.
-func TestState_OlderBackupFetchesLostBlocks_Integration(t *testing.T) {
+func TestState_OlderBackupFetchesLostBlocks(t *testing.T) {
+	needs.Time(t)
 	const backup, reached = 20, 40
 	w, r := follow(t, reached)
 	defer w.stopService()
@@ -60,7 +62,8 @@ func TestState_OlderBackupFetchesLostBlocks_Integration(t *testing.T) {
 
 // After a restore of an older backup of consensus, the blocks that the state applied
 // since stay until votes decide otherwise.
-func TestConsensus_OlderBackupRevertsNothing_Integration(t *testing.T) {
+func TestConsensus_OlderBackupRevertsNothing(t *testing.T) {
+	needs.Time(t)
 	const backup, reached = 20, 40
 	w, r := follow(t, reached)
 	w.stopService()

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -178,7 +179,8 @@ func (r *recorded) compare(w *world) {
 	}
 }
 
-func TestRecording_SameResults_Integration(t *testing.T) {
+func TestRecording_SameResults(t *testing.T) {
+	needs.Time(t)
 	for _, name := range vectors.Recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			r := readRecording(t, name)
@@ -200,7 +202,8 @@ func TestRecording_SameResults_Integration(t *testing.T) {
 
 // A service that is restarted after every layer has the same results: its state is in
 // rows.
-func TestRecording_RestartAfterEveryLayer_Integration(t *testing.T) {
+func TestRecording_RestartAfterEveryLayer(t *testing.T) {
+	needs.Time(t)
 	for _, name := range vectors.Recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			r := readRecording(t, name)

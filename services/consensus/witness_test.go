@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -16,7 +17,8 @@ import (
 )
 
 // The guard is shown a ballot that was stored before its key arrived, and what gossip brings, but no forgery.
-func TestWitness_ShowsMessagesOfLocalIdentities_Integration(t *testing.T) {
+func TestWitness_ShowsMessagesOfLocalIdentities(t *testing.T) {
+	needs.Time(t)
 	params := network.Fastnet()
 	n := newLiveNet(t, params, 0)
 	key, genesis := signing.NewKey([32]byte{1}), params.Genesis.ID()

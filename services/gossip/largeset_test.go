@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/settest"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/proposal/setstream"
@@ -72,8 +73,6 @@ func requireSetIsFetched(t *testing.T, size int) {
 func TestFetch_SetAboveMaxPayload(t *testing.T) { requireSetIsFetched(t, 50_000) }
 
 func TestFetch_Set_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("large")
-	}
+	needs.Suite(t)
 	requireSetIsFetched(t, wire.MaxActiveSet)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -70,8 +71,6 @@ func TestRound_OfSeveralPieces(t *testing.T) { requireRound(t, 2<<14, 3) }
 
 // The rows of 3 million members alone take longer than a test may.
 func TestRound_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("large")
-	}
+	needs.Suite(t)
 	requireRound(t, 1_200_000, 4)
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/post/postdata"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -18,8 +18,8 @@ import (
 
 // Write access to a data directory, or to the queue, must not give access to other files of the
 // node's user. Every task that uses files is run with each trap.
-func TestAttack_TasksReachNoOtherFiles_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestAttack_TasksReachNoOtherFiles(t *testing.T) {
+	needs.Root(t)
 	first := postdata.FileName(0)
 	link := func(name string) func(t *testing.T, dir, secret string) {
 		return func(t *testing.T, dir, secret string) {

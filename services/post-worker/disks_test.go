@@ -18,7 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -45,7 +45,8 @@ func tree(t *testing.T, root string) map[string]map[string]string {
 	return all
 }
 
-func TestDisks_DataIsFoundInAnyLayout_Integration(t *testing.T) {
+func TestDisks_DataIsFoundInAnyLayout(t *testing.T) {
+	needs.Time(t)
 	root, imported := t.TempDir(), t.TempDir()
 	dirs := []string{root, filepath.Join(root, "farm", "node 2", "post"), imported}
 	for i, dir := range dirs {
@@ -89,8 +90,8 @@ func TestDisks_MissingOneIsNotCreatedAndSparesOthers(t *testing.T) {
 	w.mustProve(t, 1, 2)
 }
 
-func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestDisks_NothingIsWrittenToThoseOfOthers(t *testing.T) {
+	needs.Root(t)
 	for name, protect := range map[string]func(*testing.T, *smalldisk.Disk, string){
 		"read-only": func(_ *testing.T, d *smalldisk.Disk, _ string) { d.ReadOnly(true) },
 		"full":      func(_ *testing.T, d *smalldisk.Disk, _ string) { d.Fill() },
@@ -123,7 +124,8 @@ func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
 	}
 }
 
-func TestDisks_RoomAllowsForUnfinishedData_AsRoot(t *testing.T) {
+func TestDisks_RoomAllowsForUnfinishedData(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 1)
 	dir := filepath.Join(disk.Dir, "post")
 	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
@@ -186,7 +188,8 @@ func TestYield_WaitsOnlyForProofsOfItsDisk(t *testing.T) {
 	})
 }
 
-func TestInitialize_PausesWhileItsDiskProves_Integration(t *testing.T) {
+func TestInitialize_PausesWhileItsDiskProves(t *testing.T) {
+	needs.Time(t)
 	for _, units := range []uint32{2, 3} { // the second one grows
 		dir := t.TempDir()
 		if units > 2 {
@@ -208,7 +211,8 @@ func TestInitialize_PausesWhileItsDiskProves_Integration(t *testing.T) {
 }
 
 // The damage includes labels that a start compares with the metadata.
-func TestRot_IsFoundAndRepaired_Integration(t *testing.T) {
+func TestRot_IsFoundAndRepaired(t *testing.T) {
+	needs.Time(t)
 	root := t.TempDir()
 	dir := filepath.Join(root, "post")
 	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
@@ -231,7 +235,8 @@ func TestRot_IsFoundAndRepaired_Integration(t *testing.T) {
 }
 
 // A sample of one label in each file would hardly find the damage by itself.
-func TestRot_ThatAProofHasMetIsRepaired_Integration(t *testing.T) {
+func TestRot_ThatAProofHasMetIsRepaired(t *testing.T) {
+	needs.Time(t)
 	dir := t.TempDir()
 	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
 	w, whole := start(t, dir, nil), snapshot(t, dir)

@@ -6,11 +6,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
-// TestPostData_OnDevice_WithTools initializes data on the OpenCL device that make setup installs. Without the
+// TestPostData_OnDevice initializes data on the OpenCL device of PoCL. Without the
 // selected device the cores do it.
-func TestPostData_OnDevice_WithTools(t *testing.T) {
+func TestPostData_OnDevice(t *testing.T) {
+	needs.OpenCL(t)
 	for _, c := range []struct {
 		provider uint32
 		log      string

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -38,7 +39,8 @@ func proves(r *contract.AnnounceRequest) bool {
 
 // Every file of a directory may be damaged while the worker runs, or before it starts. The reason
 // names the file, nothing is written, and repaired data is used.
-func TestFiles_DamageIsReportedAndRepairedDataIsUsed_Integration(t *testing.T) {
+func TestFiles_DamageIsReportedAndRepairedDataIsUsed(t *testing.T) {
+	needs.Time(t)
 	metadata, first, last := post.MetadataFile, postdata.FileName(0), postdata.FileName(3)
 	edit := func(change func(*post.Metadata)) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {

@@ -25,6 +25,7 @@ import (
 	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/provider"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -91,7 +92,8 @@ func TestPostData_OnGPUWorkers(t *testing.T) {
 	require.NotContains(t, string(text), honest+`"`)
 }
 
-func TestRepair_UsesGPUWorkersForMuchDamage_Integration(t *testing.T) {
+func TestRepair_UsesGPUWorkersForMuchDamage(t *testing.T) {
+	needs.Time(t)
 	server, client, err := mtls.NewPair(gpuworker.ServerName)
 	require.NoError(t, err)
 	serverDir, clientDir := t.TempDir(), t.TempDir()

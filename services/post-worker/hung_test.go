@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -65,7 +66,8 @@ func (w *world) mustProve(t *testing.T, task uint64, identity byte) {
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
 }
 
-func TestDisk_HungAtAStart_AsRoot(t *testing.T) {
+func TestDisk_HungAtAStart(t *testing.T) {
+	needs.Root(t)
 	disks := twoDisks(t)
 	detach := smalldisk.Hang(t, disks[0].Path)
 	w := start(t, "", func(c *Config, _ *Deps) { impatient(c, disks) })
@@ -78,7 +80,8 @@ func TestDisk_HungAtAStart_AsRoot(t *testing.T) {
 	w.mustProve(t, 2, 1)
 }
 
-func TestDisk_HungMountSparesTheRestOfItsDisk_AsRoot(t *testing.T) {
+func TestDisk_HungMountSparesTheRestOfItsDisk(t *testing.T) {
+	needs.Root(t)
 	disks := twoDisks(t)[:1]
 	dir := filepath.Join(disks[0].Path, node(3).String())
 	require.NoError(t, os.Mkdir(dir, 0o700))
@@ -88,7 +91,8 @@ func TestDisk_HungMountSparesTheRestOfItsDisk_AsRoot(t *testing.T) {
 	w.mustProve(t, 1, 1)
 }
 
-func TestDisk_HungSparesOtherDisks_AsRoot(t *testing.T) {
+func TestDisk_HungSparesOtherDisks(t *testing.T) {
+	needs.Root(t)
 	disks := twoDisks(t)
 	w := start(t, "", func(c *Config, _ *Deps) { impatient(c, disks) })
 	smalldisk.Hang(t, disks[0].Path)
@@ -123,7 +127,8 @@ func (h hangingPow) Solve(ctx context.Context, task post.PowTask) (uint64, error
 	return h.Pow.Solve(ctx, task)
 }
 
-func TestDisk_HungProofFreesTheCores_Integration(t *testing.T) {
+func TestDisk_HungProofFreesTheCores(t *testing.T) {
+	needs.Time(t)
 	disks := twoDisks(t)
 	h := hangingPow{pow, disks[0].Path, make(chan struct{}), make(chan struct{})}
 	w := start(t, "", func(c *Config, d *Deps) { impatient(c, disks); d.Pow = h })

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -131,7 +132,8 @@ func TestInitialize_ReleasesOnlyDataThatIsKnownToBeEmpty(t *testing.T) {
 }
 
 // The queue knows of no data on a drained disk, so only the worker can tell its mount point from a new disk.
-func TestDisk_BareMountPointAfterARestart_AsRoot(t *testing.T) {
+func TestDisk_BareMountPointAfterARestart(t *testing.T) {
+	needs.Root(t)
 	for _, disk := range []settings.Disk{{}, {Path: "post", Create: true}} {
 		point, state := t.TempDir(), t.TempDir()
 		disk.Path = filepath.Join(point, disk.Path)
@@ -153,7 +155,8 @@ func TestDisk_BareMountPointAfterARestart_AsRoot(t *testing.T) {
 }
 
 // A disk that became read-only still proves. Tasks that write are retried, with the reason.
-func TestDisk_ReadOnly_AsRoot(t *testing.T) {
+func TestDisk_ReadOnly(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 16)
 	dir := filepath.Join(disk.Dir, "post")
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)

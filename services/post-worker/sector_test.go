@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -35,7 +36,8 @@ func (w *world) mustRepair(t *testing.T, task uint64, outcome contract.TaskOutco
 	return w.mustEnd(t, contract.Task{ID: task + 1, Kind: contract.PostRepair, Node: node(1), Input: wrong}, outcome)
 }
 
-func TestSlowSector_IsProvedCopiedAndRepaired_AsRoot(t *testing.T) {
+func TestSlowSector_IsProvedCopiedAndRepaired(t *testing.T) {
+	needs.Root(t)
 	w, dir := inOneFile(t, func(c *Config, _ *Deps) { c.DiskTimeout, c.Scan = 2*time.Second, time.Hour })
 	name := postdata.FileName(0)
 	whole := snapshot(t, dir)[name]
@@ -81,14 +83,16 @@ func TestInitialization_ResumesAfterAPowerCut(t *testing.T) {
 	require.Equal(t, whole, snapshot(t, dir)[name])
 }
 
-func TestDisk_ExFAT_AsRoot(t *testing.T) {
+func TestDisk_ExFAT(t *testing.T) {
+	needs.Root(t)
 	w := start(t, smalldisk.ExFAT(t, 0), nil)
 	for _, task := range []contract.Task{initTask(1, 1, 2), initTask(2, 1, 3), proveTask(3, 1), sampleTask(4, 1)} {
 		w.mustEnd(t, task, contract.TaskDone)
 	}
 }
 
-func TestDisk_ThatCannotBeWrittenBlocksNoOther_AsRoot(t *testing.T) {
+func TestDisk_ThatCannotBeWrittenBlocksNoOther(t *testing.T) {
+	needs.Root(t)
 	disks := []settings.Disk{twoDisks(t)[0], {Path: smalldisk.ExFAT(t, 1234)}}
 	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = disks })
 	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {

@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/powserver"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/powtest"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -384,7 +385,8 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	})
 }
 
-func TestDisk_Full_AsRoot(t *testing.T) {
+func TestDisk_Full(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 1)
 	gate := make(chan struct{}, 1024)
 	w := start(t, filepath.Join(disk.Dir, "post"), func(_ *Config, d *Deps) {

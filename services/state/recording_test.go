@@ -19,6 +19,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -149,7 +150,8 @@ func (r *recording) applied() (out []recordedLayer) {
 
 // The service executes the layers of a real network and gets the same accounts, results,
 // rewards and roots; also after it reverted half of them.
-func TestExecute_ReproducesRecordedNetworks_Integration(t *testing.T) {
+func TestExecute_ReproducesRecordedNetworks(t *testing.T) {
+	needs.Time(t)
 	for _, name := range []string{"fastnet-hare3-atx1", "fastnet-hare4-atx2"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/bench/history"
 )
 
@@ -28,6 +29,7 @@ type cost struct{ rows, bytes, heap int64 }
 
 // A node that read all epochs would have four times the counts, and twice the memory.
 func TestStart_CostsTheSameForFourTimesTheHistory(t *testing.T) {
+	needs.Suite(t)
 	short, long := startCost(t, smallest(4)), startCost(t, smallest(16))
 	t.Logf("4 epochs: %+v; 16 epochs: %+v", short, long)
 	require.Greater(t, short.rows, int64(smallest(4).ATXs), "the statistics have the start")

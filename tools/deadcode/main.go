@@ -1,9 +1,9 @@
 // Command deadcode fails if a function is in none of the shipped programs. Such a function is often a second
 // implementation of a rule, which tests check while the node runs another one. The arguments are the directories of
-// the workspaces.
+// the modules.
 //
 // It follows references from the functions main and init, and from those that are exported to C. The deadcode of
-// golang.org/x/tools does not serve: it knows neither the exports to C nor a second workspace, and it counts every
+// golang.org/x/tools does not serve: it does not know the exports to C, and it counts every
 // exported method that reflection could call.
 package main
 
@@ -61,10 +61,10 @@ func main() {
 }
 
 // check returns a line for each function that no program calls, and for each exemption that is not needed.
-func check(ctx context.Context, workspaces, exemptions []string) (problems []string, _ error) {
+func check(ctx context.Context, modules, exemptions []string) (problems []string, _ error) {
 	called := make(map[string]bool)
 	matches := make(map[string]int)
-	for _, dir := range workspaces {
+	for _, dir := range modules {
 		g, err := load(ctx, dir)
 		if err != nil {
 			return nil, fmt.Errorf("load %s: %w", dir, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/history/rowfile"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -148,7 +149,8 @@ func TestRecording_SortsRows(t *testing.T) {
 	}
 }
 
-func TestOpen_ReportsFileAndLine_Integration(t *testing.T) {
+func TestOpen_ReportsFileAndLine(t *testing.T) {
+	needs.Time(t)
 	edit := func(kind string, line int, change func([]byte) []byte) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			path := historytest.File(dir, kind)

@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
@@ -197,8 +197,8 @@ func TestPrepare_LocksDirectory(t *testing.T) {
 }
 
 // A start as root would leave files that the directory's owner cannot read.
-func TestPrepare_RefusesRootInDirectoryOfOtherUser_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestPrepare_RefusesRootInDirectoryOfOtherUser(t *testing.T) {
+	needs.Root(t)
 	dir := t.TempDir()
 	require.NoError(t, os.Chown(dir, 1, 1))
 	_, err := datadir.Prepare(resolve(t, dir), now, rand.Reader)
@@ -303,7 +303,8 @@ func TestToken_IsPrivate(t *testing.T) {
 }
 
 // The next start after a full disk continues with the same keys.
-func TestPrepare_OnAFullDisk_AsRoot(t *testing.T) {
+func TestPrepare_OnAFullDisk(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 1)
 	dir := filepath.Join(disk.Dir, "data")
 	first := prepare(t, dir, "--identities", "2")

@@ -27,6 +27,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -154,7 +155,8 @@ func (w *world) checkNew() {
 	}
 }
 
-func TestRecover_OnlyOnce_Integration(t *testing.T) {
+func TestRecover_OnlyOnce(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	for range 2 {
@@ -207,7 +209,8 @@ func TestRecover_Concurrently(t *testing.T) {
 }
 
 // The session is terminated after more and more statements, as if its process was killed.
-func TestRecover_AfterCrash_Integration(t *testing.T) {
+func TestRecover_AfterCrash(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	w.exec(`CREATE TABLE public.crash (at bigint);
@@ -266,7 +269,8 @@ func TestRecover_NewNodeNeedsCheckpoint(t *testing.T) {
 	w.checkNew()
 }
 
-func TestRecover_ReturnsErrors_Integration(t *testing.T) {
+func TestRecover_ReturnsErrors(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	good := w.cfg
@@ -324,7 +328,8 @@ func TestRecover_WaitsForServices(t *testing.T) {
 
 // A file of several batches, with identities at the edges of all ranges in which they are read, is written again
 // with the same bytes.
-func TestRecover_InBatches_Integration(t *testing.T) {
+func TestRecover_InBatches(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	layer := w.cfg.Layer - 1
@@ -354,7 +359,8 @@ func TestRecover_InBatches_Integration(t *testing.T) {
 }
 
 // Duplicates are found by the database, with the results that the vectors of checkpoint.Read require.
-func TestRecover_Duplicates_Integration(t *testing.T) {
+func TestRecover_Duplicates(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	good := string(w.file)
@@ -414,7 +420,8 @@ func TestRecover_RequiresMigratedDatabase(t *testing.T) {
 	require.Zero(t, w.requests.Load())
 }
 
-func TestRecover_OnlyThePinnedFile_Integration(t *testing.T) {
+func TestRecover_OnlyThePinnedFile(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	w := newWorld(t)
 	published, sum := w.file, sha256.Sum256(w.file)

@@ -4,9 +4,9 @@
 enforce_policies() {
 	local flags m
 	! kubectl get --namespace kube-system daemonset kindnet &>/dev/null || return 0
-	scripts/kubernetes-tools "${KUBE_ROUTER:?run this scenario through make}"
+	scripts/tools kube-router
 	read -ra flags <<<"${DOCKER_BUILD_FLAGS:-}"
-	tar -c -C deploy/kind/policies Dockerfile -C "$(dirname "$(type -P kube-router)")" kube-router |
+	tar -c --dereference -C deploy/kind/policies Dockerfile -C "$(dirname "$(type -P kube-router)")" kube-router |
 		docker build --quiet "${flags[@]}" --build-arg BASE_IMAGE --tag kube-router:kind - >/dev/null
 	load $control_plane,$opencl_node kube-router:kind
 	kubectl apply --namespace kube-system -f - <deploy/kind/policies/kube-router.yaml >/dev/null

@@ -1,14 +1,15 @@
-# The external servers of `make kind-datacenter`.
+# The external servers of `make e2e SUITE=kind-datacenter`.
 
-# install_postgres MODULE@VERSION installs that release of CloudNativePG, and the chart's example for it.
+# install_postgres installs the CloudNativePG of scripts/tools, and the chart's example for it.
 install_postgres() {
-	local image=cloudnative-pg:15 flags module # it takes the tag for the version of Postgres
+	local image=cloudnative-pg:15 flags module release # it takes the tag for the version of Postgres
 	read -ra flags <<<"${DOCKER_BUILD_FLAGS:-}"
-	tar -c -C deploy/kind/servers Dockerfile -C "$PWD/.build/tools" cloudnative-pg |
+	tar -c --dereference -C deploy/kind/servers Dockerfile -C "$PWD/.build/tools" cloudnative-pg |
 		docker build --quiet "${flags[@]}" --build-arg BASE_IMAGE --tag $image - >/dev/null
 	load $control_plane $image
-	module=$(cd / && go mod download -json "$1" | jq -r .Dir)
-	sed -E "s,ghcr.io/cloudnative-pg/cloudnative-pg:.*,$image,; /imagePullPolicy: Always/d" "$module/releases/cnpg-${1#*@v}.yaml" |
+	release=$(go version -m "$(realpath .build/tools/cloudnative-pg)" | awk '$1 == "mod" { print $2 "@" $3 }')
+	module=$(cd / && go mod download -json "$release" | jq -r .Dir)
+	sed -E "s,ghcr.io/cloudnative-pg/cloudnative-pg:.*,$image,; /imagePullPolicy: Always/d" "$module/releases/cnpg-${release#*@v}.yaml" |
 		kubectl apply --namespace cnpg-system --server-side -f - >/dev/null
 	kubectl rollout status --namespace cnpg-system deployment/cnpg-controller-manager --timeout 5m
 	eventually "CloudNativePG accepts the example" create_database $image

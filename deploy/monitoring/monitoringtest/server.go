@@ -21,11 +21,11 @@ type Server struct {
 	ended   chan struct{}
 }
 
-// find returns the path of a program that make setup installs.
+// find returns the path of a program.
 func find(name string) (string, error) {
 	path, err := exec.LookPath(name)
 	if err != nil {
-		return "", fmt.Errorf("%s is missing; run make setup: %w", name, err)
+		return "", fmt.Errorf("%s is missing: %w", name, err)
 	}
 	return path, nil
 }

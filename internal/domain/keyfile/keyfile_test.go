@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -103,7 +104,8 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-func TestStore_OnAFullDisk_AsRoot(t *testing.T) {
+func TestStore_OnAFullDisk(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 1)
 	dir := filepath.Join(disk.Dir, Dir)
 	kept := Identity{Name: "a.key", Key: signing.NewKey([32]byte{1})}

@@ -2,6 +2,7 @@ package inventory_test
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,16 +15,17 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	it "github.com/smeshery/smeshery/internal/farm/inventory/inventorytest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestSequences_LoseNoLabel_Integration(t *testing.T) {
-	sequences, events := uint64(10_000), make(it.Events)
-	if testing.Short() {
-		sequences = 1000
-	}
-	for seed := range sequences {
+var sequences = flag.Uint64("sequences", 1000, "number of random sequences")
+
+func TestSequences_LoseNoLabel(t *testing.T) {
+	needs.Time(t)
+	events := make(it.Events)
+	for seed := range *sequences {
 		m := &model{stamps: make(map[int64]int), written: make(map[string]int)}
 		m.Restore()
 		it.Run(t, m, seed, events)
@@ -32,7 +34,7 @@ func TestSequences_LoseNoLabel_Integration(t *testing.T) {
 	for _, event := range []string{
 		"wipe", "remove spare copy", "pruned copy", "move", "initialize", "deleted file", "computed file", "proof",
 	} {
-		require.Greater(t, events[event], int(sequences/4), event)
+		require.Greater(t, events[event], int(*sequences/4), event)
 	}
 }
 

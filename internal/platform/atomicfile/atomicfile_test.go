@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
@@ -31,7 +32,8 @@ func TestCreate_NeverReplaces(t *testing.T) {
 	require.Equal(t, []string{"a.key"}, names(t, filepath.Dir(path)))
 }
 
-func TestWrite_OnAFullDisk_AsRoot(t *testing.T) {
+func TestWrite_OnAFullDisk(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 1)
 	old := filepath.Join(disk.Dir, "old")
 	require.NoError(t, atomicfile.Create(old, []byte("kept"), 0o600))
@@ -56,7 +58,8 @@ func names(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-func TestCreate_WithoutHardLinks_AsRoot(t *testing.T) {
+func TestCreate_WithoutHardLinks(t *testing.T) {
+	needs.Root(t)
 	dir := smalldisk.ExFAT(t, 0)
 	for round := range 20 {
 		path, results := filepath.Join(dir, fmt.Sprint(round)), make([]error, 8)

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
@@ -55,7 +56,8 @@ func TestConnect_RequiresTLS(t *testing.T) {
 	require.ErrorContains(t, err, "secure connection not available")
 }
 
-func TestReplicated_ServerLost_Integration(t *testing.T) {
+func TestReplicated_ServerLost(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	keys, err := bus.NewKeys()
 	require.NoError(t, err)

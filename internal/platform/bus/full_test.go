@@ -11,12 +11,14 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
 // While the disk is full, only the stream in memory accepts messages. When there is space
 // again, all do without a restart, and no stored message is lost.
-func TestServer_DiskFull_AsRoot(t *testing.T) {
+func TestServer_DiskFull(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 2000) // JetStream reserves what its streams may need
 	s, err := bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: disk.Dir})
 	require.NoError(t, err)

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 func noise(size int) []byte {
@@ -48,9 +49,7 @@ func TestRequest_AboveMaxPayload(t *testing.T) {
 }
 
 func TestRequest_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("large")
-	}
+	needs.Suite(t)
 	requireEcho(t, bus.MaxMessage-5)
 	caller := connect(t, server(t), contract.GossipService)
 	_, err := bus.Request(t.Context(), caller, contract.ServeFullList(), make([]byte, bus.MaxMessage))

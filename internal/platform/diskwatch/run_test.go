@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
@@ -71,7 +72,8 @@ func TestRun_StopsWithinASecond(t *testing.T) {
 }
 
 // The calls of a mount that was detached with umount -l still hang.
-func TestRun_UsesNewMountAtOnce_AsRoot(t *testing.T) {
+func TestRun_UsesNewMountAtOnce(t *testing.T) {
+	needs.Root(t)
 	dir := t.TempDir()
 	list := func() error {
 		_, err := diskwatch.Run(t.Context(), dir, 2*time.Second, func(context.Context) ([]os.DirEntry, error) {

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 var schema = store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), {
@@ -115,7 +116,8 @@ func TestHolder_TrustWindow(t *testing.T) {
 	require.EqualValues(t, 1, term(t, a, "x"), "no other process acquired it")
 }
 
-func TestHolder_ClockJumps_Integration(t *testing.T) {
+func TestHolder_ClockJumps(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		boot, wall time.Duration

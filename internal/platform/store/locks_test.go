@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // A migration that waits for a reader's transaction must not make the table's writer wait as long.
@@ -39,7 +40,8 @@ func TestMigrate_ReaderBlocksNoWriter(t *testing.T) {
 }
 
 // A service may use the tables of a migration in another order. It takes three seconds to find that out and to retry.
-func TestMigrate_RetriesAfterDeadlock_Integration(t *testing.T) {
+func TestMigrate_RetriesAfterDeadlock(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	files := fstest.MapFS{"0001_a.up.sql": file("CREATE TABLE one (); CREATE TABLE two ()")}
 	busy := schema("busy", files)

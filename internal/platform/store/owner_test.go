@@ -7,10 +7,12 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // Managed servers have no superuser, and `smeshery identity resume` must work there.
-func TestMigrate_OwnerCanActAsServices_Integration(t *testing.T) {
+func TestMigrate_OwnerCanActAsServices(t *testing.T) {
+	needs.Time(t)
 	server := storetest.Server(t, t.TempDir(), map[string]string{"fsync": "off"}) // roles belong to a whole server
 	url := server.URL(server.Database())
 	admin, err := store.Connect(t.Context(), url)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
@@ -53,7 +54,8 @@ func startPgBouncer(t *testing.T, url string) string {
 	return address
 }
 
-func TestPgBouncer_OnlyInSessionMode_WithTools(t *testing.T) {
+func TestPgBouncer_OnlyInSessionMode(t *testing.T) {
+	needs.Programs(t, "/usr/sbin/pgbouncer")
 	url := "postgres://" + startPgBouncer(t, storetest.URL(t)) + "/"
 	require.NoError(t, store.Migrate(t.Context(), url+"session?user=smeshery", leased))
 	db := openPool(t, store.Config{URL: url + "session?target_session_attrs=read-write", Schema: leased.Name})

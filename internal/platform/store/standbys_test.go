@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // replicated is a primary with a login that has no privileges.
@@ -61,7 +62,8 @@ func (r replicated) reported(commit string) int {
 	return 0
 }
 
-func TestMetrics_ReportAsynchronousStandbys_Integration(t *testing.T) {
+func TestMetrics_ReportAsynchronousStandbys(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	// The checkpoint of each base backup would remove the WAL that an earlier follower has not received yet.
 	server := storetest.Server(t, t.TempDir(), map[string]string{"wal_keep_size": "1GB", "fsync": "off"})

@@ -19,6 +19,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 func file(sql string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(sql)} }
@@ -338,7 +339,8 @@ func TestSchema_AppendOnly(t *testing.T) {
 }
 
 // Services log in with the passwords of the file, if the server requires them.
-func TestSetPasswords_Integration(t *testing.T) {
+func TestSetPasswords(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	dir := t.TempDir()
 	server := storetest.Server(t, dir, map[string]string{"fsync": "off"})

@@ -8,11 +8,13 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
 // A failed write is reported for a minute.
-func TestWritable_DiskFull_AsRoot(t *testing.T) {
+func TestWritable_DiskFull(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 400)
 	server := storetest.Server(t, disk.Dir, map[string]string{"shared_buffers": "16MB", "fsync": "off"})
 	db, err := store.Open(t.Context(), store.Config{URL: server.URL("postgres"), AllowSuperuser: true})

@@ -7,10 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
-func TestDisks_OmitAHungOne_AsRoot(t *testing.T) {
+func TestDisks_OmitAHungOne(t *testing.T) {
+	needs.Root(t)
 	hung := t.TempDir()
 	disks := telemetry.NewDisks(map[string]string{"data": t.TempDir(), "post": hung})
 	smalldisk.Hang(t, hung)

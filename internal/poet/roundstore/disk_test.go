@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -71,7 +72,8 @@ func onDisk(t testing.TB, path string) (size int64) {
 	return size
 }
 
-func TestRound_DiskUsageMatchesFormula_Integration(t *testing.T) {
+func TestRound_DiskUsageMatchesFormula(t *testing.T) {
+	needs.Time(t)
 	for _, c := range []struct {
 		stored        uint8
 		leaves, every uint64

@@ -6,10 +6,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
-func TestRound_OnAFullDisk_AsRoot(t *testing.T) {
+func TestRound_OnAFullDisk(t *testing.T) {
+	needs.Root(t)
 	want, _ := uninterrupted(t, smallRound, smallLeaves)
 	disk := smalldisk.New(t, 1)
 	files, err := Dir(disk.Dir)

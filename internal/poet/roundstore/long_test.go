@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet"
 )
 
@@ -89,7 +90,8 @@ func finishLong(t testing.TB, path string, leaves uint64) (allocated uint64) {
 // mostMemory limits the memory for opening and proving a round of any length.
 const mostMemory = 8 << 20
 
-func TestRound_ProvesWithLittleMemory_Integration(t *testing.T) {
+func TestRound_ProvesWithLittleMemory(t *testing.T) {
+	needs.Time(t)
 	const leaves = 1<<30 + 1 // four hours of work
 	path := t.TempDir()
 	dir, err := Dir(path)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -51,7 +52,8 @@ func uninterrupted(t testing.TB, cfg Config, leaves uint64) (wire.PoetProof, int
 	return proof, dir.calls
 }
 
-func TestRound_CrashAtEveryStepGivesSameProof_Integration(t *testing.T) {
+func TestRound_CrashAtEveryStepGivesSameProof(t *testing.T) {
+	needs.Time(t)
 	want, calls := uninterrupted(t, smallRound, smallLeaves)
 	require.Greater(t, calls, 50)
 	for seed := range uint64(8) {
@@ -79,7 +81,8 @@ func requireSaved(t *testing.T, dir *crashFS, saved uint64) {
 	require.NoError(t, r.Close())
 }
 
-func TestRound_RepeatedCrashesGiveSameProof_Integration(t *testing.T) {
+func TestRound_RepeatedCrashesGiveSameProof(t *testing.T) {
+	needs.Time(t)
 	want, _ := uninterrupted(t, smallRound, smallLeaves)
 	for seed := range uint64(50) {
 		rng := rand.New(rand.NewPCG(seed, 0))

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -115,7 +116,8 @@ func files(t *testing.T, engine post.Engine) map[string]string {
 	return contents
 }
 
-func TestStream_WritesTheFilesOfALocalRun_Integration(t *testing.T) {
+func TestStream_WritesTheFilesOfALocalRun(t *testing.T) {
+	needs.Time(t)
 	server, client := certs(t)
 	// No worker returns its first range before each has one.
 	var began sync.WaitGroup

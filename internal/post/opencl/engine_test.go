@@ -10,11 +10,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// engine returns an engine on the first device; make setup installs one that uses the cores.
+// engine returns an engine on the first device; PoCL has one that uses the cores.
 func engine(t testing.TB, opts Options) *Engine {
 	t.Helper()
 	if opts.Cache == "" {
@@ -29,7 +30,8 @@ func engine(t testing.TB, opts Options) *Engine {
 	return e
 }
 
-func TestLabels_Vectors_WithTools(t *testing.T) {
+func TestLabels_Vectors(t *testing.T) {
+	needs.OpenCL(t)
 	e := engine(t, Options{})
 	type label struct {
 		Commitment vectors.Hex
@@ -45,7 +47,8 @@ func TestLabels_Vectors_WithTools(t *testing.T) {
 	})
 }
 
-func TestLabelRanges_Vectors_WithTools(t *testing.T) {
+func TestLabelRanges_Vectors(t *testing.T) {
+	needs.OpenCL(t)
 	e := engine(t, Options{Variant: Variant{Gap: 2, Loop: Teams}})
 	type labels struct {
 		Commitment   vectors.Hex
@@ -61,7 +64,8 @@ func TestLabelRanges_Vectors_WithTools(t *testing.T) {
 	})
 }
 
-func TestVRFSearch_Vectors_WithTools(t *testing.T) {
+func TestVRFSearch_Vectors(t *testing.T) {
+	needs.OpenCL(t)
 	e := engine(t, Options{})
 	type search struct {
 		Commitment vectors.Hex
@@ -91,9 +95,13 @@ func TestVRFSearch_Vectors_WithTools(t *testing.T) {
 
 // TestEngine_MatchesCPU compares labels and nonces with what the cores compute, for variants of
 // the kernel and for ranges of one or many launches.
-func TestEngine_MatchesCPU_WithTools(t *testing.T) { rapid.Check(t, matchesCPU(t)) }
+func TestEngine_MatchesCPU(t *testing.T) {
+	needs.OpenCL(t)
+	rapid.Check(t, matchesCPU(t))
+}
 
-func FuzzEngine_MatchesCPU_WithTools(f *testing.F) {
+func FuzzEngine_MatchesCPU(f *testing.F) {
+	needs.OpenCL(f)
 	f.Add(bytes.Repeat([]byte("long enough for all draws"), 16))
 	f.Fuzz(rapid.MakeFuzz(matchesCPU(f)))
 }
@@ -128,7 +136,8 @@ func matchesCPU(t testing.TB) func(*rapid.T) {
 	}
 }
 
-func TestEngine_RejectsInvalidCost_WithTools(t *testing.T) {
+func TestEngine_RejectsInvalidCost(t *testing.T) {
+	needs.OpenCL(t)
 	_, err := engine(t, Options{}).Labels(post.LabelJob{N: 3}, make([]byte, 16))
 	require.ErrorIs(t, err, post.ErrScryptParams)
 }

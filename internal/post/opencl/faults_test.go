@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -32,7 +33,8 @@ func requireLabels(t *testing.T, e *Engine, n uint64) {
 	require.Equal(t, expected, got)
 }
 
-func TestEngine_ReopensAfterFault_WithTools(t *testing.T) {
+func TestEngine_ReopensAfterFault(t *testing.T) {
+	needs.OpenCL(t)
 	e := faulty(t)
 	requireLabels(t, e, 4)
 	sound := *e.lib
@@ -73,7 +75,8 @@ func TestEngine_ReopensAfterFault_WithTools(t *testing.T) {
 	}
 }
 
-func TestEngine_Hangs_WithTools(t *testing.T) {
+func TestEngine_Hangs(t *testing.T) {
+	needs.OpenCL(t)
 	e := faulty(t)
 	requireLabels(t, e, 4)
 	sound, timeout := *e.lib, e.opts.Timeout
@@ -94,7 +97,8 @@ func TestEngine_Hangs_WithTools(t *testing.T) {
 	require.Equal(t, make([]byte, len(out)), out, "the output belongs to the caller again")
 }
 
-func TestEngine_UsesFreeMemory_WithTools(t *testing.T) {
+func TestEngine_UsesFreeMemory(t *testing.T) {
+	needs.OpenCL(t)
 	e := faulty(t)
 	const free = 64 * 8 * 128
 	create := e.lib.createBuffer
@@ -110,7 +114,8 @@ func TestEngine_UsesFreeMemory_WithTools(t *testing.T) {
 	require.Greater(t, e.driver.size.share*8*128, uint64(free/2))
 }
 
-func TestVariant_MeasuredOnce_WithTools(t *testing.T) {
+func TestVariant_MeasuredOnce(t *testing.T) {
+	needs.OpenCL(t)
 	path := filepath.Join(t.TempDir(), "smeshery", "opencl.json")
 	first := engine(t, Options{Cache: path})
 	requireLabels(t, first, minCost)
@@ -131,7 +136,8 @@ func TestVariant_MeasuredOnce_WithTools(t *testing.T) {
 }
 
 // A variant that a driver compiles wrongly may well be the fastest.
-func TestVariant_WrongOneIsNotChosen_WithTools(t *testing.T) {
+func TestVariant_WrongOneIsNotChosen(t *testing.T) {
+	needs.OpenCL(t)
 	e := engine(t, Options{Cache: filepath.Join(t.TempDir(), "opencl.json")})
 	e.lib = new(*e.lib)
 	e.reset()
@@ -150,7 +156,8 @@ func TestVariant_WrongOneIsNotChosen_WithTools(t *testing.T) {
 	require.NotEqual(t, Teams, e.driver.variant.Loop)
 }
 
-func TestVariant_FailedOnesDiscardNoOthers_WithTools(t *testing.T) {
+func TestVariant_FailedOnesDiscardNoOthers(t *testing.T) {
+	needs.OpenCL(t)
 	e := faulty(t)
 	e.driver.fixed, e.driver.variants.path = false, filepath.Join(t.TempDir(), "opencl.json")
 	require.NoError(t, e.prepare(minCost))
@@ -171,7 +178,8 @@ func TestVariant_FailedOnesDiscardNoOthers_WithTools(t *testing.T) {
 }
 
 // A driver that cuts an index to 32 bits computes the first 64 GiB correctly.
-func TestExamine_FindsWrongLabelsAbove32Bits_WithTools(t *testing.T) {
+func TestExamine_FindsWrongLabelsAbove32Bits(t *testing.T) {
+	needs.OpenCL(t)
 	e := faulty(t)
 	found, err := e.examine(4)
 	require.NoError(t, err)

@@ -23,7 +23,7 @@ var (
 // eachVariant runs a test for the variants of a kind of device. Those of a CPU are all that compile differently.
 func eachVariant(t *testing.T, tool string, kind Kind, test func(*testing.T, Variant)) {
 	if tool == "" {
-		t.Skip("make slice-kernels runs this test")
+		t.Skip("make e2e SUITE=kernels runs this test")
 	}
 	for _, v := range (&Device{Kind: kind}).Variants() {
 		t.Run(v.String(), func(t *testing.T) { test(t, v) })

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/smeshery/smeshery/internal/post/cpu"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -116,7 +116,8 @@ func TestAttack_ReplacedLinks(t *testing.T) {
 
 // Root follows links within a directory, so that a file may be replaced by one between
 // the check and the use.
-func TestAttack_LinkToAFileBeside_Integration(t *testing.T) {
+func TestAttack_LinkToAFileBeside(t *testing.T) {
+	needs.Time(t)
 	dir := t.TempDir()
 	at := func(name string) string { return filepath.Join(dir, name) }
 	require.NoError(t, os.WriteFile(at(FileName(0)), []byte("labels"), 0o600))
@@ -157,8 +158,8 @@ func TestHome_PointsElsewhere(t *testing.T) {
 	}
 }
 
-func TestHome_PointerOfAnotherUser_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestHome_PointerOfAnotherUser(t *testing.T) {
+	needs.Root(t)
 	home, id := t.TempDir(), wire.NodeID{7}
 	require.NoError(t, Point(home, id, t.TempDir()))
 	require.NoError(t, os.Chown(filepath.Join(home, id.String()), 4321, -1))

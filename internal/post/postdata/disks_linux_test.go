@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -64,9 +64,9 @@ func loopDisk(b *testing.B, params post.Params) (dirs []string) {
 	return dirs
 }
 
-// BenchmarkProveOnTwoDisks_AsRoot compares four proofs on two loop devices with one dd for each device.
-func BenchmarkProveOnTwoDisks_AsRoot(b *testing.B) {
-	asroot.Require(b)
+// BenchmarkProveOnTwoDisks compares four proofs on two loop devices with one dd for each device.
+func BenchmarkProveOnTwoDisks(b *testing.B) {
+	needs.Root(b)
 	const size = loopFile * loopFiles
 	params := smallParams()
 	params.LabelsPerUnit, params.K2 = size/post.LabelSize, 1000

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -26,7 +27,8 @@ func (f *filling) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error
 	return f.Engine.Labels(job, out)
 }
 
-func TestSession_OnAFullDisk_AsRoot(t *testing.T) {
+func TestSession_OnAFullDisk(t *testing.T) {
+	needs.Root(t)
 	whole, opts := initialized(t)
 	disk := smalldisk.New(t, 1)
 	opts.Dir = At(disk.Dir)

@@ -10,17 +10,18 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
-func TestProbe_FailsOnADeadDiskThatIsCached_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestProbe_FailsOnADeadDiskThatIsCached(t *testing.T) {
+	needs.Root(t)
+	needs.Programs(t, "mkfs.ext4", "findmnt", "losetup")
 	image, dir := filepath.Join(t.TempDir(), "image"), t.TempDir()
 	require.NoError(t, os.WriteFile(image, nil, 0o600))
 	require.NoError(t, os.Truncate(image, 4<<20))
 	setUp := `mkfs.ext4 -q -O ^has_journal "$0" && mount -o loop,noatime,errors=continue "$0" "$1" 2>&1`
 	if out, err := exec.Command("sh", "-c", setUp, image, dir).CombinedOutput(); err != nil {
-		t.Skipf("this machine has no ext4 on loop devices: %v: %s", err, out)
+		needs.Missing(t, "ext4 on loop devices: "+string(out))
 	}
 	t.Cleanup(func() { require.NoError(t, syscall.Unmount(dir, syscall.MNT_DETACH)) })
 	device, err := exec.Command("findmnt", "-no", "SOURCE", dir).Output()

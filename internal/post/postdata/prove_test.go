@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -159,7 +160,8 @@ func TestProve_VerifiesPowsOfOthers(t *testing.T) {
 	require.Zero(t, r.read)
 }
 
-func TestProve_OnAFullDisk_AsRoot(t *testing.T) {
+func TestProve_OnAFullDisk(t *testing.T) {
+	needs.Root(t)
 	r := newRestarts(t)
 	disk := smalldisk.New(t, 1)
 	require.NoError(t, os.CopyFS(disk.Dir, os.DirFS(r.dir)))

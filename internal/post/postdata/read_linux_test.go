@@ -17,12 +17,14 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestProve_ReadsDisksIndependently_AsRoot(t *testing.T) {
+func TestProve_ReadsDisksIndependently(t *testing.T) {
+	needs.Root(t)
 	r := newRestarts(t)
 	disk, first := smalldisk.New(t, 1), filepath.Join(r.dir, FileName(0))
 	require.NoError(t, os.CopyFS(disk.Dir, os.DirFS(r.dir)))

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -44,8 +44,8 @@ func TestSearch_FindsAnyLayoutWithinBounds(t *testing.T) {
 	require.ErrorIs(t, err, ErrRefused, "data is not placed where it would not be found")
 }
 
-func TestWork_IsSavedBesideForeignData_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestWork_IsSavedBesideForeignData(t *testing.T) {
+	needs.Root(t)
 	path, _ := initialized(t)
 	require.NoError(t, os.Chown(filepath.Join(path, FileName(0)), 4321, -1))
 	spare := filepath.Join(t.TempDir(), "spare")

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -39,7 +40,8 @@ func get(t *testing.T, url string) (int, string) {
 	return r.StatusCode, string(raw)
 }
 
-func TestClient_GetsASolution_Integration(t *testing.T) {
+func TestClient_GetsASolution(t *testing.T) {
+	needs.Time(t)
 	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey), VMs: 1, InitCores: 1})
 	require.NoError(t, err)
 	t.Cleanup(pow.Close)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestMain has PoCL, which make setup installs, present the cores as two devices.
+// TestMain has PoCL present the cores as two devices.
 func TestMain(m *testing.M) {
 	if err := os.Setenv("POCL_DEVICES", "pthread pthread"); err != nil {
 		panic(err)

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -115,11 +116,12 @@ func TestPool_RejectsInvalidCost(t *testing.T) {
 	require.Zero(t, u.calls.Load())
 }
 
-func TestOpen_SelectsProviders_WithTools(t *testing.T) {
+func TestOpen_SelectsProviders(t *testing.T) {
+	needs.OpenCL(t)
 	all, err := List()
 	require.NoError(t, err)
 	require.Equal(t, CPU, all[len(all)-1].ID)
-	require.Greater(t, len(all), 2, "make setup installs PoCL")
+	require.Greater(t, len(all), 2, "PoCL presents two devices")
 	_, err = Open(Options{IDs: []uint32{uint32(len(all))}})
 	require.ErrorIs(t, err, ErrUnknown)
 	_, err = Open(Options{IDs: []uint32{0, CPU}})

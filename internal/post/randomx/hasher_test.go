@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -43,7 +44,8 @@ func (c *k2pow) task() post.PowTask {
 	}
 }
 
-func TestK2Pow_Vectors_Integration(t *testing.T) {
+func TestK2Pow_Vectors(t *testing.T) {
+	needs.Time(t)
 	h := lightHasher(t)
 	vectors.Run(t, "post/k2pow", func(t *testing.T, c k2pow) {
 		task := c.task()
@@ -81,8 +83,9 @@ func TestSolve_StopsWithContext(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 }
 
-// TestHasher_InterpreterMatchesCompiler_Integration covers processors without the compiler's instructions.
-func TestHasher_InterpreterMatchesCompiler_Integration(t *testing.T) {
+// TestHasher_InterpreterMatchesCompiler covers processors without the compiler's instructions.
+func TestHasher_InterpreterMatchesCompiler(t *testing.T) {
+	needs.Time(t)
 	flags := Flags(0)
 	slow, err := New(Config{Key: []byte(post.PowKey), Flags: &flags})
 	require.NoError(t, err)
@@ -103,7 +106,8 @@ func TestFallbacks_EndWithInterpreter(t *testing.T) {
 	require.Equal(t, []Flags{FlagHardAES}, fallbacks(FlagHardAES))
 }
 
-func TestHasher_FailsAfterClose_Integration(t *testing.T) {
+func TestHasher_FailsAfterClose(t *testing.T) {
+	needs.Time(t)
 	flags := Flags(0)
 	h, err := New(Config{Key: []byte("key"), Flags: &flags})
 	require.NoError(t, err)

@@ -7,10 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-func TestLazy_UsesMemoryOnlyWhenNeeded_Integration(t *testing.T) {
+func TestLazy_UsesMemoryOnlyWhenNeeded(t *testing.T) {
+	needs.Time(t)
 	cfg := randomx.Config{Key: []byte(post.PowKey), VMs: 1}
 	h, err := randomx.New(cfg)
 	require.NoError(t, err)

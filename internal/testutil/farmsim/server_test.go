@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -119,7 +120,8 @@ func TestServer_WithADiskAtHalfSpeed(t *testing.T) {
 	})
 }
 
-func TestServer_WithADyingDisk_Integration(t *testing.T) {
+func TestServer_WithADyingDisk(t *testing.T) {
+	needs.Time(t)
 	for _, after := range []time.Duration{0, 2 * time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newGap(cores32, 12)

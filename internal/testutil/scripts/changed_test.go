@@ -8,31 +8,33 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
-const pathsFile = "scripts/checks.paths"
+const pathsFile = "test/e2e/suites.paths"
 
 // withPaths returns a repository with the project's table of paths, and its first commit.
 func withPaths(t *testing.T) (r *repository, base string) {
 	table, err := os.ReadFile(filepath.Join(projectRoot, pathsFile))
 	require.NoError(t, err)
-	r = newRepository(t, "checks")
+	r = threeSuites(t)
 	r.write(pathsFile, string(table))
 	return r, r.commit("")
 }
 
 func (r *repository) changed(base string) []string {
 	r.Helper()
-	return strings.Fields(r.succeeds("scripts/checks", "changed", base))
+	return strings.Fields(r.succeeds(e2e, "changed", base))
 }
 
-func TestChanged_SelectsTheChecksOfAPath_Integration(t *testing.T) {
+func TestChanged_SelectsTheChecksOfAPath(t *testing.T) {
+	needs.Time(t)
 	for path, expected := range map[string]string{
-		"docs/concepts/signing.md": "test",
-		"pkg/hare/hare_test.go":    "test test-integration",
-		"pkg/hare/hare.go":         "test test-integration slice-differential slice-strangers",
-		"services/activation/internal/keys/guard/guard.go": "test test-integration slice-accidents slice-system " +
-			"slice-race-services",
+		"docs/concepts/signing.md":                         "",
+		"pkg/hare/hare_test.go":                            "",
+		"pkg/hare/hare.go":                                 "differential byzantine",
+		"services/activation/internal/keys/guard/guard.go": "chaos system multinode race-services",
 	} {
 		r, base := withPaths(t)
 		require.Empty(t, r.changed(base))
@@ -48,12 +50,12 @@ func TestChanged_CountsCommitsAndTheOldNameOfAMovedFile(t *testing.T) {
 	base := r.commit("first")
 	r.succeeds("git", "mv", "pkg/signing/slots.go", "slots.go")
 	r.commit("second")
-	require.Contains(t, r.changed(base), "slice-accidents")
+	require.Contains(t, r.changed(base), "chaos")
 }
 
 func TestChanged_RefusesAnUnknownBase(t *testing.T) {
 	r, _ := withPaths(t)
-	require.Contains(t, r.fails("scripts/checks", "changed", "nowhere"), "BASE is 'nowhere'")
+	require.Contains(t, r.fails(e2e, "changed", "nowhere"), "BASE is 'nowhere'")
 }
 
 // After a package has moved, its changes would silently select nothing.
@@ -70,9 +72,9 @@ func TestPaths_Exist(t *testing.T) {
 	}
 }
 
-func TestPaths_NameEachSlice(t *testing.T) {
-	named := wordsOf(t, pathsFile, `(?m)^(slice-\S+)`)
-	slices := slicesOfProject(t)
-	require.Subset(t, named, slices, "add the paths of the new slice to "+pathsFile)
-	require.Subset(t, slices, named)
+func TestPaths_NameEachSuite(t *testing.T) {
+	named := wordsOf(t, pathsFile, `(?m)^([a-z]\S*)`)
+	suites := suitesOfProject(t)
+	require.Subset(t, named, suites, "add the paths of the new suite to "+pathsFile)
+	require.Subset(t, suites, named)
 }

@@ -105,8 +105,7 @@ func TestMake_RunAndTestInstallNoTools(t *testing.T) {
 	r := &repository{T: t, dir: projectRoot, env: []string{"PATH=" + os.Getenv("PATH")}}
 	_, err := os.ReadFile(filepath.Join(r.dir, "Makefile")) // so that a change of it repeats the test
 	require.NoError(t, err)
-	stepsOfTest := wordsOf(t, "Makefile", `scripts/checks run (test .*)`)
-	for _, targets := range [][]string{{"run"}, stepsOfTest, {"test-integration"}} {
+	for _, targets := range [][]string{{"run"}, {"test"}, {"test-integration"}} {
 		commands := r.succeeds(append([]string{"make", "--dry-run"}, targets...)...)
 		calls := regexp.MustCompile(`scripts/setup.*`).FindAllString(commands, -1)
 		require.Equal(t, []string{"scripts/setup"}, calls, targets)

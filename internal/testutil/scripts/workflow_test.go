@@ -26,11 +26,11 @@ func wordsOf(t *testing.T, pattern, expression string) (words []string) {
 }
 
 func TestWorkflow_RunsTheTargetsOfCI(t *testing.T) {
-	require.Equal(t, wordsOf(t, ".ci/run", `scripts/checks run ci (.*) "\$slice"`),
+	require.Equal(t, wordsOf(t, ".ci/run", `make --keep-going (.*) \$suite"`),
 		wordsOf(t, ".github/workflows/ci.yml", `ALWAYS: '(.*)'`))
 }
 
-func TestSlices_RunEachScenarioOfKindOnce(t *testing.T) {
+func TestSuites_RunEachScenarioOfKindOnce(t *testing.T) {
 	require.ElementsMatch(t, wordsOf(t, "deploy/kind/*.bash", `(?m)^scenario_([\w-]+)\(`),
-		wordsOf(t, "Makefile", `WITH_DOCKER\) kind-test SCENARIOS='(.*)'`))
+		wordsOf(t, suitesFile, `(?m)^\t.*in_kind (.*)`))
 }

@@ -8,11 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 var (
-	seeds = flag.Int("seeds", 50, "number of simulated networks")
+	seeds = flag.Int("seeds", 5, "number of simulated networks")
 	first = flag.Uint64("first", 1, "seed of the first simulated network")
 	trace = flag.Bool("trace", false, "print what the nodes of the simulation do")
 )
@@ -27,10 +28,8 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func TestSimulation_Integration(t *testing.T) {
-	if testing.Short() {
-		*seeds = min(*seeds, 5)
-	}
+func TestSimulation(t *testing.T) {
+	needs.Time(t)
 	for i := range uint64(*seeds) {
 		seed := *first + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -60,7 +59,8 @@ func TestNetwork_SeedDeterminesFaults(t *testing.T) {
 }
 
 // The memory of consensus does not grow with the number of layers.
-func TestNetwork_MemoryIsBounded_Integration(t *testing.T) {
+func TestNetwork_MemoryIsBounded(t *testing.T) {
+	needs.Time(t)
 	inNetwork(t, 2, networkParams(), func(w *network) {
 		w.populate()
 		w.found(w.nodes)

@@ -5,13 +5,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	params "github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // A standalone network keeps what it has applied (ADR 0015), also if its votes stop for 20 layers, and
 // the weight that the tortoise expects then grows so much that no margin counts any more.
-func TestStandalone_RetainsBlocksWhenManyIdentitiesJoinAfterAPause_Integration(t *testing.T) {
+func TestStandalone_RetainsBlocksWhenManyIdentitiesJoinAfterAPause(t *testing.T) {
+	needs.Time(t)
 	for name, c := range map[string]struct {
 		last wire.LayerID // with ballots
 		idle int          // layers of the pause in which the node runs

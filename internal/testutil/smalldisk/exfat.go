@@ -10,13 +10,14 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // ExFAT returns the root of a new file system without hard links, modes and owners. All its files belong to a user.
 func ExFAT(tb testing.TB, user int) string {
 	tb.Helper()
-	asroot.Require(tb)
+	needs.Root(tb)
+	needs.Programs(tb, "mkfs.exfat", "mount.exfat-fuse", "losetup")
 	image := filepath.Join(tb.TempDir(), "image")
 	dir := tb.TempDir()
 	// A loop device that is detached while it is open disappears with its mount.
@@ -24,7 +25,7 @@ func ExFAT(tb testing.TB, user int) string {
 		trap 'losetup -d $loop' EXIT && mount.exfat-fuse -o "uid=$2" $loop "$1"`
 	out, err := exec.CommandContext(tb.Context(), "sh", "-c", script, image, dir, fmt.Sprint(user)).CombinedOutput()
 	if bytes.Contains(out, []byte("losetup: ")) {
-		tb.Skipf("this machine has no loop devices: %s", out)
+		needs.Missing(tb, "loop devices: "+string(out))
 	}
 	require.NoError(tb, err, "%s", out)
 	tb.Cleanup(func() { require.NoError(tb, unix.Unmount(dir, unix.MNT_DETACH)) })

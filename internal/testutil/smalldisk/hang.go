@@ -8,14 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // Hang covers a directory with a FUSE mount whose daemon never replies, so that every system call on it hangs until
 // the test ends. detach uncovers the directory earlier; calls that have begun still hang.
 func Hang(tb testing.TB, dir string) (detach func()) {
 	tb.Helper()
-	asroot.Require(tb)
+	needs.Root(tb)
 	daemon, err := unix.Open("/dev/fuse", unix.O_RDWR|unix.O_CLOEXEC, 0)
 	require.NoError(tb, err)
 	tb.Cleanup(func() { require.NoError(tb, unix.Close(daemon)) })

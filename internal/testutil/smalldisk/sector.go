@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // BadSector is a FUSE file whose second sector fails after a delay, until all of it is written. Like a drive, it
@@ -28,7 +28,7 @@ type BadSector struct {
 
 // WithBadSector covers a file with a BadSector of the same content.
 func WithBadSector(t *testing.T, path string, delay time.Duration) *BadSector {
-	asroot.Require(t)
+	needs.Root(t)
 	content, err := os.ReadFile(path)
 	require.NoError(t, err)
 	daemon, err := unix.Open("/dev/fuse", unix.O_RDWR|unix.O_CLOEXEC, 0)

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // Disk is a mounted tmpfs.
@@ -22,7 +22,7 @@ type Disk struct {
 // New mounts an empty disk for the time of the test. size is in MiB.
 func New(tb testing.TB, size int) *Disk {
 	tb.Helper()
-	asroot.Require(tb)
+	needs.Root(tb)
 	dir := tb.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%dm,mode=755", size)); err != nil {
 		tb.Fatalf("mount a tmpfs at %s: %v; run this test as root with CAP_SYS_ADMIN", dir, err)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -37,9 +38,7 @@ func heap() int64 {
 }
 
 func TestResolve_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs more than 1 GB of memory")
-	}
+	needs.Suite(t)
 	before := heap()
 	e, all := randomEpoch(wire.MaxActiveSet)
 	var l List

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
@@ -25,9 +26,7 @@ func requireStreams(t *testing.T, body string) {
 }
 
 func TestReadProof_TooManyMembers_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("large")
-	}
+	needs.Suite(t)
 	body := `{"proof":{"members":[` + strings.Repeat(`"",`, 2*rest.MaxMembers) + `""]}}`
 	_, err := rest.ReadProof(strings.NewReader(body), func(poet.Node) {})
 	require.ErrorIs(t, err, rest.ErrTooManyMembers)

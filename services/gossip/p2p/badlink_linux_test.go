@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/gossiptest"
 )
@@ -72,10 +72,11 @@ func badLink(t *testing.T) {
 }
 
 // Hosts with lost and late packets between them are a network as well.
-func TestHost_OverABadLink_AsRoot(t *testing.T) {
+func TestHost_OverABadLink(t *testing.T) {
+	needs.Root(t)
+	needs.Programs(t, "ip")
 	const inside = "SMESHERY_TEST_BAD_LINK"
 	if os.Getenv(inside) == "" {
-		asroot.Require(t)
 		again := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v")
 		again.Env, again.SysProcAttr = append(os.Environ(), inside+"=1"), namespace()
 		out, err := again.CombinedOutput()

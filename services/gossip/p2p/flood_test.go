@@ -21,8 +21,10 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -79,7 +81,7 @@ func framed(rpc []byte) []byte { return append(binary.AppendUvarint(nil, uint64(
 
 func publish(topic string, body []byte) []byte {
 	rpc := pb.RPC{Publish: []*pb.Message{{Topic: &topic, Data: body}}}
-	raw, err := rpc.Marshal()
+	raw, err := proto.Marshal(&rpc)
 	if err != nil {
 		panic(err)
 	}
@@ -285,7 +287,8 @@ func (f *flooded) during(t testing.TB, a *attack) (p99 time.Duration, memory uin
 }
 
 // Whatever one peer sends, no message of others is lost, and the memory that it takes is limited.
-func TestFlood_Integration(t *testing.T) {
+func TestFlood(t *testing.T) {
+	needs.Time(t)
 	defer debug.SetGCPercent(debug.SetGCPercent(100)) // garbage counts too, so GOGC must not matter
 	f := newFlooded(t)
 	_, before := f.measure(t)

@@ -19,7 +19,7 @@ import (
 	appconfig "github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/gossip"
 )
@@ -66,12 +66,12 @@ type natHost struct {
 
 const natVariable = "SMESHERY_TEST_HOST"
 
-// TestNAT_Host is no test, but what the processes of TestNAT_AsRoot run, until their input ends. They store
+// TestNAT_Host is no test, but what the processes of TestNAT run, until their input ends. They store
 // their descriptions.
 func TestNAT_Host(t *testing.T) {
 	var n natHost
 	if os.Getenv(natVariable) == "" {
-		t.Skip("started by TestNAT_AsRoot")
+		t.Skip("started by TestNAT")
 	}
 	require.NoError(t, json.Unmarshal([]byte(os.Getenv(natVariable)), &n))
 	c := Config(appconfig.Defaults().Host(network.Fastnet()))
@@ -129,8 +129,9 @@ func (n natHost) start(t *testing.T, namespace string) func() contract.HostReply
 }
 
 // Two hosts behind NATs connect through a relay, and then directly (spec 08 §2.7, §2.8).
-func TestNAT_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestNAT(t *testing.T) {
+	needs.Root(t)
+	needs.Programs(t, "ip", "nft")
 	prefix := fmt.Sprintf("smesh%d-", os.Getpid())
 	setup := exec.Command("sh", "-c", internet)
 	setup.Env = append(os.Environ(), "P="+prefix)

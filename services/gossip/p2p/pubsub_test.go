@@ -11,6 +11,7 @@ import (
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -150,7 +151,7 @@ func TestGossip_DropsWhatAPeersQueueDoesNotHold(t *testing.T) {
 	s, err := open(t.Context(), slow, h, gossipProtocol)
 	require.NoError(t, err)
 	topic, yes := peer.TopicATX, true
-	rpc, err := (&pb.RPC{Subscriptions: []*pb.RPC_SubOpts{{Topicid: &topic, Subscribe: &yes}}}).Marshal()
+	rpc, err := proto.Marshal(&pb.RPC{Subscriptions: []*pb.RPC_SubOpts{{Topicid: &topic, Subscribe: &yes}}})
 	require.NoError(t, err)
 	_, err = s.Write(append(binary.AppendUvarint(nil, uint64(len(rpc))), rpc...))
 	require.NoError(t, err)

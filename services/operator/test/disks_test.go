@@ -13,13 +13,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
 // A machine has a disk with the data of another user, and one whose claim is missing at first.
-func TestDisks_AsRoot(t *testing.T) {
+func TestDisks(t *testing.T) {
+	needs.Root(t)
 	w, rack, old := newWorld(t), newStorageWorker("rack", "old", "new"), newIdentity("old")
 	labels := w.bringData(old, "rack-old-data/any/layout", w.startNetwork())
 	before, err := os.Stat(labels)

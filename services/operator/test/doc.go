@@ -1,3 +1,3 @@
 // Package test runs bin/smeshery-operator, with the permissions that the chart gives it, against a
-// real API server, scheduler and node. See `make operator-test` and `make operator-scale`.
+// real API server, scheduler and node. `make e2e SUITE=operator` runs it.
 package test

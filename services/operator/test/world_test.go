@@ -132,7 +132,7 @@ func (w *world) startControlPlane() {
 		"TEST_ASSET_ETCD": "etcd", "TEST_ASSET_KUBE_APISERVER": "kube-apiserver",
 	} {
 		path, err := exec.LookPath(program)
-		require.NoError(w.t, err, "make operator-test installs it")
+		require.NoError(w.t, err, "make e2e SUITE=operator installs it")
 		w.t.Setenv(variable, path)
 	}
 	w.env = &envtest.Environment{ControlPlaneStartTimeout: 3 * time.Minute, ControlPlaneStopTimeout: 2 * time.Minute}

@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -135,7 +136,8 @@ func (s stream) prove(t *testing.T, challenge wire.Hash32, status pb.GenProofSta
 
 const statusOK, statusError = pb.GenProofStatus_GEN_PROOF_STATUS_OK, pb.GenProofStatus_GEN_PROOF_STATUS_ERROR
 
-func TestService_ProofSurvivesConnection_Integration(t *testing.T) {
+func TestService_ProofSurvivesConnection(t *testing.T) {
+	needs.Time(t)
 	w, challenge := start(t, 1), wire.Hash32{1}
 	s := <-w.streams
 	require.Equal(t, statusError, s.ask(t, &pb.NodeRequest{}).GetGenProof().GetStatus())

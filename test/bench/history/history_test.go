@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	stored "github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -56,6 +57,7 @@ func decode[T any, P interface {
 }
 
 func TestHistory_SameRowsFromItsTables(t *testing.T) {
+	needs.Time(t)
 	dir, ctx := t.TempDir(), t.Context()
 	h, again := open(t, dir), open(t, dir)
 	require.Equal(t, collect(t, h, stored.ATXs, h.ATXs(ctx)), collect(t, again, stored.ATXs, again.ATXs(ctx)))
@@ -136,6 +138,7 @@ func count(t *testing.T, h *history.History) *counter {
 
 // The live layers cross the epoch's change, and one of them is empty.
 func TestHistory_VerifiedByTortoise(t *testing.T) {
+	needs.Time(t)
 	h := open(t, t.TempDir())
 	p, c, n := h.Params(), count(t, h), h.NewNetwork()
 	require.Equal(t, h.Last()-1, c.Verified())
@@ -172,6 +175,7 @@ func requireEligible(t *testing.T, p *network.Params, b *wire.Ballot, nonce uint
 }
 
 func TestIntake_ValidProofs(t *testing.T) {
+	needs.Time(t)
 	h := open(t, t.TempDir())
 	p := h.Params()
 	_, err := h.Intake(t.Context(), 5, 6, true)

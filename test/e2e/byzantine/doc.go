@@ -11,6 +11,6 @@
 //   - In a network that go-spacemesh can join, the nodes must name the adversary's identities.
 //   - With the program of release 0.2.0, each strategy must succeed. That shows that the adversary is strong enough.
 //
-// make slice-strangers runs them. Filling a round of the PoET takes millions of keys, so the present program gets
+// make e2e SUITE=byzantine runs them. Filling a round of the PoET takes millions of keys, so the present program gets
 // fewer places. Release 0.2.0 has no such setting, and only shows that it takes every key at the least price.
 package byzantine

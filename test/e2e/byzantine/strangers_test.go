@@ -94,7 +94,7 @@ func TestOpenNetwork_NodesNameTheAdversary(t *testing.T) {
 
 func TestVulnerableRelease_AdversarySucceeds(t *testing.T) {
 	if *vulnerable == "" {
-		t.Skip("it needs -vulnerable; make slice-strangers passes that")
+		t.Skip("it needs -vulnerable; make e2e SUITE=byzantine passes that")
 	}
 	t.Parallel()
 	require.Subset(t, attack(t, *vulnerable).play(),

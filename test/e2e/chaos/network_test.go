@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -44,9 +45,7 @@ type world struct {
 func founderUnits() uint64 { return 4 * *farms }
 
 func newWorld(t *testing.T, layers int) *world {
-	if testing.Short() {
-		t.Skip("it runs a network for minutes")
-	}
+	needs.Suite(t)
 	harness.Program(t)
 	w := &world{t: t, bootnode: porttest.Reserve(t), poet: porttest.Reserve(t), bootstrap: porttest.Reserve(t)}
 	w.period = time.Duration(layers) * layer

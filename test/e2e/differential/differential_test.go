@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -19,6 +20,7 @@ var (
 
 // The versions of mainnet: ATXs of version 1, and hare 3.
 func TestMainnet(t *testing.T) {
+	needs.Suite(t)
 	w := newWorld(t, plan{start: firstLive + past - 1, hdist: 6})
 	w.runLive(t, stories(), slices.Concat(atxCases(), ballotCases(), proposalCases(), txCases(), hareCases(),
 		certifyCases(), malfeasanceCases()))
@@ -26,6 +28,7 @@ func TestMainnet(t *testing.T) {
 
 // The versions that mainnet has not enabled: ATXs of version 2, and hare 4.
 func TestDrafts(t *testing.T) {
+	needs.Suite(t)
 	w := newWorld(t, plan{start: firstLive + past - 1, hdist: 6, drafts: true})
 	w.runLive(t, draftStories(), slices.Concat(atxV2Cases(), hareCases(), compactCases()))
 }
@@ -33,6 +36,7 @@ func TestDrafts(t *testing.T) {
 // Nodes fetch blocks and certificates only for layers that their hare has not decided. So no identity votes in this
 // network, and each case has one of its past layers.
 func TestBlocks(t *testing.T) {
+	needs.Suite(t)
 	cases := blockCases()
 	w := newWorld(t, plan{start: genesis + wire.LayerID(len(cases)) + 5, hdist: 2 * perEpoch})
 	ours := w.startFollowers(t)
@@ -51,6 +55,7 @@ func TestBlocks(t *testing.T) {
 
 // The weight of a ballot shows only in a network whose layers that ballot decides.
 func TestVotes(t *testing.T) {
+	needs.Suite(t)
 	w := newWorld(t, plan{start: genesis + 5, hdist: 2})
 	w.startFollowers(t)
 	w.begin(t, testCase{"story/the majority votes after an equivocation in hare", votesAfterEquivocation})

@@ -132,7 +132,8 @@ func (n *node) awaitSynced(t *testing.T) {
 
 func (n *node) await(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	require.True(t, within(20*layerTime, done), "%s does not %s: %+v", n.name, what, n.status())
+	isDone := harness.Within(20*layerTime, time.Second, done)
+	require.True(t, isDone, "%s does not %s: %+v", n.name, what, n.status())
 }
 
 // call calls a method of the JSON API.

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/e2e/harness"
 	"github.com/smeshery/smeshery/test/peerhost"
 )
 
@@ -30,7 +31,7 @@ func newScripted(t *testing.T, params *network.Params, objects *store) *scripted
 // connect dials a node until it answers, and subscribes to some topics.
 func (p *scripted) connect(t *testing.T, n *node, topics ...string) {
 	var err error
-	connected := within(time.Minute, func() bool {
+	connected := harness.Within(time.Minute, time.Second, func() bool {
 		err = p.Join(t.Context(), *must(libpeer.AddrInfoFromString(n.multiaddr())), topics...)
 		return err == nil
 	})

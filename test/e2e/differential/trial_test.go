@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 const (
@@ -164,7 +165,7 @@ func (c *trial) flush() {
 // until waits for a limited time until something holds for all nodes.
 func (c *trial) until(limit time.Duration, holds func(*node) bool) {
 	waiting := slices.Clone(c.targets)
-	within(limit, func() bool {
+	harness.Within(limit, min(limit/20, time.Second), func() bool {
 		waiting = slices.DeleteFunc(waiting, holds)
 		return len(waiting) == 0
 	})

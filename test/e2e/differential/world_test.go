@@ -81,9 +81,6 @@ type world struct {
 }
 
 func newWorld(t *testing.T, p plan) *world {
-	if testing.Short() {
-		t.Skip("it runs whole nodes for minutes")
-	}
 	harness.Program(t)
 	w := &world{plan: p, params: network.Fastnet(), verdicts: loadVerdicts(t), restarted: make(chan struct{})}
 	w.params.LayersPerEpoch, w.params.LayerDuration = perEpoch, layerTime
@@ -114,18 +111,6 @@ func beaconOf(e wire.EpochID) wire.Beacon { return wire.Beacon{1, byte(e)} }
 
 // elapse lets real time pass. The protocol has deadlines, and no condition shows that a node has ignored a message.
 func elapse(d time.Duration) { <-time.After(d) }
-
-// within reports whether a condition becomes true in time.
-func within(limit time.Duration, holds func() bool) bool {
-	deadline := time.Now().Add(limit)
-	for pause := 20 * time.Millisecond; !holds(); pause = min(pause*3/2, limit/20, time.Second) {
-		if time.Now().After(deadline) {
-			return false
-		}
-		elapse(pause)
-	}
-	return true
-}
 
 // must is for computations that fail only if the test itself is wrong.
 func must[T any](v T, err error) T {

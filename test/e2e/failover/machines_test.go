@@ -8,13 +8,16 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // Each fault lasts for an epoch, and so for a whole window of the PoET. It has a network of its own, whose peer says
 // what the node has earned.
-func TestMachines_AsRoot(t *testing.T) {
+func TestMachines(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
 	faults := []harness.Fault{
 		harness.UplinkCut, harness.ClockBehind, harness.ClockAhead, harness.LogNotRead, harness.HungActor,
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
@@ -16,7 +17,9 @@ import (
 const healWithin = 30 * time.Second
 
 // Cells mostly wait for layers, so three nodes share them.
-func TestMatrix_AsRoot(t *testing.T) {
+func TestMatrix(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
 	harness.Program(t)
 	for i, components := range [][]string{
 		{"activation", "consensus"},

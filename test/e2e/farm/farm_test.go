@@ -23,20 +23,22 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/post/cpu"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/activationtest"
 	postworker "github.com/smeshery/smeshery/services/post-worker"
+	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 var sequences = flag.Uint64("sequences", 50, "the number of sequences on real workers")
 
 // The sequences of package inventory, with the real queue, workers, proofs and files.
-func TestSequences_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestSequences(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
 	events := make(it.Events)
 	for seed := range *sequences {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { it.Run(t, newFarm(t), seed, events) })
@@ -46,6 +48,7 @@ func TestSequences_AsRoot(t *testing.T) {
 
 // farm lets workers take tasks and compute labels only during Run, so that the files can be checked in between.
 type farm struct {
+	harness.Waiter
 	*activationtest.Queue
 	*farmDisks
 	server *bus.Server
@@ -63,6 +66,7 @@ type farm struct {
 
 func newFarm(t *testing.T) *farm {
 	f := &farm{farmDisks: newFarmDisks(t), idle: make(map[string]bool)}
+	f.Waiter = harness.Waiter{Test: t, Interval: 5 * time.Millisecond, Timeout: time.Minute}
 	var errs [7]error
 	f.server, errs[0] = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	verifier, err := post.NewVerifier(atx.PostParams(&f.network), pow, 1)
@@ -200,12 +204,6 @@ func (f *farm) Status() (*inventory.Farm, []read.Dataset) {
 	return &inventory.Farm{Disks: disks, Now: now, Unit: it.Unit}, datasets
 }
 
-func (f *farm) await(what string, done func() bool) {
-	for began := time.Now(); !done(); _ = actor.Sleep(f.t.Context(), 5*time.Millisecond) {
-		require.Less(f.t, time.Since(began), time.Minute, what)
-	}
-}
-
 // informed reports whether the inventory has what is on the disks of the running workers, and they have no task.
 func (f *farm) informed() bool {
 	known, err := store.Query[string](f.t.Context(), f.DB, `
@@ -223,7 +221,7 @@ func (f *farm) informed() bool {
 }
 
 func (f *farm) Run(tasks, files int) []it.Computed {
-	f.await("the inventory is wrong", f.informed)
+	f.Await("the inventory is wrong", f.informed)
 	f.exec(`UPDATE disks SET seen = least(seen, now() - interval '1 min')
 			WHERE worker NOT IN (SELECT name FROM workers);
 		UPDATE tasks SET not_before = '-infinity', ended_at = ended_at - interval '1 hour';
@@ -260,7 +258,7 @@ func (f *farm) round() (worked bool) {
 	for _, kind := range farmKinds {
 		require.NoError(f.t, bus.Notify(f.bus, contract.Work(kind.String()), contract.None{}))
 	}
-	f.await("a worker stays busy", func() bool {
+	f.Await("a worker stays busy", func() bool {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		running := slices.DeleteFunc(slices.Clone(f.stop[:]), func(stop func()) bool { return stop == nil })
@@ -274,7 +272,7 @@ func (f *farm) round() (worked bool) {
 		return true
 	})
 	if worked {
-		f.await("the inventory is wrong after a task", f.informed)
+		f.Await("the inventory is wrong after a task", f.informed)
 		f.reconcile()
 	}
 	return worked

@@ -18,7 +18,7 @@ import (
 func deleteLabelFile(s *site) (repair func()) {
 	path, identity := s.labelFile()
 	require.NoError(s, os.Remove(path))
-	return func() { s.run("identity", "initialize", identity) }
+	return func() { s.cli.Run("identity", "initialize", identity) }
 }
 
 func truncateLabelFile(s *site) (repair func()) {
@@ -32,8 +32,8 @@ func truncateLabelFile(s *site) (repair func()) {
 func moveDataAway(s *site) (repair func()) {
 	path, _ := s.labelFile()
 	dir, away := filepath.Dir(path), filepath.Join(s.TempDir(), "data")
-	s.shell(`mv "$1" "$2"`, dir, away)
-	return func() { s.shell(`mv "$1" "$2"`, away, dir) }
+	harness.Shell(s.T, `mv "$1" "$2"`, dir, away)
+	return func() { harness.Shell(s.T, `mv "$1" "$2"`, away, dir) }
 }
 
 func unmountDisk(s *site) (repair func()) {
@@ -47,15 +47,15 @@ func hangDisk(s *site) (repair func()) { return smalldisk.Hang(s.T, s.bay) }
 func fillDisk(s *site) (repair func()) {
 	path, identity := s.labelFile()
 	require.NoError(s, os.Remove(path))
-	s.await("the node misses the file", func() bool { return s.identity(identity).GetNote() != "" })
+	s.Await("the node misses the file", func() bool { return s.identity(identity).GetNote() != "" })
 	s.disk.Fill()
-	s.run("identity", "initialize", identity)
+	s.cli.Run("identity", "initialize", identity)
 	return s.disk.Free
 }
 
 func createTooMuch(s *site) (repair func()) {
-	s.run("identity", "create", "large.key", "--units", "16")
-	return func() { s.run("disk", "add", "second", smalldisk.New(s.T, 4*diskMiB).Dir) }
+	s.cli.Run("identity", "create", "large.key", "--units", "16")
+	return func() { s.cli.Run("disk", "add", "second", smalldisk.New(s.T, 4*diskMiB).Dir) }
 }
 
 func bringForeignData(s *site) (repair func()) {
@@ -89,7 +89,7 @@ func stopWorker(s *site) (repair func()) {
 func blockCopies(s *site) (repair func()) {
 	open, closed := porttest.Reserve(s.T), porttest.Reserve(s.T)
 	s.addWorker("--copy-listener", open, "--copy-address", closed)
-	s.run("identity", "move", "remote.key", "own")
+	s.cli.Run("identity", "move", "remote.key", "own")
 	return func() {
 		s.worker.Interrupt()
 		s.worker.Args = append(s.worker.Args, "--copy-address", open)

@@ -5,5 +5,5 @@
 // have arrived. The test then does what the advice says, and the problem must end.
 //
 // Healthy nodes with restarts and imports must have no problem at any time. docs/concepts/problems.md has the table of
-// the faults, and make slice-faults runs them.
+// the faults, and make e2e SUITE=faults runs them.
 package faults

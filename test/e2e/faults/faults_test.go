@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
@@ -94,8 +94,9 @@ var faults = []fault{
 	{"The clock is ten minutes ahead", withPeer, shiftClock(10 * time.Minute), "ClockWrong", "ahead", "NTP", ""},
 }
 
-func TestFaults_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestFaults(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
 	t.Parallel()
 	harness.Program(t)
 	for _, f := range faults {
@@ -112,7 +113,7 @@ func (f *fault) check(s *site) {
 	followAdvice := f.inject(s)
 	hasEvidence := func(p *pb.Problem) bool { return strings.Contains(p.GetSummary()+p.GetDetail(), f.evidence) }
 	var named *pb.Problem
-	found := s.await(f.problem+" names "+f.evidence, func() bool {
+	found := s.Await(f.problem+" names "+f.evidence, func() bool {
 		named = find(s.status().GetProblems(), f.problem)
 		return hasEvidence(named)
 	})
@@ -121,7 +122,7 @@ func (f *fault) check(s *site) {
 
 	s.passEpoch()
 	var later *pb.Status
-	s.await(f.problem+" is still there", func() bool { // an identity that waits for its next round has no error
+	s.Await(f.problem+" is still there", func() bool { // an identity that waits for its next round has no error
 		later = s.status()
 		return find(later.GetProblems(), f.problem) != nil
 	})
@@ -130,15 +131,16 @@ func (f *fault) check(s *site) {
 	stopWatching()
 
 	followAdvice()
-	ended := s.await(f.problem+" has ended", func() bool {
+	ended := s.Await(f.problem+" has ended", func() bool {
 		status := s.status()
 		return status != nil && find(status.Problems, f.problem) == nil && find(status.Notices, f.problem) == nil
 	})
 	s.Logf("result: named after %.0f s, ended after %.0f s", found.Seconds(), ended.Seconds())
 }
 
-func TestHealthy_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestHealthy(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
 	t.Parallel()
 	harness.Program(t)
 	for name, play := range map[string]func(*site){
@@ -148,7 +150,7 @@ func TestHealthy_AsRoot(t *testing.T) {
 			t.Parallel()
 			s := newSite(t, withStorageListener)
 			defer s.watch()()
-			s.await("the identities have weight", func() bool { return s.identity(s.firstIdentity()).GetWeight() > 0 })
+			s.Await("the identities have weight", func() bool { return s.identity(s.firstIdentity()).GetWeight() > 0 })
 			play(s)
 			s.passEpoch()
 			s.passEpoch()
@@ -166,8 +168,8 @@ func restartAndKill(s *site) {
 // exportAndImport lets an identity with weight listen, as it does on the node to which it has moved.
 func exportAndImport(s *site) {
 	records := filepath.Join(s.TempDir(), "records.json")
-	s.run("identity", "export", s.firstIdentity(), records)
-	s.whileStopped(func() { s.run("identity", "import", records, "--yes") })
+	s.cli.Run("identity", "export", s.firstIdentity(), records)
+	s.whileStopped(func() { s.cli.Run("identity", "import", records, "--yes") })
 }
 
 func restartWorker(s *site) {

@@ -3,7 +3,6 @@ package faults
 import (
 	"bytes"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,28 +17,23 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-func (s *site) shell(script string, args ...string) {
-	cmd := exec.CommandContext(s.Context(), "sh", append([]string{"-ec", script, "sh"}, args...)...)
-	harness.OutputOf(s.T, cmd)
-}
-
 func loseKey(s *site) (repair func()) {
 	key := filepath.Join(s.node.Dir, "identities", s.firstIdentity())
 	backup := filepath.Join(s.TempDir(), "backup.key")
 	s.node.Args = append(s.node.Args, "--identities", "1") // or the node would create another key
-	s.await("the identity has weight", func() bool { return s.identity(filepath.Base(key)).GetWeight() > 0 })
-	s.whileStopped(func() { s.shell(`mv "$1" "$2"`, key, backup) })
-	return func() { s.whileStopped(func() { s.shell(`mv "$1" "$2"`, backup, key) }) }
+	s.Await("the identity has weight", func() bool { return s.identity(filepath.Base(key)).GetWeight() > 0 })
+	s.whileStopped(func() { harness.Shell(s.T, `mv "$1" "$2"`, key, backup) })
+	return func() { s.whileStopped(func() { harness.Shell(s.T, `mv "$1" "$2"`, backup, key) }) }
 }
 
 func restoreBackup(s *site) (repair func()) {
-	s.whileStopped(func() { s.shell(`cp -a "$1" "$1.backup"; rm -r "$1"; mv "$1.backup" "$1"`, s.node.Dir) })
-	return func() { s.whileStopped(func() { s.run("identity", "resume", "--all", "--yes") }) }
+	s.whileStopped(func() { harness.Shell(s.T, `cp -a "$1" "$1.backup"; rm -r "$1"; mv "$1.backup" "$1"`, s.node.Dir) })
+	return func() { s.whileStopped(func() { s.cli.Run("identity", "resume", "--all", "--yes") }) }
 }
 
 func stopSmeshing(s *site) (repair func()) {
-	s.run("node", "stop")
-	return func() { s.run("node", "start") }
+	s.cli.Run("node", "stop")
+	return func() { s.cli.Run("node", "start") }
 }
 
 // coverReadOnly lets no new access write to a directory. A remount would be refused, because files there are open.

@@ -52,6 +52,8 @@ var parameters = map[string]any{
 // site is a node with all that its fault needs.
 type site struct {
 	*testing.T
+	harness.Waiter
+	cli  harness.CLI
 	node *harness.Node
 	api  pb.NodeServiceClient
 	// disk has the node's own PoST data, and is mounted at bay.
@@ -76,10 +78,13 @@ var starting sync.Mutex
 // newSite starts a node, after prepare has changed it, and waits for its first ATXs.
 func newSite(t *testing.T, prepare func(*site)) *site {
 	s := &site{T: t, disk: smalldisk.New(t, diskMiB), bay: t.TempDir()}
+	s.Waiter = harness.Waiter{Test: t, Interval: poll, Timeout: patience}
+	s.Describe = func() string { return describe(s.status()) }
 	s.unmount = s.disk.Bind(s.bay)
 	s.start(prepare)
+	s.cli = harness.CLI{T: t, DataDir: s.node.Dir}
 	s.api = pb.NewNodeServiceClient(s.node.Operator())
-	s.await("all identities have an ATX", func() bool {
+	s.Await("all identities have an ATX", func() bool {
 		all, err := s.api.ListIdentities(s.Context(), new(pb.ListIdentitiesRequest))
 		lacksATX := func(i *pb.Identity) bool { return len(i.Income) == 0 }
 		return err == nil && len(all.Identities) > 0 && !slices.ContainsFunc(all.Identities, lacksATX)
@@ -176,9 +181,9 @@ func (s *site) addWorker(flags ...string) {
 		"--disk", "bay=" + smalldisk.New(s.T, diskMiB).Dir, "--metrics-listener", "127.0.0.1:0",
 	})...)
 	s.worker.Launch()
-	s.await("the worker's disk is known", func() bool { return strings.Contains(s.run("disk", "list"), "rack:bay") })
-	s.run("identity", "create", "remote.key", "--placement", "rack")
-	s.await("the worker's identity has its data", func() bool {
+	s.Await("the new disk is known", func() bool { return strings.Contains(s.cli.Run("disk", "list"), "rack:bay") })
+	s.cli.Run("identity", "create", "remote.key", "--placement", "rack")
+	s.Await("the worker's identity has its data", func() bool {
 		return s.identity("remote.key").GetStorage().GetComplete()
 	})
 }
@@ -209,12 +214,6 @@ func (s *site) labelFile() (path, identity string) {
 	require.NoError(s, err)
 	require.Len(s, found, 1, pattern)
 	return found[0], identity
-}
-
-// run runs a command of the operator.
-func (s *site) run(args ...string) string {
-	s.Helper()
-	return harness.OutputOf(s.T, harness.Command(s.T, append(args, "--data-dir", s.node.Dir)...))
 }
 
 // restart stops the node, and starts it with further flags, which replace earlier ones. undo restarts it without them.

@@ -19,18 +19,6 @@ const (
 	patience = 4 * epoch
 )
 
-// await polls a condition, which may fail the test. It returns for how long it has waited.
-func (s *site) await(what string, holds func() bool) time.Duration {
-	s.Helper()
-	began := time.Now()
-	for ticks := time.Tick(poll); !holds(); <-ticks {
-		if time.Since(began) > patience {
-			s.Fatalf("waited in vain until %s:\n%s", what, describe(s.status()))
-		}
-	}
-	return time.Since(began)
-}
-
 // status returns nil while the node does not reply.
 func (s *site) status() *pb.Status {
 	ctx, cancel := context.WithTimeout(s.Context(), layer)
@@ -87,7 +75,7 @@ func (s *site) watch(allowed ...string) (stop func()) {
 // passEpoch waits until the node's clock has passed a whole epoch.
 func (s *site) passEpoch() {
 	var first uint32
-	s.await("an epoch has passed", func() bool {
+	s.Await("an epoch has passed", func() bool {
 		now := s.status().GetLayer()
 		if first == 0 {
 			first = now

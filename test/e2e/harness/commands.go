@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -56,4 +57,33 @@ func RequireRefusal(t *testing.T, args []string, why string) {
 	require.Error(t, err)
 	require.Equal(t, 2, cmd.ProcessState.ExitCode(), "%s", out)
 	require.Contains(t, string(out), why)
+}
+
+// Shell runs a script of sh, which must succeed, and returns all that it printed, without the space around it.
+func Shell(t *testing.T, script string, args ...string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-ec", script, "sh"}, args...)...)
+	return strings.TrimSpace(OutputOf(t, cmd))
+}
+
+// CLI runs the commands of an operator on the node of a data directory, and logs them with their output.
+type CLI struct {
+	T       *testing.T
+	DataDir string
+}
+
+// Try runs a command, and returns all that it printed.
+func (c CLI) Try(args ...string) (string, error) {
+	c.T.Helper()
+	out, err := Command(c.T, slices.Concat(args, []string{"--data-dir", c.DataDir})...).CombinedOutput()
+	c.T.Logf("smeshery %s\n%s", strings.Join(args, " "), out)
+	return string(out), err
+}
+
+// Run is Try for a command that must succeed.
+func (c CLI) Run(args ...string) string {
+	c.T.Helper()
+	out, err := c.Try(args...)
+	require.NoError(c.T, err)
+	return out
 }

@@ -1,4 +1,4 @@
-// Package harness starts real nodes and servers for system tests, injects faults, and checks what the nodes report.
+// Package harness starts real nodes and servers for all e2e tests, injects faults, and checks what the nodes report.
 // It needs Linux. A fault or a check that a second scenario needs belongs here.
 //
 // A test chooses one of these networks:
@@ -14,6 +14,8 @@
 // API has the checks of one node: that no identity is malicious, that ATXs and rewards are right, and that layers have
 // blocks. Those that count epochs assume QuickPerEpoch layers in each. Testnet checks that its nodes agree. A method
 // whose name begins with Require checks at once, and one whose name begins with Await polls until a deadline.
+//
+// CLI and Shell run commands, and Waiter waits for any other condition.
 //
 // Invariants:
 //   - The program is built once, when the first test needs it, and is removed when the process of the tests ends.

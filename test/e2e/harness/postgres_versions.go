@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 var newerPostgres = flag.Int("newer-postgres", 17, "major version of Postgres, above the installed ones")
@@ -28,6 +30,7 @@ func PostgresMajor(t *testing.T, data string) int {
 // InstallNewerPostgres returns a directory with programs that the server's user can run. It needs micromamba.
 func InstallNewerPostgres(t *testing.T) string {
 	t.Helper()
+	needs.Programs(t, "micromamba")
 	dir, err := os.MkdirTemp("/tmp", "postgres") //nolint:usetesting // t.TempDir is private
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })

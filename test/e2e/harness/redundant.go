@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
@@ -76,7 +76,7 @@ func StartRedundant(t *testing.T, number int) *Redundant {
 // requireOwnNetwork checks that the test may change the packet filter, and brings up the loopback interface.
 func requireOwnNetwork(t *testing.T) {
 	t.Helper()
-	asroot.Require(t)
+	needs.Root(t)
 	links, err := net.Interfaces()
 	require.NoError(t, err)
 	require.False(t, slices.ContainsFunc(links, func(l net.Interface) bool {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -97,9 +96,9 @@ func (s *site) plug(m *machine, bay, root string) *disk {
 }
 
 func (s *site) add(d *disk) *disk {
-	s.run("disk", "add", d.place(), d.path())
+	s.cli.Run("disk", "add", d.place(), d.path())
 	s.keepNumber(d)
-	s.await(d.place()+" is available", func() bool {
+	s.Await(d.place()+" is available", func() bool {
 		status := s.statusOf(d)
 		return status != nil && status.Error == ""
 	})
@@ -135,16 +134,11 @@ func (s *site) remove(taken *disk) {
 	}
 }
 
-func (s *site) shell(script string, args ...string) string {
-	cmd := exec.CommandContext(s.Context(), "sh", append([]string{"-ec", script, "sh"}, args...)...)
-	return strings.TrimSpace(harness.OutputOf(s.T, cmd))
-}
-
 // newPartitions returns the roots of two file systems on one device.
 func (s *site) newPartitions() (first, second string) {
 	dir := s.TempDir()
 	// A loop device that is detached while it is in use disappears with its last mount.
-	s.shell(`cd "$1"
+	harness.Shell(s.T, `cd "$1"
 		truncate -s 40M image
 		loop=$(losetup --find --partscan --show image)
 		trap 'losetup --detach $loop' EXIT

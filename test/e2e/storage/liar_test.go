@@ -37,7 +37,7 @@ func drainBesideLiar(s *site) {
 	lying, ctx := actor.NewGroup(s.Context())
 	s.Cleanup(func() { lying.Stop() })
 	lying.Spawn(func() { l.run(ctx) })
-	s.await("the node has heard the claim", func() bool { return len(s.unusedCopies()) > 0 })
+	s.Await("the node has heard the claim", func() bool { return len(s.unusedCopies()) > 0 })
 	require.Equal(s, l.name+":d1", s.unusedCopies()[0].Place)
 
 	command := draw(s, "command",
@@ -48,12 +48,12 @@ func drainBesideLiar(s *site) {
 	require.False(s, honest.removed, "the only labels were given up for a claim")
 
 	target := s.addNew(s.join("b"), "d1")
-	s.run("identity", "move", s.pattern(), "--cancel")
+	s.cli.Run("identity", "move", s.pattern(), "--cancel")
 	s.move("disk", "drain", honest.place(), "--to", target.place())
 	s.followAdvice("the disk is removed", func() bool { return honest.removed })
 	s.awaitAllOn(target)
 
-	s.run("worker", "revoke", l.name)
+	s.cli.Run("worker", "revoke", l.name)
 	_, err := l.announce(s.Context())
 	require.ErrorContains(s, err, "revoked")
 }

@@ -36,18 +36,18 @@ func moveBetweenMachines(s *site, choose victim) {
 		[]string{"identity", "move", s.pattern(), target.place()},
 		[]string{"disk", "drain", source.place(), "--to", target.place()},
 		[]string{"worker", "drain", source.machine.name, "--to", target.machine.name})
-	s.run(append(command, "--dry-run")...)
+	s.cli.Run(append(command, "--dry-run")...)
 	s.move(append(command, "--rate", lowestRate)...) // without --yes, it would refuse to compute labels
 	begun := draw(s, "files before the kill", 1, files/2, files)
-	s.awaitEvery(glance, "the copy has begun", func() bool { return len(target.find(labelFiles)) >= begun })
+	s.Every(glance).Await("the copy has begun", func() bool { return len(target.find(labelFiles)) >= begun })
 	s.killAndStart(killed)
 
 	isMove := command[0] == "identity"
 	if isMove { // a drain hides by itself
 		s.awaitAllOn(target)
-		s.await("a prune is advised", s.pruneIfAdvised)
+		s.Await("a prune is advised", s.pruneIfAdvised)
 	}
-	s.awaitEvery(glance, "files are hidden", func() bool {
+	s.Every(glance).Await("files are hidden", func() bool {
 		s.repeatIfAdvised()
 		return len(source.find(hiddenFiles)) > 0
 	})
@@ -90,8 +90,8 @@ func drainReadOnlyDisk(s *site) {
 	source := s.add(s.plug(s.join("a"), "d1", failing.Dir))
 	s.fill(source, 1)
 	target := s.addNew(draw(s, "machine of the new disk", source.machine, s.join("b")), "d2")
-	s.await("the disk has no open files for writing", func() bool { return remountReadOnly(failing.Dir) == nil })
-	s.await("the disk is read-only", func() bool { return s.statusOf(source).GetReadOnly() })
+	s.Await("the disk has no open files for writing", func() bool { return remountReadOnly(failing.Dir) == nil })
+	s.Await("the disk is read-only", func() bool { return s.statusOf(source).GetReadOnly() })
 
 	s.move("disk", "drain", source.place(), "--to", target.place())
 	s.followAdvice("the node asks for an unmount", func() bool {
@@ -118,7 +118,7 @@ func moveThroughNode(s *site) {
 		s.followAdvice("the old copy is deleted", func() bool { return len(from.find("postdata_*")) == 0 })
 		s.awaitAllOn(to)
 	}
-	s.run("disk", "forget", own.place(), "--yes")
+	s.cli.Run("disk", "forget", own.place(), "--yes")
 }
 
 // replaceDeadDisk loses all labels. The same ones must be computed again, although the placement names the dead disk.
@@ -127,7 +127,7 @@ func replaceDeadDisk(s *site, inSameBay bool) {
 	dead := s.addNew(m, "d1")
 	s.fill(dead, 2)
 	s.remove(dead)
-	s.await("the disk is missed", func() bool { return s.statusOf(dead).GetError() != "" })
+	s.Await("the disk is missed", func() bool { return s.statusOf(dead).GetError() != "" })
 	s.requireRefusal("move them first", "disk", "forget", dead.place(), "--yes")
 
 	command := []string{"disk", "replace", dead.place()}
@@ -140,7 +140,7 @@ func replaceDeadDisk(s *site, inSameBay bool) {
 		command = append(command, "--with", successor.place())
 	}
 	s.requireRefusal("--yes", command...)
-	s.run(append(command, "--yes")...)
+	s.cli.Run(append(command, "--yes")...)
 	s.awaitAllOn(successor)
 }
 
@@ -157,10 +157,10 @@ func shareFileSystem(s *site) {
 		return []string{"disk", "fill", d.place(), "--units", "1", "--count", count, "--yes"}
 	}
 	s.requireRefusal("room for 3 more units", fill(disks[0], "4")...)
-	s.run(fill(disks[0], "2")...)
+	s.cli.Run(fill(disks[0], "2")...)
 	s.requireRefusal("room for 1 more units", fill(disks[1], "2")...)
-	s.run(fill(disks[1], "1")...)
-	s.await("all identities are complete", func() bool {
+	s.cli.Run(fill(disks[1], "1")...)
+	s.Await("all identities are complete", func() bool {
 		complete := 0
 		for _, identity := range s.identities() {
 			if identity.GetStorage().GetComplete() {
@@ -180,10 +180,10 @@ func addUnmountedDisk(s *site) {
 
 	m.Args = append(m.Args, "--disk", d.bay+"="+d.path())
 	s.killAndStart(m.Node)
-	s.await("the bay is listed", func() bool { return s.statusOf(d).GetError() != "" })
+	s.Await("the bay is listed", func() bool { return s.statusOf(d).GetError() != "" })
 	require.Contains(s, s.statusOf(d).GetError(), "disk of the system")
-	s.run("identity", "create", s.name+"-1.key", "--units", "1", "--placement", d.place())
-	s.await("the identity exists", func() bool { return len(s.identities()) == 1 })
+	s.cli.Run("identity", "create", s.name+"-1.key", "--units", "1", "--placement", d.place())
+	s.Await("the identity exists", func() bool { return len(s.identities()) == 1 })
 
 	d.unplug = s.bind(d.root, d.path())
 	s.keepNumber(d)

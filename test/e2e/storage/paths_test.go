@@ -30,18 +30,18 @@ func meetSecondPath(s *site, arrange secondPath) {
 	first.machine.Interrupt()
 	second := arrange(s, first, m, id)
 	first.machine.Launch()
-	s.await("the first disk is back", func() bool {
-		_, err := s.try("disk", "add", first.place(), "--dry-run")
+	s.Await("the first disk is back", func() bool {
+		_, err := s.cli.Try("disk", "add", first.place(), "--dry-run")
 		return err == nil
 	})
 	s.add(second)
-	s.await("the node sees two copies", func() bool { return len(s.unusedCopies()) > 0 })
+	s.Await("the node sees two copies", func() bool { return len(s.unusedCopies()) > 0 })
 	s.requireNoReset(filepath.Join(second.path(), id))
 
 	// The danger begins when the node relies on the second path, and takes the true files for the duplicate.
 	s.move("identity", "move", s.pattern(), second.place(), "--yes")
 	s.awaitAllOn(second)
-	s.await("the old copy is listed", func() bool {
+	s.Await("the old copy is listed", func() bool {
 		return slices.ContainsFunc(s.unusedCopies(), func(c *pb.Copy) bool { return c.Place == first.place() })
 	})
 
@@ -78,7 +78,7 @@ func (s *site) drainIfPossible(d, destination *disk) {
 	})
 	s.Logf("removed: %t; obstacle: %s", d.removed, s.statusOf(d).GetDrainObstacle())
 	if !d.removed {
-		s.run("disk", "drain", d.place(), "--cancel")
+		s.cli.Run("disk", "drain", d.place(), "--cancel")
 	}
 }
 
@@ -101,7 +101,7 @@ func (s *site) mountInstead(emptied, mounted *disk, id string, k int) {
 // plugCopy returns a new disk with a true copy of an identity's data.
 func (s *site) plugCopy(first *disk, m *machine, id string) *disk {
 	second := s.plug(m, "d2", s.newFileSystem(8))
-	s.shell(`cp -r "$1" "$2"`, filepath.Join(first.root, id), second.root)
+	harness.Shell(s.T, `cp -r "$1" "$2"`, filepath.Join(first.root, id), second.root)
 	return second
 }
 
@@ -111,7 +111,7 @@ func (s *site) copySomeFiles(first *disk, root, id string) {
 	require.NoError(s, os.MkdirAll(dir, 0o700))
 	shared := draw(s, "shared files", 1, 2, files/2, files)
 	for _, k := range s.fileOrder()[shared:] {
-		s.shell(`cp --remove-destination "$1" "$2"`, filepath.Join(first.root, id, labelFile(k)), dir)
+		harness.Shell(s.T, `cp --remove-destination "$1" "$2"`, filepath.Join(first.root, id, labelFile(k)), dir)
 	}
 }
 
@@ -146,7 +146,7 @@ func copyWithBorrowedFiles(s *site, first *disk, m *machine, id string) *disk {
 func copyOfHardLinks(s *site, first *disk, m *machine, id string) *disk {
 	root := filepath.Join(first.root, unsearched)
 	require.NoError(s, os.Mkdir(root, 0o755))
-	s.shell(`cp -rl "$1" "$2"`, filepath.Join(first.root, id), root)
+	harness.Shell(s.T, `cp -rl "$1" "$2"`, filepath.Join(first.root, id), root)
 	s.copySomeFiles(first, root, id)
 	return s.plug(m, "d2", root)
 }
@@ -155,7 +155,7 @@ func copyOfHardLinks(s *site, first *disk, m *machine, id string) *disk {
 func overlayOfDisk(s *site, first *disk, m *machine, id string) *disk {
 	own := s.newFileSystem(8)
 	// The overlay has a secret of its own, as a copy of a directory to a new disk has.
-	s.shell(`cd "$1"; mkdir upper work; echo "$2" >"upper/$3"`, own, rand.Text(), postdata.SecretFile)
+	harness.Shell(s.T, `cd "$1"; mkdir upper work; echo "$2" >"upper/$3"`, own, rand.Text(), postdata.SecretFile)
 	second := s.emptyBay(m, "d2", filepath.Join(own, "upper"))
 	second.lower = first
 	s.copySomeFiles(first, second.root, id)

@@ -25,6 +25,8 @@ const (
 type site struct {
 	*testing.T
 	*farm
+	harness.Waiter
+	cli    harness.CLI
 	name   string
 	random *rand.Rand
 
@@ -52,57 +54,26 @@ func draw[T any](s *site, what string, choices ...T) T {
 	return choice
 }
 
-// try runs a command of the operator, and returns all that it has printed.
-func (s *site) try(args ...string) (string, error) {
-	out, err := harness.Command(s.T, append(args, "--data-dir", s.node.Dir)...).CombinedOutput()
-	s.Logf("smeshery %s\n%s", strings.Join(args, " "), out)
-	return string(out), err
-}
-
-func (s *site) run(args ...string) string {
-	s.Helper()
-	out, err := s.try(args...)
-	require.NoError(s, err)
-	return out
-}
-
 // move runs a command that moves identities.
 func (s *site) move(args ...string) {
 	s.Helper()
 	s.lastMove = args
-	s.run(args...)
+	s.cli.Run(args...)
 }
 
 func (s *site) requireRefusal(why string, args ...string) {
 	s.Helper()
-	out, err := s.try(args...)
+	out, err := s.cli.Try(args...)
 	require.Error(s, err)
 	require.Contains(s, out, why)
 }
 
-// await polls a condition, which may fail the test.
-func (s *site) await(what string, holds func() bool) {
-	s.Helper()
-	s.awaitEvery(poll, what, holds)
-}
-
-func (s *site) awaitEvery(interval time.Duration, what string, holds func() bool) {
-	s.Helper()
-	began := time.Now()
-	for ticks := time.Tick(interval); !holds(); <-ticks {
-		if time.Since(began) > patience {
-			s.describe()
-			s.Fatalf("waited in vain until %s", what)
-		}
-	}
-	s.Logf("%s, after %.0f s", what, time.Since(began).Seconds())
-}
-
-func (s *site) describe() {
+func (s *site) describe() string {
 	subjects := [][]string{{"disk", "list"}, {"disk", "copies"}, {"worker", "tasks"}, {"identity", "list"}}
 	for _, subject := range subjects {
-		_, _ = s.try(subject...)
+		_, _ = s.cli.Try(subject...)
 	}
+	return "the state of the farm is above"
 }
 
 // invite returns the token for a new machine.
@@ -126,7 +97,7 @@ func (s *site) join(suffix string) *machine {
 	m := s.newMachine(name, s.invite(name))
 	s.machines = append(s.machines, m)
 	m.Launch()
-	s.await(name+" runs", func() bool {
+	s.Await(name+" runs", func() bool {
 		return slices.ContainsFunc(s.work().GetWorkers(), func(w *pb.Worker) bool { return w.Place == name })
 	})
 	return m
@@ -150,8 +121,8 @@ func (s *site) pattern() string { return s.name + "-*" }
 
 // fill creates the identities of the site, and remembers their labels.
 func (s *site) fill(d *disk, count int) {
-	s.run("disk", "fill", d.place(), "--units", "1", "--count", fmt.Sprint(count), "--prefix", s.name, "--yes")
-	s.await("the identities exist", func() bool { return len(s.identities()) == count })
+	s.cli.Run("disk", "fill", d.place(), "--units", "1", "--count", fmt.Sprint(count), "--prefix", s.name, "--yes")
+	s.Await("the identities exist", func() bool { return len(s.identities()) == count })
 	s.awaitAllOn(d)
 	s.rememberLabels(d)
 }
@@ -171,7 +142,7 @@ func (s *site) rememberLabels(d *disk) {
 // awaitAllOn waits until all identities use complete data on a disk.
 func (s *site) awaitAllOn(d *disk) {
 	s.Helper()
-	s.await("all identities are on "+d.place(), func() bool {
+	s.Await("all identities are on "+d.place(), func() bool {
 		s.repeatIfAdvised()
 		return s.areAllOn(d)
 	})
@@ -189,7 +160,7 @@ func (s *site) areAllOn(d *disk) bool {
 // followAdvice does all that the node suggests for the site, until a condition holds.
 func (s *site) followAdvice(what string, holds func() bool) {
 	s.Helper()
-	s.await(what, func() bool {
+	s.Await(what, func() bool {
 		s.repeatIfAdvised()
 		s.pruneIfAdvised()
 		s.removeIfAdvised()
@@ -201,14 +172,14 @@ func (s *site) followAdvice(what string, holds func() bool) {
 func (s *site) repeatIfAdvised() {
 	isStuck := func(i *pb.Identity) bool { return strings.Contains(i.GetStorage().GetChange(), "repeat the command") }
 	if slices.ContainsFunc(s.identities(), isStuck) {
-		_, _ = s.try(s.lastMove...) // the advice stays if this fails
+		_, _ = s.cli.Try(s.lastMove...) // the advice stays if this fails
 	}
 }
 
 func (s *site) pruneIfAdvised() (pruned bool) {
 	for _, c := range s.unusedCopies() {
 		if strings.Contains(c.Note, "smeshery disk prune") {
-			_, err := s.try("disk", "prune", c.Place, "--yes") // the advice may be outdated by now
+			_, err := s.cli.Try("disk", "prune", c.Place, "--yes") // the advice may be outdated by now
 			return err == nil
 		}
 	}

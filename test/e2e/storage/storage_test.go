@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/test/e2e/harness"
@@ -47,7 +47,6 @@ type farm struct {
 }
 
 func startFarm(t *testing.T) *farm {
-	asroot.Require(t)
 	harness.Program(t) // its sources may be below the mount
 	require.NoError(t, unix.Mount("system", systemDisk, "tmpfs", 0, "size=64m"))
 	t.Cleanup(func() { require.NoError(t, unix.Unmount(systemDisk, unix.MNT_DETACH)) })
@@ -65,13 +64,18 @@ func startFarm(t *testing.T) *farm {
 func (f *farm) newSite(t *testing.T, name string) *site {
 	t.Logf("to draw this again: -run '%s' -seed %d", t.Name(), *seed)
 	stream := crc64.Checksum([]byte(name), crc64.MakeTable(crc64.ISO))
-	return &site{
+	s := &site{
 		T: t, farm: f, name: name, random: rand.New(rand.NewPCG(*seed, stream)),
 		labels: make(map[string]map[string][]byte),
+		cli:    harness.CLI{T: t, DataDir: f.node.Dir},
 	}
+	s.Waiter = harness.Waiter{Test: t, Interval: poll, Timeout: patience, Describe: s.describe}
+	return s
 }
 
-func TestStorage_AsRoot(t *testing.T) {
+func TestStorage(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
 	f := startFarm(t)
 	t.Run("node_killed", func(t *testing.T) { // it runs alone, because all sites need the node
 		s := f.newSite(t, "node")

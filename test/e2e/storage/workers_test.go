@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // joinWithEqualNames has machines that were made from one image. Only their certificates tell them apart.
@@ -16,18 +18,18 @@ func joinWithEqualNames(s *site) {
 	s.requireOneUse(second.machine)
 
 	clone := s.newMachine(second.machine.name, "")
-	s.shell(`cp -r "$1" "$2"`, second.machine.Dir, clone.Dir)
+	harness.Shell(s.T, `cp -r "$1" "$2"`, second.machine.Dir, clone.Dir)
 	clone.Args = append(clone.Args, "--name", first.machine.name)
 	clone.Launch()
 	require.Error(s, clone.Wait(), "a machine has chosen its name")
 
 	s.move("worker", "drain", first.machine.name, "--to", second.machine.name)
 	s.followAdvice("the first machine is empty", func() bool { return first.removed })
-	s.run("disk", "forget", first.place())
-	s.await("the disk is forgotten", func() bool { return s.statusOf(first) == nil })
+	s.cli.Run("disk", "forget", first.place())
+	s.Await("the disk is forgotten", func() bool { return s.statusOf(first) == nil })
 	s.revoke(first.machine)
 	s.requireRefusal("--yes", "worker", "revoke", second.machine.name)
-	s.run("identity", "check-data", "--disk", second.place())
+	s.cli.Run("identity", "check-data", "--disk", second.place())
 }
 
 // requireOneUse requires that the token of a machine lets no other machine in.
@@ -39,8 +41,8 @@ func (s *site) requireOneUse(joined *machine) {
 
 // revoke locks a machine out, which must learn why.
 func (s *site) revoke(m *machine) {
-	s.run("worker", "revoke", m.name)
-	s.await(m.name+" knows that it is revoked", func() bool { return strings.Contains(m.Output(), "revoked") })
+	s.cli.Run("worker", "revoke", m.name)
+	s.Await(m.name+" knows that it is revoked", func() bool { return strings.Contains(m.Output(), "revoked") })
 	bay := filepath.Join(systemDisk, m.name, "d9")
 	s.requireRefusal("no storage worker runs", "disk", "add", m.name+":d9", bay)
 }

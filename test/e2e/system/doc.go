@@ -1,6 +1,4 @@
-// Package system has the system tests. They run the commands that users run, and check what users
-// see. Each file has one scenario and is named after its fault. Package harness starts the nodes,
-// injects the faults and has the common checks.
-//
-// It is a separate module, so that dependencies of these tests are not dependencies of the node.
+// Package system tests one standalone node with the commands that users run, and checks what users see. It kills and
+// restores the node, takes its servers away, pays from a wallet, and replays recorded networks. Each file has one
+// scenario. `make e2e SUITE=system` runs them.
 package system

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
@@ -15,6 +16,7 @@ import (
 // one of them dies for ever, and the other one is unavailable when its proof is due. All identities
 // publish in both epochs.
 func TestPoetsUnavailable(t *testing.T) {
+	needs.Suite(t)
 	const identities = 3
 	harness.Program(t)
 	params := network.Standalone()

@@ -10,10 +10,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // A changed state root in a recording is reported as a difference.
 func TestReplay_ReportsAlteredStateRoot(t *testing.T) {
+	needs.Suite(t)
 	source := copyRecording(t, "fastnet-hare4-atx2")
 	layer, root := lastRoot(t, source)
 	wrong := strings.Repeat("ab", 32)
@@ -31,6 +34,7 @@ func TestReplay_ReportsAlteredStateRoot(t *testing.T) {
 
 // A truncated line is reported with file and line.
 func TestReplay_ReportsTruncatedLine(t *testing.T) {
+	needs.Suite(t)
 	source := copyRecording(t, "fastnet-hare4-atx2")
 	var lines int
 	rewrite(t, filepath.Join(source, "ballots.jsonl.gz"), func(text string) string {

@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // A replay that is killed between layers resumes, with the same result as an uninterrupted one.
 func TestReplay_ResumesAfterKill(t *testing.T) {
+	needs.Suite(t)
 	dir, source := harness.DataDir(t), recording("fastnet-hare4-atx2")
 	first := harness.Command(t, "network", "replay", "--data-dir", dir, source)
 	messages, err := first.StderrPipe()

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
@@ -18,6 +19,7 @@ import (
 // the PoET and while they vote. The log reports it. Afterwards the network recovers, without
 // equivocation.
 func TestServersUnavailable_ForLayers(t *testing.T) {
+	needs.Suite(t)
 	s, nats, db := harness.NewWithServers(t, "--layers-per-epoch", "6", "--phase-shift", "9s")
 	const short = harness.QuickLayer + harness.QuickLayer/3
 	s.Start()
@@ -41,6 +43,7 @@ func TestServersUnavailable_ForLayers(t *testing.T) {
 // Both are unavailable for longer than an epoch. There are no ATXs for those epochs, but nothing is
 // lost, and the network recovers.
 func TestServersUnavailable_ForEpochs(t *testing.T) {
+	needs.Suite(t)
 	s, nats, db := harness.NewWithServers(t)
 	s.Start()
 	s.AwaitBlocks(4)
@@ -62,6 +65,7 @@ func TestServersUnavailable_ForEpochs(t *testing.T) {
 
 // Kubernetes starts pods in any order, and restarts those that exit ever later.
 func TestServersUnavailable_AtStart(t *testing.T) {
+	needs.Suite(t)
 	nats := harness.StartNATS(t, certtest.New(t))
 	nats.Stop()
 	url := storetest.URL(t)
@@ -78,6 +82,7 @@ func TestServersUnavailable_AtStart(t *testing.T) {
 
 // Activation creates the streams, and gossip starts before it.
 func TestServersUnavailable_StreamsAtStart(t *testing.T) {
+	needs.Suite(t)
 	gossip := harness.StartNATS(t, nil).As(contract.GossipService)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()

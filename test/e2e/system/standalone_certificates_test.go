@@ -6,11 +6,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 func TestStandalone_CommandsWithClientCertificates(t *testing.T) {
+	needs.Suite(t)
 	nodes, operators := certtest.New(t), certtest.New(t)
 	operators.CommonName = "ada"
 	cert, key := nodes.Issue(t)

@@ -7,12 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // A network is killed with SIGKILL twenty times, at random times, also while it starts. It resumes
 // each time, without equivocation, and recovers.
 func TestStandalone_RecoversAfterTwentyKills(t *testing.T) {
+	needs.Suite(t)
 	s := harness.NewStandalone(t, "--identities", "3")
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)

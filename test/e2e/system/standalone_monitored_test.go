@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/deploy/monitoring/monitoringtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
@@ -38,6 +39,7 @@ var never = map[string]bool{
 // With a Prometheus that scrapes a whole network, every panel of every dashboard has data, every
 // rule evaluates, and no alerts fire except for the alerts of a slow machine.
 func TestStandaloneMonitored(t *testing.T) {
+	needs.Suite(t)
 	dir := harness.DataDir(t)
 	require.NoError(t, os.Chmod(dir, 0o711)) //nolint:gosec // Postgres runs as another user where the test is root
 	config := filepath.Join(dir, "quick.json")

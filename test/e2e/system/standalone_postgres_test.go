@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // The identity needs no confirmation, and continues its chain of ATXs. The test needs micromamba.
-func TestStandalone_PostgresUpgraded_WithTools(t *testing.T) {
+func TestStandalone_PostgresUpgraded(t *testing.T) {
+	needs.Suite(t)
 	newer := harness.InstallNewerPostgres(t)
 	s := harness.NewStandalone(t)
 	s.Start()

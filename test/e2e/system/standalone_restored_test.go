@@ -3,8 +3,6 @@ package system
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -18,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/test/e2e/harness"
@@ -26,6 +25,7 @@ import (
 // TestRestored stops a network with AdminService.Recover, and restores a checkpoint that it created
 // before. The checkpoint lacks the newest ATX of one identity, which must be preserved.
 func TestRestored(t *testing.T) {
+	needs.Suite(t)
 	const identities = 3
 	s := harness.NewStandalone(t, "--identities", strconv.Itoa(identities))
 	s.Start()
@@ -38,9 +38,9 @@ func TestRestored(t *testing.T) {
 	w.transact("spawn")
 	require.Eventually(t, func() bool { return len(s.SmeshersIn(2)) == identities }, time.Minute, 100*time.Millisecond)
 	layer := s.Status().Applied
-	file, err := snapshot(t, admin, layer)
+	file, err := harness.Checkpoint(t, admin, layer)
 	require.NoError(t, err)
-	_, err = snapshot(t, admin, layer)
+	_, err = harness.Checkpoint(t, admin, layer)
 	require.ErrorContains(t, err, "already")
 	file = withoutOne(t, file, 2)
 
@@ -110,23 +110,6 @@ func checkRestored(t *testing.T, s *harness.Node, restore uint32, address string
 	}
 	require.Equal(t, harness.Number(before.Balance)+earned, a.Current.Balance)
 	require.Equal(t, harness.Number(before.NextNonce), a.Current.Counter)
-}
-
-// snapshot requests a checkpoint.
-func snapshot(t *testing.T, admin v1.AdminServiceClient, layer uint32) (file []byte, err error) {
-	t.Helper()
-	stream, err := admin.CheckpointStream(t.Context(), &v1.CheckpointStreamRequest{SnapshotLayer: layer, NumAtxs: 4})
-	require.NoError(t, err)
-	for {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return file, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		file = append(file, chunk.Data...)
-	}
 }
 
 // withoutOne removes an ATX of an epoch from a checkpoint.

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
@@ -25,6 +26,7 @@ const maxStatements = 275
 // Postgres itself counts, so BEGIN, COMMIT and each statement of a batch are included. The node has the times of its
 // preset. The test reads only its output, since calls of an API would count too.
 func TestStandalone_SendsFewStatements(t *testing.T) {
+	needs.Suite(t)
 	const layers = 10 // an epoch
 	s := harness.NewStandalone(t)
 	at := slices.Index(s.Args, "--config")

@@ -13,12 +13,14 @@ import (
 	v1 "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // Two of three holders spend a vault of network create. Then equal payments race. At last the network restarts from a
 // checkpoint, and the vault pays exactly the rest.
 func TestWallet_DrainsAVaultAndPaysAsOftenAsItSays(t *testing.T) {
+	needs.Suite(t)
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
 	var keys []string
@@ -79,7 +81,7 @@ func TestWallet_DrainsAVaultAndPaysAsOftenAsItSays(t *testing.T) {
 
 func restartFromCheckpoint(t *testing.T, s *harness.Node) {
 	t.Helper()
-	file, err := snapshot(t, v1.NewAdminServiceClient(s.Operator()), s.Status().Applied)
+	file, err := harness.Checkpoint(t, v1.NewAdminServiceClient(s.Operator()), s.Status().Applied)
 	require.NoError(t, err)
 	restore := s.Status().Current + 1
 	s.Interrupt()

@@ -14,12 +14,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // The coinbase's account is spawned and sends coins to another one. Balances must be exact.
 func TestWallet_SpawnAndSend(t *testing.T) {
+	needs.Suite(t)
 	s := harness.NewStandalone(t, "--identities", "3")
 	w := newWallets(t)
 	harness.RequireRefusal(t, w.create, "already exists")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
@@ -15,6 +16,7 @@ import (
 // layers, to the first layer with ballots, and to the one before it. The layers are applied again,
 // with the same state roots, and the network continues.
 func TestStateReverted(t *testing.T) {
+	needs.Suite(t)
 	s, nats, _ := harness.NewWithServers(t)
 	s.Start()
 	s.Reach(harness.QuickFirst + 5)

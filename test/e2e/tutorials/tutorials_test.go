@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // local are the pages that need only this machine.
@@ -39,8 +39,9 @@ const isolate = `ip link set lo up && mkdir -p ` + root + `/.build && mount --bi
 
 // The pages use the same ports, so each runs in namespaces of its own, which also end all its processes. They mostly
 // wait for layers, so all run at once, whatever -parallel is.
-func TestTutorials_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestTutorials(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
 	var all sync.WaitGroup
 	for _, name := range local {
 		all.Go(func() { t.Run(name, func(t *testing.T) { followIsolated(t, name) }) })

@@ -18,7 +18,7 @@ var lastProgram = flag.String("last-release", "", "`path` of the smeshery of the
 func lastRelease(t *testing.T) string {
 	t.Helper()
 	if *lastProgram == "" {
-		t.Skip("needs -last-release; use make slice-upgrade")
+		t.Skip("needs -last-release; use make e2e SUITE=upgrade")
 	}
 	return *lastProgram
 }

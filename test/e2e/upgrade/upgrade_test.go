@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
@@ -42,6 +43,7 @@ var settings = map[string]any{
 // The node stops when its identities have registered with the PoET, so the next ATXs need the work of both releases.
 // The storage worker stays on the last release, as one on another machine does for a while, unless that is 0.2.0.
 func TestUpgrade_OfAnEarningNode(t *testing.T) {
+	needs.Suite(t)
 	node, worker, disk := startLastRelease(t)
 	epoch := awaitEarning(t, node)
 	node.AwaitLayer((epoch+1)*perEpoch - 1)
@@ -84,6 +86,7 @@ func TestUpgrade_OfAnEarningNode(t *testing.T) {
 }
 
 func TestMigrate_WaitsUntilTheLastReleaseHasStopped(t *testing.T) {
+	needs.Suite(t)
 	program := lastRelease(t)
 	if !isBreaking(t) {
 		t.Skip("the last release may run beside this migration")

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
-	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // openDir returns a short path that the server's user can enter.
@@ -56,7 +56,8 @@ func TestStart_LeavesWhatItCannotRead(t *testing.T) {
 	}
 }
 
-func TestStart_RebuildsWhatIsDisposable_Integration(t *testing.T) {
+func TestStart_RebuildsWhatIsDisposable(t *testing.T) {
+	needs.Time(t)
 	dir := openDir(t)
 	require.NoError(t, os.MkdirAll(dir+"/data.new/base", 0o700)) // of an interrupted first start
 	require.NoError(t, os.Mkdir(dir+"/data", 0o700))
@@ -104,7 +105,8 @@ func TestStart_RebuildsWhatIsDisposable_Integration(t *testing.T) {
 	}
 }
 
-func TestSupervised_RestartsAServerThatRefuses_Integration(t *testing.T) {
+func TestSupervised_RestartsAServerThatRefuses(t *testing.T) {
+	needs.Time(t)
 	dir := openDir(t)
 	server, err := postgres.StartSupervised(t.Context(), postgres.Config{Dir: dir, Settings: fast})
 	require.NoError(t, err)
@@ -149,7 +151,8 @@ func TestCheckLocks_RefusesOnlyWhatMayBeTheServer(t *testing.T) {
 }
 
 // The newer programs only print their version, so the upgrade fails.
-func TestUpgrade_MarksTheOldDatabase_Integration(t *testing.T) {
+func TestUpgrade_MarksTheOldDatabase(t *testing.T) {
+	needs.Time(t)
 	dir, bin := openDir(t), openDir(t)
 	for _, name := range []string{"/postgres", "/initdb"} {
 		require.NoError(t, os.WriteFile(bin+name, []byte("#!/bin/sh\necho 'postgres (PostgreSQL) 99.1'\n"), 0o755))
@@ -169,8 +172,8 @@ func TestUpgrade_MarksTheOldDatabase_Integration(t *testing.T) {
 }
 
 // Root restores a backup with tar --no-same-owner, cp -r or pg_basebackup.
-func TestStart_TakesADirectoryThatRootHasRestored_AsRoot(t *testing.T) {
-	asroot.Require(t)
+func TestStart_TakesADirectoryThatRootHasRestored(t *testing.T) {
+	needs.Root(t)
 	cfg := postgres.Config{Dir: openDir(t), Settings: fast}
 	server, err := postgres.Start(t.Context(), cfg)
 	require.NoError(t, err)

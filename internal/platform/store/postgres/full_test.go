@@ -9,11 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
 // A server that cannot write its log panics and does not start again until there is room.
-func TestSupervised_FullDisk_AsRoot(t *testing.T) {
+func TestSupervised_FullDisk(t *testing.T) {
+	needs.Root(t)
 	disk := smalldisk.New(t, 400)
 	server, err := postgres.StartSupervised(t.Context(), postgres.Config{Dir: disk.Dir, Settings: fast})
 	require.NoError(t, err)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/testutil/leaktest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // fast has settings without durability.
@@ -85,7 +86,8 @@ func child(t *testing.T, dir string) (*exec.Cmd, string) {
 	return cmd, u
 }
 
-func TestStart_RetainsData_Integration(t *testing.T) {
+func TestStart_RetainsData(t *testing.T) {
+	needs.Time(t)
 	dir := filepath.Join(t.TempDir(), "pg")
 	s := start(t, dir)
 	url := s.URL(s.Database())
@@ -97,7 +99,8 @@ func TestStart_RetainsData_Integration(t *testing.T) {
 	require.Equal(t, 1, query[int](t, s.URL(s.Database()), "", "SELECT n FROM t"))
 }
 
-func TestStart_NoPortAndDurable_Integration(t *testing.T) {
+func TestStart_NoPortAndDurable(t *testing.T) {
+	needs.Time(t)
 	s, err := postgres.Start(t.Context(), postgres.Config{Dir: t.TempDir()})
 	require.NoError(t, err)
 	t.Cleanup(func() { s.Stop(context.Background()) })

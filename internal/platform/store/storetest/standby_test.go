@@ -6,9 +6,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
-func TestBaseBackup_LacksLaterCommitsWhenPromoted_Integration(t *testing.T) {
+func TestBaseBackup_LacksLaterCommitsWhenPromoted(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	primary := storetest.Server(t, t.TempDir(), map[string]string{"fsync": "off"})
 	db := storetest.Open(t, primary.URL(primary.Database()), "")

@@ -15,7 +15,7 @@ var requireNative = flag.Bool("native", false, "fail unless the SHA instructions
 // Without this test, an emulator that hides the instructions would let the others pass with crypto/sha256.
 func TestBest_UsesTheInstructions(t *testing.T) {
 	if !*requireNative {
-		t.Skip("make slice-kernels runs this test")
+		t.Skip("make e2e SUITE=kernels runs this test")
 	}
 	require.NotEqual(t, Portable(), Best())
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/health"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -169,7 +170,8 @@ func mainnetMonitor() *Monitor {
 	return New(&node.Node{Network: farmNetwork, Schedules: farmSchedules()}, Process{})
 }
 
-func TestMainnet_HealthyEpochHasNoProblem_Integration(t *testing.T) {
+func TestMainnet_HealthyEpochHasNoProblem(t *testing.T) {
+	needs.Time(t)
 	m, start := mainnetMonitor(), mainnet.EpochStart(30)
 	for now := start; now.Before(mainnet.EpochStart(31).Add(time.Hour)); now = now.Add(13 * time.Minute) {
 		found, _ := alertsOf(m, farmAt(now))
@@ -177,7 +179,8 @@ func TestMainnet_HealthyEpochHasNoProblem_Integration(t *testing.T) {
 	}
 }
 
-func TestMainnet_FaultsAreAlertsInTime_Integration(t *testing.T) {
+func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
+	needs.Time(t)
 	tested := make(map[*problems.Problem]bool)
 	for _, c := range mainnetFaults {
 		t.Run(c.problem.Name, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -33,9 +34,7 @@ func writeDocument(out io.Writer, ids int) {
 }
 
 func TestUpdater_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("large")
-	}
+	needs.Suite(t)
 	w := newWorld(t)
 	w.serve["epoch-2-update-bs"] = func(out http.ResponseWriter, _ *http.Request) {
 		writeDocument(out, wire.MaxActiveSet-1)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -203,9 +204,7 @@ func TestSetWeight_IgnoresPiecesOfOtherEpochs(t *testing.T) {
 }
 
 func TestFirstBlockSet_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs more than 1 GB of memory")
-	}
+	needs.Suite(t)
 	checkFirstBlockSet(t, wire.MaxActiveSet+1)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/settest"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -57,9 +58,7 @@ func crowded(tb testing.TB, n uint32) *world {
 }
 
 func TestActiveSet_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs more than 1 GB of memory")
-	}
+	needs.Suite(t)
 	set := crowded(t, wire.MaxActiveSet).prepared() // storing verifies the hash
 	require.EqualValues(t, wire.MaxActiveSet, set.Size)
 	require.EqualValues(t, wire.MaxActiveSet, set.Weight)

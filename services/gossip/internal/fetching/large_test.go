@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
@@ -108,9 +109,7 @@ func TestFetch_LargeSetWithoutDiskCostsNoPeer(t *testing.T) {
 }
 
 func TestFetch_BatchOfBlocks_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("large")
-	}
+	needs.Suite(t)
 	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.validate = func(contract.FetchedObject) validation.Result {
 			return validation.Result{Action: validation.Accept}

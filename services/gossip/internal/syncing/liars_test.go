@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -49,7 +50,8 @@ func (n *node) requireBanned(provable bool) {
 }
 
 // The honest peers have the rate limits of go-spacemesh, and then none, which leaves less time to hide a delay in.
-func TestSync_BesideOneLiarInFour_Integration(t *testing.T) {
+func TestSync_BesideOneLiarInFour(t *testing.T) {
+	needs.Time(t)
 	for _, unlimited := range []bool{false, true} {
 		var usual time.Duration
 		synctest.Test(t, func(t *testing.T) { _, usual = syncBeside(t, nil, unlimited) })
@@ -88,7 +90,8 @@ func TestSync_BesideSlowLiarAfterPause(t *testing.T) {
 	}
 }
 
-func TestSync_EndlessListTakesBoundedMemory_Integration(t *testing.T) {
+func TestSync_EndlessListTakesBoundedMemory(t *testing.T) {
+	needs.Time(t)
 	synctest.Test(t, func(t *testing.T) {
 		heap := func() int64 {
 			var stats runtime.MemStats
@@ -143,7 +146,8 @@ func TestSync_BesideOneLiarInTwo(t *testing.T) {
 }
 
 // The liars are faster than the honest peers, and tell the same lie.
-func TestSync_BesideTwoLiarsInFive_Integration(t *testing.T) {
+func TestSync_BesideTwoLiarsInFive(t *testing.T) {
+	needs.Time(t)
 	for _, lie := range peertest.Lies() {
 		t.Run(lie.Name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -269,9 +270,10 @@ func (f *fixture) check(t require.TestingT) {
 // errCrash simulates the end of a process.
 var errCrash = errors.New("crash")
 
-// TestLedger_MatchesModel_Integration applies and reverts random layers, with restarts and crashes
+// TestLedger_MatchesModel applies and reverts random layers, with restarts and crashes
 // between, and compares all rows with the model.
-func TestLedger_MatchesModel_Integration(t *testing.T) {
+func TestLedger_MatchesModel(t *testing.T) {
+	needs.Time(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		f := newFixture(t)
 		defer f.db.Close()

@@ -9,13 +9,15 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 )
 
 // A base backup is taken, a ballot is signed, and the backup is promoted under the running process.
-func TestFailover_WithLostCommits_Integration(t *testing.T) {
+func TestFailover_WithLostCommits(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	primary := storetest.Server(t, t.TempDir(), map[string]string{"fsync": "off"})
 	require.NoError(t, store.Migrate(t.Context(), primary.URL(primary.Database()), schema))

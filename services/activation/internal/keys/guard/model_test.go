@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -370,7 +371,7 @@ func (w *world) restore(m *machine, rows, journal bool) {
 		m.load(d.data, newRows.snapshot)
 		for _, g := range m.processes {
 			if g != nil && w.apart {
-				g.verified.Store(new("an earlier server")) // TestFailover_WithLostCommits_Integration has real ones
+				g.verified.Store(new("an earlier server")) // TestFailover_WithLostCommits has real ones
 			}
 		}
 	}
@@ -507,7 +508,8 @@ func modelNodes(t *testing.T) (nodes [2]*node) {
 	return nodes
 }
 
-func TestModel_NeverTwoSignaturesForOneSlot_Integration(t *testing.T) {
+func TestModel_NeverTwoSignaturesForOneSlot(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	nodes, signatures := modelNodes(t), 0
 	for seed := *firstSeed; seed < *firstSeed+*schedules; seed++ {

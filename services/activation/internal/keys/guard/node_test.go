@@ -171,7 +171,7 @@ func (n *node) dump() (d dump) {
 }
 
 // load sets the tables back. Unless it is a snapshot, the database is then another one, as after a restore of a dump
-// or a promotion. TestFailover_WithLostCommits_Integration and TestRestore_OfBothHalts show that with real servers.
+// or a promotion. TestFailover_WithLostCommits and TestRestore_OfBothHalts show that with real servers.
 func (n *node) load(d dump, snapshot bool) {
 	if !snapshot {
 		d.place += ", elsewhere"

@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/poet/roundstore"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -61,9 +62,7 @@ func TestMembers_WithoutDisk(t *testing.T) {
 }
 
 func TestFind_Largest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("large")
-	}
+	needs.Suite(t)
 	all := func(yield func(poet.Node, error) bool) {
 		for i := range rest.MaxMembers {
 			if !yield(challengeOf(i), nil) {

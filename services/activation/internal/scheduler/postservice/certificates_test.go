@@ -11,10 +11,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc/credentials"
+
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // Certificates of the script for operators are accepted.
-func TestCertificates_OfTheScriptConnect_WithTools(t *testing.T) {
+func TestCertificates_OfTheScriptConnect(t *testing.T) {
+	needs.Programs(t, "openssl")
 	dir := filepath.Join(t.TempDir(), "certificates of a node")
 	script := func(args ...string) {
 		out, err := exec.Command("../../../../../deploy/post-services/certificates", append([]string{dir}, args...)...).

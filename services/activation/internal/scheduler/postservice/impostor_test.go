@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -60,7 +61,8 @@ func (w *world) worker(t *testing.T) []contract.Task {
 	return work
 }
 
-func TestImpostor_IsReplacedByAnotherPostService_Integration(t *testing.T) {
+func TestImpostor_IsReplacedByAnotherPostService(t *testing.T) {
+	needs.Time(t)
 	w := start(t, func(c *Config) { c.UnprovenTimeout = 100 * time.Millisecond })
 	w.skipRetryDelays(t)
 	w.impostor(t)

@@ -29,6 +29,7 @@ import (
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/powtest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -280,7 +281,8 @@ func TestPostService_Proves(t *testing.T) {
 	require.Equal(t, got, again)
 }
 
-func TestProofs_InvalidAreRejected_Integration(t *testing.T) {
+func TestProofs_InvalidAreRejected(t *testing.T) {
+	needs.Time(t)
 	w := start(t, nil)
 	s := register(t, w.plain(t))
 	s.sendMetadata(t, w.metadata())

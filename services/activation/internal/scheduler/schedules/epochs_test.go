@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/farmsim"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -246,7 +247,8 @@ func (s *simulation) requirePublished(t *testing.T, from int, last wire.EpochID)
 	}
 }
 
-func TestEpochs_AllIdentitiesPublishInEach_Integration(t *testing.T) {
+func TestEpochs_AllIdentitiesPublishInEach(t *testing.T) {
+	needs.Time(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(*secondGap)
 		s.run(t, 26)
@@ -257,7 +259,8 @@ func TestEpochs_AllIdentitiesPublishInEach_Integration(t *testing.T) {
 	})
 }
 
-func TestEpochs_SlowDiskIsReportedThreeDaysAhead_Integration(t *testing.T) {
+func TestEpochs_SlowDiskIsReportedThreeDaysAhead(t *testing.T) {
+	needs.Time(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(12 * time.Hour)
 		s.setRate(s.RoundEnds(2).Add(-4*day), hardDisk/2)
@@ -273,7 +276,8 @@ func TestEpochs_SlowDiskIsReportedThreeDaysAhead_Integration(t *testing.T) {
 	})
 }
 
-func TestEpochs_DeadDiskHarmsOnlyItsIdentities_Integration(t *testing.T) {
+func TestEpochs_DeadDiskHarmsOnlyItsIdentities(t *testing.T) {
+	needs.Time(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(12 * time.Hour)
 		s.setRate(s.RoundEnds(1).Add(3*time.Hour), 0)

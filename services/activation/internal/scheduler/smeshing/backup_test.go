@@ -6,12 +6,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 )
 
 // The database is lost at any step of the second ATX, and the keys' volume is not. The identity publishes the same
 // ATXs as without the accident, byte by byte, although the network never got the second one.
-func TestBackup_RestoredDatabaseCostsNoATX_Integration(t *testing.T) {
+func TestBackup_RestoredDatabaseCostsNoATX(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	w := p.start(t, newDB(t), nil, nil)
 	w.drive(t, func() bool { return w.published(t) >= 3 })
@@ -46,7 +48,8 @@ func TestBackup_RestoredDatabaseCostsNoATX_Integration(t *testing.T) {
 }
 
 // Another node has published the identity's first ATX. This node has a challenge for an initial ATX of the next epoch.
-func TestChallenge_OnAnOlderATXIsDropped_Integration(t *testing.T) {
+func TestChallenge_OnAnOlderATXIsDropped(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	twin := p.startUntil(t, "after publish", 1)
 	db := p.startUntil(t, "after registration", 1)

@@ -11,6 +11,7 @@ import (
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
@@ -27,7 +28,8 @@ func mustExec(t *testing.T, db *store.DB, sql string) {
 }
 
 // A checkpoint lacks the identity's last ATX.
-func TestChain_WithoutItsLastATXTheIdentityHalts_Integration(t *testing.T) {
+func TestChain_WithoutItsLastATXTheIdentityHalts(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	p := newSite(t, testNetwork(), 1, 300)
 	db := p.startUntil(t, "after publish", 2)
@@ -47,7 +49,8 @@ func TestChain_WithoutItsLastATXTheIdentityHalts_Integration(t *testing.T) {
 }
 
 // Either copy of the progress is enough, also if the ATX's epoch is over.
-func TestChain_SignedATXIsNeverDropped_Integration(t *testing.T) {
+func TestChain_SignedATXIsNeverDropped(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	for _, lost := range []string{"rows", "backup"} {
 		p := newSite(t, testNetwork(), 1, 300)
@@ -66,7 +69,8 @@ func TestChain_SignedATXIsNeverDropped_Integration(t *testing.T) {
 }
 
 // The proof was imported, or was made with other parameters.
-func TestChain_InvalidProofIsNotSigned_Integration(t *testing.T) {
+func TestChain_InvalidProofIsNotSigned(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	p := newSite(t, testNetwork(), 1, 300)
 	db := p.startUntil(t, "after nipost", 1)
@@ -89,7 +93,8 @@ func TestChain_NothingIsSignedWithOtherPostParameters(t *testing.T) {
 }
 
 // The identity is halted from the end of one PoET round until after the start of the next one.
-func TestHalted_RegistersOnItsUnsignedATX_Integration(t *testing.T) {
+func TestHalted_RegistersOnItsUnsignedATX(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	p := newSite(t, testNetwork(), 1, 300)
 	db := p.startUntil(t, "after nipost", 2)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -24,7 +25,8 @@ func (p *site) newHome(t *testing.T) (w *process, sync func()) {
 }
 
 // Before the sync a node cannot know that a key has no ATX, and so no data and no commitment.
-func TestCommitment_IsChosenAfterTheSync_Integration(t *testing.T) {
+func TestCommitment_IsChosenAfterTheSync(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	w, sync := p.newHome(t)
 	sync()
@@ -45,7 +47,8 @@ func TestCommitment_IsChosenAfterTheSync_Integration(t *testing.T) {
 }
 
 // Data that contradicts the identity's ATXs is reported when they are known, and no initial proof is made before.
-func TestCommitment_WrongOneIsReportedAtOnce_Integration(t *testing.T) {
+func TestCommitment_WrongOneIsReportedAtOnce(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	w, sync := p.newHome(t)
 	w.stop()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -64,7 +65,8 @@ func TestPublish_WaitsForEvidenceInHalfOfTheTimeLeft(t *testing.T) {
 }
 
 // Neither the checkpoint nor the database has the last ATX that the identity has signed.
-func TestBackup_KeepsTheLastSignedATXOverACheckpoint_Integration(t *testing.T) {
+func TestBackup_KeepsTheLastSignedATXOverACheckpoint(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	p := newSite(t, testNetwork(), 1, 300)
 	db := p.startUntil(t, "after publish", 2)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -23,7 +24,8 @@ import (
 )
 
 // Without any PoET an epoch is missed, and the next one is not.
-func TestPoets_AllUnavailableForAnEpoch_Integration(t *testing.T) {
+func TestPoets_AllUnavailableForAnEpoch(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	w := p.start(t, newDB(t), nil, nil)
 	from, until := w.calendar.WindowOpens(2), w.calendar.RoundStart(3)
@@ -75,7 +77,8 @@ func TestPostProofs_InvalidAreNotPublished(t *testing.T) {
 }
 
 // An identity whose node was down over its deadlines resumes with the next epoch.
-func TestWorker_MissedDeadline_Integration(t *testing.T) {
+func TestWorker_MissedDeadline(t *testing.T) {
+	needs.Time(t)
 	for _, step := range []string{"after challenge", "after registration", "after poet proof", "after nipost"} {
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
@@ -109,7 +112,8 @@ func TestWorker_MissedDeadline_Integration(t *testing.T) {
 }
 
 // A closed slot costs one epoch.
-func TestWorker_SlotClosed_Integration(t *testing.T) {
+func TestWorker_SlotClosed(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	db := newDB(t)
 	id := p.keys[0].NodeID()
@@ -160,7 +164,8 @@ func (p *site) addCertifier(t *testing.T) *atomic.Int32 {
 }
 
 // A certificate replaces proofs of work.
-func TestCertificates_ReplaceProofsOfWork_Integration(t *testing.T) {
+func TestCertificates_ReplaceProofsOfWork(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	asked := p.addCertifier(t)
 	p.poets[0].Rest.Gate.Pow.Current.Difficulty = 255 // not solvable
@@ -196,7 +201,8 @@ func TestCertificates_OneForEachPoet(t *testing.T) {
 }
 
 // Many identities share the download of a round's proof, and the search.
-func TestWorkers_ShareRequests_Integration(t *testing.T) {
+func TestWorkers_ShareRequests(t *testing.T) {
+	needs.Time(t)
 	const many = 100
 	p := newSite(t, testNetwork(), many, 300)
 	w := p.start(t, newDB(t), nil, nil)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -62,7 +63,8 @@ func operatorNetwork(t testing.TB) network.Params {
 // Whatever other PoETs and their certifiers do, all identities publish with the proof of the honest one, and the
 // status names each liar that matters. The node restarts in the window and after it. The honest PoET is unavailable at
 // first, moves to another address, and is late with its proof.
-func TestPoets_OneHonestAmongLiars_Integration(t *testing.T) {
+func TestPoets_OneHonestAmongLiars(t *testing.T) {
+	needs.Time(t)
 	groups := make(map[string][]lie)
 	for _, l := range lies() {
 		name := strings.TrimPrefix(l.at[1:], "v1/")
@@ -249,7 +251,8 @@ func cpuTime(b *testing.B) time.Duration {
 }
 
 // One failure of the honest PoET does not let a shorter proof win, nor a liar with its key choose its requests.
-func TestFetch_HonestPoetFailsOnce_Integration(t *testing.T) {
+func TestFetch_HonestPoetFailsOnce(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, operatorNetwork(t), 1, 1000)
 	p.others = []string{poetstest.Start(t, p.clock, &p.network, 600).URL}
 	p.addLiars(t, slices.DeleteFunc(lies(), func(l lie) bool { return l.name != "false round" }))

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -30,7 +31,8 @@ func gathered(t *testing.T, r *prometheus.Registry) map[string]float64 {
 	return out
 }
 
-func TestMetrics_OfAnEpoch_Integration(t *testing.T) {
+func TestMetrics_OfAnEpoch(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 2, 300)
 	w := p.start(t, newDB(t), nil, nil)
 	registry := w.deps.Registry.(*prometheus.Registry)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -22,7 +23,8 @@ import (
 
 // An identity that moves to another node during an epoch publishes the same ATX there, byte by
 // byte, and no other.
-func TestMoved_KeepsItsEpoch_Integration(t *testing.T) {
+func TestMoved_KeepsItsEpoch(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	w := p.start(t, newDB(t), nil, nil)
 	w.drive(t, func() bool { return w.published(t) >= 3 })
@@ -56,7 +58,8 @@ func TestMoved_KeepsItsEpoch_Integration(t *testing.T) {
 }
 
 // The file of "identity pack" lacks the PoET proof, and no other ATX may bring it.
-func TestMoved_DownloadsItsPoetProof_Integration(t *testing.T) {
+func TestMoved_DownloadsItsPoetProof(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	old, other := p.startUntil(t, "after nipost", 1), newDB(t)
 	p.move(t, old, other)
@@ -68,7 +71,8 @@ func TestMoved_DownloadsItsPoetProof_Integration(t *testing.T) {
 }
 
 // An identity that has published does not start a second chain on a node that lacks its last ATX.
-func TestMoved_WaitsForItsLastATX_Integration(t *testing.T) {
+func TestMoved_WaitsForItsLastATX(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	old := p.startUntil(t, "after publish", 2)
 	other := newDB(t)

@@ -9,11 +9,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
 // A worker that panics is restarted from its rows; the others continue.
-func TestPanic_InOneOfManyWorkers_Integration(t *testing.T) {
+func TestPanic_InOneOfManyWorkers(t *testing.T) {
+	needs.Time(t)
 	const identities = 50
 	p := newSite(t, testNetwork(), identities, 100)
 	var panicked atomic.Bool
@@ -29,7 +31,8 @@ func TestPanic_InOneOfManyWorkers_Integration(t *testing.T) {
 }
 
 // Requests to PoETs and certifiers run in children of a worker, some on behalf of all identities.
-func TestPanic_InAChildOfAWorker_Integration(t *testing.T) {
+func TestPanic_InAChildOfAWorker(t *testing.T) {
+	needs.Time(t)
 	const identities = 5
 	for _, path := range []string{"/v1/info", rest.CertifyPath, "/v1/pow_params", "/v1/submit", "/v1/proofs"} {
 		t.Run(path, func(t *testing.T) {

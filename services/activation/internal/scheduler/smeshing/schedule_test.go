@@ -11,6 +11,7 @@ import (
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // The places of schedules in phases.all.
@@ -25,7 +26,8 @@ func (p *phases) begin(schedules ...int) {
 	}
 }
 
-func TestSchedules_PublishInConsecutiveEpochs_Integration(t *testing.T) {
+func TestSchedules_PublishInConsecutiveEpochs(t *testing.T) {
+	needs.Time(t)
 	p := newPhases(t, 3)
 	p.begin(early, byDefault, late)
 	p.runUntil("atxs", 9)
@@ -38,7 +40,8 @@ func TestSchedules_PublishInConsecutiveEpochs_Integration(t *testing.T) {
 	p.verify()
 }
 
-func TestSchedules_LaterPhaseSearchesAgain_Integration(t *testing.T) {
+func TestSchedules_LaterPhaseSearchesAgain(t *testing.T) {
+	needs.Time(t)
 	p := newPhases(t, 3)
 	p.begin(early, byDefault, late)
 	p.runUntil("atxs", 2)
@@ -49,7 +52,8 @@ func TestSchedules_LaterPhaseSearchesAgain_Integration(t *testing.T) {
 		WHERE a.base_height = 100 AND a.node_id <> c.node_id`))
 }
 
-func TestSchedules_ChangeFollowsThePendingATX_Integration(t *testing.T) {
+func TestSchedules_ChangeFollowsThePendingATX(t *testing.T) {
+	needs.Time(t)
 	p := newPhases(t, 2)
 	p.begin(byDefault, byDefault)
 	p.runUntil("registrations", 2)
@@ -60,7 +64,8 @@ func TestSchedules_ChangeFollowsThePendingATX_Integration(t *testing.T) {
 	p.verify()
 }
 
-func TestSchedules_SettingsChangeDuringARound_Integration(t *testing.T) {
+func TestSchedules_SettingsChangeDuringARound(t *testing.T) {
+	needs.Time(t)
 	for name, c := range map[string]struct {
 		change  func(p *phases)
 		history string
@@ -86,7 +91,8 @@ func TestSchedules_SettingsChangeDuringARound_Integration(t *testing.T) {
 }
 
 // The early PoET may have the challenge. A higher ATX has appeared since, but the late PoET gets the same challenge.
-func TestSchedules_LaterPhaseSavesAMissedRegistration_Integration(t *testing.T) {
+func TestSchedules_LaterPhaseSavesAMissedRegistration(t *testing.T) {
+	needs.Time(t)
 	p := newPhases(t, 2)
 	p.begin(early, byDefault)
 	p.runUntil("registrations", 2)
@@ -109,7 +115,8 @@ func TestSchedules_LaterPhaseSavesAMissedRegistration_Integration(t *testing.T) 
 	p.verify()
 }
 
-func TestSchedules_ChoiceSurvives_Integration(t *testing.T) {
+func TestSchedules_ChoiceSurvives(t *testing.T) {
+	needs.Time(t)
 	for name, accident := range map[string]func(p *phases){
 		"a restore": func(p *phases) {
 			p.awaitBackup(0, "late")
@@ -149,7 +156,8 @@ func TestSchedules_ChoiceSurvives_Integration(t *testing.T) {
 	}
 }
 
-func TestSchedules_AutoDividesNewIdentities_Integration(t *testing.T) {
+func TestSchedules_AutoDividesNewIdentities(t *testing.T) {
+	needs.Time(t)
 	p := newPhases(t, 4)
 	p.set = schedule.Set{All: p.all[:late], Option: schedule.Auto}
 	p.restart(newDB(t))
@@ -160,7 +168,8 @@ func TestSchedules_AutoDividesNewIdentities_Integration(t *testing.T) {
 }
 
 // Options and settings change, replies and rows are lost, and the clock jumps, in any order.
-func TestSchedules_NeverTwoChallengesForAnEpoch_Integration(t *testing.T) {
+func TestSchedules_NeverTwoChallengesForAnEpoch(t *testing.T) {
+	needs.Time(t)
 	for seed := range uint64(2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, random := newPhases(t, 3), rand.New(rand.NewPCG(seed, 58))

@@ -6,13 +6,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // An identity publishes one ATX in each epoch, of either version.
-func TestWorker_PublishesInEveryEpoch_Integration(t *testing.T) {
+func TestWorker_PublishesInEveryEpoch(t *testing.T) {
+	needs.Time(t)
 	for _, version := range []uint8{1, 2} {
 		t.Run(fmt.Sprintf("v%d", version), func(t *testing.T) {
 			n := testNetwork()
@@ -46,7 +48,8 @@ func TestWorker_PublishesInEveryEpoch_Integration(t *testing.T) {
 	}
 }
 
-func TestWorker_OwnCoinbase_Integration(t *testing.T) {
+func TestWorker_OwnCoinbase(t *testing.T) {
+	needs.Time(t)
 	n := testNetwork()
 	w := newSite(t, n, 2, 300).start(t, newDB(t), nil, nil)
 	w.drive(t, func() bool { return w.published(t) >= 2 })
@@ -72,7 +75,8 @@ func TestWorker_WaitsForACoinbase(t *testing.T) {
 }
 
 // After a crash between any two steps, the next process makes the same ATXs, byte by byte.
-func TestWorker_CrashBetweenSteps_Integration(t *testing.T) {
+func TestWorker_CrashBetweenSteps(t *testing.T) {
+	needs.Time(t)
 	p := newSite(t, testNetwork(), 1, 300)
 	var places []string
 	w := p.start(t, newDB(t), nil, func(place string) error { places = append(places, place); return nil })

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -43,7 +44,8 @@ func TestLimits_InventedIdentitiesLeaveNoRows(t *testing.T) {
 	require.Zero(t, q.rows(t, "copies"))
 }
 
-func TestLimits_KnownIdentitiesGoFirst_Integration(t *testing.T) {
+func TestLimits_KnownIdentitiesGoFirst(t *testing.T) {
+	needs.Time(t)
 	q := queue(t, Config{})
 	q.smeshes(t, 1, 0, false)
 	q.mount(t, "w:a", contract.DiskStatus{}, append(ghosts(2, maxKeylessPerWorker+1), data(1))...)

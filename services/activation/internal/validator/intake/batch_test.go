@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -185,7 +186,8 @@ const contents = `SELECT (SELECT coalesce(string_agg(a::text, ',' ORDER BY seq),
 	FROM posts p) || (SELECT coalesce(string_agg(m::text, ',' ORDER BY seq), '') FROM malicious m)`
 
 // However ATXs are split into batches, results and rows are the same as for single ATXs.
-func TestHandle_BatchesMatchSingles_Integration(t *testing.T) {
+func TestHandle_BatchesMatchSingles(t *testing.T) {
+	needs.Time(t)
 	url := storetest.URL(t, schema)
 	database, admin := storetest.Open(t, url, "activation"), storetest.Open(t, url, "")
 	rapid.Check(t, func(rt *rapid.T) {

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/atxtest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -251,7 +252,8 @@ func errorClass(out atx.Outcome) string {
 }
 
 // The vectors of the handlers, with all rows in Postgres.
-func TestHandle_Vectors_Integration(t *testing.T) {
+func TestHandle_Vectors(t *testing.T) {
+	needs.Time(t)
 	url := storetest.URL(t, schema)
 	database, admin := storetest.Open(t, url, "activation"), storetest.Open(t, url, "")
 	for _, file := range []string{"activation/atx_handler_v1", "activation/atx_handler_v2"} {

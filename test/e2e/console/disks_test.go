@@ -1,0 +1,267 @@
+package console
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/internal/testutil/seedtest"
+	"github.com/smeshery/smeshery/test/e2e/harness"
+)
+
+// unhurriedFarm has long epochs, so that the proofs for ATXs leave the cores to the moves.
+var unhurriedFarm = map[string]any{
+	"main":     map[string]any{"layer-duration": "30s", "layers-per-epoch": 16},
+	"poet":     map[string]any{"phase-shift": "400s", "cycle-gap": "390s"},
+	"post":     map[string]any{"post-min-numunits": 1},
+	"smeshing": map[string]any{"smeshing-opts": map[string]any{"smeshing-opts-scrypt": map[string]any{"n": 2}}},
+}
+
+// barn is a storage worker with the name barn, which an operator manages in the console.
+type barn struct {
+	*watched
+	worker *harness.Node
+	// dirs has the directory of each disk. The disk "memory" is on another device than the other two.
+	dirs map[string]string
+}
+
+// Each form for disks and workers is used in the browser, first as a dry run.
+func TestConsole_Farm(t *testing.T) {
+	needs.Suite(t)
+	inMemory, err := os.MkdirTemp("/dev/shm", "smeshery")
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, os.RemoveAll(inMemory)) })
+	b := &barn{dirs: map[string]string{"first": t.TempDir(), "memory": inMemory, "last": t.TempDir()}}
+	b.watched = watch(t, "--config", harness.ConfigFile(t, unhurriedFarm),
+		"--storage-listener", porttest.Reserve(t), "--copy-listener", "127.0.0.1:0")
+	token, err := os.ReadFile(filepath.Join(b.node.Dir, "private-api.token"))
+	require.NoError(t, err)
+	b.signIn(string(token))
+
+	b.invite(t)
+	b.addDisks()
+	b.fill()
+	b.move()
+	b.prune()
+	b.replace()
+	b.forget()
+	b.drain()
+	b.revoke()
+}
+
+// enter opens a form, and fills it in with names and values.
+func (b *barn) enter(action string, fields ...string) {
+	b.tb.Helper()
+	b.open("/actions/" + action)
+	b.change(fields...)
+}
+
+func (b *barn) change(fields ...string) {
+	b.tb.Helper()
+	for f := range slices.Chunk(fields, 2) {
+		b.eval(fmt.Sprintf(`document.getElementById(%q).value = %q`, f[0], f[1]))
+	}
+}
+
+// submit presses a button of the form, and requires a text in the answer.
+func (b *barn) submit(button, answer, text string) {
+	b.tb.Helper()
+	b.follow(button)
+	shown := b.eval(fmt.Sprintf(`document.querySelector(%q)?.innerText ?? ""`, answer))
+	require.Contains(b.tb, shown, text, b.eval(`main.innerText`))
+	b.check("")
+}
+
+// onlyPreviews presses a button that must lead to a preview. Nothing is done without an entry in the audit.
+func (b *barn) onlyPreviews(button, effect string) {
+	b.tb.Helper()
+	before := b.audited()
+	b.submit(button, "#result", effect)
+	b.shows("#result", "nothing was changed")
+	require.Equal(b.tb, before, b.audited())
+}
+
+func (b *barn) audited() int {
+	audit, err := pb.NewActionServiceClient(b.node.Operator()).ListActions(b.tb.Context(), new(pb.ListActionsRequest))
+	require.NoError(b.tb, err)
+	return len(audit.Actions)
+}
+
+func (b *barn) preview(effect string) { b.tb.Helper(); b.onlyPreviews("#preview", effect) }
+
+func (b *barn) confirm(description string) { b.tb.Helper(); b.submit("#confirm", "#done", description) }
+
+// awaitLabels waits until a disk has the labels of some number of identities.
+func (b *barn) awaitLabels(disk string, identities int) {
+	b.tb.Helper()
+	require.EventuallyWithT(b.tb, func(t *assert.CollectT) {
+		files, err := filepath.Glob(filepath.Join(b.dirs[disk], "*", "postdata_0.*"))
+		require.NoError(t, err)
+		require.Len(t, files, identities)
+	}, patience, 100*time.Millisecond, disk)
+}
+
+// awaitUse waits until some number of identities use complete data on a disk, and the console shows that.
+func (b *barn) awaitUse(disk string, identities int) {
+	b.tb.Helper()
+	require.EventuallyWithT(b.tb, func(t *assert.CollectT) {
+		on, err := b.api.ListIdentities(b.tb.Context(), &pb.ListIdentitiesRequest{Placement: "barn:" + disk})
+		require.NoError(t, err)
+		require.Len(t, on.Identities, identities)
+		for _, identity := range on.Identities {
+			require.True(t, identity.Storage.Complete, identity)
+		}
+	}, patience, 300*time.Millisecond, disk)
+	b.open("/identities?placement=barn:" + disk)
+	b.shows("#matches", fmt.Sprint(identities, " of "))
+}
+
+func (b *barn) invite(t *testing.T) {
+	b.open("/work")
+	b.until(`!outages.innerText`)
+	b.enter("invite-worker", "worker", "barn")
+	b.submit("#confirm", "#command", "--token")
+	args := strings.Fields(b.eval(`command.innerText`).(string))[1:]
+	token := args[len(args)-1]
+	args = append(args, "--copy-listener", "127.0.0.1:0", "--metrics-listener", "127.0.0.1:0")
+	for _, dir := range b.dirs {
+		args = append(args, "--disk-root", filepath.Dir(dir))
+	}
+	b.worker = harness.NewNode(t, filepath.Join(t.TempDir(), "worker"), args...)
+	b.worker.Launch()
+	b.open("/actions")
+	b.shows("#audit", "Invite storage worker")
+	require.NotContains(t, b.eval(`main.innerText`), token)
+	b.open("/work")
+	b.shows("#workers", "barn")
+}
+
+func (b *barn) addDisks() {
+	b.enter("add-disk", "disk", "shed:first", "path", b.dirs["first"])
+	b.submit("#preview", "#failure", "no storage worker runs")
+	for name, dir := range b.dirs {
+		b.enter("add-disk", "disk", "barn:"+name, "path", dir, "system-disk", "yes")
+		b.preview(dir + " on the device")
+		b.confirm("Add disk")
+		b.open("/work")
+		b.shows("#disks", "barn:"+name)
+	}
+}
+
+func (b *barn) fill() {
+	b.enter("fill-disk", "disk", "barn:first", "units", "1", "count", "3")
+	b.preview("3 identities of 1 units are created")
+	b.change("count", "2")
+	b.onlyPreviews("#confirm", "2 identities of 1 units are created")
+	b.confirm("barn-first-0002.key")
+	b.awaitUse("first", 2)
+}
+
+func (b *barn) move() {
+	b.enter("move", "identity", "barn-first-0001", "to", "barn:memory", "rate", "fast")
+	b.submit("#preview", "#failure", "expected a size such as 100MB")
+	b.change("rate", "100MiB")
+	b.preview("Identities to copy: 1;")
+	b.confirm("at up to 100 MiB a second")
+	b.awaitUse("memory", 1)
+	b.awaitLabels("first", 2)
+}
+
+func (b *barn) prune() {
+	b.open("/work")
+	b.shows("#copies", "smeshery disk prune")
+	b.enter("prune", "disk", "barn:first")
+	b.until(`!document.getElementById("confirm")`)
+	b.preview("1 unused copies")
+	b.change("disk", "barn") // a confirmation is only for what its preview has listed
+	b.onlyPreviews("#confirm", "1 unused copies")
+	b.confirm("Verify and delete 1 unused copies")
+	b.awaitLabels("first", 1)
+}
+
+func (b *barn) replace() {
+	b.enter("replace-disk", "disk", "barn:first")
+	b.submit("#preview", "#failure", "is still mounted")
+	b.change("to", "barn:memory")
+	b.preview("Identities to copy: 1;")
+	b.confirm("Replace disk")
+	b.awaitUse("memory", 2)
+}
+
+func (b *barn) forget() {
+	b.enter("forget-disk", "disk", "barn:memory")
+	b.submit("#confirm", "#failure", "2 identities have their data")
+	b.open("/work")
+	b.shows("#disks", "is on the same physical device") // as the node's own data
+	b.enter("drain", "disk", "barn:first", "keep-device", "yes")
+	b.confirm("Drain disk")
+	b.open("/work")
+	b.shows("#disks", "it can be removed")
+	b.enter("forget-disk", "disk", "barn:first")
+	b.preview("No file on it is changed")
+	b.confirm("Forget disk")
+	b.open("/work")
+	b.until(`!disks.innerText.includes("barn:first")`)
+}
+
+func (b *barn) drain() {
+	b.enter("drain", "disk", "barn:memory", "worker", "barn")
+	b.submit("#confirm", "#failure", "because a disk is given")
+	b.change("worker", "", "to", "barn:last")
+	b.preview("Identities to copy: 2;")
+	b.confirm("Drain disk")
+	b.awaitUse("last", 2)
+
+	b.enter("drain", "disk", "barn:memory", "cancel", "yes")
+	b.preview("The drain ends")
+	b.confirm("Cancel the drain")
+}
+
+func (b *barn) revoke() {
+	b.enter("revoke-worker", "worker", "barn")
+	b.onlyPreviews("#confirm", "2 identities have their data there")
+	b.confirm("Revoke storage worker")
+	require.Eventually(b.tb, func() bool { return strings.Contains(b.worker.Output(), "revoked") },
+		patience, 100*time.Millisecond)
+	b.awaitLabels("last", 2)
+}
+
+// The first two racks of the broken farm have lost their rewards, and the second rack's disk is gone.
+func TestConsole_FarmIncomeAddsUp(t *testing.T) {
+	needs.Suite(t)
+	f := newFarm(t, storetest.URL(t, seedtest.Schemas()...), smallFarm)
+	f.load("farm_broken.sql", "{name}", longName, "{error}", longError)
+	f.refresh()
+	b := newBrowser(t, f.url)
+	b.open("/")
+	node := b.incomeIn(30)
+	b.open("/work")
+	for _, table := range []string{"#disks", "#machines"} {
+		b.shows(table+" th:last-child", "Income in epoch 30")
+		for word, total := range map[string]float64{"paid": node.paid, "still expected": node.open, "lost": node.lost} {
+			amounts := b.eval(fmt.Sprintf(`[...document.querySelectorAll("%s td:last-child")]
+				.map(cell => Number(cell.innerText.match(/([\d.]+) SMH %s/)?.[1] ?? 0))`, table, word)).([]any)
+			require.Len(t, amounts, 8)
+			var sum float64
+			for _, amount := range amounts {
+				sum += amount.(float64)
+			}
+			require.Positive(t, total, word)
+			require.InDelta(t, total, sum, 0.008, "%s in %s; each amount is rounded down", word, table)
+		}
+		b.shows(table+" tr:nth-child(2) td:last-child", "lost")
+		require.NotContains(t, b.eval(fmt.Sprintf(`document.querySelector("%s tr:nth-child(3)").innerText`, table)),
+			"SMH lost")
+	}
+}

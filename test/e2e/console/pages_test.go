@@ -1,0 +1,149 @@
+package console
+
+import (
+	"fmt"
+	"net/url"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/internal/testutil/seedtest"
+)
+
+func TestConsole_Pages(t *testing.T) {
+	needs.Suite(t)
+	size := farmSize{perRack: fullRack, epochs: 2, rewardsEach: 2}
+	if *screenshots != "" {
+		size.epochs = 4
+		size.rewardsEach = 101
+	}
+	f := newFarm(t, storetest.URL(t, seedtest.Schemas()...), size)
+	b := newBrowser(t, f.url)
+	b.checkOverview(f)
+	for _, p := range append(f.pages()[1:], consolePage{"not-found", "/identity/7", "no page with this address"}) {
+		b.open(p.path)
+		b.shows("main", p.text)
+		b.inspect(p.name)
+		b.phone()
+		b.inspect("")
+		b.desktop()
+	}
+	b.checkList()
+	b.checkMarkup(f)
+}
+
+// checkOverview has things go wrong while the page is open.
+func (b *browser) checkOverview(f *farm) {
+	_, err := chromedp.Call(b.ctx, emulation.SetTimezoneOverride,
+		emulation.SetTimezoneOverrideParams{TimezoneID: "Asia/Kolkata"})
+	require.NoError(b.tb, err)
+	b.open("/")
+	b.shows("h1", "All is well")
+	b.shows(".countdown", "ATX due")
+	b.shows(".countdown", "layer 123,840")
+	closes, err := time.Parse(time.RFC3339, b.eval(`document.querySelector(".countdown time").dateTime`).(string))
+	require.NoError(b.tb, err)
+	b.shows(".countdown", closes.Add(5*time.Hour+30*time.Minute).Format("15:04"))
+	b.until(`chart.plot.data[1].at(-1) > 0`)
+	b.until(`(chart.setAttribute("series", "[[0,1,2],[0,0,5]]"), chart.plot.scales.x.max < 3)`) // no future epochs
+	b.open("/")
+	b.until(`chart.plot.data[0].length > 3`)
+	b.checkIncome()
+	b.inspect("overview")
+
+	b.press("#theme", kb.Enter)
+	b.until(`getComputedStyle(document.body).backgroundColor === "rgb(13, 16, 23)"`)
+	b.press("#layer", "")
+	f.load("farm_trouble.sql")
+	f.refresh()
+	b.shows("h1", "3 problems need attention")
+	b.shows("#verdict", "3 problems")
+	b.shows("#problems > li:nth-child(1)", "Mount the disk, or restore the file")
+	b.shows("#problems > li:nth-child(2)", "Proofs will not be ready in time")
+	b.shows("#problems > li:nth-child(3)", "spare was last seen")
+	require.Equal(b.tb, "layer", b.eval(`document.activeElement.id`), "an update retains the focus")
+	b.until(`(document.activeElement.blur(), chart.shadowRoot.querySelector("canvas"))`)
+	b.inspect("overview-dark")
+	b.press("#theme", kb.Enter)
+	b.phone()
+	b.open("/")
+	b.inspect("overview-phone")
+	b.desktop()
+	b.follow("#problems .links a")
+	b.shows("h1", "rack1-0007.key")
+}
+
+// checkIncome compares the amounts of the overview with each other, as a reader of its picture does.
+func (b *browser) checkIncome() {
+	const passedShare = float64(farmLayer%4032) / 4032
+	present := b.incomeIn(30)
+	wholeEpoch := present.paid / passedShare
+	require.InEpsilon(b.tb, wholeEpoch, present.paid+present.open, 0.05, "the present epoch")
+	require.InEpsilon(b.tb, wholeEpoch, b.incomeIn(31).open, 0.05, "the next epoch")
+}
+
+// shownIncome has the amounts of an epoch in SMH.
+type shownIncome struct{ paid, open, lost float64 }
+
+// incomeIn reads a row of the page's table of the income, which must add up.
+func (b *browser) incomeIn(epoch int) shownIncome {
+	// The causes of a loss have a row of their own, which has no cells with numbers.
+	cells := b.eval(fmt.Sprintf(`[...[...document.querySelectorAll("#income tr:has(td.number)")]
+		.find(row => parseInt(row.innerText) === %d).querySelectorAll(".number")]
+		.map(cell => parseFloat(cell.innerText.replaceAll(",", "")) || 0)`, epoch)).([]any)
+	shown := shownIncome{paid: cells[0].(float64), open: cells[1].(float64), lost: cells[2].(float64)}
+	require.InDelta(b.tb, cells[3], shown.paid+shown.open+shown.lost, 0.003, "each amount is rounded down")
+	return shown
+}
+
+// checkList scrolls, filters and sorts 10,000 identities.
+func (b *browser) checkList() {
+	const first = "#above + tr"
+	visible := func(name string) {
+		b.until(fmt.Sprintf(`[...rows.querySelectorAll("td a")].some(a => {
+			const at = a.getBoundingClientRect();
+			return a.innerText === %q && document.elementFromPoint(at.x + 4, at.y + 4) === a;
+		})`, name))
+	}
+	b.open("/identities")
+	b.eval(`rows.scrollTop = 5000 * rows.dataset.height`)
+	visible("rack5-0001.key")
+	b.eval(`rows.scrollTop = rows.scrollHeight`)
+	visible("rack8-1250.key")
+	b.press("#filter input", "rack2-00")
+	b.shows("#matches", "99 of 10,000")
+	visible("rack2-0001.key")
+	b.press(".by-name a", kb.Enter)
+	b.shows(first, "rack2-0099.key")
+	b.press("#filter select", "i")
+	b.shows("#matches", "2 of 10,000")
+	require.Equal(b.tb, "?q=rack2-00&state=initializing&sort=-name", b.eval(`location.search`))
+	b.do(chromedp.Reload())
+	b.shows(first, "rack2-0009.key")
+	b.open("/identities?offset=2500")
+	visible("rack3-0001.key")
+	b.press("#search", "rack4-0017"+kb.Enter)
+	b.shows("h1", "rack4-0017.key")
+}
+
+// checkMarkup sends markup and a forged event, in an update and in whole pages.
+func (b *browser) checkMarkup(f *farm) {
+	const markup = `"><img id=injected src=x onerror=alert(1)>`
+	b.open("/identities?q=injected")
+	f.exec("UPDATE activation.steps SET name = $1, message = $1 WHERE name = 'rack1-0001.key'",
+		markup+"\r\revent: view\rdata: forged\r\r")
+	f.exec("UPDATE activation.workers SET report = jsonb_set(report, '{devices, 0}', to_jsonb($1::text))", markup)
+	f.refresh()
+	b.shows("#rows", markup+" event: view data: forged")
+	for _, path := range []string{"/", "/work", "/layers/123744", "/search?q=x" + url.QueryEscape(markup)} {
+		b.until(`!window.injected`)
+		b.open(path)
+		b.shows("main", markup)
+	}
+}

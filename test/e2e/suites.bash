@@ -1,0 +1,238 @@
+# The end-to-end suites. `make e2e SUITE=NAME` runs the function suite_NAME in the root of the repository. Each suite
+# installs what it needs, and should end within 25 minutes on two cores. suites.paths has the paths that select it.
+
+export SMESHERY_TEST_NO_SKIP=1
+export PATH=$PATH:/usr/sbin
+export MAKEFLAGS="${MAKEFLAGS:-} --no-print-directory"
+
+# Each commit generates other sequences of faults.
+seed=${SEED:-0x$(git rev-parse --short=8 HEAD 2>/dev/null || echo 1)}
+
+# go_test ARGUMENT... prints a line for each test. TESTFLAGS has further flags, such as -run.
+go_test() { go tool gotestsum --format "${format:-testname}" -- -tags e2e -vet=off -count=1 -timeout 60m "$@" ${TESTFLAGS:-}; }
+# This also prints the logs of the tests that pass, for the suites that measure something.
+go_test_verbose() { format=standard-verbose go_test "$@"; }
+go_test_packages() { format=pkgname go_test "$@"; }
+
+install_tools() {
+	scripts/setup ocl-icd-libopencl1 pocl-opencl-icd prometheus prometheus-alertmanager pgbouncer iproute2 nftables jq \
+		openssl zstd exfatprogs exfat-fuse "$@"
+}
+
+# make_last_release TARGET builds with the Makefile of the last release. The two trees share Go's cache and RandomX.
+make_last_release() {
+	local tree
+	tree=$(scripts/last-release tree)
+	mkdir -p "$tree/.build" .build/randomx
+	ln -sfn "$PWD/.build/randomx" "$tree/.build/randomx"
+	make -C "$tree" "$1" COMMIT="$(scripts/last-release commit)" RELEASE="v$(scripts/last-release version)"
+}
+
+# The promises.
+
+suite_chaos() { ## crash, restore and copy whole nodes at random, and look for double signing
+	scripts/setup
+	go_test_verbose -timeout 0 -parallel 3 ./test/e2e/chaos -rounds "${ROUNDS:-2}" -seed "$seed"
+}
+
+suite_differential() { ## send unusual objects to whole nodes, and compare with the verdicts of go-spacemesh
+	local logs=$PWD/.build/differential flags=()
+	[[ ! ${GO_SPACEMESH:-} ]] || flags=(-go-spacemesh "$(realpath "$(command -v "$GO_SPACEMESH")")")
+	scripts/setup
+	rm -rf "$logs"
+	mkdir -p "$logs"
+	go_test_packages -artifacts -outputdir "$logs" ./test/e2e/differential "${flags[@]}"
+}
+
+suite_farm() { ## break disks at random, follow all advice, and look for lost labels
+	install_tools
+	go_test ./internal/farm/inventory -sequences 10000
+	go_test ./test/e2e/farm
+	go_test -parallel 5 ./test/e2e/storage -seed "$seed"
+}
+
+suite_failover() { ## kill, freeze and disconnect each component of a node with replicas
+	install_tools
+	go_test_verbose -parallel 5 -exec 'unshare --net --mount' ./test/e2e/failover
+}
+
+suite_faults() { ## inject single faults into whole nodes, and check that the status names each cause
+	install_tools
+	go_test_verbose -parallel 13 ./test/e2e/faults
+}
+
+suite_byzantine() { ## let an adversary with a tenth of the weight attack whole networks
+	scripts/setup
+	go_test_verbose -parallel 4 ./test/e2e/byzantine
+}
+
+# Whole nodes.
+
+suite_system() { ## kill, pause and restore a standalone node, and take its servers away
+	install_tools
+	go_test ./test/e2e/system
+}
+
+suite_multinode() { ## a testnet, the sync beside peers that lie, and a node under attack
+	install_tools
+	go_test ./test/e2e/multinode
+}
+
+suite_proving() { ## killed workers, slow disks and remote post-services
+	install_tools
+	go_test ./test/e2e/proving
+}
+
+suite_console() { ## the web console in Chromium
+	install_tools chromium fonts-inter fonts-dejavu-core
+	go_test ./test/e2e/console
+}
+
+suite_tutorials() { ## follow the tutorials that need no containers
+	install_tools
+	make build
+	go_test ./test/e2e/tutorials
+}
+
+suite_upgrade() { ## earn with the last release, upgrade, and go back
+	make_last_release build
+	go_test ./test/e2e/upgrade -last-release "$(scripts/last-release tree)/bin/smeshery"
+}
+
+# The tests of the packages, with more than `make test` gives them.
+
+suite_extended() { ## the tests that need root, further programs or much memory, and 50 simulated networks
+	local packages
+	packages=$(grep -rlE --include='*_test.go' --exclude-dir=operator 'needs\.(Root|Programs|OpenCL|Suite)\(' \
+		./app ./cmd ./deploy ./internal ./pkg ./services | xargs dirname | sort -u)
+	install_tools
+	go_test_packages -p 2 $packages ./test/bench/... ./test/interop ./test/e2e/harness
+	go_test_packages ./internal/testutil/simulation -seeds 50
+}
+
+# An empty list of tags leaves out the tests of the largest objects.
+go_test_race() { go_test_packages -tags '' -race -exec "$PWD/scripts/race" -p "$(($(nproc) + 4))" "$@"; }
+
+suite_race-services() { ## the services under the race detector
+	install_tools
+	go_test_race ./services/... ./services/operator/...
+}
+
+suite_race-node() { ## all other packages with I/O, and a live network, under the race detector
+	local packages
+	# The tests of the settings and the lint compute for minutes under the detector, and start no goroutine.
+	packages=$(go list ./app/... ./internal/... ./deploy/... ./tools/... | grep -vxF "$(go list ./app/config ./internal/testutil/lint)")
+	install_tools
+	go_test_race $packages ./test/e2e/harness
+	go_test_race ./test/e2e/smoke
+}
+
+suite_fuzz() { ## fuzz each target briefly
+	make fuzz FUZZTIME=5s
+}
+
+suite_kernels() { ## the OpenCL kernel with the compilers of NVIDIA and AMD, and PoET's kernel for arm64
+	scripts/setup ocl-icd-libopencl1 pocl-opencl-icd oclgrind clang-15 qemu-user-static
+	scripts/kernels
+}
+
+suite_conformance() { ## the tests of Spacemesh's Go module post, with our libpost
+	make libpost
+	CGO_CFLAGS="-I$PWD/bin" CGO_LDFLAGS="-L$PWD/bin -Wl,-rpath,$PWD/bin" go_test_packages -tags libpost ./test/e2e/conformance \
+		github.com/spacemeshos/post/{config,initialization,internal/postrs,oracle,persistence,proving,shared,verifying}
+}
+
+# What users install.
+
+suite_bare() { ## on a minimal Debian 12, run make run and make test as a new user
+	scripts/setup mmdebstrap debian-archive-keyring
+	scripts/bare bookworm make
+}
+
+suite_bare-13() { ## the same on Debian 13
+	scripts/setup mmdebstrap debian-archive-keyring
+	scripts/bare trixie make
+}
+
+suite_bare-go() { ## on a minimal Debian 12, run go test ./... for all modules as a new user
+	scripts/setup mmdebstrap debian-archive-keyring
+	scripts/bare bookworm go
+}
+
+# with_docker COMMANDS deletes the cluster of make kind before and after the commands.
+with_docker() { .ci/with-docker bash -ec "$1"; }
+with_go_image() { .ci/with-docker .ci/with-go-image bash -ec "$1"; }
+
+suite_packages() { ## the archives, the Debian package, the images, the workflows, and known vulnerabilities
+	install_tools mmdebstrap
+	scripts/tools actionlint
+	actionlint
+	make vuln
+	ALL_PROGRAMS=true with_go_image 'make snapshot; deploy/release/test; make build images; deploy/images/test; deploy/images/sbom'
+}
+
+suite_docker() { ## the Dockerfile, docker run, compose.yaml, and the development container
+	scripts/setup curl jq
+	with_go_image deploy/compose/test
+}
+
+suite_docker-arm() { ## build the node's image for arm64, and run it in an emulator
+	scripts/setup iproute2 qemu-user-static
+	ARCH=arm64 with_go_image deploy/images/test-emulated
+}
+
+suite_docker-systemd() { ## let systemd start, restart and stop the units of the Debian package
+	make snapshot IMAGES=false
+	with_docker deploy/release/systemd/test
+}
+
+# Kubernetes.
+
+suite_chart() { ## the Helm charts, without a cluster
+	make build
+	scripts/tools helm
+	go_test_packages -tags helm ./deploy/helm
+}
+
+suite_operator() { ## the operator with a real API server, node and workers
+	install_tools
+	scripts/tools helm etcd kube-apiserver kube-scheduler kube-controller-manager
+	make build
+	go build -o bin/smeshery-operator ./services/operator
+	go_test_verbose -tags kubernetes ./services/operator/test
+}
+
+# in_kind SCENARIO... runs scenarios of deploy/kind on a new network.
+in_kind() { with_docker "make kind; deploy/kind/test $*"; }
+
+suite_kind-upgrade() { ## in kind: upgrade from the last release
+	make_last_release image-programs
+	FROM_RELEASE=true in_kind upgrade
+}
+
+suite_kind-tutorial() { ## in kind: import a directory, and follow the farm's tutorial
+	in_kind addresses import tutorial
+}
+
+suite_kind-pods() { ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
+	scripts/tools kube-router # beside the running network, that takes several times as long
+	in_kind values isolation placement resources drain kill post-service peers keys-volume reinstall checkpoint
+}
+
+suite_kind-servers() { ## in kind: lose a Kubernetes node and the servers, and restore backups
+	in_kind kubernetes-node restore-database servers restore
+}
+
+suite_kind-registry() { ## in kind: push the images and the charts to a registry, and install from it
+	scripts/setup curl jq
+	scripts/tools helm kind
+	make image-programs
+	with_docker deploy/kind/registry/test
+}
+
+suite_kind-datacenter() { ## in kind: a node on CloudNativePG and three NATS servers
+	scripts/setup jq
+	scripts/tools helm kind cloudnative-pg
+	make build image-programs
+	with_docker deploy/kind/datacenter
+}
