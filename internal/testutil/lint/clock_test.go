@@ -22,11 +22,6 @@ var readersOfServerClock = []string{
 	// These compare with the times in pg_stat_activity.
 	"internal/platform/store/sql/server.sql",
 	"internal/platform/store/sql/sessions.sql",
-	// These are released. Later migrations have replaced their defaults and functions.
-	"internal/platform/store/outbox/sql/0001_outbox.up.sql",
-	"services/activation/internal/db/migrations/0001_init.up.sql",
-	"services/gossip/internal/db/migrations/0001_init.up.sql",
-	"services/poet/internal/db/migrations/0001_init.up.sql",
 }
 
 // No test could move the time of a statement that reads the server's clock directly (ADR 0085).

@@ -2,7 +2,7 @@ CREATE TABLE outbox (
 	id         bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	subject    text        NOT NULL CHECK (subject <> ''),
 	body       bytea       NOT NULL,
-	created_at timestamptz NOT NULL DEFAULT now(),
+	created_at timestamptz NOT NULL DEFAULT clock.now(),
 	sent_at    timestamptz
 );
 COMMENT ON TABLE outbox IS 'Messages that the service committed to publish; sent_at is set once a stream has them.';

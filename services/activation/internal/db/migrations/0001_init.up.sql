@@ -1,3 +1,8 @@
+CREATE TABLE locks (name text PRIMARY KEY);
+COMMENT ON TABLE locks IS 'Rows that transactions lock to exclude each other; unlike advisory locks, no other role can.';
+
+-- What the network has published: PoET proofs, ATXs, marriages and proofs of malfeasance.
+
 CREATE TABLE poet_proofs (
 	ref        bytea PRIMARY KEY CHECK (length(ref) = 32),
 	leaves     bigint NOT NULL,
@@ -10,8 +15,12 @@ CREATE TABLE poet_proofs (
 COMMENT ON TABLE poet_proofs IS 'Verified PoET proofs, as the bytes that arrived first.';
 CREATE INDEX poet_proofs_by_round ON poet_proofs (service_id, round_id);
 
-CREATE TABLE locks (name text PRIMARY KEY);
-COMMENT ON TABLE locks IS 'Rows that transactions lock to exclude each other; unlike advisory locks, no other role can.';
+CREATE TABLE unclaimed_poets (
+	ref   bytea   PRIMARY KEY,
+	seq   bigint  GENERATED ALWAYS AS IDENTITY,
+	bytes integer NOT NULL
+);
+COMMENT ON TABLE unclaimed_poets IS 'The PoET proofs from peers that no stored ATX names yet. Only the newest are kept.';
 
 -- docs/adr/0046-atx-tables-for-five-million-in-an-epoch.md has the reasons for these tables and indexes.
 -- It is vacuumed often, because index-only scans visit the rows that were added since.
@@ -112,6 +121,18 @@ $$;
 CREATE TRIGGER count_atxs AFTER INSERT ON atxs REFERENCING NEW TABLE AS added
 	FOR EACH STATEMENT EXECUTE FUNCTION count_atxs();
 
+CREATE TABLE atx_chunks (
+	publish_epoch integer NOT NULL,
+	-- The chunk has all ATXs of its epoch after after_seq, up to and with last_seq.
+	after_seq     bigint NOT NULL,
+	last_seq      bigint NOT NULL,
+	-- 120 bytes for each ATX.
+	packed        bytea NOT NULL CHECK (length(packed) % 120 = 0),
+	PRIMARY KEY (publish_epoch, after_seq)
+);
+ALTER TABLE atx_chunks ALTER COLUMN packed SET STORAGE EXTERNAL; -- hashes do not compress
+COMMENT ON TABLE atx_chunks IS 'A cache of the columns of recent ATXs that consensus loads. Any of its rows may be missing.';
+
 CREATE TABLE merged_posts (
 	-- Of the ATX in its feed.
 	seq           bigint NOT NULL,
@@ -190,7 +211,7 @@ COMMENT ON TABLE malfeasance_v2 IS 'What was found of the second generation, of 
 
 CREATE TABLE audit (
 	id      bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-	at      timestamptz NOT NULL DEFAULT clock_timestamp(),
+	at      timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
 	node_id bytea,
 	event   text NOT NULL CHECK (event <> ''),
 	kind    smallint,
@@ -202,8 +223,12 @@ CREATE TABLE audit (
 );
 COMMENT ON TABLE audit IS 'Every signature and refusal, every change of a lease; kept.';
 
--- The life of identities, up to certificates: each table is a step that a restart, or another
--- process, goes on from. Writers hold the lease of the identity.
+-- Signatures, which are nearly all rows, do not pay for this index.
+CREATE INDEX audit_rare ON audit (event, id) WHERE event IN ('refused', 'action');
+CREATE INDEX audit_results ON audit (major) WHERE event = 'action_result';
+
+-- The progress of local identities. Each table up to certificates is a step from which a restart, or another
+-- process, resumes. Writers hold the lease of the identity.
 
 CREATE TABLE initializations (
 	node_id    bytea PRIMARY KEY CHECK (length(node_id) = 32),
@@ -241,10 +266,12 @@ CREATE TABLE challenges (
 	poet          text,
 	member_nodes  bytea,
 	member_index  bigint,
+	withheld      bytea,
 	CHECK ((previous IS NULL) = (commitment IS NOT NULL AND nonce IS NOT NULL AND indices IS NOT NULL AND pow IS NOT NULL)),
 	CHECK ((poet_ref IS NULL) = (member_nodes IS NULL AND member_index IS NULL))
 );
 COMMENT ON TABLE challenges IS 'What each identity registers with PoETs, and the proof that came of it.';
+COMMENT ON COLUMN challenges.withheld IS 'The previous ATX, while it is not published: the identity could not sign it before this registration closed.';
 
 CREATE TABLE registrations (
 	node_id   bytea NOT NULL CHECK (length(node_id) = 32),
@@ -291,85 +318,124 @@ CREATE TABLE steps (
 	-- Nanoseconds since 1970; 0 where nothing is waited for.
 	until         bigint NOT NULL DEFAULT 0,
 	message       text NOT NULL DEFAULT '',
-	since         timestamptz NOT NULL DEFAULT clock_timestamp(),
-	remote        boolean NOT NULL DEFAULT false
+	since         timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
+	remote        boolean NOT NULL DEFAULT false,
+	-- These are the names of smeshery.v1.IdentityState, so that no client meets a state without a name.
+	CONSTRAINT identity_state CHECK (step IN (
+		'pending',
+		'waiting_for_data', 'initializing', 'initial_proof', 'waiting_for_sync', 'waiting_for_window', 'registering',
+		'waiting_for_poet', 'proving', 'waiting_to_publish', 'publishing', 'published',
+		'stopped', 'halted', 'retired', 'no_key', 'chain_broken'
+	))
 );
 COMMENT ON TABLE steps IS 'Where each identity is in its life, for people to look at; nothing depends on it.';
 COMMENT ON COLUMN steps.remote IS 'Without data the identity waits for its post-service; otherwise post-workers initialize it.';
 
+CREATE TABLE preserved (
+	place    bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	id       bytea NOT NULL CHECK (length(id) = 32),
+	received bigint NOT NULL,
+	blob     bytea NOT NULL
+);
+COMMENT ON TABLE preserved IS 'ATXs on which own identities build and which a checkpoint lacks: they are judged again, in this order, before identities live on.';
+CREATE INDEX preserved_by_id ON preserved (id);
+
+CREATE TABLE awaited_atxs (
+	node_id       bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	atx           bytea NOT NULL CHECK (length(atx) = 32),
+	publish_epoch bigint NOT NULL
+);
+COMMENT ON TABLE awaited_atxs IS 'The last ATX that an identity published on another node. Until it is stored here, no ATX is built: two on the same previous one are malfeasance.';
+
+-- The replicas, which divide the identities among them.
+
 CREATE TABLE members (
-	instance   text PRIMARY KEY CHECK (instance <> ''),
+	instance    text PRIMARY KEY CHECK (instance <> ''),
 	-- 32 bytes for each identity whose key the process has.
-	identities bytea NOT NULL,
-	expires_at timestamptz NOT NULL,
-	waits_until timestamptz NOT NULL DEFAULT '-infinity'
+	identities  bytea NOT NULL,
+	expires_at  timestamptz NOT NULL,
+	waits_until timestamptz NOT NULL DEFAULT '-infinity',
+	stalled     boolean NOT NULL DEFAULT false
 );
 COMMENT ON TABLE members IS 'Processes that share the identities, as long as they are alive.';
 COMMENT ON COLUMN members.waits_until IS 'Until then the process takes no identities from those that do not wait.';
+COMMENT ON COLUMN members.stalled IS 'Its identities try in vain to register, to fetch a PoET proof or to publish.';
 
-CREATE TABLE identity_schedules (
-	node_id        bytea PRIMARY KEY CHECK (length(node_id) = 32),
-	option         text NOT NULL DEFAULT '',
-	assigned       text NOT NULL DEFAULT '',
-	changed        bigint NOT NULL DEFAULT 0,
-	last_challenge jsonb NOT NULL DEFAULT '{"publish_epoch": 0}'
+CREATE TABLE key_requests (
+	recipient  bytea PRIMARY KEY,
+	identities bytea NOT NULL,
+	sealed     bytea,
+	instance   text NOT NULL
 );
-COMMENT ON TABLE identity_schedules IS 'The schedule.State of identities. A file beside the keys has the same, and repairs this table.';
-COMMENT ON COLUMN identity_schedules.changed IS 'Microseconds since 1970. It grows in the order of commits, under the lock "schedules".';
-CREATE INDEX identity_schedules_changed ON identity_schedules (changed);
+COMMENT ON TABLE key_requests IS 'Keys that a replica of activation lacks. Only the process that asked can read the answer, so a backup has no keys.';
+COMMENT ON COLUMN key_requests.recipient IS 'A public key whose private half is only in the memory of that process.';
+COMMENT ON COLUMN key_requests.identities IS '32 bytes for each identity.';
+
+-- The queue of tasks for workers.
+
+CREATE TYPE task_kind AS ENUM (
+	'PostInit', 'PostProve', 'K2Pow', 'PostDelete', 'PostCheck', 'PostRepair', 'PostRehearse', 'PostHide', 'PostChecksum');
+CREATE TYPE task_state AS ENUM ('waiting', 'running', 'completed', 'failed', 'cancelled');
 
 CREATE TABLE tasks (
-	id         bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-	kind       smallint NOT NULL CHECK (kind > 0),
-	node_id    bytea NOT NULL CHECK (length(node_id) = 32),
-	-- What makes two wishes the same task, beside kind and node.
-	key        bytea NOT NULL,
-	input      bytea NOT NULL,
-	-- 1 waiting, 2 running, 3 done, 4 failed.
-	state      smallint NOT NULL DEFAULT 1 CHECK (state IN (1, 2, 3, 4)),
+	id            bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	kind          task_kind NOT NULL,
+	node_id       bytea NOT NULL CHECK (length(node_id) = 32),
+	-- What makes two requests the same task, beside kind and node.
+	key           bytea NOT NULL,
+	input         bytea NOT NULL,
+	state         task_state NOT NULL DEFAULT 'waiting',
 	-- When the result is of no use any more.
-	deadline   timestamptz NOT NULL DEFAULT 'infinity',
+	deadline      timestamptz NOT NULL DEFAULT 'infinity',
 	-- The end of a proof's cycle gap, which depends on the identity's schedule.
-	due        timestamptz,
-	not_before timestamptz NOT NULL DEFAULT '-infinity',
-	attempts   integer NOT NULL DEFAULT 0,
-	worker     text,
-	heartbeat  timestamptz,
+	due           timestamptz,
+	not_before    timestamptz NOT NULL DEFAULT '-infinity',
+	attempts      integer NOT NULL DEFAULT 0,
+	worker        text,
+	heartbeat     timestamptz,
 	-- The disk, or for a proof of work the worker, that returned an invalid result, and when.
-	suspect    text,
-	suspected_at timestamptz,
+	suspect       text,
+	suspected_at  timestamptz,
 	-- In units of the kind: labels, bytes.
-	done       bigint NOT NULL DEFAULT 0,
-	total      bigint NOT NULL DEFAULT 0,
+	done          bigint NOT NULL DEFAULT 0,
+	total         bigint NOT NULL DEFAULT 0,
 	-- Of an initialization: its units and its directory, as in the input; when the identity's registrations close, in
 	-- milliseconds of Unix time modulo the epoch; and the Unix time of the one that its last attempt could reach.
-	units        bigint NOT NULL DEFAULT 0,
-	dir          text NOT NULL DEFAULT '',
-	phase        bigint NOT NULL DEFAULT 0,
-	registration bigint NOT NULL DEFAULT 0,
-	result     bytea,
+	units         bigint NOT NULL DEFAULT 0,
+	dir           text NOT NULL DEFAULT '',
+	phase         bigint NOT NULL DEFAULT 0,
+	registration  bigint NOT NULL DEFAULT 0,
+	result        bytea,
 	-- Why it failed, or why it waits again.
-	error      text NOT NULL DEFAULT '',
-	created_at timestamptz NOT NULL DEFAULT clock_timestamp(),
-	ended_at   timestamptz,
-	taken_at   timestamptz,
-	measured_at timestamptz,
+	error         text NOT NULL DEFAULT '',
+	created_at    timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
+	ended_at      timestamptz,
+	taken_at      timestamptz,
+	measured_at   timestamptz,
 	measured_done bigint NOT NULL DEFAULT 0,
-	advanced_at timestamptz,
+	advanced_at   timestamptz,
+	target_disk   text,
+	target_place  text,
+	target_dir    text,
+	source_disk   text NOT NULL DEFAULT '',
+	source_dir    text NOT NULL DEFAULT '',
+	deletable     bigint NOT NULL DEFAULT 0,
 	UNIQUE (kind, node_id, key),
-	CHECK ((state = 2) = (worker IS NOT NULL AND heartbeat IS NOT NULL)),
-	CHECK ((state = 3) = (result IS NOT NULL)),
-	CHECK ((state IN (3, 4)) = (ended_at IS NOT NULL))
+	CONSTRAINT running_has_worker CHECK ((state = 'running') = (worker IS NOT NULL AND heartbeat IS NOT NULL)),
+	CONSTRAINT completed_has_result CHECK ((state = 'completed') = (result IS NOT NULL)),
+	CONSTRAINT ended_has_time CHECK ((state IN ('completed', 'failed', 'cancelled')) = (ended_at IS NOT NULL))
 );
 COMMENT ON TABLE tasks IS 'Work for machines; the most urgent deadline goes first.';
 COMMENT ON COLUMN tasks.attempts IS 'Tells takings of a task apart: only the last may beat and finish.';
 COMMENT ON COLUMN tasks.taken_at IS 'The start of the last attempt.';
 COMMENT ON COLUMN tasks.measured_done IS 'The first progress of the attempt or pass, at measured_at: speeds leave out what earlier attempts did.';
 COMMENT ON COLUMN tasks.advanced_at IS 'When done last changed.';
-CREATE INDEX tasks_waiting ON tasks (deadline, id) WHERE state = 1;
-CREATE INDEX tasks_running ON tasks (heartbeat) WHERE state = 2;
-CREATE INDEX tasks_due ON tasks (deadline) WHERE state IN (1, 2);
-CREATE INDEX tasks_ended ON tasks (ended_at) WHERE state IN (3, 4);
+COMMENT ON COLUMN tasks.target_disk IS 'With place and dir, the copy that the task is for. NULL is the one that is used.';
+COMMENT ON COLUMN tasks.source_disk IS 'With dir, a copy whose labels need not be computed.';
+CREATE INDEX tasks_waiting ON tasks (deadline, id) WHERE state = 'waiting';
+CREATE INDEX tasks_running ON tasks (heartbeat) WHERE state = 'running';
+CREATE INDEX tasks_due ON tasks (deadline) WHERE state IN ('waiting', 'running');
+CREATE INDEX tasks_ended ON tasks (ended_at) WHERE state IN ('completed', 'failed', 'cancelled');
 
 CREATE TABLE held_proofs (
 	worker    text PRIMARY KEY,
@@ -379,44 +445,54 @@ CREATE TABLE held_proofs (
 COMMENT ON TABLE held_proofs IS 'A worker''s last heartbeat for all its proofs that did not advance; their rows in tasks are not written.';
 
 -- The body is a string, so that the function is not bound to the table: a restore replaces that with the old one.
-CREATE FUNCTION held_within(milliseconds bigint) RETURNS TABLE (worker text, id bigint) LANGUAGE sql STABLE AS $$
-	SELECT h.worker, unnest(h.tasks) FROM activation.held_proofs AS h
-	WHERE h.heartbeat >= statement_timestamp() - milliseconds * interval '1 millisecond'
+CREATE FUNCTION held_within(milliseconds bigint) RETURNS TABLE (worker text, id bigint)
+LANGUAGE sql STABLE AS $$
+	SELECT h.worker, unnest(h.tasks)
+	FROM activation.held_proofs AS h
+	WHERE h.heartbeat >= clock.statement_timestamp() - milliseconds * interval '1 millisecond'
 $$;
+
+-- PoST data, and the disks and workers that have it.
 
 -- Data that is gone is not data that was never made: it is waited for, unless an
 -- operator requests that it is initialized again.
 CREATE TABLE post_data (
-	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	node_id            bytea PRIMARY KEY CHECK (length(node_id) = 32),
 	-- The disk that the data lies on; NULL while no worker has begun.
-	disk           text,
-	commitment      bytea CHECK (length(commitment) = 32),
-	units           bigint NOT NULL DEFAULT 0,
-	labels_per_unit bigint NOT NULL DEFAULT 0,
-	nonce           bigint,
-	complete        boolean NOT NULL DEFAULT false,
+	disk               text,
+	commitment         bytea CHECK (length(commitment) = 32),
+	units              bigint NOT NULL DEFAULT 0,
+	labels_per_unit    bigint NOT NULL DEFAULT 0,
+	nonce              bigint,
+	complete           boolean NOT NULL DEFAULT false,
 	-- The disk that returned the last valid proof.
-	proved_by       text,
+	proved_by          text,
 	-- Its directory on the disk's machine.
-	dir             text NOT NULL DEFAULT '',
-	-- When the last sample of its labels began, or they were made.
-	sampled_at      timestamptz NOT NULL DEFAULT '-infinity',
+	dir                text NOT NULL DEFAULT '',
 	-- A larger size for which its disk has labels or reserves room; 0 is none.
-	growing         bigint NOT NULL DEFAULT 0,
-	-- The disk that receives it from a drained one.
-	moving_to       text,
-	finished        boolean NOT NULL DEFAULT false,
-	trouble         text NOT NULL DEFAULT '',
-	reported        text NOT NULL DEFAULT '',
-	reinitialize    boolean NOT NULL DEFAULT false,
+	growing            bigint NOT NULL DEFAULT 0,
+	finished           boolean NOT NULL DEFAULT false,
+	unavailable_reason text NOT NULL DEFAULT '',
+	reported_reason    text NOT NULL DEFAULT '',
+	reinitialize       boolean NOT NULL DEFAULT false,
+	place              text NOT NULL DEFAULT '',
+	full_units         bigint NOT NULL DEFAULT 0,
+	default_units      bigint NOT NULL DEFAULT 0,
+	move_to            text NOT NULL DEFAULT '',
+	move_rate          bigint NOT NULL DEFAULT 0,
 	CHECK (NOT complete OR (disk IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
 );
 COMMENT ON TABLE post_data IS 'Where data of own identities lies; only workers with that disk get its tasks.';
 COMMENT ON COLUMN post_data.finished IS 'The data was complete once.';
-COMMENT ON COLUMN post_data.trouble IS 'Why data that was begun cannot be used now; empty if nothing is wrong.';
-COMMENT ON COLUMN post_data.reported IS 'The trouble that operators were notified of.';
+COMMENT ON COLUMN post_data.unavailable_reason IS 'Why data that was begun cannot be used now; empty if nothing is wrong.';
 COMMENT ON COLUMN post_data.reinitialize IS 'An operator requested that what is missing is initialized again.';
-CREATE INDEX post_data_by_disk ON post_data (disk, sampled_at);
+COMMENT ON COLUMN post_data.place IS 'A copy of a whole disk has the same name at another place. Empty is any.';
+COMMENT ON COLUMN post_data.full_units IS 'The largest size that was proved or initialized since the last shrink. A smaller copy is only a substitute.';
+COMMENT ON COLUMN post_data.default_units IS 'The size that the settings of its holder request; 0 is none.';
+COMMENT ON COLUMN post_data.reported_reason IS 'The last unavailable_reason that operators were notified of.';
+COMMENT ON COLUMN post_data.move_to IS 'The placement to which an operator has the data moved; empty once it is there.';
+COMMENT ON COLUMN post_data.move_rate IS 'The most bytes that the move reads from a disk in a second; 0 is no limit.';
+CREATE INDEX post_data_by_disk ON post_data (disk);
 
 -- Anybody may connect for an identity. Who proved goes before data on disks, who did not
 -- never keeps it from proving.
@@ -435,57 +511,129 @@ CREATE TABLE post_services (
 COMMENT ON TABLE post_services IS 'Post-services that are connected: one for an identity.';
 COMMENT ON COLUMN post_services.proved IS 'A proof of this connection was verified.';
 
-CREATE TABLE preserved (
-	place    bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-	id       bytea NOT NULL CHECK (length(id) = 32),
-	received bigint NOT NULL,
-	blob     bytea NOT NULL
-);
-COMMENT ON TABLE preserved IS 'ATXs on which own identities build and which a checkpoint lacks: they are judged again, in this order, before identities live on.';
-
-CREATE TABLE awaited_atxs (
-	node_id       bytea PRIMARY KEY CHECK (length(node_id) = 32),
-	atx           bytea NOT NULL CHECK (length(atx) = 32),
-	publish_epoch bigint NOT NULL
-);
-COMMENT ON TABLE awaited_atxs IS 'The last ATX that an identity published on another node. Until it is stored here, no ATX is built: two on the same previous one are malfeasance.';
-
-CREATE TABLE settings (
-	name       text PRIMARY KEY,
-	-- JSON, as in requests.
-	value      text NOT NULL,
-	configured text NOT NULL,
-	since      timestamptz NOT NULL DEFAULT clock_timestamp()
-);
-COMMENT ON TABLE settings IS 'What operators set over the API; it goes before the configuration.';
-COMMENT ON COLUMN settings.configured IS 'What the configuration said then: if it says something else since, that is newer.';
-
 CREATE TABLE disks (
 	-- Empty for a place at which no disk is mounted.
-	name    text NOT NULL,
-	place   text NOT NULL CHECK (place <> ''),
-	present boolean NOT NULL DEFAULT true,
+	name         text NOT NULL,
+	place        text NOT NULL CHECK (place <> ''),
+	present      boolean NOT NULL DEFAULT true,
 	-- The worker that announced it there last.
-	worker  text NOT NULL DEFAULT '',
+	worker       text NOT NULL DEFAULT '',
 	-- The DiskStatus of its last announcement, and when that was made or its worker stopped.
-	status  jsonb NOT NULL DEFAULT '{}',
-	seen    timestamptz NOT NULL DEFAULT clock_timestamp(),
+	status       jsonb NOT NULL DEFAULT '{}',
+	seen         timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
 	-- The bytes that all data which is placed on it may have. Writing labels does not change that.
-	capacity bigint NOT NULL DEFAULT 0,
+	capacity     bigint NOT NULL DEFAULT 0,
 	rehearsed_at timestamptz NOT NULL DEFAULT '-infinity',
 	rehearsed_by text NOT NULL DEFAULT '',
+	stored       bigint NOT NULL DEFAULT 0,
 	PRIMARY KEY (name, place)
 );
 COMMENT ON TABLE disks IS 'Disks by the places (WORKER:DISK) where workers found them, and whether each is there now.';
 COMMENT ON COLUMN disks.rehearsed_at IS 'When its last rehearsal was submitted, for the worker rehearsed_by.';
+COMMENT ON COLUMN disks.stored IS 'The bytes of its capacity that were written at its last scan.';
 CREATE INDEX disks_by_place ON disks (place);
 
+CREATE TABLE copies (
+	id            bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	disk          text NOT NULL,
+	place         text NOT NULL,
+	dir           text NOT NULL,
+	node_id       bytea NOT NULL CHECK (length(node_id) = 32),
+	commitment    bytea NOT NULL CHECK (length(commitment) = 32),
+	units         bigint NOT NULL,
+	growing       bigint NOT NULL DEFAULT 0,
+	nonce         bigint NOT NULL DEFAULT 0,
+	complete      boolean NOT NULL,
+	invalid       boolean NOT NULL DEFAULT false,
+	flaw          text NOT NULL DEFAULT '',
+	bytes         bigint NOT NULL,
+	extent        bigint NOT NULL,
+	stamp         bigint NOT NULL DEFAULT 0,
+	origin        bigint NOT NULL DEFAULT 0,
+	sampled_at    timestamptz NOT NULL DEFAULT '-infinity',
+	verified_at   timestamptz,
+	failure       text NOT NULL DEFAULT '',
+	wrong         bigint[] NOT NULL DEFAULT '{}',
+	unprovable    boolean NOT NULL DEFAULT false,
+	preferred     boolean NOT NULL DEFAULT false,
+	used          boolean NOT NULL DEFAULT false,
+	borrowed      text NOT NULL DEFAULT '',
+	deletable     bigint NOT NULL DEFAULT 0,
+	spare_for     bigint REFERENCES copies ON DELETE SET NULL,
+	compared_with bigint,
+	suspects      bigint[] NOT NULL DEFAULT '{}',
+	obstacle      text NOT NULL DEFAULT '',
+	obstacle_at   timestamptz,
+	UNIQUE (node_id, disk, place, dir),
+	FOREIGN KEY (disk, place) REFERENCES disks ON DELETE CASCADE
+);
+COMMENT ON TABLE copies IS 'The inventory: each directory with PoST data that a worker has found. The columns up to origin are as it reports them.';
+COMMENT ON COLUMN copies.node_id IS 'Zero if it is not known whose labels these are.';
+COMMENT ON COLUMN copies.sampled_at IS 'When the last sample ended; -infinity asks for one.';
+COMMENT ON COLUMN copies.verified_at IS 'When a sample was last right; NULL if the files have changed or failed since.';
+COMMENT ON COLUMN copies.failure IS 'Why its last sample or proof failed.';
+COMMENT ON COLUMN copies.wrong IS 'The index of a wrong label for each file that has one.';
+COMMENT ON COLUMN copies.unprovable IS 'A proof has failed on it, and nothing has succeeded since.';
+COMMENT ON COLUMN copies.preferred IS 'These files returned the last valid proof, or a drain moved the identity to them.';
+COMMENT ON COLUMN copies.used IS 'post_data names it.';
+COMMENT ON COLUMN copies.borrowed IS 'The other file systems than that of its disk on which it has files, separated by spaces.';
+COMMENT ON COLUMN copies.deletable IS 'The bytes of it whose deletion an operator has confirmed; 0 is no confirmation.';
+COMMENT ON COLUMN copies.spare_for IS 'The copy that was verified while this one was out of reach. NULL if either has changed since.';
+COMMENT ON COLUMN copies.compared_with IS 'Like spare_for, for a read-only copy: the checksums have matched, but its files were not hidden.';
+COMMENT ON COLUMN copies.suspects IS 'The index of a label for each file whose checksum has differed from that of the used copy.';
+COMMENT ON COLUMN copies.obstacle IS 'Why the last verification without it has failed, at obstacle_at.';
+CREATE INDEX copies_by_disk ON copies (disk, sampled_at);
+CREATE INDEX copies_unused ON copies (disk, place) WHERE NOT used;
+CREATE INDEX copies_by_spare_for ON copies (spare_for) WHERE spare_for IS NOT NULL;
+CREATE INDEX copies_by_compared_with ON copies (compared_with) WHERE compared_with IS NOT NULL;
+
+CREATE TYPE verification_stage AS ENUM ('hiding', 'reading', 'proving', 'passed');
+CREATE TABLE verifications (
+	node_id      bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	unused_copy  bigint NOT NULL,
+	used_copy    bigint NOT NULL,
+	stage        verification_stage NOT NULL DEFAULT 'hiding',
+	challenge    bytea NOT NULL CHECK (length(challenge) = 32),
+	needs_proof  boolean NOT NULL,
+	hide_task    bigint,
+	hide_attempt integer,
+	checksums    bytea NOT NULL DEFAULT '',
+	stage_task   bigint
+);
+COMMENT ON TABLE verifications IS 'The used copies that are being verified while an unused copy is out of reach.';
+COMMENT ON COLUMN verifications.hide_task IS 'The PostHide of the unused copy; NULL if its disk is unmounted instead.';
+COMMENT ON COLUMN verifications.hide_attempt IS 'The attempt that hides the files. Any other attempt has put them back in between.';
+COMMENT ON COLUMN verifications.checksums IS 'The bus.v1.Checksums of the hidden files.';
+COMMENT ON COLUMN verifications.stage_task IS 'The PostChecksum or the PostProve of the used copy that the stage waits for.';
+
 CREATE TABLE drains (
-	disk  text PRIMARY KEY,
+	disk        text PRIMARY KEY,
 	-- Those of its data when the drain began.
-	units bigint NOT NULL
+	units       bigint NOT NULL,
+	destination text NOT NULL DEFAULT '',
+	rate        bigint NOT NULL DEFAULT 0,
+	keep_device boolean NOT NULL DEFAULT false
 );
 COMMENT ON TABLE drains IS 'Disks whose data moves to others. A row outlasts the drain: the disk still has the old copies.';
+COMMENT ON COLUMN drains.destination IS 'With rate and keep_device, as in bus.v1.DrainRequest.';
+
+CREATE TABLE disk_requests (
+	id         bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	worker     text NOT NULL,
+	request    jsonb NOT NULL,
+	result     jsonb,
+	expires_at timestamptz NOT NULL
+);
+COMMENT ON TABLE disk_requests IS 'What operators ask of storage workers (bus.v1.DiskRequest), while they wait for the result.';
+
+CREATE TABLE enrollments (
+	name  text  PRIMARY KEY,
+	entry jsonb NOT NULL
+);
+COMMENT ON TABLE enrollments IS 'The list of storage workers, through which replicas merge the lists in their files.';
+COMMENT ON COLUMN enrollments.entry IS 'The version, the hash of a token, and the fingerprint of a key. It has no secret.';
+
+-- Double-signing protection.
 
 CREATE TABLE signing_records (
 	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
@@ -502,7 +650,7 @@ COMMENT ON COLUMN signing_records.state IS 'Follows from the reason.';
 COMMENT ON COLUMN signing_records.since IS 'When the reason began, in microseconds since 1970.';
 COMMENT ON COLUMN signing_records.marks IS 'The highest signed slots of each kind, with the hashes of the signed bytes.';
 COMMENT ON COLUMN signing_records.digest IS 'A checksum of the marks, by which the table is compared with the file.';
-COMMENT ON COLUMN signing_records.stopped IS 'No process holds the identity''s lease, and no work is done for it.';
+COMMENT ON COLUMN signing_records.stopped IS 'The identity signs nothing without an operator. A halted one still registers with PoETs.';
 
 CREATE TABLE signing_database (
 	one   boolean PRIMARY KEY DEFAULT true CHECK (one),
@@ -510,18 +658,52 @@ CREATE TABLE signing_database (
 );
 COMMENT ON TABLE signing_database IS 'Where the signing records were written. A database that was restored or copied finds itself elsewhere.';
 
+-- The settings of the node, and of single identities.
+
+CREATE TABLE settings (
+	name       text PRIMARY KEY,
+	-- JSON, as in requests.
+	value      text NOT NULL,
+	configured text NOT NULL,
+	since      timestamptz NOT NULL DEFAULT clock.clock_timestamp()
+);
+COMMENT ON TABLE settings IS 'What operators set over the API; it goes before the configuration.';
+COMMENT ON COLUMN settings.configured IS 'What the configuration said then: if it says something else since, that is newer.';
+
+CREATE TABLE identity_schedules (
+	node_id        bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	option         text NOT NULL DEFAULT '',
+	assigned       text NOT NULL DEFAULT '',
+	changed        bigint NOT NULL DEFAULT 0,
+	last_challenge jsonb NOT NULL DEFAULT '{"publish_epoch": 0}'
+);
+COMMENT ON TABLE identity_schedules IS 'The schedule.State of identities. A file beside the keys has the same, and repairs this table.';
+COMMENT ON COLUMN identity_schedules.changed IS 'Microseconds since 1970. It grows in the order of commits, under the lock "schedules".';
+CREATE INDEX identity_schedules_changed ON identity_schedules (changed);
+
 CREATE TABLE identity_options (
-	node_id  bytea PRIMARY KEY CHECK (length(node_id) = 32),
-	key_file text NOT NULL,
-	units    bigint NOT NULL CHECK (units >= 0),
-	coinbase bytea CHECK (length(coinbase) = 24),
+	node_id   bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	key_file  text NOT NULL,
+	units     bigint NOT NULL CHECK (units >= 0),
+	coinbase  bytea CHECK (length(coinbase) = 24),
 	placement text NOT NULL,
 	-- An operator has confirmed that the labels beyond units are deleted.
-	shrink   boolean NOT NULL DEFAULT false
+	shrink    boolean NOT NULL DEFAULT false,
+	deletable bigint NOT NULL DEFAULT 0
 );
 COMMENT ON TABLE identity_options IS 'Settings of single identities; 0, NULL and the empty text are those of the node.';
+COMMENT ON COLUMN identity_options.deletable IS 'The bytes that shrink confirms; 0 is those of the units that complete data loses.';
 
--- What operators look at, up to workers. No decision of the node depends on it.
+-- The rows of other identities come only from the word of a worker.
+CREATE FUNCTION is_known_identity(id bytea) RETURNS boolean LANGUAGE sql STABLE AS $$
+	SELECT EXISTS (SELECT FROM activation.steps WHERE node_id = id)
+		OR EXISTS (SELECT FROM activation.signing_records WHERE node_id = id)
+		OR EXISTS (SELECT FROM activation.identity_options WHERE node_id = id)
+		OR EXISTS (SELECT FROM activation.initializations WHERE node_id = id)
+		OR EXISTS (SELECT FROM activation.tasks AS t WHERE t.kind = 'PostInit' AND t.node_id = is_known_identity.id)
+$$;
+
+-- History and reports for operators.
 
 CREATE TABLE step_history (
 	node_id       bytea NOT NULL CHECK (length(node_id) = 32),
@@ -554,7 +736,7 @@ COMMENT ON TABLE ended_sessions IS 'The last sessions of the console whose users
 CREATE TABLE missed_epochs (
 	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
 	epoch   bigint NOT NULL,
-	noticed timestamptz NOT NULL DEFAULT clock_timestamp()
+	noticed timestamptz NOT NULL DEFAULT clock.clock_timestamp()
 );
 COMMENT ON TABLE missed_epochs IS 'Identities that work on an ATX without having published the one before, for whatever reason; epoch is the target of that one.';
 
@@ -587,8 +769,8 @@ COMMENT ON TABLE poet_rounds IS 'The ticks of the valid proofs that PoETs return
 CREATE TABLE interruptions (
 	node_id bytea NOT NULL CHECK (length(node_id) = 32),
 	cause   text NOT NULL,
-	day     date NOT NULL DEFAULT current_date,
-	began   timestamptz NOT NULL DEFAULT clock_timestamp(),
+	day     date NOT NULL DEFAULT clock.now()::date,
+	began   timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
 	ended   timestamptz NOT NULL DEFAULT 'infinity',
 	PRIMARY KEY (node_id, cause, day)
 );
@@ -606,7 +788,11 @@ END
 $$;
 CREATE FUNCTION end_interruption() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
-	UPDATE interruptions SET ended = clock_timestamp() WHERE node_id = NEW.node_id AND cause = TG_ARGV[0] AND NOT isfinite(ended);
+	UPDATE interruptions
+	SET ended = clock.clock_timestamp()
+	WHERE node_id = NEW.node_id
+		AND cause = TG_ARGV[0]
+		AND NOT isfinite(ended);
 	RETURN NULL;
 END
 $$;
@@ -618,26 +804,22 @@ CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF step ON steps FOR EA
 	WHEN (NEW.step = 'stopped') EXECUTE FUNCTION begin_interruption('stopped');
 CREATE TRIGGER end_interruption AFTER UPDATE OF step ON steps FOR EACH ROW
 	WHEN (OLD.step = 'stopped' AND NEW.step <> 'stopped') EXECUTE FUNCTION end_interruption('stopped');
-CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF trouble ON post_data FOR EACH ROW
-	WHEN (NEW.trouble <> '') EXECUTE FUNCTION begin_interruption('data_missing');
-CREATE TRIGGER end_interruption AFTER UPDATE OF trouble ON post_data FOR EACH ROW
-	WHEN (OLD.trouble <> '' AND NEW.trouble = '') EXECUTE FUNCTION end_interruption('data_missing');
+CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF unavailable_reason ON post_data FOR EACH ROW
+	WHEN (NEW.unavailable_reason <> '') EXECUTE FUNCTION begin_interruption('data_missing');
+CREATE TRIGGER end_interruption AFTER UPDATE OF unavailable_reason ON post_data FOR EACH ROW
+	WHEN (OLD.unavailable_reason <> '' AND NEW.unavailable_reason = '') EXECUTE FUNCTION end_interruption('data_missing');
 
 CREATE TABLE workers (
 	name   text PRIMARY KEY,
 	report jsonb NOT NULL CHECK (octet_length(report::text) < 65536),
-	seen   timestamptz NOT NULL DEFAULT clock_timestamp()
+	seen   timestamptz NOT NULL DEFAULT clock.clock_timestamp()
 );
 COMMENT ON TABLE workers IS 'The last report of each post-worker that runs or was lost.';
-
--- Signatures, which are nearly all rows, do not pay for this index.
-CREATE INDEX audit_rare ON audit (event, id) WHERE event IN ('refused', 'action');
-CREATE INDEX audit_results ON audit (major) WHERE event = 'action_result';
 
 CREATE TABLE proof_costs (
 	node_id          bytea NOT NULL CHECK (length(node_id) = 32),
 	rehearsal        boolean NOT NULL GENERATED ALWAYS AS (passes = 0) STORED,
-	ended_at         timestamptz NOT NULL DEFAULT clock_timestamp(),
+	ended_at         timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
 	disk             text NOT NULL,
 	-- The other columns are those of bus.v1.ProofCost. Times are in milliseconds, and rates for a second.
 	bytes            bigint NOT NULL,
@@ -649,8 +831,10 @@ CREATE TABLE proof_costs (
 	hash_rate        bigint NOT NULL,
 	scan_rate        bigint NOT NULL,
 	remote_hash_rate bigint NOT NULL,
-	cores            integer NOT NULL
+	cores            integer NOT NULL,
+	version          text NOT NULL DEFAULT ''
 );
 COMMENT ON TABLE proof_costs IS 'The last 32 proofs and 32 rehearsals of each identity, as their workers report them.';
+COMMENT ON COLUMN proof_costs.version IS 'The release of the worker.';
 CREATE INDEX proof_costs_by_node ON proof_costs (node_id, rehearsal, ended_at);
 CREATE INDEX proof_costs_by_disk ON proof_costs (disk, rehearsal, ended_at);

@@ -32,7 +32,9 @@ CREATE TABLE activesets (
 	size  integer NOT NULL,
 	-- The peer that sent a set which no stored ballot names yet. Only the newest such sets are retained.
 	peer  text,
-	seq   bigint GENERATED ALWAYS AS IDENTITY
+	seq   bigint GENERATED ALWAYS AS IDENTITY,
+	-- The last epoch of a stored ballot that names the set. It may be later than that of the set's ATXs.
+	named bigint NOT NULL DEFAULT 0
 );
 COMMENT ON TABLE activesets IS 'Active sets by hash, with the number of their ids.';
 CREATE INDEX activesets_unused ON activesets (seq) WHERE peer IS NOT NULL;
@@ -53,6 +55,13 @@ CREATE TABLE activeset_pieces (
 );
 COMMENT ON TABLE activeset_pieces IS 'The pieces of each active set.';
 CREATE INDEX activeset_pieces_by_piece ON activeset_pieces (piece);
+
+CREATE TABLE set_weights (
+	seq    bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	id     bytea NOT NULL CHECK (length(id) = 32),
+	weight bigint NOT NULL
+);
+COMMENT ON TABLE set_weights IS 'The weights of the last sets that ballots have named. They outlast the sets.';
 
 CREATE TABLE certificates (
 	layer bigint NOT NULL,

@@ -25,13 +25,19 @@ CREATE TABLE registrations (
 );
 COMMENT ON TABLE registrations IS 'One challenge an identity and round.';
 
+CREATE TABLE newcomers (
+	round      bigint PRIMARY KEY,
+	registered bigint NOT NULL
+);
+COMMENT ON TABLE newcomers IS 'How many keys with neither an ATX nor a certificate each round has accepted.';
+
 CREATE TABLE proofs (
 	round bigint PRIMARY KEY REFERENCES rounds,
 	-- The number of bytes in proof_pieces.
 	size   bigint NOT NULL,
 	root   bytea NOT NULL,
 	leaves bigint NOT NULL,
-	made_at timestamptz NOT NULL DEFAULT clock_timestamp()
+	made_at timestamptz NOT NULL DEFAULT clock.clock_timestamp()
 );
 COMMENT ON TABLE proofs IS 'Finished rounds.';
 

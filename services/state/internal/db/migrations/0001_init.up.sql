@@ -3,10 +3,14 @@ CREATE TABLE genesis (
 	genesis_id      bytea   NOT NULL CHECK (octet_length(genesis_id) = 20),
 	accounts_sum    bytea   NOT NULL CHECK (octet_length(accounts_sum) = 32),
 	effective_layer bigint  NOT NULL,
-	restored        bigint  NOT NULL DEFAULT 0
+	restored        bigint  NOT NULL DEFAULT 0,
+	post_rules      text    NOT NULL DEFAULT '',
+	rules           text    NOT NULL DEFAULT ''
 );
 COMMENT ON TABLE genesis IS 'What the rows of this schema started from; one row, written once.';
 COMMENT ON COLUMN genesis.restored IS 'The layer that a checkpoint was restored at; 0 where the state has its whole history.';
+COMMENT ON COLUMN genesis.post_rules IS 'The PoST parameters of the network.';
+COMMENT ON COLUMN genesis.rules IS 'The pinned and scheduled settings of the last start; empty if they are not known.';
 
 CREATE TABLE locks (name text PRIMARY KEY);
 COMMENT ON TABLE locks IS 'Rows that transactions lock to exclude each other; unlike advisory locks, no other role can.';

@@ -1,1 +1,0 @@
-ALTER TABLE outbox ALTER created_at SET DEFAULT clock.now();

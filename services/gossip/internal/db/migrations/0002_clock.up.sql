@@ -1,1 +1,0 @@
-ALTER TABLE synced_epochs ALTER synced_at SET DEFAULT clock.now();
