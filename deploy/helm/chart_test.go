@@ -39,6 +39,29 @@ func TestChart_Installations(t *testing.T) {
 	}
 }
 
+func TestChart_ContainersRunExistingCommands(t *testing.T) {
+	lines := make(map[string][]any) // most pods have the same arguments
+	for _, flags := range everything {
+		for name, pod := range render(t, "smeshery", flags).pods() {
+			for _, c := range pod.containers() {
+				if runsSmeshery := name != "operator" && c["command"] == nil; runsSmeshery {
+					lines[fmt.Sprint(c["args"])] = c["args"].([]any)
+				}
+			}
+		}
+	}
+	require.NotEmpty(t, lines)
+	for line, args := range lines {
+		cmd := exec.Command(program)
+		for _, arg := range append(args, "--help") {
+			cmd.Args = append(cmd.Args, arg.(string))
+		}
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, "%s: %s", line, out)
+		require.Contains(t, string(out), "Usage: smeshery "+cmd.Args[1], line)
+	}
+}
+
 // checkSettings has the program validate each configuration, with the files that its pod has.
 func checkSettings(t *testing.T, m manifests) {
 	cert, key := certtest.New(t).Issue(t)
@@ -354,7 +377,7 @@ func TestChart_StorageWorkersUseK2PowWorkers(t *testing.T) {
 
 func TestChart_RefusesWrongValues(t *testing.T) {
 	for values, expected := range map[string]string{
-		"network=":                              "set network: mainnet",
+		"network=":                              "network is missing",
 		"fullnameOverride=7up":                  "expected a letter",
 		"mode=double":                           "split",
 		"config.genesis.genesis-time=tomorrow":  "expected a time",
@@ -374,7 +397,7 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"config.main.data-folder=/tmp":          "config.main.data-folder is set by the chart",
 		"config.api.grpc-private-listener=:123": "config.api.grpc-private-listener is set by the chart",
 
-		`pods.labels.app\.kubernetes\.io/name=a`:              "app.kubernetes.io/name",
+		`podLabels.app\.kubernetes\.io/name=a`:                "app.kubernetes.io/name",
 		"api.ingress.host=a,api.grpcIngress.host=a":           "two Ingresses",
 		"api.service.loadBalancerSourceRanges={192.0.2.0/24}": "requires the type LoadBalancer",
 

@@ -117,6 +117,6 @@ func TestChart_LongestNamesAreValid(t *testing.T) {
 			}
 		}
 	}
-	require.Equal(t, longest[:24], prefixes[0], "release 0.2.0 has accepted it")
+	require.Equal(t, longest[:24], prefixes[0], "a name of this length is not cut")
 	require.NotEqual(t, prefixes[1], prefixes[2])
 }

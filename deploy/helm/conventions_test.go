@@ -64,7 +64,8 @@ func checkPodConventions(t *testing.T, name string, template object) {
 
 func runsTheNode(name string, container object) bool {
 	args, _ := container["args"].([]any)
-	return slices.Contains(args, "run") && !slices.Contains(networkServices, name)
+	isPlainRun := len(args) > 1 && args[0] == "run" && strings.HasPrefix(args[1].(string), "--")
+	return isPlainRun && !slices.Contains(networkServices, name)
 }
 
 func checkContainerConventions(t *testing.T, c object, isWorker bool) {
@@ -201,14 +202,14 @@ func TestChart_AccountsAndObjectsOfTheUser(t *testing.T) {
 	require.Contains(t, m, "ServiceMonitor/n-metrics")
 }
 
-func TestChart_ValuesOfRelease020ReachEveryPod(t *testing.T) {
+func TestChart_MergesCommonValuesWithItsOwn(t *testing.T) {
 	m := render(t, "smeshery",
-		installations["conventions"]+" --set pods.containerSecurityContext.readOnlyRootFilesystem=false")
+		installations["conventions"]+" --set containerSecurityContext.readOnlyRootFilesystem=false")
 	for name, pod := range m.pods() {
 		worker := strings.HasSuffix(name, "-workers")
 		require.Equal(t, []any{7}, pod.at("securityContext", "supplementalGroups"), name)
 		require.NotNil(t, pod["dnsConfig"], name)
-		require.Equal(t, !worker, strings.Contains(fmt.Sprint(pod["affinity"]), "noisy"), name)
+		require.Contains(t, fmt.Sprint(pod["affinity"]), "noisy", name)
 		for _, c := range pod.containers() {
 			require.Equal(t, false, c.at("securityContext", "readOnlyRootFilesystem"), name)
 			require.Contains(t, c.list("env"), object{"name": "TZ", "value": "UTC"}, name)

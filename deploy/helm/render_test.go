@@ -110,9 +110,6 @@ func (o object) containers() []object {
 
 const component = "app.kubernetes.io/component"
 
-// preUpgrade begins the keys of such hooks in manifests, because they have the names of other objects.
-const preUpgrade = "pre-upgrade "
-
 // template returns the command that renders the release "n" of a chart.
 func template(chart, flags string) *exec.Cmd {
 	cmd := exec.Command("helm", strings.Fields("template n "+chart+" --kube-version 1.30.0 -f - "+flags)...)
@@ -156,9 +153,6 @@ func decode(t *testing.T, raw []byte) manifests {
 			continue
 		}
 		name := o["kind"].(string) + "/" + o.at("metadata", "name").(string)
-		if o.at("metadata", "annotations", "helm.sh/hook") == "pre-upgrade" {
-			name = preUpgrade + name
-		}
 		require.Nil(t, out[name], "%s is rendered twice", name)
 		out[name] = o
 	}

@@ -1,8 +1,12 @@
 # Options of both modes.
-image: {registry: registry.example, tag: "1.2", pullSecrets: [registry]}
+image: {registry: registry.example, tag: "1.2"}
+imagePullSecrets: [registry]
 toolbox: true
 stopped: true
-pods: {nodeSelector: {rack: "7"}, tolerations: [{operator: Exists}], annotations: {team: a}, storageClass: fast}
+nodeSelector: {rack: "7"}
+tolerations: [{operator: Exists}]
+podAnnotations: {team: a}
+storageClass: fast
 priorityClassName: high
 p2p: {keySecret: peers, serveBandwidth: 12500000, service: {type: NodePort, nodePort: 31513}}
 networkServices: {bootstrap: {enabled: true}, poets: {instances: {main: {}}}}

@@ -44,7 +44,7 @@ spec:
       containers:
         - name: nats
           image: smeshery:TAG
-          args: [nats-server, /etc/nats-config/nats.conf]
+          args: [run, nats-server, /etc/nats-config/nats.conf]
           env: [{name: SERVER_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
           resources: {requests: {cpu: 20m}}
           readinessProbe: {httpGet: {path: "/healthz?js-server-only=true", port: 8222}, timeoutSeconds: 5}

@@ -15,11 +15,6 @@ smeshery.io/keys: copy
 {{- end }}
 {{- end }}
 
-{{/* The user's labels for everything, as JSON. It takes the chart's context. */}}
-{{- define "smeshery.commonLabels" -}}
-{{- merge dict (.Values.commonLabels | default dict) .Values.global.commonLabels | toJson }}
-{{- end }}
-
 {{/* The labels that change with each release. It takes the chart's context. */}}
 {{- define "smeshery.versionLabels" -}}
 app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
@@ -37,7 +32,7 @@ The metadata of every object. The dict may also have:
 {{- define "smeshery.metadata" -}}
 {{- $labels := include "smeshery.selector" . | fromYaml }}
 {{- $_ := set $labels "app.kubernetes.io/managed-by" .root.Release.Service }}
-{{- $_ := merge $labels (.labels | default dict) (include "smeshery.commonLabels" .root | fromJson) (include "smeshery.versionLabels" .root | fromYaml) }}
+{{- $_ := merge $labels (.labels | default dict) (.root.Values.global.commonLabels | default dict) (include "smeshery.versionLabels" .root | fromYaml) }}
 {{- $annotations := .annotations | default dict }}
 {{- if .keep }}{{ $annotations = merge (include "smeshery.keep" . | fromYaml) $annotations }}{{ end -}}
 name: {{ .objectName | default (print (include "smeshery.fullname" .root) "-" .name (.suffix | default "")) | quote }}
@@ -58,7 +53,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{/* The metadata of a Deployment or a StatefulSet, and the start of its spec. */}}
 {{- define "smeshery.controller" -}}
 {{- $values := include "smeshery.podValues" . | fromJson }}
-{{- $annotations := merge dict (.annotations | default dict) ($values.deploymentAnnotations | default dict) -}}
+{{- $annotations := $values.deploymentAnnotations | default dict -}}
 metadata: {{- include "smeshery.metadata" (merge (dict "annotations" $annotations) .) | nindent 2 }}
 spec:
   {{- if hasKey $values "revisionHistoryLimit" }}
@@ -87,20 +82,16 @@ storageClassName: {{ . }}
 What all StatefulSets have. The dict may have serviceSuffix, for a headless Service with another name.
 
 Kubernetes never deletes their claims, but it copies the selector's labels to them, so Argo CD may take them for its own.
-Kubernetes also refuses any change of the template, so a StatefulSet that was installed without annotations gets none.
+Kubernetes also refuses any change of the template, so these annotations must stay the same in later releases.
 */}}
 {{- define "smeshery.stateful" -}}
-{{- $metadata := include "smeshery.metadata" . | fromYaml }}
-{{- $installed := lookup "apps/v1" "StatefulSet" $metadata.namespace $metadata.name | dig "spec" "volumeClaimTemplates" list }}
-{{- $lacksAnnotations := and $installed (not (first $installed).metadata.annotations) -}}
+{{- $metadata := include "smeshery.metadata" . | fromYaml -}}
 serviceName: {{ $metadata.name }}{{ .serviceSuffix | default "" }}
 podManagementPolicy: Parallel
 volumeClaimTemplates:
   - metadata:
       name: data
-      {{- if not $lacksAnnotations }}
       annotations: {{- include "smeshery.keep" . | nindent 8 }}
-      {{- end }}
     spec: {{- include "smeshery.claim" . | nindent 6 }}
 {{- end }}
 
@@ -163,7 +154,7 @@ apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {{- include "smeshery.metadata" (merge (dict "annotations" .w.annotations) .) | nindent 2 }}
 spec:
-  {{- with coalesce .w.ingressClassName .w.ingressClass .root.Values.ingressClassName }}
+  {{- with coalesce .w.ingressClassName .root.Values.ingressClassName }}
   ingressClassName: {{ . }}
   {{- end }}
   tls: [{hosts: [{{ quote .w.host }}]{{ with .w.tlsSecret }}, secretName: {{ . }}{{ end }}}]

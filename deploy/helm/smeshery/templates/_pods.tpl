@@ -5,7 +5,7 @@
 {{- $labels := include "smeshery.selector" . | fromYaml }}
 {{- if .checkpoint }}{{ $_ := set $labels "smeshery.io/checkpoint" (include "smeshery.fullname" .root) }}{{ end }}
 {{- $own := (include "smeshery.podValues" . | fromJson).podLabels | default dict }}
-{{- $_ := merge $labels $own (include "smeshery.commonLabels" .root | fromJson) }}
+{{- $_ := merge $labels $own (.root.Values.global.commonLabels | default dict) }}
 {{- /* The operator places its workers by all their labels, also while some are still from the last release. */}}
 {{- if not (.w).role }}{{ $_ := merge $labels (include "smeshery.versionLabels" .root | fromYaml) }}{{ end }}
 {{- toJson $labels }}
@@ -76,7 +76,7 @@ hostUsers: {{ $values.hostUsers }}
 {{/* As JSON. Charts differ in whether they expect names or references, so both are accepted. */}}
 {{- define "smeshery.pullSecrets" -}}
 {{- $v := .root.Values }}{{ $out := list }}
-{{- range list $v.global.imagePullSecrets (include "smeshery.podValues" . | fromJson).imagePullSecrets $v.image.pullSecrets }}
+{{- range list $v.global.imagePullSecrets (include "smeshery.podValues" . | fromJson).imagePullSecrets }}
   {{- range . }}{{ $out = append $out (kindIs "string" . | ternary (dict "name" .) .) }}{{ end }}
 {{- end }}
 {{- uniq $out | toJson }}

@@ -1,8 +1,8 @@
 {{/* How the values of a kind of pods are found. These templates take the dict of _objects.tpl, unless they say otherwise. */}}
 
 {{/*
-The values of a component's pods, as JSON. From weakest to strongest they are those in global, at the top, in pods as
-release 0.2.0 had them, and in w. Maps are merged and lists are replaced, except that w adds its volumes and mounts.
+The values of a component's pods, as JSON. From weakest to strongest they are those in global, at the top, and in w.
+Maps are merged and lists are replaced, except that w adds its volumes and mounts.
 */}}
 {{- define "smeshery.podValues" -}}
 {{- $v := .root.Values }}{{ $isWorker := (.w).role }}
@@ -12,34 +12,20 @@ release 0.2.0 had them, and in w. Maps are merged and lists are replaced, except
   "enableServiceLinks" "extraEnv" "extraEnvFrom" "extraArgs" "extraContainers" "volumes" "volumeMounts" "podDnsPolicy"
   "podDnsConfig" "hostAliases" "startupProbe" "livenessProbe" "readinessProbe" "strategy" "revisionHistoryLimit"
   "podDisruptionBudget" "storageClass" "imagePullSecrets" }}
-{{- $former := include "smeshery.presentNames" ($v.pods | default dict) | fromJson }}
-{{- /* Release 0.2.0 did not give these to the operator's workers, which might not reach their disks with them. */}}
-{{- if $isWorker }}{{ $former = omit $former "affinity" "topologySpreadConstraints" }}{{ end }}
 
 {{- $out := dict }}
-{{- range $layer := list $global $top $former }}
+{{- range $layer := list $global $top }}
   {{- range $key, $value := $layer }}
     {{- $isUnset := has (toJson $value) (list "null" `""` "{}" "[]") }}
     {{- if not $isUnset }}{{ $_ := mergeOverwrite $out (dict $key (deepCopy $value)) }}{{ end }}
   {{- end }}
 {{- end }}
-{{- $own := include "smeshery.presentNames" (.w | default dict) | fromJson }}
+{{- $own := .w | default dict | toJson | fromJson }}
 {{- range $key := list "volumes" "volumeMounts" }}
   {{- $_ := set $own $key (concat (get $out $key | default list) (get $own $key | default list)) }}
 {{- end }}
 {{- $_ := mergeOverwrite $out $own }}
 {{- if $isWorker }}{{ include "smeshery.withoutSecrets" $out }}{{ else }}{{ toJson $out }}{{ end }}
-{{- end }}
-
-{{/* It takes values of pods, and returns them as JSON, with the names of release 0.2.0 replaced. */}}
-{{- define "smeshery.presentNames" -}}
-{{- $names := dict "labels" "podLabels" "annotations" "podAnnotations" "env" "extraEnv" "envFrom" "extraEnvFrom"
-  "dnsPolicy" "podDnsPolicy" "dnsConfig" "podDnsConfig" }}
-{{- $out := deepCopy . }}
-{{- range $former, $present := $names }}
-  {{- if hasKey $out $former }}{{ $_ := merge $out (dict $present (get $out $former)) }}{{ end }}
-{{- end }}
-{{- toJson $out }}
 {{- end }}
 
 {{/*

@@ -52,6 +52,7 @@ k2pow:
 gpu:
   role: gpu
   args:
+    - run
     - gpu-worker
     - --certs=/secrets
     - --admin=:9090
@@ -107,6 +108,7 @@ topologySpreadConstraints:
 - name: wait
   {{- include "smeshery.container" . | nindent 2 }}
   args:
+    - node
     - wait
     {{- if .root.Values.snapshot.url }}
     - --timeout=48h

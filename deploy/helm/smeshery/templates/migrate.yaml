@@ -22,7 +22,7 @@ spec:
         {{- if not .Values.postgres.url }}
         - name: wait
           {{- include "smeshery.container" $c | nindent 10 }}
-          args: [wait, "tcp://{{ include "smeshery.host" (list . "postgres") }}:5432"]
+          args: [node, wait, "tcp://{{ include "smeshery.host" (list . "postgres") }}:5432"]
           {{- include "smeshery.mounts" $c | nindent 10 }}
         {{- end }}
         {{- /* It comes first: services can log in only after the migration has set their passwords. */}}
@@ -33,6 +33,7 @@ spec:
             - {name: PGUSER, value: {{ quote $.Values.postgres.owner }}}
             - {name: SQLITE_TMPDIR, value: /work}
           args:
+            - node
             - snapshot
             - import
             - {{ quote . }}
@@ -53,6 +54,7 @@ spec:
           {{- include "smeshery.container" $c | nindent 10 }}
             - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
           args:
+            - node
             - migrate
             - {{ print "--database=" (include "smeshery.database" .) | quote }}
             - --passfile=/secrets/services.pgpass

@@ -44,6 +44,7 @@ kind: StatefulSet
           {{- include "smeshery.container" $c | nindent 10 }}
           {{- /* Debian's server never drops a lost Kubernetes node's client while it has messages for it. */}}
           args:
+            - run
             - nats-server
             - /config/nats.conf
             {{- include "smeshery.items" $c.w.extraArgs | indent 12 }}

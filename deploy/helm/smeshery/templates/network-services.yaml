@@ -39,7 +39,10 @@ kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
             - {name: CERTIFIER_SIGNING_KEY, valueFrom: {secretKeyRef: {name: {{ $keys }}, key: certifier.key}}}
             {{- end }}
           args:
-            - {{ $stateful | ternary "run" "certifier" }}
+            - run
+            {{- if not $stateful }}
+            - certifier
+            {{- end }}
             - --config=/config/config.json
             {{- include "smeshery.items" $w.extraArgs | indent 12 }}
           {{- if not $stateful }}

@@ -11,11 +11,10 @@
 {{- end }}
 {{- $_ := merge $c (dict "affinity" (include "smeshery.spread" $c) "separate" true) }}
 {{- $replicas := include "smeshery.replicas" $c | int }}
-{{- include "smeshery.stopIfIncompatible" (list "Deployment" $c) }}
 ---
 apiVersion: apps/v1
 kind: Deployment
-{{ include "smeshery.controller" (merge (dict "annotations" (include "smeshery.compatibleFrom" . | fromYaml)) $c) }}
+{{ include "smeshery.controller" $c }}
   replicas: {{ ternary 0 $replicas $v.stopped }}
   {{- include "smeshery.strategy" $c | nindent 2 }}
   template:

@@ -12,6 +12,7 @@ spec:
     - name: test
       {{- include "smeshery.container" $c | nindent 6 }}
       args:
+        - node
         - wait
         - --timeout=1m
         {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}

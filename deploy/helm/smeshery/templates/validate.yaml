@@ -4,8 +4,7 @@
 
 {{- if not $v.network }}
   {{- fail (print "network is missing: add -f with the values.yaml of your network, which `smeshery network create` writes, "
-    "or set network to a preset, such as standalone for a network of this node alone. "
-    "Release 0.2.0 assumed mainnet: to upgrade a node that was installed without this value, set network: mainnet") }}
+    "or set network to a preset, such as standalone for a network of this node alone") }}
 {{- end }}
 {{- if not (regexMatch "^[a-z][a-z0-9-]*$" $prefix) }}
   {{- fail (printf "%q would begin the names of Services: expected a letter, and then letters, digits and dashes; set fullnameOverride" $prefix) }}

@@ -1,5 +1,3 @@
-{{- /* Helm renders this file first, and stops at its first error. */}}
-{{- include "smeshery.requireDefaults" . }}
 {{- $v := .Values }}{{ $prefix := include "smeshery.fullname" . }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
 {{- $image := eq $w.service "all" | ternary "smeshery-full" (hasKey $w "openclProvider" | ternary "smeshery-opencl" "smeshery") }}
@@ -31,11 +29,10 @@ data: {{- toYaml $files | nindent 2 }}
 {{- $_ := set $c "separate" (or $c.copy (not (or $w.storage $together))) }}
 {{- $kind := "Deployment" }}
 {{- if $stateful }}{{ $kind = "StatefulSet" }}{{ end }}
-{{- include "smeshery.stopIfIncompatible" (list $kind $c) }}
 ---
 apiVersion: apps/v1
 kind: {{ $kind }}
-{{ include "smeshery.controller" (merge (dict "annotations" (include "smeshery.compatibleFrom" $ | fromYaml)) $c) }}
+{{ include "smeshery.controller" $c }}
   replicas: {{ ternary 0 $replicas $v.stopped }}
   {{- if eq $name "gossip" }}
   {{- /* A replica is ready before it has peers. */}}
@@ -67,7 +64,7 @@ kind: {{ $kind }}
         {{- if and (eq $w.service "all") $v.snapshot.url }}
         - name: snapshot
           {{- include "smeshery.container" $c | nindent 10 }}
-          args: [snapshot, import, {{ quote $v.snapshot.url }}, --if-empty, --config=/config/config.json
+          args: [node, snapshot, import, {{ quote $v.snapshot.url }}, --if-empty, --config=/config/config.json
             {{- with $v.snapshot.sha256 }}, --sha256={{ . }}{{ end }}]
           {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: config, mountPath: /config, readOnly: true}
