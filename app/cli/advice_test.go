@@ -17,8 +17,8 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 )
 
-// mayNameFormerCommands are the records of history, and the scripts that run the last release.
-var mayNameFormerCommands = []string{"CHANGELOG.md", "docs/adr", "spec", "testdata", "deploy/kind/upgrade.bash"}
+// notAdvice are the records of history, and the descriptions of other programs.
+var notAdvice = []string{"CHANGELOG.md", "docs/adr", "spec", "testdata"}
 
 var (
 	// stringJoint is between two parts of a Go string, which may divide a command.
@@ -28,9 +28,9 @@ var (
 		`smeshery((?: [a-z][a-z0-9-]*){1,3})([=/:_]|\.\w)?`)
 )
 
-// wrongCommands returns the commands in a text that have a former name, or that do not exist. An unknown first word
-// counts only in quotes. Elsewhere, also at the start of a Go string, it may be prose.
-func wrongCommands(root, former *cobra.Command, text string) (wrong []string) {
+// wrongCommands returns the commands in a text that do not exist. An unknown first word counts only in quotes, and
+// after a path. Elsewhere, also at the start of a Go string, it may be prose.
+func wrongCommands(root *cobra.Command, text string) (wrong []string) {
 	for _, match := range mention.FindAllStringSubmatch(stringJoint.ReplaceAllString(text, ""), -1) {
 		before := match[1]
 		words := strings.Fields(match[2])
@@ -42,12 +42,10 @@ func wrongCommands(root, former *cobra.Command, text string) (wrong []string) {
 		if isOtherName || len(words) == 0 {
 			continue
 		}
-		old, _, _ := former.Find(words)
-		_, isFormer := formerNames[strings.TrimPrefix(old.CommandPath(), "smeshery ")]
 		found, rest, _ := root.Find(words)
 		isUnknown := command.IsParent(found) && len(rest) > 0
-		isCommandLine := before == "`" || before == `"` || found != root
-		if isFormer || isUnknown && isCommandLine {
+		isCommandLine := before == "`" || before == `"` || before == "bin/" || found != root
+		if isUnknown && isCommandLine {
 			wrong = append(wrong, strings.Join(words, " "))
 		}
 	}
@@ -58,12 +56,11 @@ func TestWrongCommands(t *testing.T) {
 	const text = "Run `smeshery node peers`, bin/smeshery migrate -d a, or \"smeshery \" +\n\t\"node work\".\n" +
 		"`smeshery stats`; `smeshery disk list`; `smeshery identity info a`; kubectl -n smeshery wait; smeshery is one"
 	require.Equal(t, []string{"node peers", "migrate", "node work", "stats"},
-		wrongCommands(Commands(io.Discard), formerTree(), text))
+		wrongCommands(Commands(io.Discard), text))
 }
 
 func TestDocumentsAndMessages_AdviseOnlyPresentCommands(t *testing.T) {
 	root := Commands(io.Discard)
-	former := formerTree()
 	repository := os.DirFS("../..")
 	kinds := []string{
 		".md", ".go", ".proto", ".yaml", ".tpl", ".txt", ".html", ".bash", ".tsv", ".json", ".service", "",
@@ -73,7 +70,7 @@ func TestDocumentsAndMessages_AdviseOnlyPresentCommands(t *testing.T) {
 			return err
 		}
 		isHidden := name != "." && strings.HasPrefix(entry.Name(), ".")
-		isExempt := isHidden || name == "bin" || slices.Contains(mayNameFormerCommands, name)
+		isExempt := isHidden || name == "bin" || slices.Contains(notAdvice, name)
 		if isExempt && entry.IsDir() {
 			return fs.SkipDir
 		}
@@ -83,7 +80,7 @@ func TestDocumentsAndMessages_AdviseOnlyPresentCommands(t *testing.T) {
 		}
 		text, err := fs.ReadFile(repository, name)
 		if strings.Contains(string(text), "smeshery ") {
-			assert.Empty(t, wrongCommands(root, former, string(text)), name)
+			assert.Empty(t, wrongCommands(root, string(text)), name)
 		}
 		return err
 	}))

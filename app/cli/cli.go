@@ -58,7 +58,7 @@ func execute(ctx context.Context, ui *terminal.UI, args []string) (*cobra.Comman
 	if err != nil {
 		return root, err
 	}
-	root.SetArgs(withTwoDashes(root, withPresentName(ui, args)))
+	root.SetArgs(withTwoDashes(root, args))
 
 	return root.ExecuteContextC(ctx)
 }

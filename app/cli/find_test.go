@@ -53,7 +53,7 @@ func TestCommands_RefuseTheNodeOfAnotherNetwork(t *testing.T) {
 }
 
 func TestSettings_AreThoseOfTheOnlyNode(t *testing.T) {
-	member(t, emptyMachine(t)+"/smeshery/standalone", "standalone", "mine")
+	member(t, emptyMachine(t)+"/.local/share/smeshery/standalone", "standalone", "mine")
 	command := commandsOf(t)
 	require.Equal(t, command(exitOK, "post", "flags", "-p", "standalone"), command(exitOK, "post", "flags"))
 	require.Contains(t, command(exitOK, "config", "print"), `"mine"`)
@@ -89,11 +89,6 @@ func TestStorageWorker_LeavesTheDirectoryOfGoSpacemesh(t *testing.T) {
 	require.Equal(t, []string{"local.sql"}, filesIn(t, old))
 }
 
-func TestStorageWorker_ExplainsTheEndOfTheSharedLogin(t *testing.T) {
-	text := commandsOf(t)(exitError, "run", "storage-worker", "127.0.0.1:1", "--login", t.TempDir())
-	require.Contains(t, text, "smeshery worker invite NAME")
-}
-
 func TestCommands_FindTheSameNode(t *testing.T) {
 	needs.Time(t)
 	home, command := emptyMachine(t), commandsOf(t)
@@ -114,8 +109,6 @@ func TestCommands_FindTheSameNode(t *testing.T) {
 	expect("running in " + home + "/spacemesh;")
 	create(".local/share/smeshery/standalone", "{}")
 	expect("running in " + home + "/.local/share/smeshery/standalone;")
-	create("smeshery/standalone", "{}") // of release 0.2.0
-	expect("running in " + home + "/smeshery/standalone;")
 	expect("--data-dir is empty", "-d", "")
 	create("spacemesh", "{}")
 	expect("there are nodes in")

@@ -86,7 +86,7 @@ func TestHelp_HasAtMost16CommandsAtTheTop(t *testing.T) {
 func TestNames_OfSiblingsDifferInMoreThanAPlural(t *testing.T) {
 	eachCommand(t, Commands(io.Discard), func(t *testing.T, c *cobra.Command) {
 		for _, sub := range c.Commands() {
-			require.Nil(t, subcommand(c, sub.Name()+"s"))
+			require.False(t, isCommand(c, sub.Name()+"s"), sub.Name())
 		}
 	})
 }

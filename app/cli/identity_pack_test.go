@@ -79,22 +79,22 @@ func TestIdentityPack_RealDirectory(t *testing.T) {
 	old, file := t.TempDir(), filepath.Join(t.TempDir(), "farm.json")
 	keys := filepath.Join(old, keyfile.Dir)
 	historytest.RealNode(t, realCases, old)
-	require.Contains(t, commandsOf(t)(exitError, "identity", "pack", old, "-o", file), "with --config or --preset")
+	require.Contains(t, commandsOf(t)(exitError, "identity", "pack", old, "--out", file), "with --config or --preset")
 	pack := func(code int, flag string) string {
 		return commandsOf(t, "--config", realCases+"/config.json", "--name", "rack1", flag)(code,
 			"identity", "pack", old)
 	}
 	require.Regexp(t, `local-c8f4760071 +2 +stest1\w+ +phase-30s .*/post\n`, pack(exitOK, "--dry-run"))
 	require.NoError(t, os.WriteFile(file, []byte("notes"), 0o600))
-	require.Contains(t, pack(exitError, "--output="+file), "use another name")
+	require.Contains(t, pack(exitError, "--out="+file), "use another name")
 	require.Equal(t, []string{"local.key"}, filesIn(t, keys))
 	require.NoError(t, os.Remove(file))
 
-	require.Contains(t, pack(exitOK, "--output="+file), "wrote 1 identities")
+	require.Contains(t, pack(exitOK, "--out="+file), "wrote 1 identities")
 	require.Equal(t, []string{"local.key.moved"}, filesIn(t, keys))
 	// A supervisor has started the old node again, which generated a key.
 	require.NoError(t, keyfile.Store(keys, keyfile.Identity{Name: keyfile.LocalName, Key: signing.NewKey([32]byte{})}))
-	require.Contains(t, pack(exitOK, "--output="+file), "local.key is left out")
+	require.Contains(t, pack(exitOK, "--out="+file), "local.key is left out")
 
 	raw, err := os.ReadFile(file)
 	require.NoError(t, err)

@@ -61,7 +61,8 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	params, err := cfg.Params()
 	require.NoError(t, err)
 	old, _, _ := formerNode(t, &params, "old.key")
-	commandsOf(t, "--config", filepath.Join(dir, datadir.NetworkFile))(exitOK, "identity", "pack", old, "-o", file+"3")
+	commandsOf(t, "--config", filepath.Join(dir, datadir.NetworkFile))(
+		exitOK, "identity", "pack", old, "--out", file+"3")
 	require.Contains(t, command(exitOK, "identity", "import", file+"3", "--yes"), "imported 1 identities")
 	audit := command(exitOK, "node", "audit")
 	require.Zero(t, stop())

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -71,5 +72,5 @@ func scanNodeFlags(args []string) (line nodeFlags) {
 }
 
 func isCommand(root *cobra.Command, word string) bool {
-	return subcommand(root, word) != nil || subcommand(formerTree(), word) != nil
+	return slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == word })
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
@@ -21,7 +20,7 @@ func commandOf(t *testing.T, args ...string) string {
 	root := Commands(io.Discard)
 	completed, err := withRunCommand(root, args)
 	require.NoError(t, err, args)
-	found, flags, err := root.Find(withTwoDashes(root, withPresentName(new(terminal.UI), completed)))
+	found, flags, err := root.Find(withTwoDashes(root, completed))
 	require.NoError(t, err, args)
 	require.NoError(t, found.ParseFlags(flags), args)
 	return found.CommandPath()
@@ -37,6 +36,7 @@ func TestGoSpacemesh_CommandLinesRunANode(t *testing.T) {
 		"--smeshing-start --smeshing-opts-datadir post -c config.json --grpc-json-listener 127.0.0.1:9071",
 		// These values are also the names of commands.
 		"--metrics --preset testnet",
+		"run --smeshing-start -d k2pow",
 		"--smeshing-start -d node -c config",
 	} {
 		require.Equal(t, "smeshery run", commandOf(t, strings.Fields(line)...), line)

@@ -56,9 +56,3 @@ func TestOutput_JSONDescribesWhatWasCreated(t *testing.T) {
 	require.ElementsMatch(t, []string{"node", "w.json", "demo", "certs", "keys"}, filesIn(t, "."))
 	require.FileExists(t, "demo/config.json")
 }
-
-func TestOutput_OfNetworkCreateMayStillBeAPath(t *testing.T) {
-	t.Chdir(t.TempDir())
-	commandsOf(t)(exitOK, "network", "create", "--name", "demo", "--preset", "fastnet", "-o", "files")
-	require.Equal(t, []string{"files"}, filesIn(t, "."))
-}

@@ -13,7 +13,7 @@ import (
 
 func runPlan(t *testing.T, args string) (output string, code int) {
 	var out strings.Builder
-	code = run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out}, strings.Fields("plan "+args))
+	code = run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out}, strings.Fields("disk plan "+args))
 	return out.String(), code
 }
 

@@ -43,7 +43,8 @@ func TestPostService_EndsWithWatchedProcess(t *testing.T) {
 	require.NoError(t, zombie.Start())
 	defer func() { require.NoError(t, zombie.Wait()) }()
 	_, network, _ := postRun(t, "flags", "--preset", "fastnet")
-	args := strings.Fields("post-service --address http://127.0.0.1:1 --threads 1 --nonces 16 --randomx-mode fast " +
+	args := strings.Fields("run post-service --address http://127.0.0.1:1 --threads 1 --nonces 16 " +
+		"--randomx-mode fast " +
 		"--max-retries 10 " + network)
 	var stderr strings.Builder
 	code := run(t.Context(), &terminal.UI{Stdout: io.Discard, Stderr: &stderr},

@@ -19,14 +19,13 @@ const (
 // DataDir returns the default data directory of the command with that name, such as testnet.
 func DataDir(name string) string { return machine().dataDir(name) }
 
-// dataDir prefers a directory that exists, because a node must not start with new keys after an upgrade from release
-// 0.2.0 (ADR 0084), or in a session that sets XDG_DATA_HOME while the session of its first start did not.
+// dataDir prefers a directory that exists, because a node must not start with new keys in a session that sets
+// XDG_DATA_HOME while the session of its first start did not.
 func (p *Place) dataDir(name string) string {
 	usualData := filepath.Join(p.Home, ".local", "share")
-	old := filepath.Join(p.Home, programDir, name)
 	chosen := filepath.Join(cmp.Or(p.Data, usualData), programDir, name)
 	usual := filepath.Join(usualData, programDir, name)
-	for _, dir := range []string{old, chosen, usual} {
+	for _, dir := range []string{chosen, usual} {
 		if mayExist(dir) {
 			return dir
 		}

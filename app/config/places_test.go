@@ -49,27 +49,10 @@ func TestDataDir_StaysWhenXDGIsSetLater(t *testing.T) {
 	require.Equal(t, home+"/data/smeshery/testnet", DataDir("testnet"))
 }
 
-func TestDataDir_AvoidsACloneAndAProgramInTheHome(t *testing.T) {
-	home := emptyHome(t)
-	require.NoError(t, os.MkdirAll(home+"/smeshery/.git", 0o700))
-	requireStandaloneIn(t, home+"/.local/share/smeshery/standalone")
-
-	home = emptyHome(t)
-	require.NoError(t, os.WriteFile(home+"/smeshery", nil, 0o600))
-	requireStandaloneIn(t, home+"/.local/share/smeshery/standalone")
-}
-
-func TestDataDir_StaysWhereAnEarlierReleaseCreatedIt(t *testing.T) {
-	home := emptyHome(t)
-	t.Setenv("XDG_DATA_HOME", filepath.Join(home, "data"))
-	require.NoError(t, os.MkdirAll(home+"/smeshery/standalone", 0o700))
-	require.NoError(t, os.MkdirAll(home+"/data/smeshery/standalone", 0o700))
-	requireStandaloneIn(t, home+"/smeshery/standalone")
-	require.Equal(t, home+"/data/smeshery/testnet", DataDir("testnet"))
-}
-
 func TestDataDir_StaysOnADiskThatIsNotMounted(t *testing.T) {
 	home := emptyHome(t)
-	require.NoError(t, os.Symlink(home+"/absent/disk", home+"/smeshery"))
-	requireStandaloneIn(t, home+"/smeshery/standalone")
+	t.Setenv("XDG_DATA_HOME", filepath.Join(home, "data"))
+	require.NoError(t, os.MkdirAll(home+"/.local/share", 0o700))
+	require.NoError(t, os.Symlink(home+"/absent/disk", home+"/.local/share/smeshery"))
+	requireStandaloneIn(t, home+"/.local/share/smeshery/standalone")
 }

@@ -21,7 +21,7 @@ scenario_import() (
 		helm install moved deploy/helm/smeshery -f - -f deploy/kind/values/all.yaml -f deploy/kind/values/moved.yaml --set-string "image.tag=$tag" >/dev/null
 
 	bin/smeshery identity pack "$old" --config "$source/config.json" --namespace moved --release moved --name old \
-		--kubernetes-node $control_plane --disk d1=/var/old -o "$state/moved.json"
+		--kubernetes-node $control_plane --disk d1=/var/old --out "$state/moved.json"
 	jq '(.items[] | select(.kind == "StorageWorker")).spec.resources = {requests: {cpu: "5m"}}' "$state/moved.json" |
 		kubectl create --namespace= -f - >/dev/null
 	identity=$(jq -r '.items[] | select(.kind == "Identity").metadata.name' "$state/moved.json")

@@ -92,7 +92,7 @@ func (s *Settings) check() error {
 	case s.Listen == "":
 		return errors.New("listen is missing")
 	case s.SigningKey == "":
-		return errors.New("signing_key is missing; generate-keys makes one")
+		return errors.New(`signing_key is missing; "smeshery config generate certifier-key" makes one`)
 	case s.RandomX != "Light" && s.RandomX != "Fast":
 		return fmt.Errorf("randomx_mode: %q, expected Light or Fast", s.RandomX)
 	case s.Limits.Pending == nil:

@@ -27,14 +27,11 @@ func AddOutputFlags(ui *terminal.UI, c *cobra.Command) {
 	asJSON.Hidden = true
 	c.Flags().FuncP("output", "o", "`format`: wide for all columns of tables, or json, which --json selects too",
 		func(format string) error {
-			if format == "wide" || format == "json" {
-				ui.Wide = format == "wide"
-				return asJSON.Value.Set(strconv.FormatBool(!ui.Wide))
-			}
-			if c.Flags().Lookup("out") == nil {
+			if format != "wide" && format != "json" {
 				return errOutput
 			}
-			return c.Flags().Set("out", format) // in release 0.2.0, -o of these commands was the path to write
+			ui.Wide = format == "wide"
+			return asJSON.Value.Set(strconv.FormatBool(!ui.Wide))
 		})
 	Complete(c, "output", []string{"wide", "json"})
 }

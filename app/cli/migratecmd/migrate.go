@@ -31,7 +31,7 @@ func New(ui *terminal.UI) *cobra.Command {
 		Long: "Migrates the schemas of all services to this release. No other command does, except the\n" +
 			"start of a whole node. With --data-dir the node must be stopped. The role of the URL must be\n" +
 			"allowed to create schemas and roles. Put passwords into PGPASSFILE.\n\n" +
-			"If the running release cannot use the new schemas, as 0.2.0 cannot, the command waits until\n" +
+			"If the running release cannot use the new schemas, the command waits until\n" +
 			"all its services have stopped.\n\n" +
 			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
 			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +

@@ -30,8 +30,7 @@ initialized on the CPU, consensus, state and APIs, with an embedded NATS server 
 private Postgres. The first start creates a data directory with the identities' keys and a
 wallet for rewards; later starts resume the same network. Ctrl-C stops it.
 
-The default data directory follows XDG_DATA_HOME. If an earlier release has created
-~/smeshery/standalone, that directory remains the default.`
+The default data directory follows XDG_DATA_HOME.`
 
 // Standalone returns the command standalone.
 func Standalone(ui *terminal.UI) *cobra.Command {

@@ -53,8 +53,6 @@ the other flags of smeshery run. See docs/tutorials/storage.md.`,
 	c.Flag("data-dir").Usage = "`DIRECTORY` for the worker's certificate and its list of disks (default " +
 		defaultDir + ")"
 	token := c.Flags().String("token", "", "`token` of the invitation; it is ignored once it has been used")
-	c.Flags().Func("login", "", func(string) error { return errSharedLogin })
-	c.Flag("login").Hidden = true
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if host, port, _ := net.SplitHostPort(args[0]); host == "" || port == "" {
 			return command.Usagef("%q, expected the HOST:PORT of the node's --storage-listener", args[0])
@@ -90,9 +88,6 @@ func lastValue(recorded []string, names ...string) (value string) {
 	}
 	return value
 }
-
-var errSharedLogin = errors.New(`each worker has a certificate of its own since release 0.3.0; ` +
-	`run "smeshery worker invite NAME" on the node, with the worker's old name, and use --token instead`)
 
 // storageWorker prepares the data directory of a worker.
 type storageWorker struct {

@@ -26,9 +26,7 @@ func Generate(ui *terminal.UI) *cobra.Command {
 
 func certifierKey(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{Use: "certifier-key", Short: "create the key of a certifier, and print it as JSON"}
-	command.JSONFlag(c.Flags())              // the key is always JSON
-	c.Flags().StringP("config", "c", "", "") // release 0.2.0 accepted this flag, and ignored it too
-	c.Flag("config").Hidden = true
+	command.JSONFlag(c.Flags()) // the key is always JSON
 	return command.WithRun(c, func(context.Context) error {
 		public, private, err := ed25519.GenerateKey(rand.Reader)
 		if err != nil {

@@ -128,8 +128,6 @@ func firstLine(path string) (string, error) {
 func walletShow(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("show [flags]", "list the accounts of a wallet", "Lists the accounts of a wallet.")
 	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is the prefix of --data-dir's network, or sm")
-	f.set.Bool("full", false, "") // release 0.2.0 shortened the keys without it, and no command accepted those
-	f.command.Flag("full").Hidden = true
 	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
 	f.parent = f.set.Bool("parent", false, "show the master key, too")
 	f.json = command.JSONFlag(f.set)

@@ -34,7 +34,7 @@ func TestImport(t *testing.T) {
 	require.NoError(t, os.Mkdir(dir, 0o700))
 	w.run("tar", "-x", "--no-same-owner", "-f", realNode+"/killed.tar.zst", "-C", dir)
 	w.run(bin+"smeshery", "identity", "pack", dir, "--config", realNode+"/config.json", "--namespace", namespace,
-		"--release", release, "--name", "old", "--kubernetes-node", "m", "--disk", "d1="+dir, "-o", file)
+		"--release", release, "--name", "old", "--kubernetes-node", "m", "--disk", "d1="+dir, "--out", file)
 	raw, err := os.ReadFile(file)
 	require.NoError(t, err)
 	var objects unstructured.UnstructuredList

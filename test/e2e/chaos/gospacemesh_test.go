@@ -38,7 +38,7 @@ func (f *farm) importDirectory() {
 func (f *farm) importPack() {
 	old := f.goBackToGoSpacemesh()
 	pack := filepath.Join(f.t.TempDir(), "farm.json")
-	harness.Stdout(f.t, "identity", "pack", old, "--config", f.w.config, "-o", pack)
+	harness.Stdout(f.t, "identity", "pack", old, "--config", f.w.config, "--out", pack)
 	f.replaceDir(func(dir string) {
 		require.NoError(f.t, os.Mkdir(dir, 0o700))
 		f.shell("mv", filepath.Join(old, "post"), dir)

@@ -32,8 +32,8 @@ func restoreBackup(s *site) (repair func()) {
 }
 
 func stopSmeshing(s *site) (repair func()) {
-	s.cli.Run("node", "stop")
-	return func() { s.cli.Run("node", "start") }
+	s.cli.Run("node", "stop-smeshing")
+	return func() { s.cli.Run("node", "start-smeshing") }
 }
 
 // coverReadOnly lets no new access write to a directory. A remount would be refused, because files there are open.
