@@ -92,7 +92,7 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.Regexp(t, `PoST data +`+postDir+`: 1 units, .*; used in place\ndry run: nothing was changed`, text)
 	require.Equal(t, before, filesIn(t, dir))
 
-	// While a process has the databases open, an import needs --ignore-running.
+	// While a process has the databases open, an import is refused.
 	f, err := os.Open(filepath.Join(old, gospacemesh.LocalFile))
 	require.NoError(t, err)
 	holder := exec.CommandContext(t.Context(), "cat")
@@ -103,11 +103,11 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.NoError(t, f.Close())
 	require.Contains(t, identity(exitError, "import", old), "stop the old node first")
 	require.Equal(t, before, filesIn(t, dir))
-	text = identity(exitOK, "import", old, "--post-dir", postDir, "--ignore-running", "--yes")
-	require.Contains(t, text, "copied 1 ATXs")
-	require.Contains(t, text, "imported 1 identities")
 	require.NoError(t, in.Close())
 	require.NoError(t, holder.Wait())
+	text = identity(exitOK, "import", old, "--post-dir", postDir, "--yes")
+	require.Contains(t, text, "copied 1 ATXs")
+	require.Contains(t, text, "imported 1 identities")
 
 	require.Contains(t, identity(exitOK, "import", old, "--post-dir", postDir, "--rename-keys", "--yes"),
 		"to *.key.moved")

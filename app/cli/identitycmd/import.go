@@ -80,8 +80,7 @@ func newImportFlags(f *identityFlags) *importFlags {
 // there is none.
 func (m *importFlags) directoryFlag() string {
 	for name, set := range map[string]bool{
-		"dry-run": m.dryRun, "post-dir": m.postDirs != nil, "rename-keys": m.rename,
-		"ignore-running": m.ignoreRunning, "older-copy": m.isOlder,
+		"dry-run": m.dryRun, "post-dir": m.postDirs != nil, "rename-keys": m.rename, "older-copy": m.isOlder,
 	} {
 		if set {
 			return name
@@ -268,7 +267,7 @@ func (m *importFlags) importStopped(
 		return err
 	}
 	return m.transfer(ctx, params, description, func(t activation.Transfer) error {
-		if err := cmp.Or(copyMissing(ctx, ui, t.DB, plans), m.checkStopped(plans)); err != nil {
+		if err := cmp.Or(copyMissing(ctx, ui, t.DB, plans), checkStillStopped(plans)); err != nil {
 			return err
 		}
 		if err := t.Import(ctx, docs...); err != nil {

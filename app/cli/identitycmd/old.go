@@ -25,15 +25,13 @@ import (
 // oldNodeFlags are the flags of the commands that read data directories of go-spacemesh.
 type oldNodeFlags struct {
 	// runFlags are the flags of smeshery run.
-	runFlags                       []string
-	dryRun, ignoreRunning, isOlder bool
+	runFlags        []string
+	dryRun, isOlder bool
 }
 
 // add adds the flags after the flags of a command, which replace settings of the same name.
 func (o *oldNodeFlags) add(set *pflag.FlagSet) {
 	set.BoolVar(&o.dryRun, "dry-run", false, "show the plan without changing anything")
-	set.BoolVar(&o.ignoreRunning, "ignore-running", false,
-		"continue although a process, which is not the old node, has the databases open")
 	set.BoolVar(&o.isOlder, "older-copy", false,
 		"DIR is a copy from before the old node's last run: sign no ATX that it may have signed since")
 	nodeconfig.Record(&o.runFlags).VisitAll(func(s *pflag.Flag) {
@@ -102,7 +100,7 @@ func identitiesOf(plans []*importer.Plan) (all []*importer.Identity) {
 // mayProceed reports whether plans that were shown are to be applied.
 func (o *oldNodeFlags) mayProceed(ui *terminal.UI, plans []*importer.Plan) (bool, error) {
 	switch {
-	case !o.ignoreRunning && slices.ContainsFunc(plans, func(p *importer.Plan) bool { return len(p.Running) > 0 }):
+	case slices.ContainsFunc(plans, func(p *importer.Plan) bool { return len(p.Running) > 0 }):
 		return false,
 			errors.New("stop the old node first: the network permanently cancels an identity that two nodes use")
 	case o.dryRun:
@@ -111,11 +109,8 @@ func (o *oldNodeFlags) mayProceed(ui *terminal.UI, plans []*importer.Plan) (bool
 	return !o.dryRun, nil
 }
 
-// checkStopped fails if an old node was started again after its records were read.
-func (o *oldNodeFlags) checkStopped(plans []*importer.Plan) error {
-	if o.ignoreRunning {
-		return nil
-	}
+// checkStillStopped fails if an old node was started again after its records were read.
+func checkStillStopped(plans []*importer.Plan) error {
 	for _, plan := range plans {
 		if err := plan.CheckStopped(); err != nil {
 			return err

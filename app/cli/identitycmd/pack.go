@@ -255,7 +255,7 @@ func (p *packFlags) renameKeysAndWrite(plans []*importer.Plan, content []byte) e
 	if err := errors.Join(failures...); err != nil {
 		return err
 	}
-	if err := p.checkStopped(plans); err != nil {
+	if err := checkStillStopped(plans); err != nil {
 		return err
 	}
 	return atomicfile.Replace(p.output, content, 0o600)

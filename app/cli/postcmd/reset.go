@@ -19,7 +19,6 @@ func postReset(ui *terminal.UI) *cobra.Command {
 			"initialization is using the directory. It also refuses data on a node's disk, which may be the only\n"+
 			"copy even if it looks like a duplicate. Have the node delete that with \"smeshery disk prune\".")
 	yes := f.yesFlag("deleting")
-	force := f.set.Bool("force", false, "also delete data on the disk of a node, without any verification")
 	return f.withParams(func(context.Context, post.Params) error {
 		excess, err := postdata.Beyond(postdata.At(*f.dir), post.Layout{})
 		if err != nil {
@@ -33,10 +32,8 @@ func postReset(ui *terminal.UI) *cobra.Command {
 			fmt.Fprintf(ui.Stdout, "%s has no PoST data\n", *f.dir)
 			return nil
 		}
-		if !*force {
-			if err := refuseManaged(*f.dir); err != nil {
-				return err
-			}
+		if err := refuseManaged(*f.dir); err != nil {
+			return err
 		}
 		if err := ui.Confirm(*yes, "This deletes "+what+"."); err != nil {
 			return err
@@ -50,8 +47,7 @@ func postReset(ui *terminal.UI) *cobra.Command {
 }
 
 var errManaged = errors.New(`a node may use these labels, so nothing is deleted; ` +
-	`"smeshery disk prune" deletes a copy ` +
-	`after it has verified that the copy is spare, and --force deletes it even if it is the only one`)
+	`"smeshery disk prune" deletes a copy after it has verified that the copy is spare`)
 
 // refuseManaged fails for a directory in the inventory of a node. It does not ask the node, which may not run, and
 // whose other copy may only be claimed by a worker, or be a second path to these files.
