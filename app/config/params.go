@@ -85,7 +85,6 @@ func (s *Settings) postParams() network.PostParams {
 		MinNumUnits:   s.Post.MinNumUnits, MaxNumUnits: s.Post.MaxNumUnits,
 		PowDifficulty: s.Post.PowDifficulty,
 		ScryptN:       uint32(s.Smeshing.Opts.Scrypt.N), ValidDelay: s.Main.PostValidDelay,
-		DistinctFrom: wire.EpochID(s.Smeshery.PostDistinctFrom),
 	}
 }
 

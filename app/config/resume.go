@@ -12,7 +12,6 @@ import (
 
 const (
 	coinbasePath   = "smeshing.smeshing-coinbase"
-	distinctPath   = "smeshery.post-distinct-from"
 	strictPath     = "smeshery.strict-from"
 	standalonePath = "main.standalone"
 )
@@ -141,7 +140,6 @@ func (r *resumption) restoreUnpinned() {
 	if r.Smeshing.Coinbase == "" {
 		r.Smeshing.Coinbase = r.saved.Smeshing.Coinbase
 	}
-	r.restore(distinctPath) // an outdated file must not make the node leave its network
 	if !r.saved.Main.Standalone {
 		return
 	}

@@ -144,16 +144,6 @@ func TestResume_OtherNetworkIsOneProblem(t *testing.T) {
 	require.ErrorContains(t, err, `not to "demo"`)
 }
 
-func TestResume_KeepsTheRuleAgainstWeakProofs(t *testing.T) {
-	require.NotContains(t, string(save(t, resolve(t, `{}`))), "distinct", "an unchanged default is not saved")
-	saved := save(t, resolve(t, `{"smeshery":{"post-distinct-from":7}}`))
-	for file, from := range map[string]uint32{`{}`: 7, `{"smeshery":{"post-distinct-from":0}}`: 0} {
-		resumed, err := resolve(t, file).Resume(saved, mainnetEpoch(90))
-		require.NoError(t, err)
-		require.Equal(t, from, resumed.Smeshery.PostDistinctFrom)
-	}
-}
-
 func TestResume_StrictRulesChangeOnlyTheFuture(t *testing.T) {
 	t.Parallel()
 	file := func(from int) string { return fmt.Sprintf(`{"smeshery":{"strict-from":%d}}`, from) }

@@ -345,7 +345,6 @@ type Smeshery struct {
 	settings.Activation      `mapstructure:",squash"`
 	Disks                    []string `mapstructure:"disks"`
 	settings.Storage         `mapstructure:",squash"`
-	PostDistinctFrom         uint32 `mapstructure:"post-distinct-from"`
 	StrictFrom               uint32 `mapstructure:"strict-from"`
 	settings.RemoteWork      `mapstructure:",squash"`
 	Targets                  []string      `mapstructure:"targets"`

@@ -50,8 +50,7 @@ func (n *Network) prepareRestart(o *Options) error {
 	if len(o.Accounts)+len(o.Vaults) > 0 {
 		return errors.New("a restarted network has the accounts and vaults of its checkpoint, and no others")
 	}
-	hasOwnRules := n.cfg.Smeshery.PostDistinctFrom > 0 || n.cfg.Smeshery.StrictFrom > 0
-	if o.GoSpacemesh && hasOwnRules {
+	if o.GoSpacemesh && n.cfg.Smeshery.StrictFrom > 0 {
 		return errors.New("--allow-go-spacemesh: the old network rejects weak proofs, and its members keep that rule")
 	}
 	if info, err := os.Stat(o.Checkpoint); err != nil {

@@ -23,7 +23,6 @@ func (n *Network) harden(o *Options) {
 		c.Post.K3 = c.Post.K2
 	}
 	if o.GoSpacemesh {
-		c.Smeshery.PostDistinctFrom = 0
 		c.Smeshery.StrictFrom = 0
 		n.notef(costOfGoSpacemesh)
 		return

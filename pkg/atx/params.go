@@ -19,10 +19,9 @@ type Params struct {
 	MinNumUnits   uint32
 	MaxNumUnits   uint32
 	Versions      Versions
-	// K2 and DistinctFrom come from network.PostParams.
-	K2           uint32
-	DistinctFrom wire.EpochID
-	Strict       strict.Rules
+	// K2 comes from network.PostParams.
+	K2     uint32
+	Strict strict.Rules
 }
 
 // ParamsOf returns the parameters of a network.
@@ -36,15 +35,8 @@ func ParamsOf(n *network.Params) Params {
 		MaxNumUnits:    n.Post.MaxNumUnits,
 		Versions:       n.ATXVersions,
 		K2:             n.Post.K2,
-		DistinctFrom:   n.Post.DistinctFrom,
 		Strict:         strict.Of(n),
 	}
-}
-
-// requiresDistinctLabels reports whether the ATXs of a publish epoch must not have weak PoST proofs (spec 10 §3).
-func (p *Params) requiresDistinctLabels(publish wire.EpochID) bool {
-	hasOwnRule := p.DistinctFrom > 0 && publish >= p.DistinctFrom
-	return hasOwnRule || p.Strict.InEpoch(publish)
 }
 
 // Versions lists the first publish epoch of each ATX version, ascending by epoch.

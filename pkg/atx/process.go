@@ -59,7 +59,7 @@ func (r *Rules) wellFormed(m *Message, current wire.EpochID, proofs Proofs) erro
 		return nil
 	}
 	m.weak = r.Params.hasWeakPost(m)
-	if m.weak && r.Params.requiresDistinctLabels(m.PublishEpoch()) {
+	if m.weak && r.Params.Strict.InEpoch(m.PublishEpoch()) {
 		return broken(RuleWeakPost, "its indices repeat, or are beyond its data")
 	}
 	var err error

@@ -29,7 +29,8 @@ func TestProcess_RejectsWeakPostsFromTheEpochOfTheRule(t *testing.T) {
 	for _, version := range []uint8{Version1, Version2} {
 		for from, applies := range map[wire.EpochID]bool{0: false, 1: true, 5: true, 6: false} {
 			w := hostileWorld(version)
-			w.Params.K2, w.Params.DistinctFrom = 3, from
+			w.Params.K2 = 3
+			w.Params.Strict.From = from
 			require.ErrorIs(t, w.gossip(t, blob(version, honest, honest)).Err, ErrMissing, "it lacks its PoET proof")
 			for _, weak := range []wire.PostV1{proof(7, 7, 7), proof(7, 0, 7), proof(0, 1, units)} {
 				for _, raw := range [][]byte{blob(version, honest, weak), blob(version, weak, honest)} {

@@ -68,9 +68,6 @@ type PostParams struct {
 	// ValidDelay is how long checking a subset of a peer's PoST indices is enough; then
 	// all are verified.
 	ValidDelay time.Duration
-	// DistinctFrom is the publish epoch from which on the indices of a proof must be distinct and within its data; 0 is
-	// never, as in go-spacemesh (ADR 0077).
-	DistinctFrom wire.EpochID
 }
 
 // PoetParams are the round times of spec 03.

@@ -143,7 +143,7 @@ func (v *Validator) reportCheating(accepted *atx.Effects) {
 		return
 	}
 	row := accepted.Row
-	if accepted.Weak && network.Post.DistinctFrom == 0 {
+	if accepted.Weak {
 		v.deps.Metrics.WeakPosts.Inc()
 		v.deps.Log.Warn("ATX with a weak PoST proof accepted", telemetry.KeySmesher, row.NodeID,
 			telemetry.KeyEpoch, row.PublishEpoch, "units", row.EffectiveUnits)
