@@ -39,8 +39,7 @@ retag() { docker exec "$1" ctr --namespace k8s.io images tag --force "docker.io/
 
 # load_images TREE builds and loads the images of the programs in a source tree, and prints their tag.
 load_images() {
-	local tag inputs=("$1"/.build/images/*/*/usr/local/bin/* "$1"/deploy/images/{build,rootfs})
-	[[ ! -e $1/Dockerfile ]] || inputs+=("$1/Dockerfile") # release 0.2.0 has none
+	local tag inputs=("$1"/.build/images/*/*/usr/local/bin/* "$1"/deploy/images/{build,rootfs} "$1/Dockerfile")
 	tag=$(cat "${inputs[@]}" | sha256sum | cut -c-12)
 	{
 		PREBUILT=true REGISTRY='' TAG=$tag OPENCL_DRIVERS='' "$1/deploy/images/build" "${images[@]}"

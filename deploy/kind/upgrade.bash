@@ -53,42 +53,6 @@ missed_layers() {
 		EXCEPT SELECT layer FROM state.rewards WHERE node_id IN (SELECT node_id FROM activation.steps)) AS missed"
 }
 
-# The pod of Postgres is not replaced, so it still has the program of the last release.
-last_release_refuses_database() {
-	local output
-	if output=$(kubectl exec node-0-postgres-0 -- smeshery migrate --database host=/tmp 2>&1 </dev/null); then
-		fail "release $version accepts the migrated database: $output"
-	fi
-	[[ $output == *'schema is too new'* ]] || fail "expected that release $version finds the schema too new, got: $output"
-}
-
-# The chart must stop all services by itself. The images get a tag of their own for this step, so that a rolling upgrade
-# can follow, although no earlier release runs beside this one.
-breaking_upgrade() {
-	local image interim=$tag-interim
-	for image in "${images[@]}"; do retag $control_plane "$image" "$tag" "$interim"; done
-	for image in smeshery smeshery-opencl; do retag $opencl_node $image "$tag" "$interim"; done
-
-	say "upgrading from $version to the working tree, with a stop of all services"
-	apply_crds .
-	install_node node-2 "$interim"
-	install_node node-0 "$interim" --wait --timeout 10m
-	# The services have new permissions on the bus. The values of node-0 leave the restart of NATS to the operator.
-	kubectl delete pod node-0-nats-0 >/dev/null
-	await_release "$interim"
-	# An epoch of this network is so short that the stop can cost a registration, and with it the rewards of the second
-	# epoch after this one. So missed layers count from the third.
-	first=$((($(layer) / 4 + 3) * 4))
-	last_release_refuses_database
-	await_proof
-	eventually "the history of proofs shows both releases" proved_by "$new" "v$version"
-	eventually "layer $first begins" reached "$first"
-
-	say "replacing all pods side by side"
-	upgrade
-	recovers
-}
-
 rolling_upgrade() {
 	local node
 	say "upgrading from $version to the working tree"
@@ -118,7 +82,7 @@ scenario_upgrade() {
 	[[ $old != "$tag" ]] || fail "node-0 does not run the last release; use make e2e SUITE=kind-upgrade, which installs it"
 	[[ $version != 0.0.0 ]] || say "nothing is released yet, so HEAD stands in for the last release"
 
-	if [[ $(scripts/last-release upgrade) == breaking ]]; then breaking_upgrade; else rolling_upgrade; fi
+	rolling_upgrade
 	say "$(($(migrations) - applied)) migrations were applied"
 
 	missed=$(missed_layers)

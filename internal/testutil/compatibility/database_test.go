@@ -29,21 +29,15 @@ func TestMigrations_ReleasedOnesAreUnchanged(t *testing.T) {
 	}
 }
 
-// The last release runs on the new schema during an upgrade, and after a rollback. If the upgrade is breaking, the
-// last release must refuse the new schema instead.
+// The last release runs on the new schema during an upgrade, and after a rollback.
 func TestDatabase_ServesTheLastRelease(t *testing.T) {
 	last, url := released(t), storetest.URL(t)
 	schemas := releasedSchemas(t, last)
 	require.NoError(t, store.Migrate(t.Context(), url, schemas...))
 	before := databaseOf(t, url, last)
 	require.NoError(t, store.Migrate(t.Context(), url, node.Schemas()...))
-	requireUpgradable(t, before, databaseOf(t, url, last))
-	err := store.Migrate(t.Context(), url, schemas...)
-	if isBreaking(t) {
-		require.ErrorIs(t, err, store.ErrSchemaTooNew, "a migration must begin with '-- compatible from:'")
-	} else {
-		require.NoError(t, err, "the last release must still start")
-	}
+	requireCompatible(t, before, databaseOf(t, url, last))
+	require.NoError(t, store.Migrate(t.Context(), url, schemas...), "the last release must still start")
 }
 
 func TestDatabase_FindsWhatBreaks(t *testing.T) {
@@ -61,7 +55,7 @@ SELECT id FROM things WHERE ARRAY[id] <@ @ids
 -- name: count
 SELECT count(*) FROM things
 -- name: clear
-DELETE FROM things`)}}
+DELETE FROM things`)}, "app": {Mode: fs.ModeDir}, "internal": {Mode: fs.ModeDir}}
 	before := databaseOf(t, url, tree)
 	_, err = conn.Exec(t.Context(), "ALTER TABLE state.things DROP name, ALTER size TYPE bigint, ADD tag text NOT NULL")
 	require.NoError(t, err)
@@ -72,9 +66,8 @@ DELETE FROM things`)}}
 	}, databaseOf(t, url, tree).breaks(before))
 }
 
-// Released migrations read the server's clock directly, so later ones must have replaced all of that. The upgrade
-// must not look like a restored backup either, after which identities stop signing.
-func TestDatabase_UpgradeKeepsItsPlaceAndReadsTheSchemaClock(t *testing.T) {
+// An upgrade must not look like a restored backup, after which identities stop signing.
+func TestDatabase_UpgradeKeepsItsPlace(t *testing.T) {
 	url := storetest.URL(t)
 	require.NoError(t, store.Migrate(t.Context(), url, releasedSchemas(t, released(t))...))
 	conn := connect(t, url)
@@ -84,21 +77,6 @@ func TestDatabase_UpgradeKeepsItsPlaceAndReadsTheSchemaClock(t *testing.T) {
 	after, err := store.Place(t.Context(), conn)
 	require.NoError(t, err)
 	require.Equal(t, before, after)
-
-	direct, err := store.Query[string](t.Context(), conn, `
-		WITH definitions (schema, name, sql) AS (
-			SELECT table_schema, table_name || '.' || column_name, column_default FROM information_schema.columns
-			UNION ALL
-			SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines
-			UNION ALL
-			SELECT table_schema, table_name, view_definition FROM information_schema.views
-		)
-		SELECT schema || '.' || name FROM definitions
-		WHERE schema !~ '^(pg_|information_schema|clock)'
-			AND name <> 'schema_version.applied_at'
-			AND sql ~* '(?<!clock\.)\m(now\(|(clock|statement)_timestamp|current_(date|time))'`).All()
-	require.NoError(t, err)
-	require.Empty(t, direct)
 }
 
 // A statement whose result has all columns of a table would forbid the next release to add one.

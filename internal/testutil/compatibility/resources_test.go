@@ -99,12 +99,12 @@ func valuesOf(t *testing.T, schema string) surface {
 }
 
 func TestResources_FieldsStillExist(t *testing.T) {
-	requireUpgradable(t, resourcesOf(t, released(t)), resourcesOf(t, working))
+	requireCompatible(t, resourcesOf(t, released(t)), resourcesOf(t, working))
 }
 
 func TestChart_ValuesStillExist(t *testing.T) {
 	const path = "deploy/helm/smeshery/values.schema.json"
-	requireUpgradable(t, valuesOf(t, read(t, released(t), path)), valuesOf(t, read(t, working, path)))
+	requireCompatible(t, valuesOf(t, read(t, released(t), path)), valuesOf(t, read(t, working, path)))
 }
 
 func TestSurface_FindsWhatBreaks(t *testing.T) {

@@ -29,7 +29,7 @@ func settingsOf(t *testing.T, tree fs.FS) surface {
 }
 
 func TestSettings_StillExist(t *testing.T) {
-	requireUpgradable(t, settingsOf(t, released(t)), settingsOf(t, working))
+	requireCompatible(t, settingsOf(t, released(t)), settingsOf(t, working))
 }
 
 var subject = regexp.MustCompile(`subject: +"([^"]+)"`)
@@ -49,5 +49,5 @@ func subjectsOf(t *testing.T, tree fs.FS) surface {
 
 // The messages on these subjects are left to buf breaking.
 func TestSubjects_StillExist(t *testing.T) {
-	requireUpgradable(t, subjectsOf(t, released(t)), subjectsOf(t, working))
+	requireCompatible(t, subjectsOf(t, released(t)), subjectsOf(t, working))
 }

@@ -41,16 +41,3 @@ func requireCompatible(t *testing.T, before, after surface) {
 		t.Errorf("%s; see docs/releasing.md", found)
 	}
 }
-
-// requireUpgradable compares the working tree with the last release. For a breaking upgrade it only lists the changes.
-func requireUpgradable(t *testing.T, last, next surface) {
-	t.Helper()
-	if !isBreaking(t) {
-		requireCompatible(t, last, next)
-		return
-	}
-	require.NotEmpty(t, last.offers)
-	for _, found := range next.breaks(last) {
-		t.Logf("permitted in this upgrade: %s", found)
-	}
-}

@@ -3,7 +3,6 @@
 package compatibility
 
 import (
-	"errors"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -28,17 +27,18 @@ func lastRelease(what string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// isBreaking reports whether the upgrade from the last release may stop all services, and has no way back.
-func isBreaking(t *testing.T) bool {
-	t.Helper()
-	upgrade, err := lastRelease("upgrade")
-	require.NoError(t, err)
-	return upgrade == "breaking"
-}
+// noRelease is the version that scripts/last-release prints before the first release.
+const noRelease = "0.0.0"
 
-// released returns the files of the last release.
+// released returns the files of the last release, or the working tree if there is none.
 func released(t *testing.T) fs.FS {
 	t.Helper()
+	version, err := lastRelease("version")
+	require.NoError(t, err)
+	if version == noRelease {
+		t.Log("no baseline: CHANGELOG.md names no published release, so every change is permitted")
+		return working
+	}
 	dir, err := extract()
 	require.NoError(t, err)
 	return os.DirFS(dir)
@@ -56,9 +56,6 @@ func find(t *testing.T, tree fs.FS, pattern string) (paths []string) {
 	t.Helper()
 	match := regexp.MustCompile(pattern).MatchString
 	for _, top := range []string{"app", "internal", "services"} {
-		if _, err := fs.Stat(tree, top); errors.Is(err, fs.ErrNotExist) {
-			continue // release 0.2.0 has no directory app
-		}
 		require.NoError(t, fs.WalkDir(tree, top, func(path string, _ fs.DirEntry, err error) error {
 			if match(path) && !strings.Contains(path, "/testdata/") {
 				paths = append(paths, path)

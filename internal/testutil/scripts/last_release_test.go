@@ -35,22 +35,23 @@ func (r *repository) lastChangelog() string {
 
 func TestLastRelease_FollowsTheChangelog(t *testing.T) {
 	r := newRepository(t, "last-release")
-	const uncommitted = "## 0.1.0 - 2027-01-31\n"
+	const uncommitted = "## 1.1.0 - 2027-01-31\n"
 	first := r.commit(uncommitted)
 	_, notice, err := r.run(lastRelease, "tree")
 	require.NoError(t, err)
 	require.Contains(t, notice, "using HEAD")
+	require.Equal(t, "0.0.0", r.succeeds(lastRelease, "version"))
 	require.Equal(t, first, r.succeeds(lastRelease, "commit"))
 
 	// The commit of a release does not have its own hash, and is compared with the release before.
-	changelog := "## 0.2.0 - 2027-02-28\n\n" + entry("0.1.0", first)
+	changelog := "## 1.2.0 - 2027-02-28\n\n" + entry("1.1.0", first)
 	second := r.commit(changelog)
-	require.Equal(t, "0.1.0", r.succeeds(lastRelease, "version"))
+	require.Equal(t, "1.1.0", r.succeeds(lastRelease, "version"))
 	require.Equal(t, first, r.succeeds(lastRelease, "commit"))
 	require.Equal(t, uncommitted, r.lastChangelog())
 
-	r.commit("## Unreleased\n\n" + entry("0.2.0", second) + entry("0.1.0", first))
-	require.Equal(t, "0.2.0", r.succeeds(lastRelease, "version"))
+	r.commit("## Unreleased\n\n" + entry("1.2.0", second) + entry("1.1.0", first))
+	require.Equal(t, "1.2.0", r.succeeds(lastRelease, "version"))
 	require.Equal(t, changelog, r.lastChangelog())
 	require.Empty(t, r.succeeds("git", "status", "--porcelain", "--untracked-files=no"))
 }
@@ -59,7 +60,7 @@ func TestLastRelease_FollowsTheChangelog(t *testing.T) {
 func TestLastRelease_ExplainsWhatIsMissing(t *testing.T) {
 	r := newRepository(t, "last-release")
 	first := r.commit("")
-	r.commit(entry("0.1.0", first))
+	r.commit(entry("1.1.0", first))
 	shallow := &repository{T: t, dir: t.TempDir(), env: r.env}
 	r.succeeds("git", "clone", "--depth=1", "file://"+r.dir, shallow.dir)
 	require.Contains(t, shallow.fails(lastRelease, "tree"), "git fetch --unshallow")
@@ -67,30 +68,11 @@ func TestLastRelease_ExplainsWhatIsMissing(t *testing.T) {
 	require.Contains(t, shallow.fails(lastRelease, "tree"), "use a clone")
 
 	for changelog, message := range map[string]string{
-		entry("0.1.0", strings.Repeat("1", 40)): "the history lacks release 0.1.0",
-		entry("0.1.0", first[:12]):              "expected 40 digits",
-		entry("v0.1", first):                    "expected a heading",
+		entry("1.1.0", strings.Repeat("1", 40)): "the history lacks release 1.1.0",
+		entry("1.1.0", first[:12]):              "expected 40 digits",
+		entry("v1.1", first):                    "expected a heading",
 	} {
 		r.write("CHANGELOG.md", changelog)
 		require.Contains(t, r.fails(lastRelease, "commit"), message)
 	}
-}
-
-func TestLastRelease_OnlyOneUpgradeMayBreak(t *testing.T) {
-	r := newRepository(t, "last-release")
-	first := r.commit("## Unreleased\n")
-	second := r.commit(entry("0.2.0", first))
-	require.Equal(t, "breaking", r.succeeds(lastRelease, "upgrade"))
-	r.commit(entry("0.3.0", second) + entry("0.2.0", first))
-	require.Equal(t, "rolling", r.succeeds(lastRelease, "upgrade"))
-}
-
-func TestLastRelease_SelectsAnEarlierRelease(t *testing.T) {
-	r := newRepository(t, "last-release")
-	first := r.commit("## Unreleased\n")
-	second := r.commit(entry("0.2.0", first))
-	r.commit(entry("0.3.0", second) + entry("0.2.0", first))
-	require.Equal(t, first, r.succeeds(lastRelease, "commit", "0.2.0"))
-	require.NotEqual(t, r.succeeds(lastRelease, "tree"), r.succeeds(lastRelease, "tree", "0.2.0"))
-	require.Contains(t, r.fails(lastRelease, "commit", "0.1.0"), "names no commit for release 0.1.0")
 }

@@ -1,4 +1,4 @@
-// Package upgrade tests the upgrade from the real program of the last release, without Kubernetes. Run it with make
-// slice-upgrade, which builds that program from the history. With EARLIER=0.2.0, that release stands in for the last
-// one, and the tests expect a breaking upgrade.
+// Package upgrade tests the upgrade from the real program of the last release, and the way back, without Kubernetes.
+// Run it with make e2e SUITE=upgrade, which builds that program from the history. Before the first published release,
+// HEAD stands in for it.
 package upgrade

@@ -1,9 +1,7 @@
 package upgrade
 
 import (
-	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/test/e2e/harness"
@@ -23,7 +20,6 @@ const (
 	identities = 3
 	perEpoch   = harness.QuickPerEpoch
 
-	journal       = "identities/signing/records"
 	keysAndLabels = `/identities/[^/]+\.key$|/postdata_\d+\.bin$`
 )
 
@@ -41,10 +37,10 @@ var settings = map[string]any{
 }
 
 // The node stops when its identities have registered with the PoET, so the next ATXs need the work of both releases.
-// The storage worker stays on the last release, as one on another machine does for a while, unless that is 0.2.0.
+// The storage worker stays on the last release, as one on another machine does for a while.
 func TestUpgrade_OfAnEarningNode(t *testing.T) {
 	needs.Suite(t)
-	node, worker, disk := startLastRelease(t)
+	node, disk := startLastRelease(t)
 	epoch := awaitEarning(t, node)
 	node.AwaitLayer((epoch+1)*perEpoch - 1)
 	node.Interrupt()
@@ -56,21 +52,12 @@ func TestUpgrade_OfAnEarningNode(t *testing.T) {
 
 	node.Program = harness.Program(t)
 	node.Start()
-	if isBreaking(t) {
-		inviteAgain(t, node, worker)
-	}
 	node.AwaitPublished(epoch+1, identities)
 	node.AwaitPublished(epoch+2, identities)
 	awaitRewards(t, node, (epoch+2)*perEpoch)
 	node.Interrupt()
 
-	if isBreaking(t) {
-		t.Run("the last release refuses the database", func(t *testing.T) { refusesDatabase(t, node) })
-		t.Run("the last release refuses the journal", func(t *testing.T) { refusesJournal(t, node, backup) })
-	} else {
-		node.Program = lastRelease(t)
-	}
-	// After a refusal the new release must still work. Otherwise this goes back to the last release.
+	node.Program = lastRelease(t)
 	node.Start()
 	epoch = node.Status().Current/perEpoch + 2 // this longer stop may have cost a registration
 	node.Reach(epoch*perEpoch - 1)
@@ -85,29 +72,8 @@ func TestUpgrade_OfAnEarningNode(t *testing.T) {
 	t.Run("the migration keeps all rows", func(t *testing.T) { migrationKeepsRows(t, backup) })
 }
 
-func TestMigrate_WaitsUntilTheLastReleaseHasStopped(t *testing.T) {
-	needs.Suite(t)
-	program := lastRelease(t)
-	if !isBreaking(t) {
-		t.Skip("the last release may run beside this migration")
-	}
-	url := storetest.URL(t)
-	run(t, program, "migrate", "--database", url)
-	node := harness.NewStandalone(t, "--database", storetest.Services(t, url))
-	node.Program = program
-	node.Start()
-
-	migration := harness.NewNode(t, harness.DataDir(t), "migrate", "--database", url)
-	migration.Launch()
-	migration.AwaitOutput(store.ErrServicesRunning.Error())
-	run(t, program, "wait", "--timeout", "10s", storetest.Services(t, url)) // it still accepts the schemas
-	node.Interrupt()
-	require.NoError(t, migration.Wait())
-	requireRefusal(t, "schema is too new", node.Args...)
-}
-
-// startLastRelease returns a running standalone network, its storage worker, and the disk of that worker.
-func startLastRelease(t *testing.T) (node, worker *harness.Node, disk string) {
+// startLastRelease returns a running standalone network, and the disk of its storage worker.
+func startLastRelease(t *testing.T) (node *harness.Node, disk string) {
 	program := lastRelease(t)
 	listener := porttest.Reserve(t)
 	node = harness.NewStandalone(t, "--config", harness.ConfigFile(t, settings),
@@ -116,20 +82,16 @@ func startLastRelease(t *testing.T) (node, worker *harness.Node, disk string) {
 	node.Start()
 
 	disk = t.TempDir()
-	worker = harness.NewNode(t, filepath.Join(harness.DataDir(t), "worker"), "storage-worker", listener,
-		"--name", "rack", "--disk", "d1="+disk, "--metrics-listener", "127.0.0.1:0")
-	if isBreaking(t) { // all workers of 0.2.0 share a login
-		worker.Args = append(worker.Args, "--login", filepath.Join(node.Dir, "storage-workers/login"))
-	} else {
-		worker.Args = slices.Concat(worker.Args, invite(t, program, node), []string{"--allow-system-disk"})
-	}
+	worker := harness.NewNode(t, filepath.Join(harness.DataDir(t), "worker"), "run", "storage-worker", listener,
+		"--name", "rack", "--disk", "d1="+disk, "--allow-system-disk", "--metrics-listener", "127.0.0.1:0")
+	worker.Args = append(worker.Args, invite(t, program, node)...)
 	worker.Program = program
 	worker.Launch()
 	require.Eventually(t, func() bool {
-		return strings.Contains(run(t, program, "node", "disks", "--data-dir", node.Dir), "rack")
+		return strings.Contains(run(t, program, "disk", "list", "--data-dir", node.Dir), "rack")
 	}, time.Minute, time.Second)
 	run(t, program, "identity", "create", "far.key", "--units", "1", "--placement", "rack", "--data-dir", node.Dir)
-	return node, worker, disk
+	return node, disk
 }
 
 // invite returns the flags with which the storage worker joins a node.
@@ -138,16 +100,6 @@ func invite(t *testing.T, program string, node *harness.Node) []string {
 	_, token, found := strings.Cut(printed, "--token ")
 	require.True(t, found, printed)
 	return []string{"--token", strings.Fields(token)[0], "--copy-listener", "127.0.0.1:0"}
-}
-
-// inviteAgain upgrades a storage worker of 0.2.0, which a later node does not let in. Its disk needs no new flag,
-// although it is on the disk of the system.
-func inviteAgain(t *testing.T, node, worker *harness.Node) {
-	worker.Interrupt()
-	login := slices.Index(worker.Args, "--login")
-	worker.Program = harness.Program(t)
-	worker.Args = append(worker.Args[:login], invite(t, worker.Program, node)...)
-	worker.Launch()
 }
 
 // awaitEarning returns an epoch in which the node has earned, and all identities have published.
@@ -171,30 +123,6 @@ func awaitRewards(t *testing.T, node *harness.Node, first uint32) {
 	}, 5*time.Minute, time.Second)
 }
 
-func refusesDatabase(t *testing.T, node *harness.Node) {
-	rows := contentsOf(t, node.Dir)
-	files := filesIn(t, "/identities/", node.Dir)
-	requireRefusal(t, "schema is too new", node.Args...)
-	requireRefusal(t, "schema is too new", "migrate", "--data-dir", node.Dir)
-	require.Equal(t, rows, contentsOf(t, node.Dir))
-	require.Equal(t, files, filesIn(t, "/identities/", node.Dir))
-}
-
-// refusesJournal gives the last release its own database, as a restore would, beside the journal of the new release.
-func refusesJournal(t *testing.T, node *harness.Node, backup string) {
-	restored := node.Dir + "-restored"
-	run(t, "cp", "-a", backup, restored)
-	records, err := os.ReadFile(filepath.Join(node.Dir, journal))
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(filepath.Join(restored, journal), records, 0o600))
-	files := filesIn(t, "/identities/", restored)
-
-	const reason = "unknown format of signing records"
-	requireRefusal(t, reason, slices.Concat(node.Args, []string{"--data-dir", restored})...)
-	requireRefusal(t, reason, "identity", "create", "new.key", "--data-dir", restored)
-	require.Equal(t, files, filesIn(t, "/identities/", restored))
-}
-
 func hasUnbrokenChains(t *testing.T, dir string) {
 	withDatabase(t, dir, func(conn *pgx.Conn) {
 		linked, err := store.Query[bool](t.Context(), conn, `
@@ -210,12 +138,9 @@ func hasUnbrokenChains(t *testing.T, dir string) {
 func migrationKeepsRows(t *testing.T, dir string) {
 	before := contentsOf(t, dir)
 	require.Equal(t, identities, before.rows["activation.signing_records"])
-	harness.Stdout(t, "migrate", "--data-dir", dir)
+	harness.Stdout(t, "node", "migrate", "--data-dir", dir)
 	after := contentsOf(t, dir)
 	require.Subset(t, after.rows, before.rows)
-	if isBreaking(t) { // the error "cancelled" has become a state
-		delete(after.values, column{Table: "activation.tasks", Name: "error", Type: "text"})
-	}
 	for c, expected := range before.values {
 		if hash, kept := after.values[c]; kept {
 			require.Equal(t, expected, hash, "%v", c)
