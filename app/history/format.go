@@ -9,7 +9,7 @@ type Format string
 const (
 	// Smeshery is the format that WriteSnapshot writes.
 	Smeshery Format = "Smeshery"
-	// GoSpacemesh is the format of a state.sql. Smeshery 0.2.0 exported it, too.
+	// GoSpacemesh is the format of a state.sql.
 	GoSpacemesh Format = "go-spacemesh"
 )
 

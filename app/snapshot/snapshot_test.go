@@ -92,25 +92,13 @@ func TestImport_RestoredNode(t *testing.T) {
 	next.requireSame(path)
 }
 
-// The file has the first epochs of the recorded node, and the program of release 0.2.0 has exported it.
-func TestImport_ExportOfRelease020(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.o.Sample = 10
-	report := w.mustImport("testdata/export-0.2.0.sql.zst")
-	require.EqualValues(t, 11, report.Tip)
-	require.Equal(t, [2]int{10, 10}, [2]int{report.ATXs, report.Ballots})
-	const root = "55325f3f2e63ba442f6a1270ad1fc215ef8c0c984bb280d615ff0419ea0269cf" // the root of the recorded node
-	require.Equal(t, []string{root}, w.texts("SELECT encode(state_root, 'hex') FROM state.layers WHERE layer = 11"))
-}
-
 // A node that has run before the import would otherwise wait for a witness of all epochs, which peers may have pruned.
 func TestImport_ForgetsWhatTheEmptyDatabaseCameWith(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.o.Sample = 10
 	require.NotEmpty(t, w.texts("INSERT INTO gossip.witnessed_epochs VALUES (0) RETURNING epoch::text"))
-	w.mustImport("testdata/export-0.2.0.sql.zst")
+	w.mustImport(w.file)
 	require.Empty(t, w.texts("SELECT epoch::text FROM gossip.witnessed_epochs"))
 }
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/history/historyfile"
-	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/snapshot"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -37,12 +36,8 @@ func (r *run) load(ctx context.Context) error {
 	return r.plan.save(r.Dir)
 }
 
-// upgrade takes over a history that an earlier release has loaded, so that both are measured on the same one. It also
-// packs the ATXs, which a node does in its first minutes.
-func (r *run) upgrade(ctx context.Context) error {
-	if err := store.Migrate(ctx, r.adminURL(), node.Schemas()...); err != nil {
-		return err
-	}
+// packATXs does what a node does in its first minutes.
+func (r *run) packATXs(ctx context.Context) error {
 	conn, err := store.Connect(ctx, r.adminURL())
 	if err != nil {
 		return err

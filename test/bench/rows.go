@@ -25,7 +25,7 @@ func rows() []row {
 		{"load", "loading the history, with generating it", "30,000 ATXs and ballots a second", (*run).measureLoad},
 		{"disk", "disk for an identity and epoch", noTarget, (*run).measureDisk},
 		{"recovery", "a start of Smeshery; of go-spacemesh", "15 times as fast, at size small", (*run).measureRecovery},
-		{"start", "from start to following the clock", "0.4 times that of 0.2.0", live((*session).measureStart)},
+		{"start", "from start to following the clock", "7.7 s", live((*session).measureStart)},
 		{"first", "the first layers after a start", "no layer missed", live((*session).measureFirstLayers)},
 		{"proposal", "first proposal after a start in mid-epoch", "15 s", live((*session).measureProposal)},
 		{"prepare", "preparing the active set; hare's oracle", "5 s; 2 s", live((*session).measurePreparing)},

@@ -146,7 +146,7 @@ func (r *run) openDatabase(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if err := r.upgrade(ctx); err != nil {
+	if err := r.packATXs(ctx); err != nil {
 		return err
 	}
 	r.db, err = store.Open(ctx, store.Config{URL: r.adminURL(), AllowSuperuser: true, MaxConns: 2})

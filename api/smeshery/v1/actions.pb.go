@@ -2597,13 +2597,12 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\x14\n" +
 	"\x12ListWorkersRequest\"K\n" +
 	"\x13ListWorkersResponse\x124\n" +
-	"\aworkers\x18\x01 \x03(\v2\x1a.smeshery.v1.StorageWorkerR\aworkers\"\xb6\x01\n" +
+	"\aworkers\x18\x01 \x03(\v2\x1a.smeshery.v1.StorageWorkerR\aworkers\"\xa4\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\a \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x124\n" +
 	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\x126\n" +
-	"\aoptions\x18\b \x01(\v2\x1c.smeshery.v1.IdentityOptionsR\aoptionsJ\x04\b\x01\x10\x02J\x04\b\x03\x10\x06J\x04\b\n" +
-	"\x10\r\"|\n" +
+	"\aoptions\x18\b \x01(\v2\x1c.smeshery.v1.IdentityOptionsR\aoptions\"|\n" +
 	"\vKeyTransfer\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\tR\x06ticket\x12\x1d\n" +
 	"\n" +

@@ -3367,6 +3367,7 @@ type Work struct {
 	Ended   []*Task   `protobuf:"bytes,5,rep,name=ended,proto3" json:"ended,omitempty"`
 	Workers []*Worker `protobuf:"bytes,6,rep,name=workers,proto3" json:"workers,omitempty"`
 	Disks   []*Disk   `protobuf:"bytes,7,rep,name=disks,proto3" json:"disks,omitempty"`
+	// The sum of the gaps of all phases in use.
 	// The labels that are missing of all data that is being initialized or waits for it. Data is left out while its
 	// disk is unavailable or no disk has room for it.
 	LabelsToInitialize uint64 `protobuf:"varint,9,opt,name=labels_to_initialize,json=labelsToInitialize,proto3" json:"labels_to_initialize,omitempty"`
@@ -5071,7 +5072,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x16smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xeb\a\n" +
+	"\x12WatchStatusRequest\"\xe5\a\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -5101,7 +5102,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x14 \x03(\v2\x19.smeshery.v1.IdentityStepR\n" +
 	"identities\x12%\n" +
 	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\x123\n" +
-	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedulesJ\x04\b\x16\x10\x17\"\xb8\x02\n" +
+	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\"\xb8\x02\n" +
 	"\bSchedule\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12:\n" +
 	"\vphase_shift\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\n" +
@@ -5128,7 +5129,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\tcertified\x18\x05 \x01(\bR\tcertified\x12\x1d\n" +
 	"\n" +
 	"state_root\x18\x06 \x01(\tR\tstateRoot\x12\x14\n" +
-	"\x05block\x18\a \x01(\tR\x05block\"\x85\x02\n" +
+	"\x05block\x18\a \x01(\tR\x05block\"\xff\x01\n" +
 	"\fIdentityStep\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x120\n" +
@@ -5138,7 +5139,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05until\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x05until\x12 \n" +
 	"\tstep_done\x18\a \x01(\x01H\x00R\bstepDone\x88\x01\x01B\f\n" +
 	"\n" +
-	"_step_doneJ\x04\b\x03\x10\x04\"N\n" +
+	"_step_done\"N\n" +
 	"\bDeadline\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\x89\x02\n" +
@@ -5167,7 +5168,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05units\x18\x03 \x01(\x04R\x05units\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12@\n" +
 	"\religibilities\x18\x05 \x01(\v2\x1a.smeshery.v1.EligibilitiesR\religibilities\x12*\n" +
-	"\x11last_reward_layer\x18\x06 \x01(\rR\x0flastRewardLayer\"\xff\x01\n" +
+	"\x11last_reward_layer\x18\x06 \x01(\rR\x0flastRewardLayer\"\xf9\x01\n" +
 	"\n" +
 	"StateCount\x120\n" +
 	"\x05state\x18\a \x01(\x0e2\x1a.smeshery.v1.IdentityStateR\x05state\x12\x1e\n" +
@@ -5179,7 +5180,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\tstep_done\x18\x05 \x01(\x01H\x00R\bstepDone\x88\x01\x01\x12\x12\n" +
 	"\x04note\x18\x06 \x01(\tR\x04noteB\f\n" +
 	"\n" +
-	"_step_doneJ\x04\b\x01\x10\x02\"\x9a\x01\n" +
+	"_step_done\"\x9a\x01\n" +
 	"\rEligibilities\x12\x14\n" +
 	"\x05total\x18\x01 \x01(\rR\x05total\x12\x1a\n" +
 	"\brewarded\x18\x02 \x01(\rR\brewarded\x12\x18\n" +
@@ -5235,7 +5236,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x18\n" +
 	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\x90\a\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\x8a\a\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x120\n" +
@@ -5260,7 +5261,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
 	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\x12\x1a\n" +
 	"\bschedule\x18\x1e \x01(\tR\bschedule\x12#\n" +
-	"\rnext_schedule\x18\x1f \x01(\tR\fnextScheduleJ\x04\b\x03\x10\x04\"\xb3\x01\n" +
+	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\"\xb3\x01\n" +
 	"\x0fIdentityOptions\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x1c\n" +
@@ -5272,7 +5273,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\aSigning\x12/\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x19.smeshery.v1.SigningStateR\x05state\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"\xcb\x02\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"\xc5\x02\n" +
 	"\aStorage\x12\x14\n" +
 	"\x05begun\x18\x01 \x01(\bR\x05begun\x12\x1a\n" +
 	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12\x14\n" +
@@ -5284,7 +5285,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\achecked\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\achecked\x12\x16\n" +
 	"\x06change\x18\n" +
 	" \x01(\tR\x06change\x12 \n" +
-	"\vunconfirmed\x18\v \x01(\x04R\vunconfirmedJ\x04\b\x05\x10\x06\"N\n" +
+	"\vunconfirmed\x18\v \x01(\x04R\vunconfirmed\"N\n" +
 	"\bOpenTask\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -5334,11 +5335,11 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x03atx\x18\x03 \x01(\tR\x03atx\x12\x16\n" +
 	"\x06weight\x18\x04 \x01(\x04R\x06weight\x12@\n" +
 	"\religibilities\x18\x05 \x01(\v2\x1a.smeshery.v1.EligibilitiesR\religibilities\x12\x18\n" +
-	"\arewards\x18\x06 \x01(\x04R\arewards\"\x88\x01\n" +
+	"\arewards\x18\x06 \x01(\x04R\arewards\"\x82\x01\n" +
 	"\x04Step\x12.\n" +
 	"\x04name\x18\x04 \x01(\x0e2\x1a.smeshery.v1.IdentityStateR\x04name\x120\n" +
 	"\x05began\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05began\x12\x18\n" +
-	"\afailure\x18\x03 \x01(\tR\afailureJ\x04\b\x01\x10\x02\"\xa7\x01\n" +
+	"\afailure\x18\x03 \x01(\tR\afailure\"\xa7\x01\n" +
 	"\tSignature\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -5347,7 +5348,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04hash\x18\x05 \x01(\tR\x04hash\x12\x18\n" +
 	"\arefusal\x18\x06 \x01(\tR\arefusal\"(\n" +
 	"\x0eGetWorkRequest\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xf1\x03\n" +
+	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xeb\x03\n" +
 	"\x04Work\x12'\n" +
 	"\x05queue\x18\x01 \x03(\v2\x11.smeshery.v1.TaskR\x05queue\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x18\n" +
@@ -5361,7 +5362,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
 	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
 	"\ftotal_copies\x18\f \x01(\rR\vtotalCopies\x12C\n" +
-	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkersJ\x04\b\b\x10\t\"\xbf\x02\n" +
+	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xbf\x02\n" +
 	"\rStorageWorker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -5412,7 +5413,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x97\a\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x8b\a\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -5443,7 +5444,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05cores\x18\x1f \x01(\rR\x05cores\x12*\n" +
 	"\x11hashes_per_second\x18  \x01(\x01R\x0fhashesPerSecond\x127\n" +
 	"\x18remote_hashes_per_second\x18! \x01(\x01R\x15remoteHashesPerSecond\x12,\n" +
-	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gapsJ\x04\b\x06\x10\aJ\x04\b\a\x10\b\"|\n" +
+	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gaps\"|\n" +
 	"\x05Drive\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05model\x18\x02 \x01(\tR\x05model\x12\x16\n" +

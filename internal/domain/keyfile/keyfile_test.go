@@ -120,7 +120,7 @@ func TestStore_OnAFullDisk(t *testing.T) {
 	require.NoError(t, Store(dir, lost))
 }
 
-// Older releases could leave an empty key file on a full disk.
+// A copy to a full disk can leave an empty key file.
 func TestLoad_NamesAnEmptyFile(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "a.key"), nil, 0o600))

@@ -8,8 +8,7 @@ import (
 
 // migrateClock creates the schema clock, which the migrations of all services refer to.
 //
-// It is no Schema, because it has no writer, and because a new table schema_version would change the Place of the
-// database, so that an upgrade would look like a restored backup.
+// It is no Schema, because it has no writer.
 func migrateClock(ctx context.Context, conn *pgx.Conn) error {
 	return InTx(ctx, conn, func(tx pgx.Tx) error {
 		if err := LockSchemasTx(ctx, tx); err != nil {

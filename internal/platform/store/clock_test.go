@@ -81,21 +81,3 @@ func TestMigrate_RestoresPrivilegesOfClock(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, isReal)
 }
-
-// Identities stop signing when the place of their database changes.
-func TestMigrate_AddsClockWithoutChangingThePlace(t *testing.T) {
-	t.Parallel()
-	url := storetest.URL(t, alpha)
-	admin := storetest.Open(t, url, "")
-	_, err := admin.Exec(t.Context(), "DROP SCHEMA clock CASCADE") // release 0.2.0 has none
-	require.NoError(t, err)
-	before, err := store.Place(t.Context(), admin)
-	require.NoError(t, err)
-
-	require.NoError(t, store.Migrate(t.Context(), url, alpha))
-	_, err = storetest.Open(t, url, "alpha").Exec(t.Context(), "SELECT clock.now()")
-	require.NoError(t, err)
-	after, err := store.Place(t.Context(), admin)
-	require.NoError(t, err)
-	require.Equal(t, before, after)
-}

@@ -19,7 +19,7 @@
 // "-- compatible from: 0010" as its first line: programs that do not know 0010 exit then.
 // Migrations that only add tables, indexes, or columns that are nullable or have a default do
 // not need that line. A migration that excludes the running release is refused while any service
-// is connected (ADR 0087).
+// is connected.
 //
 // Locks. Services lock rows of their own tables. They use neither advisory locks, which every
 // login can take, nor LOCK TABLE: every login can hold ROW EXCLUSIVE on any table by preparing

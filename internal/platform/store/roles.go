@@ -50,13 +50,6 @@ BEGIN
 		EXCEPTION WHEN duplicate_object OR unique_violation THEN NULL;
 		END;
 	END IF;
-	-- Roles of earlier releases could not log in.
-	IF EXISTS (SELECT FROM pg_roles WHERE rolname = '$reader' AND NOT rolcanlogin) THEN
-		ALTER ROLE $reader LOGIN;
-	END IF;
-	IF EXISTS (SELECT FROM pg_roles WHERE rolname = '$writer' AND NOT rolcanlogin) THEN
-		ALTER ROLE $writer LOGIN;
-	END IF;
 	IF NOT pg_has_role('$writer', '$reader', 'MEMBER') THEN
 		BEGIN
 			GRANT $reader TO $writer;

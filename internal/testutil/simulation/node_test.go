@@ -31,7 +31,7 @@ type node struct {
 	name       string // as a peer
 	skew       time.Duration
 	identities []*identity
-	// ahead is by how much the clock is wrong. unchecked: it is not compared with peers, as at a start of 0.1.0.
+	// ahead is by how much the clock is wrong. unchecked: it is not compared with peers.
 	ahead     atomic.Int64
 	unchecked atomic.Bool
 

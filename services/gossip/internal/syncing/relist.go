@@ -22,7 +22,7 @@ func (s *Syncer) lastSettledEpoch(layer wire.LayerID) wire.EpochID {
 }
 
 // witnessedEpochs returns the epochs that no witness must list any more. A database that has never synced is empty, or
-// comes from a snapshot or an earlier release. So the first call records the epochs that it has come with.
+// comes from a snapshot. So the first call records the epochs that it has come with.
 func (s *Syncer) witnessedEpochs(ctx context.Context) ([]wire.EpochID, error) {
 	if recorded, err := s.deps.Witnesses.Epochs(ctx); len(recorded) > 0 || err != nil {
 		return recorded, err

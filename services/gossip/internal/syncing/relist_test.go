@@ -134,7 +134,7 @@ func TestRelist_AWitnessThatLeavesHasPrunedNothing(t *testing.T) {
 	})
 }
 
-// A snapshot, and the database of an earlier release, have processed layers before their first sync.
+// A database from a snapshot has processed layers before its first sync.
 func TestRelist_NeedsNoEpochThatTheDatabaseCameWith(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := restored(t)

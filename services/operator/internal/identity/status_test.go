@@ -30,7 +30,7 @@ func TestDescribe(t *testing.T) {
 			State: "halted", Phase: "halted", Signing: "halted (copied)",
 		},
 	} {
-		status := api.IdentityStatus{ETA: "outdated", Phase: "Registered"} // as release 0.2.0 has stored it
+		status := api.IdentityStatus{ETA: "outdated", Phase: "outdated"}
 		copyNodeStatus(&status, &row)
 		require.Equal(t, expected, status)
 	}

@@ -28,17 +28,15 @@ func ReadGenesis(ctx context.Context, q store.Querier) (g Genesis, found bool, e
 }
 
 // WriteGenesisTx returns false if there is a genesis already.
-func WriteGenesisTx(ctx context.Context, tx pgx.Tx, g Genesis) (bool, error) {
-	tag, err := tx.Exec(ctx, statement("write_genesis"), g.ID, g.AccountsSum, g.Effective, g.Restored)
+func WriteGenesisTx(ctx context.Context, tx pgx.Tx, g Genesis, postRules string) (bool, error) {
+	tag, err := tx.Exec(ctx, statement("write_genesis"), pgx.StrictNamedArgs{
+		"genesis_id": g.ID, "accounts_sum": g.AccountsSum, "effective_layer": g.Effective, "restored": g.Restored,
+		"post_rules": postRules,
+	})
 	if err != nil {
 		return false, fmt.Errorf("write genesis: %w", err)
 	}
 	return tag.RowsAffected() == 1, nil
-}
-
-// PinPostRules stores the PoST parameters of the network, unless the genesis has some.
-func PinPostRules(ctx context.Context, q store.Execer, rules string) error {
-	return store.Exec(ctx, q, statement("set_post_rules"), rules)
 }
 
 // WriteRules replaces the pinned and the scheduled settings, unless rules is empty.

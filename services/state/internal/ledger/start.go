@@ -56,7 +56,7 @@ func Start(ctx context.Context, d *store.DB, o Origin) error {
 	if err := compare(stored, expected); err != nil {
 		return err
 	}
-	return errors.Join(db.PinPostRules(ctx, d, o.PostRules), db.WriteRules(ctx, d, o.Rules))
+	return db.WriteRules(ctx, d, o.Rules)
 }
 
 // create writes the first state, and returns the stored genesis, which another replica may have written first.
@@ -88,14 +88,11 @@ func BeginTx(ctx context.Context, tx pgx.Tx, o Origin) error {
 	if found {
 		return ErrNotEmpty
 	}
-	if err := o.writeTx(ctx, tx, nil); err != nil {
-		return err
-	}
-	return db.PinPostRules(ctx, tx, o.PostRules)
+	return o.writeTx(ctx, tx, nil)
 }
 
 func (o *Origin) writeTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account) error {
-	first, err := db.WriteGenesisTx(ctx, tx, o.genesis())
+	first, err := db.WriteGenesisTx(ctx, tx, o.genesis(), o.PostRules)
 	if err != nil || !first {
 		return err
 	}

@@ -82,7 +82,7 @@ func TestAttack_TrialOfAnInventedCopy(t *testing.T) {
 	require.True(t, q.plan(t).Used.Preferred)
 }
 
-// A disk that was absent since before the table copies existed is not listed. A worker may also describe no files.
+// A disk is not listed until a scan has stored its copies. A worker may also describe no files.
 func TestCopies_UnlistedDiskKeepsTheChoice(t *testing.T) {
 	q, d := withCopies(t, data(1)), data(1)
 	q.exec(t, "DELETE FROM copies; UPDATE disks SET status = status - 'listed'")

@@ -8,7 +8,8 @@ SELECT genesis_id, accounts_sum, effective_layer, restored FROM genesis
 SELECT layer, seq, applied_block, state_root, executed, ineffective FROM layers ORDER BY layer DESC LIMIT 1
 
 -- name: write_genesis
-INSERT INTO genesis (genesis_id, accounts_sum, effective_layer, restored) VALUES ($1, $2, $3, $4)
+INSERT INTO genesis (genesis_id, accounts_sum, effective_layer, restored, post_rules)
+VALUES (@genesis_id, @accounts_sum, @effective_layer, @restored, @post_rules)
 ON CONFLICT (single) DO NOTHING
 
 -- name: write_layers
@@ -24,9 +25,6 @@ INSERT INTO locks VALUES ('layers') ON CONFLICT (name) DO UPDATE SET name = excl
 
 -- name: revert_layers
 DELETE FROM layers WHERE layer > $1
-
--- name: set_post_rules
-UPDATE genesis SET post_rules = $1 WHERE post_rules = ''
 
 -- name: set_rules
 UPDATE genesis SET rules = $1 WHERE $1 NOT IN ('', rules)
