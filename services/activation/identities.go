@@ -38,6 +38,9 @@ func RecordGenerated(ctx context.Context, dir string, files ...keyfile.Identity)
 	return journal.New(dir).Generated(ctx, ids...)
 }
 
+// CheckJournal refuses a directory of keys whose signing records have the format of another release. It writes nothing.
+func CheckJournal(dir string) error { return journal.New(dir).CheckVersion() }
+
 // Audit is contract.Audit for commands that change a stopped node. db connects as activation.
 func Audit(ctx context.Context, db *store.DB, r contract.AuditRequest) (id int64, err error) {
 	return tables.InsertAction(ctx, db, r)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/services/activation"
 )
 
 // Check returns an error for a data directory that this process must not write to.
@@ -14,6 +15,9 @@ func Check(dir string) error {
 	if old := GoSpacemesh(dir); old != "" {
 		return fmt.Errorf("--data-dir %s: %s is the data directory of a go-spacemesh node; "+
 			"use a directory outside it, and `smeshery identity import` for its identities", dir, old)
+	}
+	if err := activation.CheckJournal(filepath.Join(dir, keyfile.Dir)); err != nil {
+		return err
 	}
 	return checkOwner(dir)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/version"
 )
 
 // Schema describes the Postgres schema of a service.
@@ -46,8 +47,9 @@ var (
 	ErrSchemaTooOld = errors.New("the database schema is older than this program; run smeshery node migrate")
 	// ErrSchemaTooNew: a newer release has migrated the schema incompatibly.
 	ErrSchemaTooNew = errors.New("the database schema is too new for this program; use the newer release")
-	// ErrMigrationEdited: a migration file was changed after it was applied.
-	ErrMigrationEdited = errors.New("a migration differs from what was applied")
+	// ErrMigrationEdited: a migration file was changed after it was applied, as unpublished versions do.
+	ErrMigrationEdited = errors.New("another version of Smeshery, such as 0.3.0, has created this database from a " +
+		"different migration, so it is left unchanged; " + version.WayForward)
 	// ErrServicesRunning: a migration excludes the release whose services are connected.
 	ErrServicesRunning = errors.New("this migration cannot run beside the earlier release; stop all its services")
 )
@@ -83,21 +85,21 @@ func (p Part) migrations() ([]migration, error) {
 		if err != nil {
 			return nil, fmt.Errorf("migrations of %s: %w", p.Name, err)
 		}
-		version, _ := strconv.Atoi(m[1])
-		if version != len(out)+1 {
+		number, _ := strconv.Atoi(m[1])
+		if number != len(out)+1 {
 			return nil, fmt.Errorf("migrations of %s: got %s, expected %04d", p.Name, e.Name(), len(out)+1)
 		}
 		if from := compatibleFrom.FindSubmatch(b); from != nil {
 			n, _ := strconv.Atoi(string(from[1]))
-			if n < oldest || n > version {
+			if n < oldest || n > number {
 				return nil, fmt.Errorf("migrations of %s: %s is compatible from %04d, expected %04d to %04d",
-					p.Name, e.Name(), n, oldest, version)
+					p.Name, e.Name(), n, oldest, number)
 			}
 			oldest = n
 		}
 		sum := sha256.Sum256(b)
 		out = append(out, migration{
-			version: version, name: m[2], sql: string(b), sum: hex.EncodeToString(sum[:]), oldest: oldest,
+			version: number, name: m[2], sql: string(b), sum: hex.EncodeToString(sum[:]), oldest: oldest,
 		})
 	}
 	if len(out) == 0 {

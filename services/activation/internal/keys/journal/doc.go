@@ -16,8 +16,7 @@
 //   - When Update returns nil, all that was read and put is on disk.
 //   - A process forgets no record that it has read. If the file loses one, the file is not in place.
 //   - Only Adopt turns a file that is not in place into one that is.
-//   - A file with an unknown version, field of the header, reason or kind of slot is refused, and stays as it is.
-//   - Each write leaves the file with this release's version, which release 0.2.0 refuses (ADR 0087).
+//   - A file with another version, or an unknown field, reason or kind of slot, is refused, and stays as it is.
 //
 // A place is such an inode with its birth time. To adopt a file is to accept it as the original; a file that was not in
 // place then gets a new random stamp. An entry is one identity's record in a frame, and its marks are the slots that it

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -36,6 +37,23 @@ func (p *position) needsNewFile(records int) bool {
 }
 
 func (j *Journal) path() string { return filepath.Join(j.dir, File) }
+
+// maxHeaderSize is far more than the size of any header.
+const maxHeaderSize = 64 << 10
+
+// CheckVersion returns ErrVersion if Update would refuse the header of the file. It takes no lock, and writes nothing.
+// It leaves a file that is missing or unreadable to Update.
+func (j *Journal) CheckVersion() error {
+	var start []byte
+	if f, err := os.Open(j.path()); err == nil {
+		defer f.Close()
+		start, _ = io.ReadAll(io.LimitReader(f, maxHeaderSize))
+	}
+	if _, _, err := cutHeader(start); err != nil {
+		return fmt.Errorf("%s: %w", j.path(), err)
+	}
+	return nil
+}
 
 // catchUp reads what other processes have appended, or the whole file if it is not the one that was read last.
 func (j *Journal) catchUp() error {
@@ -138,7 +156,7 @@ func (j *Journal) append(changed records) error {
 // replace writes all records to a new file.
 func (j *Journal) replace(h header, inPlace bool) error {
 	var at position
-	h.Version = version
+	h.Version = formatVersion
 	h.Place = ""
 	err := atomicfile.ReplaceWith(j.path(), 0o600, func(f *os.File) (content []byte, err error) {
 		if at.place, err = placeOf(f); err != nil {

@@ -8,20 +8,16 @@ import (
 	"fmt"
 	"hash/crc32"
 
+	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// The version in the header stands for the file's format, and for the rules by which the guard reads the records.
+// formatVersion stands for the file's format, and for the rules by which the guard reads the records.
 // Raise it for each new protection that an older release would overlook: that release then refuses the file.
-const (
-	// version is the version that this release writes.
-	version = 2
-	// oldestVersion is the version of release 0.2.0. Its frames are the same, so the first write converts the file.
-	oldestVersion = 1
-)
+const formatVersion = 3
 
-// ErrVersion means that the file has a format of a later release. It is not replaced.
+// ErrVersion means that the file has the format of another release. It is not replaced.
 var ErrVersion = errors.New("unknown format of signing records")
 
 // header is the first frame, as JSON.
@@ -131,9 +127,13 @@ func cutHeader(b []byte) (h header, rest []byte, err error) {
 	if err := decoder.Decode(&h); err != nil {
 		return header{}, nil, fmt.Errorf("%w: %w; use the newer release", ErrVersion, err)
 	}
-	if h.Version < oldestVersion || h.Version > version {
+	if h.Version < formatVersion {
+		return header{}, nil, fmt.Errorf("%w: an older version of Smeshery, such as 0.3.0, has written them, "+
+			"so they are left unchanged; %s", ErrVersion, version.WayForward)
+	}
+	if h.Version > formatVersion {
 		return header{}, nil, fmt.Errorf("%w: version %d, expected %d; use the newer release",
-			ErrVersion, h.Version, version)
+			ErrVersion, h.Version, formatVersion)
 	}
 	return h, rest, nil
 }

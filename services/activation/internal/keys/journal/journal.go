@@ -184,13 +184,12 @@ func (tx *Tx) commit() error {
 		j.known.merge(id, r)
 	}
 	const markInPlace = true
-	appendable := j.header.Version == version && !j.read.needsNewFile(len(j.known))
 	switch {
 	case tx.adopted && !j.inPlace:
 		return j.replace(header{Stamp: rand.Text(), Machine: Machine(), Servers: tx.servers}, markInPlace)
 	case tx.adopted:
 		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine(), Servers: tx.servers}, markInPlace)
-	case tx.mustSync && !appendable:
+	case tx.mustSync && j.read.needsNewFile(len(j.known)):
 		return j.replace(j.header, j.inPlace)
 	case tx.mustSync:
 		return j.append(tx.changed)

@@ -2,7 +2,6 @@ package journal
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"os"
 	"slices"
@@ -144,10 +143,11 @@ func TestJournal_DoesNotGrowWithTime(t *testing.T) {
 	expect(t, New(dir), layers-1, true)
 }
 
-func TestJournal_RefusesALaterFormat(t *testing.T) {
+func TestJournal_RefusesAnotherFormat(t *testing.T) {
 	for name, text := range map[string]string{
-		"later version": fmt.Sprintf(`{"version":%d}`, version+1),
-		"unknown field": fmt.Sprintf(`{"version":%d,"halted":true}`, version),
+		"later version": fmt.Sprintf(`{"version":%d}`, formatVersion+1),
+		"older version": fmt.Sprintf(`{"version":%d}`, formatVersion-1),
+		"unknown field": fmt.Sprintf(`{"version":%d,"halted":true}`, formatVersion),
 		"no version":    `{}`,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -155,34 +155,10 @@ func TestJournal_RefusesALaterFormat(t *testing.T) {
 			content := appendFrame(nil, []byte(text))
 			require.NoError(t, os.WriteFile(j.path(), content, 0o600))
 			require.ErrorIs(t, New(dir).Generated(t.Context(), id), ErrVersion)
+			require.ErrorIs(t, New(dir).CheckVersion(), ErrVersion)
 			after, err := os.ReadFile(j.path())
 			require.NoError(t, err)
 			require.Equal(t, content, after)
-		})
-	}
-}
-
-// The conversion must neither halt the identities of an original, nor make a copy trusted.
-func TestJournal_FirstWriteConvertsTheOldestVersion(t *testing.T) {
-	for name, inPlace := range map[string]bool{"original": true, "copy": false} {
-		t.Run(name, func(t *testing.T) {
-			dir, j := generated(t)
-			old := j.header
-			old.Version = oldestVersion
-			if !inPlace {
-				old.Place = "elsewhere"
-			}
-			text, err := json.Marshal(old)
-			require.NoError(t, err)
-			content := records{id: signedIn(1)}.appendTo(appendFrame(nil, text))
-			require.NoError(t, os.WriteFile(j.path(), content, 0o600))
-
-			require.NoError(t, New(dir).Generated(t.Context(), wire.NodeID{2}))
-
-			converted := New(dir)
-			expect(t, converted, 1, inPlace)
-			require.Equal(t, version, converted.header.Version)
-			require.Equal(t, old.Stamp, converted.header.Stamp)
 		})
 	}
 }
