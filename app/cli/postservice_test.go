@@ -44,8 +44,7 @@ func TestPostService_EndsWithWatchedProcess(t *testing.T) {
 	defer func() { require.NoError(t, zombie.Wait()) }()
 	_, network, _ := postRun(t, "flags", "--preset", "fastnet")
 	args := strings.Fields("run post-service --address http://127.0.0.1:1 --threads 1 --nonces 16 " +
-		"--randomx-mode fast " +
-		"--max-retries 10 " + network)
+		"--randomx-mode fast --max-retries 10 " + network)
 	var stderr strings.Builder
 	code := run(t.Context(), &terminal.UI{Stdout: io.Discard, Stderr: &stderr},
 		append(args, "--dir", smallData(t), "--watch-pid", strconv.Itoa(zombie.Process.Pid)))

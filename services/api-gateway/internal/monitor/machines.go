@@ -51,7 +51,7 @@ func (v *FarmView) incomesByDisk() map[diskKey][]*pb.Income {
 }
 
 func (v *FarmView) diskWithData(details *activation.LocalDetails) diskKey {
-	if disk := v.disks[details.Disk]; disk != nil && details.Place == "" { // older releases stored no place
+	if disk := v.disks[details.Disk]; disk != nil && details.Place == "" { // an empty place stands for any
 		return diskKey{details.Disk, disk.row.Place}
 	}
 	return diskKey{details.Disk, contract.ParsePlace(details.Place)}
