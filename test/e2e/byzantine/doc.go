@@ -9,8 +9,9 @@
 //   - With the strict rules, there must be no finding.
 //   - The same holds in a network that switches to those rules while it runs.
 //   - In a network that go-spacemesh can join, the nodes must name the adversary's identities.
-//   - With the program of release 0.2.0, each strategy must succeed. That shows that the adversary is strong enough.
+//   - Without the strict rules, and with a binary that also lacks the bounds of all networks, each strategy must
+//     succeed. That shows that the adversary is strong enough. The suite builds that binary with go build -overlay.
 //
-// make e2e SUITE=byzantine runs them. Filling a round of the PoET takes millions of keys, so the present program gets
-// fewer places. Release 0.2.0 has no such setting, and only shows that it takes every key at the least price.
+// make e2e SUITE=byzantine runs them. Filling a round of the PoET takes millions of keys, so the rounds have fewer
+// places than by default.
 package byzantine

@@ -4,10 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"sync"
 	"testing"
 	"time"
 
@@ -53,21 +53,35 @@ type honestNetwork struct {
 	file string
 }
 
-// launch creates a network with a program, and starts its nodes. flags are for network create.
-func launch(t *testing.T, program string, flags ...string) *honestNetwork {
+// setup is what the nodes of a network run with.
+type setup struct {
+	binary string
+	// poetPlaces is the size of a round of the PoET.
+	poetPlaces int
+}
+
+func shipped(t *testing.T) setup { return setup{binary: harness.Program(t), poetPlaces: poetPlaces} }
+
+// starting lets one network start at a time, so that the first PoET round of each is not spent on the starts of others.
+var starting sync.Mutex
+
+// launch creates a network, and starts its nodes. flags are for network create.
+func launch(t *testing.T, with setup, flags ...string) *honestNetwork {
+	starting.Lock()
+	defer starting.Unlock()
 	dir := harness.DataDir(t)
 	files := filepath.Join(dir, "network")
 	bootnode := porttest.Reserve(t)
 	poet := porttest.Reserve(t)
 	bootstrap := porttest.Reserve(t)
 	create := slices.Concat([]string{
-		"network", "create", "--yes", "--test", "--name", "strangers", "--out", files,
+		"network", "create", "--yes", "--test", "--name", "byzantine", "--out", files,
 		"--config", harness.ConfigFile(t, parameters), "--genesis-time", "20s", "--layer-duration", layerTime.String(),
 		"--layers-per-epoch", "6", "--phase-shift", "50s", "--cycle-gap", "48s", "--grace-period", "45s",
 		"--unit-size", "16KiB", "--min-units", "1", "--bootnode", bootnode, "--bootstrap-url", "http://" + bootstrap,
 		"--poet", "name=main,url=http://" + poet,
 	}, flags)
-	harness.OutputOf(t, exec.CommandContext(t.Context(), program, create...))
+	harness.OutputOf(t, harness.CommandOf(t, with.binary, create...))
 	file := filepath.Join(files, "config.json")
 	cfg, _, err := config.Resolve(config.Input{Path: file})
 	require.NoError(t, err)
@@ -77,7 +91,7 @@ func launch(t *testing.T, program string, flags ...string) *honestNetwork {
 
 	start := func(name, listen, keyFile string, args ...string) *harness.Node {
 		node := harness.NewNode(t, filepath.Join(dir, name))
-		node.Program = program
+		node.Program = with.binary
 		node.Args = slices.Concat(harness.MemberArgs(file, node.Dir, listen), args,
 			[]string{"--smeshing-opts-numunits", "4", "--smeshing-opts-proving-randomx-mode", "light"})
 		node.Start()
@@ -90,9 +104,7 @@ func launch(t *testing.T, program string, flags ...string) *honestNetwork {
 		"--poet-listener", poet, "--poet-pow-difficulty", "4", "--poet-key-file",
 		filepath.Join(files, "keys", "poet-main.key"),
 		"--cycle-gap", "58s", // the PoET computes for two seconds, which leaves the cores to the other processes
-	}
-	if program != *vulnerable {
-		servers = append(servers, "--poet-max-members", strconv.Itoa(poetPlaces))
+		"--poet-max-members", strconv.Itoa(with.poetPlaces),
 	}
 	n.founder = start("founder", bootnode, bootnodeKey, servers...)
 	n.member = start("member", porttest.Reserve(t), filepath.Join(dir, "member", "p2p", "p2p.key"))

@@ -118,7 +118,7 @@ func (c *cluster) startMachine(i int, with launch) {
 	log, err := os.Create(c.logFile(i))
 	require.NoError(c.t, err)
 	defer log.Close()
-	cmd := harness.Command(c.t, append(args, with.nats.Flags()...)...)
+	cmd := harness.CommandOf(c.t, c.w.binary, append(args, with.nats.Flags()...)...)
 	cmd.Env = append(cmd.Env, with.env...)
 	cmd.Stderr = log
 	m.process = harness.Start(c.t, cmd)

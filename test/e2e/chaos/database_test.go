@@ -60,7 +60,7 @@ func (f *farm) archiveAndRestoreFiles() {
 	out, _ := tar.CombinedOutput()
 	const filesChangedMeanwhile = 1
 	require.LessOrEqual(f.t, tar.ProcessState.ExitCode(), filesChangedMeanwhile, "%s", out)
-	f.w.awaitMoment(f.anyMoment())
+	f.w.awaitMoment(f.randomMoment())
 	f.replaceDir(func(dir string) {
 		require.NoError(f.t, os.Mkdir(dir, 0o700))
 		f.shell("tar", "-C", dir, "-xzf", archive)

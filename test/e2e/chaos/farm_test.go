@@ -22,14 +22,14 @@ import (
 // farm is an operator with two identities.
 type farm struct {
 	w    *world
-	t    *testing.T // of the present sequence
+	t    *testing.T // of the current sequence
 	rand *rand.Rand
 	// home has all its directories. dir is the data directory, and backup a copy of it.
 	home, dir, backup string
 	keys              []keyfile.Identity
 	// node is nil while it is stopped.
 	node *harness.Node
-	// mustNotHalt is set while the sequence has had only ordinary accidents.
+	// mustNotHalt is set while the sequence has had only ordinary faults.
 	mustNotHalt bool
 }
 
@@ -69,6 +69,7 @@ func (f *farm) launch(config, dir string, args ...string) *harness.Node {
 // newNode returns a node that is not started yet.
 func (f *farm) newNode(config, dir string, args ...string) *harness.Node {
 	n := harness.NewNode(f.t, dir)
+	n.Program = f.w.binary
 	n.Args = append(harness.MemberArgs(config, dir, "127.0.0.1:0"),
 		"--identities", "2", "--smeshing-opts-numunits", "1",
 		"--smeshing-opts-verifying-disable", // for the ATXs of others, which the founder and the observer verify

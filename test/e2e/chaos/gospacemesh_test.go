@@ -47,6 +47,6 @@ func (f *farm) importPack() {
 	own, err := keyfile.Load(filepath.Join(f.dir, keyfile.Dir))
 	require.NoError(f.t, err)
 	harness.Stdout(f.t, "identity", "import", pack, "--data-dir", f.dir, "--yes")
-	f.w.awaitMoment(f.anyMoment())
+	f.w.awaitMoment(f.randomMoment())
 	f.remove(filepath.Join(keyfile.Dir, own[0].Name))
 }

@@ -25,11 +25,15 @@ const layer = 3 * time.Second
 
 type settings = map[string]any
 
-// world is a network, with the node of its founder, which suffers no accident.
+// world is a network, with the node of its founder, which suffers no fault.
 type world struct {
 	t        *testing.T
 	observer harness.Observer
 	founder  *harness.Node
+	// binary restarts the network, and runs the nodes of the farms.
+	binary string
+	// expectsProof is set if that binary lacks a protection.
+	expectsProof bool
 	// files is the directory that network create has written, and config the file that members use.
 	files, config string
 	params        network.Params
@@ -44,10 +48,12 @@ type world struct {
 // founderUnits is twice the size of all farms. Without a majority that is up, no layer would be applied.
 func founderUnits() uint64 { return 4 * *farms }
 
+// newWorld starts a network with so many layers in an epoch.
 func newWorld(t *testing.T, layers int) *world {
-	needs.Suite(t)
-	harness.Program(t)
-	w := &world{t: t, bootnode: porttest.Reserve(t), poet: porttest.Reserve(t), bootstrap: porttest.Reserve(t)}
+	w := &world{
+		t: t, binary: harness.Program(t),
+		bootnode: porttest.Reserve(t), poet: porttest.Reserve(t), bootstrap: porttest.Reserve(t),
+	}
 	w.period = time.Duration(layers) * layer
 	w.founder = harness.NewNode(t, filepath.Join(harness.DataDir(t), "founder"))
 	require.NoError(t, w.create(settings{
@@ -67,8 +73,8 @@ func newWorld(t *testing.T, layers int) *world {
 func (w *world) create(base settings, args ...string) error {
 	w.files = filepath.Join(w.t.TempDir(), "network")
 	gap := (w.period / 2).String()
-	out, err := harness.Command(w.t, append([]string{
-		"network", "create", "--yes", "--name", "accidents", "--out", w.files,
+	out, err := harness.CommandOf(w.t, w.binary, append([]string{
+		"network", "create", "--yes", "--name", "chaos", "--out", w.files,
 		"--config", harness.ConfigFile(w.t, base),
 		"--phase-shift", gap, "--cycle-gap", gap, "--grace-period", "5s", "--bootnode", w.bootnode,
 		"--bootstrap-url", "http://" + w.bootstrap, "--poet", "name=main,url=http://" + w.poet,
@@ -173,8 +179,12 @@ func (w *world) restart(state string, harder bool) {
 	w.start("--checkpoint-file", filepath.Join(w.files, "checkpoint.json"))
 }
 
-// requireNoProof ends the test if an identity can be cancelled.
+// requireNoProof ends the test if an identity can be cancelled. If that is expected, it ends only the scenario.
 func (w *world) requireNoProof(t *testing.T) {
 	t.Helper()
-	require.Empty(t, w.observer.Proofs(), "identities can be cancelled")
+	proofs := w.observer.Proofs()
+	if w.expectsProof && len(proofs) > 0 {
+		panic(proofFound{})
+	}
+	require.Empty(t, proofs, "identities can be cancelled")
 }

@@ -14,14 +14,14 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-// accident begins with a running node, and may leave it stopped.
-type accident struct {
+// fault begins with a running node, and may leave it stopped.
+type fault struct {
 	name   string
-	happen func(*farm)
+	inject func(*farm)
 }
 
-// ordinaryAccidents keep the keys with their signing records in place, so they must halt no identity.
-var ordinaryAccidents = []accident{
+// ordinaryFaults keep the keys with their signing records in place, so they must halt no identity.
+var ordinaryFaults = []fault{
 	{"crash", (*farm).crash},
 	{"back up", (*farm).backUp},
 	{"restore the database", func(f *farm) { f.restorePart("postgres") }},
@@ -32,8 +32,8 @@ var ordinaryAccidents = []accident{
 	{"upgrade Postgres", (*farm).upgradePostgres},
 }
 
-// graveAccidents may need a confirmation, alone or together with another accident.
-var graveAccidents = []accident{
+// graveFaults may need a confirmation, alone or together with another fault.
+var graveFaults = []fault{
 	{"restore all", (*farm).restore},
 	{"restore a recent backup", (*farm).restoreRecentBackup},
 	{"restore all without a confirmation", func(f *farm) { f.restorePart("postgres", keyfile.Dir) }},
@@ -51,7 +51,7 @@ var graveAccidents = []accident{
 	{"start a copy beside the node", (*farm).runCopy},
 }
 
-func (f *farm) anyMoment() time.Duration { return time.Duration(f.rand.Int64N(int64(f.w.period))) }
+func (f *farm) randomMoment() time.Duration { return time.Duration(f.rand.Int64N(int64(f.w.period))) }
 
 func (f *farm) crash() {
 	f.node.Kill()
@@ -83,7 +83,7 @@ func (f *farm) restore() {
 func (f *farm) restoreRecentBackup() {
 	f.backUp()
 	f.start()
-	f.w.awaitMoment(f.anyMoment())
+	f.w.awaitMoment(f.randomMoment())
 	f.restore()
 }
 
@@ -173,7 +173,7 @@ func (f *farm) move() {
 		f.command("identity", "import", filepath.Join(files, key.Name), "--yes")
 	}
 	// The guide keeps the old directory until the identities have published, because it may have an ATX that the stop
-	// has kept from the network. Without that directory, the next accident could destroy the only other copy.
+	// has kept from the network. Without that directory, the next fault could destroy the only other copy.
 	if slices.ContainsFunc(f.keys, func(key keyfile.Identity) bool { return f.hasUnsentATX(files, key) }) {
 		f.start()
 		f.settle()
@@ -213,8 +213,8 @@ func (f *farm) prune() {
 	f.node = f.launch(f.w.config, f.dir, "--retain-epochs", "2", "--db-prune-interval", layer.String())
 }
 
-// anyClockShift returns by how much a clock is ahead or behind: by at least an epoch, and by at most six.
-func (f *farm) anyClockShift() time.Duration {
+// randomClockShift returns by how much a clock is ahead or behind: by at least an epoch, and by at most six.
+func (f *farm) randomClockShift() time.Duration {
 	shift := f.w.period + time.Duration(f.rand.Int64N(int64(5*f.w.period)))
 	if f.rand.IntN(2) == 0 {
 		shift = -shift
@@ -228,7 +228,7 @@ func (f *farm) anyClockShift() time.Duration {
 func (f *farm) runWithWrongClock() {
 	f.stop()
 	f.node = f.newNode(f.w.config, f.dir)
-	shift := f.anyClockShift()
+	shift := f.randomClockShift()
 	clock := harness.NewClock(f.t)
 	clock.Shift(shift)
 	f.node.Env = []string{clock.Env}

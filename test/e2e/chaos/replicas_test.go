@@ -11,17 +11,17 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-// accidentsOfReplicas are what the sequence of a cluster is drawn from. Each begins with running machines, and may
+// faultsOfReplicas are what the sequence of a cluster is generated from. Each begins with running machines, and may
 // leave them stopped.
-var accidentsOfReplicas = []struct {
+var faultsOfReplicas = []struct {
 	name   string
-	happen func(*cluster)
+	inject func(*cluster)
 }{
-	{"crash of one machine", func(c *cluster) { c.crash(c.anyMachine()) }},
+	{"crash of one machine", func(c *cluster) { c.crash(c.randomMachine()) }},
 	{"crash of both machines", func(c *cluster) { c.crash(0); c.crash(1) }},
 	{"back up", (*cluster).backUp},
 	{"restore the database", func(c *cluster) { c.replaceDatabase(c.dump) }},
-	{"restore the keys of one machine", func(c *cluster) { c.restoreKeys(c.anyMachine()) }},
+	{"restore the keys of one machine", func(c *cluster) { c.restoreKeys(c.randomMachine()) }},
 	{"restore all, with a late uplink", (*cluster).restoreWithLateUplink},
 	{"move the database", (*cluster).moveDatabase},
 	{"move one machine to a copy of the database", func(c *cluster) { c.moveOneMachine(c.nats) }},
@@ -29,7 +29,7 @@ var accidentsOfReplicas = []struct {
 	{"run one machine with a wrong clock", (*cluster).runWithWrongClock},
 }
 
-func (c *cluster) anyMachine() int { return c.rand.IntN(len(c.machines)) }
+func (c *cluster) randomMachine() int { return c.rand.IntN(len(c.machines)) }
 
 func (c *cluster) crash(i int) {
 	require.NoError(c.t, c.machines[i].process.Kill())
@@ -99,23 +99,23 @@ func (c *cluster) moveOneMachineToOtherServers() {
 }
 
 func (c *cluster) runWithWrongClock() {
-	i := c.anyMachine()
+	i := c.randomMachine()
 	c.stopMachine(i)
 	clock := harness.NewClock(c.t)
-	clock.Shift(c.anyClockShift())
+	clock.Shift(c.randomClockShift())
 	c.startMachine(i, launch{database: c.database, nats: c.nats, env: []string{clock.Env}})
 	c.w.passLayers(layersToSign)
 	c.stopMachine(i)
 }
 
-// sequence draws up to three accidents.
+// sequence injects up to three random faults.
 func (c *cluster) sequence() {
 	for range 1 + c.rand.IntN(3) {
 		c.startMachines()
-		c.w.awaitMoment(c.anyMoment())
-		accident := accidentsOfReplicas[c.rand.IntN(len(accidentsOfReplicas))]
-		c.note("%s", accident.name)
-		accident.happen(c)
+		c.w.awaitMoment(c.randomMoment())
+		fault := faultsOfReplicas[c.rand.IntN(len(faultsOfReplicas))]
+		c.note("%s", fault.name)
+		fault.inject(c)
 	}
 	c.settle()
 }
@@ -128,7 +128,7 @@ func TestSequencesOfReplicas(t *testing.T) {
 	w := newWorld(t, 4)
 	c := w.newCluster()
 	c.settle()
-	w.awaitMoment(c.anyMoment())
+	w.awaitMoment(c.randomMoment())
 	c.backUp()
 	for range *rounds * sequencesOfReplicas {
 		c.sequence()
@@ -136,33 +136,4 @@ func TestSequencesOfReplicas(t *testing.T) {
 	}
 	w.founder.RequireNoneMalicious()
 	w.requireNoProof(t)
-}
-
-// Each of these has cancelled identities in release 0.2.0.
-func TestKnownFaultsOfReplicas(t *testing.T) {
-	t.Parallel()
-	t.Run("replicas are restored, and have only each other until the uplink comes", func(t *testing.T) {
-		w := newWorld(t, 16) // long enough for a restore and a start
-		c := w.newCluster()
-		c.awaitATXs(1)
-		w.awaitMoment(w.period/2 + layer) // the identities have registered
-		c.backUp()
-		c.startMachines()
-		lost := w.epoch() + 1
-		c.awaitATXs(lost)
-		c.restoreWithLateUplink()
-		c.awaitATXs(lost + 1)
-	})
-	t.Run("the database moves, and one replica after the other", func(t *testing.T) {
-		w := newWorld(t, 8)
-		c := w.newCluster()
-		c.awaitATXs(1)
-		c.moveOneMachine(c.nats)
-		w.requireNoProof(t)
-		require.Contains(t, c.logOf(1), "different databases")
-
-		c.moveDatabase()
-		c.startMachines()
-		c.awaitATXs(w.epoch() + 1)
-	})
 }

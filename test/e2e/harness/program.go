@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -36,11 +37,19 @@ func Program(t testing.TB) string {
 	return path
 }
 
-// build builds a main package of a module, with the race detector if the tests have it.
-func build(inModule, pkg string) (string, error) {
-	root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", inModule).Output()
+func moduleDir(name string) (string, error) {
+	dir, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", name).Output()
 	if err != nil {
-		return "", fmt.Errorf("find module %s: %w", inModule, err)
+		return "", fmt.Errorf("find module %s: %w", name, err)
+	}
+	return strings.TrimSpace(string(dir)), nil
+}
+
+// build builds a main package of a module, with the race detector if the tests have it.
+func build(inModule, pkg string, flags ...string) (string, error) {
+	root, err := moduleDir(inModule)
+	if err != nil {
+		return "", err
 	}
 	dir, err := os.MkdirTemp("", "smeshery-test")
 	if err != nil {
@@ -50,8 +59,9 @@ func build(inModule, pkg string) (string, error) {
 		return "", errors.Join(err, os.Remove(dir))
 	}
 	path := filepath.Join(dir, filepath.Base(pkg))
-	cmd := exec.Command("go", "build", "-buildvcs=false", "-race="+strconv.FormatBool(race), "-o", path, pkg)
-	cmd.Dir = strings.TrimSpace(string(root))
+	cmd := exec.Command("go", "build", "-buildvcs=false", "-race="+strconv.FormatBool(race), "-o", path)
+	cmd.Args = slices.Concat(cmd.Args, flags, []string{pkg})
+	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build %s: %w\n%s", pkg, err, out)
 	}

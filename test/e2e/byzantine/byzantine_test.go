@@ -1,21 +1,16 @@
 package byzantine
 
 import (
-	"flag"
 	"fmt"
 	"regexp"
 	"slices"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/test/e2e/harness"
 )
-
-var vulnerable = flag.String("vulnerable", "", "`path` of the program of release 0.2.0")
 
 // strategy is what the adversary does in each layer of an epoch.
 type strategy struct {
@@ -56,7 +51,7 @@ const (
 
 func TestStrictRules_AdversaryAchievesNothing(t *testing.T) {
 	t.Parallel()
-	a := attack(t, harness.Program(t))
+	a := newAdversary(launch(t, shipped(t)))
 	require.Empty(t, a.play())
 	require.Greater(t, a.share(a.rewards(fairEpoch)), 0.07, "its fair proposals must be paid")
 	a.founder.RequireNoneMalicious()
@@ -65,7 +60,7 @@ func TestStrictRules_AdversaryAchievesNothing(t *testing.T) {
 // The silent epoch still has the rules of go-spacemesh, and the attacks begin with the first strict one.
 func TestSwitchedNetwork_AdversaryAchievesNothing(t *testing.T) {
 	t.Parallel()
-	n := launchAlone(t, harness.Program(t), "--allow-go-spacemesh")
+	n := launch(t, shipped(t), "--allow-go-spacemesh")
 	n.reach(2, 0) // the identities have registered
 	n.switchToStrictRules(firstEpoch + 1)
 	a := newAdversary(n)
@@ -75,7 +70,7 @@ func TestSwitchedNetwork_AdversaryAchievesNothing(t *testing.T) {
 
 func TestOpenNetwork_NodesNameTheAdversary(t *testing.T) {
 	t.Parallel()
-	a := attack(t, harness.Program(t), "--allow-go-spacemesh")
+	a := newAdversary(launch(t, shipped(t), "--allow-go-spacemesh"))
 	findings := a.play()
 	for _, closedEverywhere := range []string{"foreign set", storedAccusations, storedRounds, filledRound, lostATX} {
 		require.NotContains(t, findings, closedEverywhere)
@@ -90,29 +85,6 @@ func TestOpenNetwork_NodesNameTheAdversary(t *testing.T) {
 	status, err := pb.NewNodeServiceClient(a.founder.Operator()).GetStatus(t.Context(), new(pb.GetStatusRequest))
 	require.NoError(t, err)
 	require.Contains(t, status.String(), "NetworkAttacked")
-}
-
-func TestVulnerableRelease_AdversarySucceeds(t *testing.T) {
-	if *vulnerable == "" {
-		t.Skip("it needs -vulnerable; make e2e SUITE=byzantine passes that")
-	}
-	t.Parallel()
-	require.Subset(t, attack(t, *vulnerable).play(),
-		[]string{"greedy", "false state", "repeats in hare", "foreign set", "combined", splitBeacon,
-			storedAccusations, storedRounds, filledRound})
-}
-
-// starting lets one network start at a time, so that the first PoET round of each is not spent on the starts of others.
-var starting sync.Mutex
-
-func launchAlone(t *testing.T, program string, flags ...string) *honestNetwork {
-	starting.Lock()
-	defer starting.Unlock()
-	return launch(t, program, flags...)
-}
-
-func attack(t *testing.T, program string, flags ...string) *adversary {
-	return newAdversary(launchAlone(t, program, flags...))
 }
 
 // play runs the plan, and returns the findings.
