@@ -23,6 +23,7 @@
 // ended. Any peer can answer a survey, also a stale or a new one. So the status also says whether a witness has: a peer
 // that lists the ballots with which a large part of the weight of other nodes has voted in the last layers (ADR 0091).
 // Witnesses also list the older epochs that the node has synced without one. The database records which they have.
+// Package survey has the state machine, and the surveyor is the actor that drives it.
 //
 // Further terms:
 //   - A turn is a peer's lock for one kind of task. The width of a round is the number of peers that it asks at once.

@@ -63,9 +63,9 @@ func (s *Syncer) updateTurnout(ctx context.Context) error {
 			silent:      turnout.Silent() && s.lastComplete >= layers.First, // otherwise it is this node that lags
 		}
 		if s.turnout.silent { // the node may be cut off together with its peers, and then misses ATXs
-			s.witnessed = false
+			s.retract(coverageWitnessed)
 		}
-		witnessed = s.witnessed
+		witnessed = s.coverage == coverageWitnessed
 	})
 	if !witnessed || !turnout.InNetwork() {
 		return nil
@@ -156,9 +156,9 @@ func (s *Syncer) checkNotReplica(ctx context.Context, id peer.ID) error {
 // evidence is for the status. The caller holds the lock.
 func (s *Syncer) evidence() contract.Evidence {
 	switch {
-	case s.witnessed:
+	case s.coverage == coverageWitnessed:
 		return contract.EvidenceFound
-	case s.turnout.hasNoOthers, s.lacksOlderEpoch:
+	case s.turnout.hasNoOthers, s.coverage == coveragePruned:
 		return contract.EvidenceImpossible
 	}
 	return contract.EvidenceAwaited

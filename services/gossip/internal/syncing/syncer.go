@@ -117,13 +117,11 @@ type Syncer struct {
 	listed    lengths
 	forks     *catchup.ForkFinder
 	// gaps counts the times at which the node may have missed ATXs.
-	gaps int
-	// surveyed is set if peers have listed the ATXs since the last gap, and witnessed if a witness was among them.
-	surveyed, witnessed bool
-	// lacksWitness is set if the last survey has looked for a witness in vain, and lacksOlderEpoch if its witnesses
-	// refuse an older epoch.
-	lacksWitness, lacksOlderEpoch bool
-	turnout                       turnoutSummary
+	gaps     int
+	coverage coverage
+	// lacksWitness is set if the last survey has looked for a witness in vain.
+	lacksWitness bool
+	turnout      turnoutSummary
 	// aheadOfClock is by how much the processed layers are ahead of the clock, until consensus has rewound them.
 	aheadOfClock time.Duration
 	// notified is the status at the last call of Deps.Changed.
@@ -166,7 +164,7 @@ func (s *Syncer) status() contract.GossipReply {
 		Silent:         synced && s.turnout.silent,
 		Listening:      s.state.Listens() && offset == 0,
 		ATXSynced:      s.state.ATXSynced(),
-		Unlisted:       !s.surveyed,
+		Unlisted:       s.coverage == coverageNone,
 		ClockDoubted:   c.Doubted,
 		ClockOffset:    offset,
 		ClockTolerance: c.Tolerance,
@@ -246,8 +244,7 @@ func (s *Syncer) watch(ctx context.Context) {
 		}
 		s.update(func() {
 			if s.cfg.Network.Epoch(current) == 0 { // it has no ATXs
-				s.surveyed = true
-				s.witnessed = true
+				s.coverage = coverageWitnessed
 			} else if mayMissATXs {
 				s.recordGap()
 			}
