@@ -16,12 +16,9 @@ type Copy struct {
 	// Leaving is set if the identity must not stay on it, because of a drain or a move.
 	Leaving bool
 
-	// NeededBecause is why it must not be deleted; empty if it is spare.
+	Need Need
+	// NeededBecause explains each Need but Spare to an operator.
 	NeededBecause string
-	// Redundant is set if the used copy has all its labels, as far as the workers say. Only a verification shows that.
-	Redundant bool
-	// AwaitsNode is set if it is needed only until the node has verified the used copy.
-	AwaitsNode bool
 }
 
 // isHealthy reports whether a copy is complete, and its last sample or proof has not failed.

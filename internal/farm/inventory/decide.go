@@ -79,7 +79,7 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 		p.MoveEnded = p.hasMoveEnded()
 	}
 	for _, c := range p.Copies {
-		p.judge(c)
+		c.Need, c.NeededBecause = p.needOf(c)
 	}
 	p.chooseVerification()
 	return p

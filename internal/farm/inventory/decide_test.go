@@ -22,7 +22,7 @@ func TestDecide_AnyRows(t *testing.T) {
 		f.Removal(&f.Disks[0], []*Plan{p})
 		require.True(t, p.Work.Deletable == 0 || h.Options.Shrink, seed)
 		for _, c := range p.Copies {
-			if c.NeededBecause == "" && c.Bytes > 0 {
+			if c.Need == Spare && c.Bytes > 0 {
 				require.True(t, c != p.Used && p.Used.Complete && p.Used.Verified != nil && !p.Home.Draining, seed)
 				require.Equal(t, p.Used.ID, c.SpareFor, "only a verification makes a copy spare: %d", seed)
 			}

@@ -29,7 +29,7 @@ func (f *Farm) Removal(disk *read.Disk, plans []*Plan) Removal {
 	for _, p := range plans {
 		removal.Left += p.bytesLeftOn(disk)
 		for _, c := range p.neededCopiesOn(disk) {
-			if c.AwaitsNode {
+			if c.Need == AwaitsVerification {
 				removal.Verifying++
 			}
 		}
@@ -53,7 +53,7 @@ func (f *Farm) Removal(disk *read.Disk, plans []*Plan) Removal {
 func borrowerOf(disk *read.Disk, plans []*Plan) string {
 	for _, p := range plans {
 		for _, c := range p.Copies {
-			if c.borrowsFrom(disk) && c.NeededBecause != "" && !c.Redundant {
+			if c.borrowsFrom(disk) && c.Need == Needed {
 				return fmt.Sprintf(`%s on %s has label files that are mounted from this disk; move its identity to `+
 					`one disk with "smeshery identity move"`, c.Dir, c.Place)
 			}
@@ -93,7 +93,7 @@ func (f *Farm) mayHaveUnknownData(disk *read.Disk) bool {
 func (p *Plan) bytesLeftOn(disk *read.Disk) uint64 {
 	var left uint64
 	for _, c := range p.neededCopiesOn(disk) {
-		if c.AwaitsNode {
+		if c.Need == AwaitsVerification {
 			left += notEmpty
 		} else {
 			left += max(notEmpty, c.Bytes)
@@ -128,7 +128,7 @@ func worstObstacle(disk *read.Disk, plans []*Plan) string {
 		for _, c := range p.neededCopiesOn(disk) {
 			if c == p.Used {
 				used = fmt.Sprintf("%s is the only good copy of its identity: %s", c.Dir, p.Change)
-			} else if other == "" && !c.AwaitsNode {
+			} else if other == "" && c.Need != AwaitsVerification {
 				other = fmt.Sprintf("%s is still needed: %s", c.Dir, c.NeededBecause)
 			}
 		}
@@ -138,7 +138,7 @@ func worstObstacle(disk *read.Disk, plans []*Plan) string {
 
 func (p *Plan) neededCopiesOn(disk *read.Disk) (needed []*Copy) {
 	for _, c := range p.Copies {
-		if c.On == disk && c.NeededBecause != "" {
+		if c.On == disk && c.Need != Spare {
 			needed = append(needed, c)
 		}
 	}

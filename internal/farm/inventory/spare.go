@@ -17,60 +17,77 @@ const marginsPerEpoch = 28
 // unmountAdvice is why a copy is needed whose worker cannot rename its files.
 const unmountAdvice = "its files cannot be hidden while the copy in use is verified; unmount its disk instead"
 
-// judge decides whether a copy is spare, and otherwise why it is needed.
-func (p *Plan) judge(c *Copy) {
-	c.NeededBecause = p.whyNotRedundant(c)
-	c.Redundant = c.NeededBecause == ""
-	if !c.Redundant || c.Bytes == 0 {
-		return
-	}
-	switch used := p.Used; {
-	case !used.isVerified() || used.Due:
-		c.NeededBecause = "the copy in use on " + used.Place + " is not verified yet"
-		c.AwaitsNode = used.Failure == ""
-	case c.SpareFor == used.ID:
-	case p.isUnmounted(c) && p.doubtAboutUnmounted(c) != "":
-		c.NeededBecause = p.doubtAboutUnmounted(c)
-	case c.Obstacle != "":
-		c.NeededBecause = c.Obstacle
-	case c.ComparedWith == used.ID && !c.CanBeHidden() && !p.isUnmounted(c):
-		c.NeededBecause = unmountAdvice
-	case c.Reachable, p.isUnmounted(c):
-		c.NeededBecause = "the copy in use on " + used.Place + " has not been verified without it yet"
-		c.AwaitsNode = true
-	case !c.On.Available():
-		c.NeededBecause = unmountAdvice
-	default:
-		c.NeededBecause = "no running worker has its disk, so the copy in use cannot be verified without it"
-	}
-}
+// Need says whether a copy must be kept. Each value is a step from the one before towards Spare.
+type Need uint8
 
-// whyNotRedundant returns why a copy may have labels that the used copy lacks; empty if the workers report none.
-func (p *Plan) whyNotRedundant(c *Copy) string {
+// Needs.
+const (
+	// Needed: the copy may have labels that the used copy lacks.
+	Needed Need = iota
+	// Unverifiable: the copy is redundant, but something keeps the node from verifying that.
+	Unverifiable
+	// AwaitsVerification: the copy is redundant, and needed only until the node has verified the used copy.
+	AwaitsVerification
+	// Spare: the copy has no labels, or the used copy was verified without it.
+	Spare
+)
+
+// IsRedundant reports whether the used copy has all labels of a copy, as far as the workers say.
+func (c *Copy) IsRedundant() bool { return c.Need != Needed }
+
+// needOf decides whether a copy is spare, and otherwise why it must be kept.
+func (p *Plan) needOf(c *Copy) (_ Need, because string) {
 	used := p.Used
 	switch {
 	case c.Invalid:
-		return "it is not known which labels it has"
+		return Needed, "it is not known which labels it has"
 	case c == used:
-		return "it is the best copy of its labels"
+		return Needed, "it is the best copy of its labels"
 	case p.Work.Target.Covers(c.Location):
-		return "the node works on it"
+		return Needed, "the node works on it"
 	case c.Bytes == 0:
-		return ""
+		return Spare, ""
 	case !p.isUsedCopyAtHand():
-		return "no complete copy is available"
+		return Needed, "no complete copy is available"
 	case c.Commitment != used.Commitment:
-		return "it has another commitment than the copy in use"
+		return Needed, "it has another commitment than the copy in use"
 	case c.Extent > p.farm.bytes(used.Units):
-		return fmt.Sprintf("it has labels beyond the %d units of the copy in use; let the identity grow", used.Units)
+		return Needed, fmt.Sprintf("it has labels beyond the %d units of the copy in use; let the identity grow",
+			used.Units)
 	case mayBeSameFiles(c, used):
-		return "it may be the same files as the copy in use on " + used.Place
+		return Needed, "it may be the same files as the copy in use on " + used.Place
 	case used.On.Draining:
-		return "the copy in use is on a drained disk"
+		return Needed, "the copy in use is on a drained disk"
 	case used.Leaving:
-		return "the copy in use is going to move"
+		return Needed, "the copy in use is going to move"
 	default:
-		return ""
+		return p.needOfRedundant(c)
+	}
+}
+
+// needOfRedundant is needOf for a copy with labels, all of which the used copy seems to have.
+func (p *Plan) needOfRedundant(c *Copy) (_ Need, because string) {
+	switch used := p.Used; {
+	case !used.isVerified() || used.Due:
+		because = "the copy in use on " + used.Place + " is not verified yet"
+		if used.Failure != "" {
+			return Unverifiable, because
+		}
+		return AwaitsVerification, because
+	case c.SpareFor == used.ID:
+		return Spare, ""
+	case p.isUnmounted(c) && p.doubtAboutUnmounted(c) != "":
+		return Unverifiable, p.doubtAboutUnmounted(c)
+	case c.Obstacle != "":
+		return Unverifiable, c.Obstacle
+	case c.ComparedWith == used.ID && !c.CanBeHidden() && !p.isUnmounted(c):
+		return Unverifiable, unmountAdvice
+	case c.Reachable, p.isUnmounted(c):
+		return AwaitsVerification, "the copy in use on " + used.Place + " has not been verified without it yet"
+	case !c.On.Available():
+		return Unverifiable, unmountAdvice
+	default:
+		return Unverifiable, "no running worker has its disk, so the copy in use cannot be verified without it"
 	}
 }
 
@@ -147,7 +164,7 @@ func (p *Plan) chooseVerification() {
 // needsVerification reports whether a copy is to be deleted or removed, and only a verification is missing for that. A
 // deletion always has a verification of its own, however recent the last one is.
 func (p *Plan) needsVerification(c *Copy) bool {
-	if !c.Redundant || c.Bytes == 0 || !p.Used.isVerified() || p.Used.Due {
+	if !c.IsRedundant() || c.Bytes == 0 || !p.Used.isVerified() || p.Used.Due {
 		return false
 	}
 	isToBeDeleted := c.Deletable >= c.Bytes && c.CanBeHidden()

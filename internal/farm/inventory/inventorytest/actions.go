@@ -194,10 +194,10 @@ func (s *sequence) followAdviceFor(p *inventory.Plan, before []Folder) {
 	}
 	for _, c := range p.Copies {
 		switch {
-		case c.NeededBecause == "" && c.Reachable:
+		case c.Need == inventory.Spare && c.Reachable:
 			s.note("remove spare copy", c.Location)
 			s.Delete(find(before, c.Location))
-		case c.Redundant && c.CanBeHidden():
+		case c.IsRedundant() && c.CanBeHidden():
 			s.prune(p, c, find(before, c.Location))
 		}
 		drainAdvised := strings.Contains(p.Change, c.Place) && strings.Contains(p.Change, "drain that disk")

@@ -143,7 +143,7 @@ func (v *FarmView) describeCopy(plan *inventory.Plan, dataCopy *inventory.Copy) 
 		State:     v.copyState(plan, dataCopy),
 		Bytes:     dataCopy.Bytes,
 		Verified:  optionalTimestamp(dataCopy.Verified),
-		Spare:     dataCopy.NeededBecause == "",
+		Spare:     dataCopy.Need == inventory.Spare,
 		Note:      noteOn(plan, dataCopy),
 	}
 	if owner := plan.Observed.Node; owner != (wire.NodeID{}) {
@@ -160,7 +160,7 @@ func (v *FarmView) describeCopy(plan *inventory.Plan, dataCopy *inventory.Copy) 
 func noteOn(plan *inventory.Plan, dataCopy *inventory.Copy) string {
 	isConfirmed := dataCopy.Deletable > 0
 	switch {
-	case !dataCopy.Redundant, dataCopy.Obstacle != "", !dataCopy.CanBeHidden():
+	case !dataCopy.IsRedundant(), dataCopy.Obstacle != "", !dataCopy.CanBeHidden():
 		return "keep it: " + whyNotPruned(dataCopy)
 	case dataCopy.Bytes == 0:
 		return "it has no labels"
@@ -177,7 +177,7 @@ func noteOn(plan *inventory.Plan, dataCopy *inventory.Copy) string {
 
 func whyNotPruned(dataCopy *inventory.Copy) string {
 	switch {
-	case !dataCopy.Redundant || dataCopy.Obstacle != "":
+	case !dataCopy.IsRedundant() || dataCopy.Obstacle != "":
 		return dataCopy.NeededBecause
 	case !dataCopy.Reachable:
 		return "no running worker has its disk"

@@ -45,7 +45,7 @@ func (v *FarmView) PlanPrune(
 			}
 			where := withWorker(workerName(c.On.Place.Worker), c.Dir)
 			isConfirmed := c.Deletable > 0
-			if canBePruned := c.Redundant && c.CanBeHidden(); !canBePruned && !isConfirmed {
+			if canBePruned := c.IsRedundant() && c.CanBeHidden(); !canBePruned && !isConfirmed {
 				kept = append(kept, fmt.Sprintf("%s is kept: %s.", where, whyNotPruned(c)))
 				continue
 			}

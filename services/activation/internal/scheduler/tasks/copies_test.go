@@ -42,11 +42,11 @@ func (q *testQueue) plan(t *testing.T) *inventory.Plan {
 func TestCopies_NoneIsSpareAfterAProofHasMetDamage(t *testing.T) {
 	q := withCopies(t, data(1), data(1))
 	q.exec(t, "UPDATE copies SET spare_for = (SELECT id FROM copies WHERE used) WHERE NOT used")
-	require.Empty(t, q.plan(t).Copies[1].NeededBecause)
+	require.Equal(t, inventory.Spare, q.plan(t).Copies[1].Need)
 	end := done(q.proof(t, 1), proofOf(data(1), 1))
 	end.Text = "damaged"
 	require.NoError(t, q.Finish(t.Context(), end))
-	require.NotEmpty(t, q.plan(t).Copies[1].NeededBecause)
+	require.NotEqual(t, inventory.Spare, q.plan(t).Copies[1].Need)
 }
 
 func TestCopies_FailingProofsLeadToARepair(t *testing.T) {

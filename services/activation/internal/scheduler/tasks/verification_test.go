@@ -172,19 +172,19 @@ func (p *pruning) unmount() {
 
 func TestVerification_ReadOnlyCopyIsComparedAndThenUnmounted(t *testing.T) {
 	p := drainReadOnly(t, withFiles())
-	require.True(t, p.unused().AwaitsNode)
+	require.Equal(t, inventory.AwaitsVerification, p.unused().Need)
 	p.hideCopy()
 	p.readUsedCopy(checksums(usedFile, 7))
 	require.Equal(t, contract.PutBack, p.nextStep(nil))
 	require.Contains(t, p.unused().NeededBecause, "unmount its disk")
 
 	p.unmount()
-	require.NotEmpty(t, p.unused().NeededBecause)
+	require.NotEqual(t, inventory.Spare, p.unused().Need)
 	reading := p.takeAll(t, contract.PostChecksum, 1, "w:a")[0]
 	require.NoError(t, p.Finish(t.Context(), done(reading, &contract.Checksums{Files: []uint64{usedFile}})))
 	proof := p.takeAll(t, contract.PostProve, 1, "w:a")[0]
 	require.NoError(t, p.Finish(t.Context(), done(proof, proofOf(withFiles(), 1))))
-	require.Empty(t, p.unused().NeededBecause)
+	require.Equal(t, inventory.Spare, p.unused().Need)
 }
 
 func TestVerification_UnmountingEndsNoDoubt(t *testing.T) {
