@@ -87,9 +87,9 @@ func (s Set) Window(n *network.Params, st *State, publish wire.EpochID) Window {
 // Cost is whether a change of schedule makes an identity skip an epoch.
 type Cost uint8
 
-// The costs of a change.
+// The costs of a change. The zero Cost is unknown, and so needs a confirmation like a loss.
 const (
-	Free Cost = iota
+	Free Cost = iota + 1
 	// Tight: the new registration closes within the gap of the pending ATX, which must be published by then.
 	Tight
 	LosesEpoch
@@ -127,6 +127,8 @@ func (s Set) Outlook(n *network.Params, st *State, pending wire.EpochID, to Sche
 		after.Cost = LosesEpoch
 	case after.Publish == before.Publish && after.Closes.Before(before.Closes) && after.Closes.Before(latest):
 		after.Cost = Tight
+	default:
+		after.Cost = Free
 	}
 	return after
 }

@@ -69,16 +69,16 @@ type Deps struct {
 	Registry prometheus.Registerer
 	// NotifyOutbox wakes the outbox relay.
 	NotifyOutbox func()
-	// Synced reports whether the node is synced; nil is always.
+	// Synced reports whether the node is synced.
 	Synced func() bool
-	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the present epoch; nil is Synced.
+	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the present epoch.
 	HasCurrentATXs func() bool
 	// AwaitsEvidence reports whether none of the peers that have listed those ATXs is in the network, although one
-	// could be; nil is never.
+	// could be.
 	AwaitsEvidence func() bool
-	// ClockDoubted reports whether the clock may be wrong; nil is never.
+	// ClockDoubted reports whether the clock may be wrong.
 	ClockDoubted func() bool
-	// IsAlone reports whether the node has no peer, and nothing contradicts its clock; nil is never.
+	// IsAlone reports whether the node has no peer, and nothing contradicts its clock.
 	IsAlone func() bool
 }
 
@@ -87,6 +87,7 @@ func (d *Deps) check() error {
 	missing := []bool{
 		d.DB == nil, d.PostProvider == nil, d.PostVerifier == nil, d.Intake == nil, d.PoETs == nil,
 		d.Sign == nil, d.Held == nil, d.Clock.Now == nil, d.Log == nil, d.NotifyOutbox == nil,
+		d.Synced == nil, d.HasCurrentATXs == nil, d.AwaitsEvidence == nil, d.ClockDoubted == nil, d.IsAlone == nil,
 	}
 	if slices.Contains(missing, true) {
 		return errors.New("smeshing: missing dependency")
@@ -96,17 +97,6 @@ func (d *Deps) check() error {
 
 // setDefaults fills in the optional dependencies.
 func (d *Deps) setDefaults() {
-	if d.Synced == nil {
-		d.Synced = func() bool { return true }
-	}
-	if d.HasCurrentATXs == nil {
-		d.HasCurrentATXs = d.Synced
-	}
-	for _, optional := range []*func() bool{&d.AwaitsEvidence, &d.ClockDoubted, &d.IsAlone} {
-		if *optional == nil {
-			*optional = func() bool { return false }
-		}
-	}
 	if d.Name == nil {
 		d.Name = func(id wire.NodeID) string { return id.String() }
 	}
