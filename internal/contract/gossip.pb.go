@@ -26,11 +26,11 @@ type Evidence uint8
 
 // Values of Evidence.
 const (
+	// EvidenceAwaited: other nodes should have voted in the recent layers, but no such peer has listed the ATXs yet.
+	EvidenceAwaited Evidence = 0
 	// EvidenceFound: a peer that has the recent ballots of other nodes has listed the ATXs. A standalone network, and a
 	// network before its first ballots, needs no more than the lists of any peers.
-	EvidenceFound Evidence = 0
-	// EvidenceAwaited: other nodes should have voted in the recent layers, but no such peer has listed the ATXs yet.
-	EvidenceAwaited Evidence = 1
+	EvidenceFound Evidence = 1
 	// EvidenceImpossible: the node knows no recent weight of other nodes, or their peers have pruned a needed epoch.
 	EvidenceImpossible Evidence = 2
 )
@@ -115,9 +115,8 @@ type GossipReply struct {
 	// lists. Both are only for display, and 0 once ATXSynced is set.
 	ListedEpoch wire.EpochID `json:"listed_epoch,omitzero"`
 	ListedATXs  uint32       `json:"listed_atxs,omitzero"`
-	// Unlisted: the node may lack ATXs of the present epoch or the one before, because peers have not listed them since
-	// it last missed gossip.
-	Unlisted bool `json:"unlisted,omitzero"`
+	// Listed: peers have listed the ATXs of the current epoch and the one before since the node last missed gossip.
+	Listed bool `json:"listed,omitzero"`
 	// ClockDoubted: peers contradict the clock, or have not confirmed it since the start or since it jumped.
 	ClockDoubted bool `json:"clock_doubted,omitzero"`
 	// ClockOffset is by how much the peers, or the stored layers, are ahead of the clock, if that stops the node.
@@ -140,7 +139,7 @@ func (m *GossipReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "atx_synced"}, &m.ATXSynced, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "listed_epoch"}, &m.ListedEpoch, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "listed_atxs"}, &m.ListedATXs, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 7, Name: "unlisted"}, &m.Unlisted, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "listed"}, &m.Listed, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "clock_doubted"}, &m.ClockDoubted, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "clock_offset"}, &m.ClockOffset, protobuf.Duration)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "time"}, &m.Time, protobuf.Time)

@@ -57,7 +57,7 @@ func (s *Service) compose() (err error) {
 func (s *Service) viewGossip() {
 	s.gossip = syncview.New(s.deps.Now)
 	if !s.cfg.Live {
-		s.gossip.Set(contract.GossipReply{Synced: true})
+		s.gossip.Set(contract.GossipReply{Synced: true, Listed: true, Evidence: contract.EvidenceFound})
 	}
 	metric.GaugeFunc(s.deps.Registry,
 		"smeshery_activation_clock_offset_seconds", syncview.OffsetHelp,

@@ -100,7 +100,7 @@ func (s *Service) synced() bool { return s.gossip.Status().Synced }
 // hasCurrentATXs reports whether the node is synced, and also has the ATXs that its peers know of the present epoch.
 func (s *Service) hasCurrentATXs() bool {
 	status := s.gossip.Status()
-	return status.Synced && !status.Unlisted
+	return status.Synced && status.Listed
 }
 
 // hasEvidence reports whether the network has shown enough to an identity that listens for a reason.

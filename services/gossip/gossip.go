@@ -206,5 +206,9 @@ func (s *Service) followConsensus(ctx context.Context) func() contract.GossipRep
 		return p
 	}
 	s.metrics.spacemesh.position.Store(&position)
-	return func() contract.GossipReply { return contract.GossipReply{Synced: position().Sync == catchup.Synced} }
+	return func() contract.GossipReply {
+		// Without a syncer, there is no peer that could have further ATXs.
+		synced := position().Sync == catchup.Synced
+		return contract.GossipReply{Synced: synced, Listed: true, Evidence: contract.EvidenceFound}
+	}
 }

@@ -79,7 +79,10 @@ func (w *World) serve() {
 	require.NoError(w.tb, err)
 	_, err = bus.Serve(context.Background(), w.Connect(contract.GossipService), contract.GossipStatus(), q,
 		func(context.Context, contract.None) (contract.GossipReply, error) {
-			return contract.GossipReply{Peers: uint32(w.Seed.PeerCount), Synced: w.Synced.Load()}, nil
+			return contract.GossipReply{
+				Peers: uint32(w.Seed.PeerCount), Synced: w.Synced.Load(),
+				Listed: true, Evidence: contract.EvidenceFound,
+			}, nil
 		})
 	require.NoError(w.tb, err)
 }

@@ -41,7 +41,7 @@ func TestClock_NodeRecoversFromTheFuture(t *testing.T) {
 				w.pass(4)
 				w.agree(3) // not into the next epoch, whose beacon was made while the node was not synced
 				status, _ = n.running.status.Latest()
-				require.True(w.t, status.Synced && !status.Unlisted)
+				require.True(w.t, status.Synced && status.Listed)
 				require.Equal(w.t, w.nodes[0].state.lastBlock(), n.state.lastBlock(), "it takes part in hare")
 				require.Empty(w.t, n.state.reverted)
 			})

@@ -27,7 +27,7 @@ var withoutEvidence = []harness.Patch{
 var withoutHistory = slices.Concat(withoutEvidence, []harness.Patch{
 	// No peer lists the current epoch after a start.
 	{File: "services/gossip/internal/syncing/syncer.go", Old: "s.followGaps(ctx)", New: ""},
-	{File: "services/activation/run.go", Old: "status.Synced && !status.Unlisted", New: "status.Synced"},
+	{File: "services/activation/run.go", Old: "status.Synced && status.Listed", New: "status.Synced"},
 	// An ATX builds on the last one in the database, whatever the signing record and the copy beside the keys have.
 	{File: "services/activation/internal/keys/guard/sign.go", Old: "ok && r.EndsWith(g.prefix, stored)", New: "ok"},
 	{File: smeshing + "chain.go", Old: "if !hasSigned ||", New: "if true || !hasSigned ||"},

@@ -108,7 +108,8 @@ func farmBus(t testing.TB, coinbase wire.Address) *bus.Conn {
 		})
 	}
 	constant(t, connect(contract.GossipService), contract.Host(), host)
-	constant(t, connect(contract.GossipService), contract.GossipStatus(), contract.GossipReply{Peers: 24, Synced: true})
+	constant(t, connect(contract.GossipService), contract.GossipStatus(),
+		contract.GossipReply{Peers: 24, Synced: true, Listed: true, Evidence: contract.EvidenceFound})
 	constant(t, connect(contract.ActivationService), contract.Smeshing("activation"),
 		contract.SmeshingReply{Smeshing: true, Coinbase: coinbase})
 	return connect(contract.APIService)

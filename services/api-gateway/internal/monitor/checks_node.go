@@ -100,7 +100,7 @@ func clockProblem(offset time.Duration) *problem {
 
 // checkEvidence returns a problem if the node is synced, but its peers cannot end the listening of some identities.
 func (h *nodeHealth) checkEvidence(identities []activation.LocalDetails) []problem {
-	hasListedATXs := h.gossipReplied() && h.peers.Synced && !h.peers.Unlisted
+	hasListedATXs := h.gossipReplied() && h.peers.Synced && h.peers.Listed
 	if !hasListedATXs {
 		return nil
 	}

@@ -60,7 +60,8 @@ func farmAt(now time.Time) *farm {
 				Consensus: &now, State: &now, Activation: &now, PoET: &now, Worker: &now, Beacon: true, Now: now,
 			},
 			layers: node.Status{Current: layer, Processed: layer - 1, Applied: layer - 1}, lastBlock: layer - 1,
-			peers: contract.GossipReply{Synced: true, Peers: 20}, settings: &contract.SmeshingReply{Smeshing: true},
+			peers:    contract.GossipReply{Synced: true, Peers: 20, Listed: true, Evidence: contract.EvidenceFound},
+			settings: &contract.SmeshingReply{Smeshing: true},
 		},
 	}
 	f.measured = make(map[string]activation.Measured)

@@ -178,7 +178,8 @@ func TestProblems_OfTheNode(t *testing.T) {
 			m.health = nodeHealth{
 				signs:     health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
 				layers:    node.Status{Current: 9000, Processed: 9000, Applied: 9000},
-				lastBlock: 9000, peers: contract.GossipReply{Synced: true, Peers: 1},
+				lastBlock: 9000,
+				peers:     contract.GossipReply{Synced: true, Peers: 1, Listed: true, Evidence: contract.EvidenceFound},
 			}
 			change(&m.health)
 			first, _ := m.status(f.now)
@@ -210,7 +211,7 @@ func TestProblems_NameTheEvidenceThatListeningIdentitiesWaitFor(t *testing.T) {
 	for evidence, expected := range map[contract.Evidence][]float64{
 		contract.EvidenceFound: {}, contract.EvidenceImpossible: {1}, contract.EvidenceAwaited: {2},
 	} {
-		h := nodeHealth{peers: contract.GossipReply{Synced: true, Peers: 1, Evidence: evidence}}
+		h := nodeHealth{peers: contract.GossipReply{Synced: true, Peers: 1, Listed: true, Evidence: evidence}}
 		waiting := store.Column(h.checkEvidence(identities), func(p *problem) float64 { return p.Value })
 		require.ElementsMatch(t, expected, waiting)
 	}

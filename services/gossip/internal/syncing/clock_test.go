@@ -33,7 +33,7 @@ func TestSync_LayersOfTheFutureAreNoProgress(t *testing.T) {
 		n.start()
 		pass(time.Second)
 		require.Equal(t, contract.GossipReply{
-			Unlisted: true, Evidence: contract.EvidenceAwaited, ClockOffset: time.Hour,
+			Evidence: contract.EvidenceAwaited, ClockOffset: time.Hour,
 		}, n.Status())
 		n.lock.Lock()
 		n.processed = now - 11

@@ -73,7 +73,7 @@ func TestEvidence_AReplicaIsNoWitness(t *testing.T) {
 		n.connect(without(lostATXs...), nil)
 		n.start()
 		pass(4 * layerTime)
-		require.True(t, n.Status().Unlisted)
+		require.False(t, n.Status().Listed)
 		n.connect(everything, nil)
 		n.requireEvidenceAndLostATXs()
 	})

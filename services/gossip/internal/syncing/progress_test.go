@@ -12,7 +12,7 @@ import (
 func TestReport_HasMedianListOfLatestEpoch(t *testing.T) {
 	s := New(Config{Network: smallHistory().params}, Deps{Changed: func() {}, Now: time.Now, Clock: new(node).clock})
 	require.Equal(t, contract.GossipReply{
-		Unlisted: true, Evidence: contract.EvidenceAwaited,
+		Evidence: contract.EvidenceAwaited,
 	}, s.Report())
 	s.recordLength(3, "a", 10)
 	s.recordLength(4, "a", 20)
@@ -21,10 +21,10 @@ func TestReport_HasMedianListOfLatestEpoch(t *testing.T) {
 	s.recordLength(3, "late", 10)
 	s.recordLength(5, "new", 0)
 	require.Equal(t, contract.GossipReply{
-		ListedEpoch: 4, ListedATXs: 21, Unlisted: true, Evidence: contract.EvidenceAwaited,
+		ListedEpoch: 4, ListedATXs: 21, Evidence: contract.EvidenceAwaited,
 	}, s.Report())
 	s.update(s.state.SetATXSynced)
 	require.Equal(t, contract.GossipReply{
-		ATXSynced: true, Unlisted: true, Evidence: contract.EvidenceAwaited,
+		ATXSynced: true, Evidence: contract.EvidenceAwaited,
 	}, s.Report())
 }

@@ -32,7 +32,7 @@ func restored(t *testing.T) *node {
 	return n
 }
 
-func (n *node) isListed() bool { return n.synced() && !n.Status().Unlisted }
+func (n *node) isListed() bool { return n.synced() && n.Status().Listed }
 
 func (n *node) requireListed(limit time.Duration) {
 	n.t.Helper()

@@ -164,7 +164,7 @@ func (s *Syncer) status() contract.GossipReply {
 		Silent:         synced && s.turnout.silent,
 		Listening:      s.state.Listens() && offset == 0,
 		ATXSynced:      s.state.ATXSynced(),
-		Unlisted:       s.coverage == coverageNone,
+		Listed:         s.coverage >= coverageListed,
 		ClockDoubted:   c.Doubted,
 		ClockOffset:    offset,
 		ClockTolerance: c.Tolerance,

@@ -33,7 +33,7 @@ func TestSync_NewNodeWithinLimitsOfReference(t *testing.T) {
 		n.start()
 		n.await("listening", time.Minute, n.listening)
 		require.Equal(t, contract.GossipReply{
-			Listening: true, ATXSynced: true, Unlisted: true, Evidence: contract.EvidenceAwaited,
+			Listening: true, ATXSynced: true, Evidence: contract.EvidenceAwaited,
 		}, n.Status())
 		require.Zero(t, n.lacks(now))
 		require.Zero(t, n.lacked, "layers are processed with their ballots")

@@ -72,8 +72,12 @@ func TestListening_NeedsTheEvidenceThatItsRecordLacks(t *testing.T) {
 		status contract.GossipReply
 		signs  reasons
 	}{
+		"no status yet":    {contract.GossipReply{}, reasons{signing.NetworkStopped}},
 		"only stale peers": {contract.GossipReply{Evidence: contract.EvidenceAwaited}, reasons{signing.NetworkStopped}},
-		"silent since":     {contract.GossipReply{Silent: true}, reasons{signing.NetworkStopped}},
+		"silent since": {
+			contract.GossipReply{Evidence: contract.EvidenceFound, Silent: true},
+			reasons{signing.NetworkStopped},
+		},
 		"no other identity": {
 			contract.GossipReply{Evidence: contract.EvidenceImpossible},
 			reasons{signing.NetworkStopped, signing.Imported},

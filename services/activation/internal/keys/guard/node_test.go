@@ -68,7 +68,7 @@ type node struct {
 // newNode returns one that holds the leases of both keys, and knows nothing of them.
 func newNode(t testing.TB, database *store.DB, clock *layerClock) *node {
 	n := &node{t: t, db: database, dir: t.TempDir(), clock: clock, terms: new(terms)}
-	n.gossip = new(contract.GossipReply)
+	n.gossip = &contract.GossipReply{Evidence: contract.EvidenceFound}
 	n.acquire(a, b)
 	return n
 }
