@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/e2e/harness"
 	"github.com/smeshery/smeshery/test/peerhost"
 )
 
@@ -95,14 +96,13 @@ func (s *identity) publish(topic string, m codec.Serializer) {
 // honestProposal waits for the first honest proposal of a layer. It returns nil if none comes before hare begins.
 func (a *adversary) honestProposal(layer wire.LayerID) *wire.Proposal {
 	end := a.params.Clock().Start(layer).Add(preround)
-	for ticks := time.Tick(10 * time.Millisecond); ; <-ticks {
-		if p, ok := a.honestProposals.Load(layer); ok {
-			return p.(*wire.Proposal)
-		}
-		if time.Now().After(end) {
-			return nil
-		}
-	}
+	var proposal *wire.Proposal
+	harness.Within(time.Until(end), 10*time.Millisecond, func() bool {
+		stored, _ := a.honestProposals.Load(layer)
+		proposal, _ = stored.(*wire.Proposal)
+		return proposal != nil
+	})
+	return proposal
 }
 
 // beacon returns the beacon in the honest first ballots of an epoch so far; false if there are none.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -60,7 +61,10 @@ type setup struct {
 	poetPlaces int
 }
 
-func shipped(t *testing.T) setup { return setup{binary: harness.Program(t), poetPlaces: poetPlaces} }
+func shipped(t *testing.T) setup {
+	needs.Suite(t)
+	return setup{binary: harness.Program(t), poetPlaces: poetPlaces}
+}
 
 // starting lets one network start at a time, so that the first PoET round of each is not spent on the starts of others.
 var starting sync.Mutex

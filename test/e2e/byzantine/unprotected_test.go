@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
@@ -31,6 +32,7 @@ var withoutBounds = []harness.Patch{
 func TestUnprotected_PatchesApply(t *testing.T) { harness.Overlay(t, withoutBounds) }
 
 func TestUnprotected_AdversarySucceeds(t *testing.T) {
+	needs.Suite(t)
 	unprotected := setup{
 		binary: harness.BuildPatched(t, withoutBounds), // before any network runs, because it takes all cores
 		// The new keys fill more than a round of the other networks. Without further places, the honest identities

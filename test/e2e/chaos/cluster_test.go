@@ -126,8 +126,8 @@ func (c *cluster) startMachine(i int, with launch) {
 
 func (c *cluster) awaitLog(i int, text string) {
 	c.t.Helper()
-	require.Eventually(c.t, func() bool { return strings.Contains(c.logOf(i), text) }, time.Minute,
-		100*time.Millisecond, text)
+	waiter := harness.Waiter{Test: c.t, Timeout: time.Minute, Interval: 100 * time.Millisecond}
+	waiter.Await("the log has "+text, func() bool { return strings.Contains(c.logOf(i), text) })
 }
 
 func (c *cluster) stopMachine(i int) {
@@ -187,29 +187,28 @@ func (c *cluster) resume() {
 func (c *cluster) settle() {
 	c.t.Helper()
 	since := c.w.epoch()
-	deadline := time.Now().Add(max(8*c.w.period, 3*time.Minute))
 	hasNotPublished := func(key keyfile.Identity) bool {
 		return c.w.observer.Last(key.Key.NodeID()).PublishEpoch <= since
 	}
-	for slices.ContainsFunc(c.keys, hasNotPublished) {
-		require.False(c.t, time.Now().After(deadline), "expected that the identities publish")
-		c.startMachines()
-		c.w.passLayers(1)
-		c.w.requireNoProof(c.t)
+	c.startMachines()
+	c.w.awaitIdentities(c.t, "publish", nil, func() bool {
 		if c.hasHaltedIdentities(c.database) {
 			c.note("resume")
 			c.resume()
+			c.startMachines()
 		}
-	}
+		return !slices.ContainsFunc(c.keys, hasNotPublished)
+	})
 }
 
 // awaitATXs waits until each identity has published in an epoch or later.
 func (c *cluster) awaitATXs(epoch wire.EpochID) {
 	c.t.Helper()
+	waiter := harness.Waiter{Test: c.t, Timeout: 4 * c.w.period, Interval: 100 * time.Millisecond}
 	for _, key := range c.keys {
-		require.Eventually(c.t, func() bool {
+		waiter.Await(fmt.Sprintf("%s has an ATX in epoch %d", key.Name, epoch), func() bool {
 			return c.w.observer.Last(key.Key.NodeID()).PublishEpoch >= epoch || len(c.w.observer.Proofs()) > 0
-		}, 4*c.w.period, 100*time.Millisecond, "an ATX in epoch %d", epoch)
+		})
 	}
 	c.w.requireNoProof(c.t)
 }

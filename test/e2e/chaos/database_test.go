@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -55,33 +54,32 @@ func (f *farm) upgradePostgres() {
 // backup. It keeps the PoST data.
 func (f *farm) archiveAndRestoreFiles() {
 	archive := filepath.Join(f.t.TempDir(), "files.tgz")
-	tar := exec.Command("tar", "-C", f.dir, "-czf", archive,
-		"--exclude=postgres", "--exclude=nats", "--exclude=post", ".")
-	out, _ := tar.CombinedOutput()
-	const filesChangedMeanwhile = 1
-	require.LessOrEqual(f.t, tar.ProcessState.ExitCode(), filesChangedMeanwhile, "%s", out)
+	// The status 1 only says that files have changed meanwhile.
+	harness.Shell(f.t, `tar -C "$1" -czf "$2" --exclude=postgres --exclude=nats --exclude=post . || [ $? = 1 ]`,
+		f.dir, archive)
 	f.w.awaitMoment(f.randomMoment())
 	f.replaceDir(func(dir string) {
 		require.NoError(f.t, os.Mkdir(dir, 0o700))
-		f.shell("tar", "-C", dir, "-xzf", archive)
-		f.shell("mv", filepath.Join(f.dir, "post"), dir)
+		harness.Shell(f.t, `tar -C "$1" -xzf "$2"`, dir, archive)
+		harness.Shell(f.t, `mv "$@"`, filepath.Join(f.dir, "post"), dir)
 	})
 }
 
 // restoreBaseBackup follows docs/operations/backups.md, with a backup of the running node.
 func (f *farm) restoreBaseBackup() {
 	backup := filepath.Join(f.t.TempDir(), "data")
-	f.shell(f.postgresProgram("pg_basebackup"), "--checkpoint=fast", "--pgdata", backup, "--dbname", f.databaseURL())
+	harness.Shell(f.t, `"$1" --checkpoint=fast --pgdata "$2" --dbname "$3"`,
+		f.postgresProgram("pg_basebackup"), backup, f.databaseURL())
 	f.archiveAndRestoreFiles()
 	require.NoError(f.t, os.Mkdir(filepath.Dir(f.databaseDir()), 0o700))
-	f.shell("mv", backup, f.databaseDir())
+	harness.Shell(f.t, `mv "$@"`, backup, f.databaseDir())
 	f.resume()
 }
 
 // restoreDump follows docs/operations/backups.md, with a backup of the running node.
 func (f *farm) restoreDump() {
 	dump := filepath.Join(f.t.TempDir(), "node.dump")
-	f.shell(f.postgresProgram("pg_dump"), "--format=custom", "--file", dump, f.databaseURL())
+	harness.Shell(f.t, `"$1" --format=custom --file "$2" "$3"`, f.postgresProgram("pg_dump"), dump, f.databaseURL())
 	f.archiveAndRestoreFiles()
 	harness.Stdout(f.t, "node", "migrate", "--data-dir", f.dir, "--restore-dump", dump)
 	f.resume()

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -45,11 +44,9 @@ func (f *farm) note(format string, args ...any) {
 
 func (f *farm) newDir() string { return filepath.Join(f.home, fmt.Sprint(f.rand.Uint32())) }
 
-func (f *farm) shell(args ...string) { harness.OutputOf(f.t, exec.Command(args[0], args[1:]...)) }
-
 // command runs one for the stopped node.
 func (f *farm) command(args ...string) {
-	harness.Stdout(f.t, append(args, "--data-dir", f.dir, "--config", f.w.config)...)
+	harness.CLI{T: f.t, DataDir: f.dir}.Run(append(args, "--config", f.w.config)...)
 }
 
 // newCoinbase returns another one for each start, so that an ATX which is built twice differs.
@@ -102,11 +99,12 @@ func (f *farm) stop() {
 func (f *farm) await(what string, reached func(wire.NodeID, *pb.Identity) bool) {
 	f.t.Helper()
 	f.start()
-	api, deadline := pb.NewNodeServiceClient(f.node.Operator()), time.Now().Add(max(8*f.w.period, 3*time.Minute))
-	for range time.Tick(layer) {
-		f.w.requireNoProof(f.t)
-		list, err := api.ListIdentities(f.t.Context(), &pb.ListIdentitiesRequest{})
-		require.False(f.t, time.Now().After(deadline), "expected that identities %s, got %v, %v", what, list, err)
+	api := pb.NewNodeServiceClient(f.node.Operator())
+	var list *pb.ListIdentitiesResponse
+	var err error
+	describe := func() string { return fmt.Sprint(list, err) }
+	f.w.awaitIdentities(f.t, what, describe, func() bool {
+		list, err = api.ListIdentities(f.t.Context(), &pb.ListIdentitiesRequest{})
 		done := 0
 		for _, i := range list.GetIdentities() {
 			var id wire.NodeID
@@ -123,10 +121,8 @@ func (f *farm) await(what string, reached func(wire.NodeID, *pb.Identity) bool) 
 				done++
 			}
 		}
-		if done == len(f.keys) {
-			return
-		}
-	}
+		return done == len(f.keys)
+	})
 }
 
 func (f *farm) awaitActive() {

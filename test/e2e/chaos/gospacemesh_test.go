@@ -23,7 +23,7 @@ func (f *farm) goBackToGoSpacemesh() string {
 	historytest.WriteNode(f.t, dir, f.w.params.Genesis, f.keys...)
 	harness.Stdout(f.t, "node", "snapshot", "export", filepath.Join(dir, gospacemesh.StateFile), "--for-go-spacemesh",
 		"--data-dir", f.w.founder.Dir, "--config", f.w.config)
-	f.shell("mv", filepath.Join(f.dir, "post"), dir)
+	harness.Shell(f.t, `mv "$@"`, filepath.Join(f.dir, "post"), dir)
 	return dir
 }
 
@@ -41,7 +41,7 @@ func (f *farm) importPack() {
 	harness.Stdout(f.t, "identity", "pack", old, "--config", f.w.config, "--out", pack)
 	f.replaceDir(func(dir string) {
 		require.NoError(f.t, os.Mkdir(dir, 0o700))
-		f.shell("mv", filepath.Join(old, "post"), dir)
+		harness.Shell(f.t, `mv "$@"`, filepath.Join(old, "post"), dir)
 	})
 	f.node = f.launch(f.w.config, f.dir, "--identities", "1", "--post-init-keys", "none")
 	own, err := keyfile.Load(filepath.Join(f.dir, keyfile.Dir))

@@ -50,6 +50,7 @@ func founderUnits() uint64 { return 4 * *farms }
 
 // newWorld starts a network with so many layers in an epoch.
 func newWorld(t *testing.T, layers int) *world {
+	needs.Suite(t)
 	w := &world{
 		t: t, binary: harness.Program(t),
 		bootnode: porttest.Reserve(t), poet: porttest.Reserve(t), bootstrap: porttest.Reserve(t),
@@ -146,6 +147,17 @@ const layersToSign = 7
 func (w *world) passLayers(n int) {
 	end := time.Now().Add(time.Duration(n) * layer)
 	_ = clock.Clock{Now: time.Now}.Sleep(w.t.Context(), end) // it fails only after the test
+}
+
+// awaitIdentities checks after each layer that there is no proof, until a condition holds. describe may be nil.
+func (w *world) awaitIdentities(t *testing.T, what string, describe func() string, holds func() bool) {
+	t.Helper()
+	waiter := harness.Waiter{Test: t, Timeout: max(8*w.period, 3*time.Minute), Describe: describe}
+	waiter.Await("the identities "+what, func() bool {
+		w.passLayers(1)
+		w.requireNoProof(t)
+		return holds()
+	})
 }
 
 // snapshot exports the founder's history.

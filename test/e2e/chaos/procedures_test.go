@@ -72,7 +72,7 @@ func (f *farm) backUp() {
 	f.stop()
 	f.backup = filepath.Join(f.home, "backup")
 	require.NoError(f.t, os.RemoveAll(f.backup))
-	f.shell("cp", "-a", f.dir, f.backup)
+	harness.Shell(f.t, `cp -a "$@"`, f.dir, f.backup)
 }
 
 func (f *farm) restore() {
@@ -98,7 +98,7 @@ func (f *farm) restoreInStoppedNetwork() {
 func (f *farm) restoreBesideStalePeer() {
 	f.restore()
 	dir := f.newDir()
-	f.shell("cp", "-a", f.backup, dir)
+	harness.Shell(f.t, `cp -a "$@"`, f.backup, dir)
 	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, keyfile.Dir)))
 	listen, address := newHost(f.t, dir)
 	stale := harness.NewNode(f.t, dir)
@@ -118,7 +118,7 @@ func (f *farm) restoreBesideStalePeer() {
 func (f *farm) restorePart(parts ...string) {
 	f.remove(append(parts, "nats")...)
 	for _, part := range parts {
-		f.shell("cp", "-a", filepath.Join(f.backup, part), f.dir)
+		harness.Shell(f.t, `cp -a "$@"`, filepath.Join(f.backup, part), f.dir)
 	}
 }
 
@@ -142,11 +142,13 @@ func (f *farm) replaceDir(create func(dir string)) {
 	f.dir = dir
 }
 
-func (f *farm) renameDir() { f.replaceDir(func(dir string) { f.shell("mv", f.dir, dir) }) }
+func (f *farm) renameDir() {
+	f.replaceDir(func(dir string) { harness.Shell(f.t, `mv "$@"`, f.dir, dir) })
+}
 
 // moveToOtherDisk follows docs/operations/backups.md.
 func (f *farm) moveToOtherDisk() {
-	f.replaceDir(func(dir string) { f.shell("cp", "-a", f.dir, dir) })
+	f.replaceDir(func(dir string) { harness.Shell(f.t, `cp -a "$@"`, f.dir, dir) })
 	f.resume()
 }
 
@@ -166,7 +168,7 @@ func (f *farm) move() {
 	files := f.exportIdentities()
 	f.replaceDir(func(dir string) {
 		harness.Stdout(f.t, "node", "migrate", "--data-dir", dir)
-		f.shell("mv", filepath.Join(f.dir, "post"), dir)
+		harness.Shell(f.t, `mv "$@"`, filepath.Join(f.dir, "post"), dir)
 	})
 	for _, key := range f.keys {
 		require.NoError(f.t, keyfile.Store(filepath.Join(f.dir, keyfile.Dir), key))
@@ -198,7 +200,7 @@ func (f *farm) hasUnsentATX(files string, key keyfile.Identity) bool {
 // runCopy starts the backup by mistake, while the node runs.
 func (f *farm) runCopy() {
 	dir := f.newDir()
-	f.shell("cp", "-a", f.backup, dir)
+	harness.Shell(f.t, `cp -a "$@"`, f.backup, dir)
 	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, "p2p")))
 	twin := f.launch(f.w.config, dir)
 	f.w.awaitNextEpoch()

@@ -44,7 +44,7 @@ func (c *cluster) backUp() {
 	c.dump = c.copyDatabase(c.database)
 	for _, m := range c.machines {
 		require.NoError(c.t, os.RemoveAll(m.keysBackup()))
-		c.shell("cp", "-a", filepath.Join(m.dir, keyfile.Dir), m.keysBackup())
+		harness.Shell(c.t, `cp -a "$@"`, filepath.Join(m.dir, keyfile.Dir), m.keysBackup())
 	}
 }
 
@@ -52,7 +52,7 @@ func (c *cluster) restoreKeys(i int) {
 	c.stopMachine(i)
 	m := &c.machines[i]
 	require.NoError(c.t, os.RemoveAll(filepath.Join(m.dir, keyfile.Dir)))
-	c.shell("cp", "-a", m.keysBackup(), filepath.Join(m.dir, keyfile.Dir))
+	harness.Shell(c.t, `cp -a "$@"`, m.keysBackup(), filepath.Join(m.dir, keyfile.Dir))
 }
 
 // restoreWithLateUplink follows docs/operations/backups.md. The machines have only each other until the identities have

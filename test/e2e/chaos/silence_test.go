@@ -95,9 +95,10 @@ func (w *world) requireSigning(keys []keyfile.Identity) {
 func (f *farm) awaitProblem(alert string) {
 	f.t.Helper()
 	api := pb.NewNodeServiceClient(f.node.Operator())
-	require.Eventually(f.t, func() bool {
+	waiter := harness.Waiter{Test: f.t, Timeout: time.Minute, Interval: time.Second}
+	waiter.Await("the node reports "+alert, func() bool {
 		status, _ := api.GetStatus(f.t.Context(), &pb.GetStatusRequest{})
 		all := slices.Concat(status.GetProblems(), status.GetNotices())
 		return slices.ContainsFunc(all, func(p *pb.Problem) bool { return p.Alert == alert })
-	}, time.Minute, time.Second, alert)
+	})
 }

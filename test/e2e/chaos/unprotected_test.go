@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
@@ -14,7 +15,7 @@ import (
 var withoutEvidence = []harness.Patch{
 	// Identities wait for no witness.
 	{File: "services/activation/run.go", Old: "return status.LetsSign(listening)", New: "return status.Synced"},
-	{File: "services/activation/run.go", Old: "== contract.EvidenceAwaited", New: "== contract.EvidenceAwaited && false"},
+	{File: "services/activation/run.go", Old: "== contract.EvidenceAwaited", New: "== 0 && false"},
 	// Replicas count as peers.
 	{File: "services/gossip/replicas.go", Old: "if s.mayHaveReplicas() {", New: "if false {"},
 	// Replicas do not notice another database.
@@ -48,6 +49,7 @@ func TestUnprotected_WithoutEvidence(t *testing.T) {
 
 // requireProofs requires that the observer finds the proof of each scenario, if the farm's binary has some patches.
 func requireProofs(t *testing.T, patches []harness.Patch, scenarios []scenario) {
+	needs.Suite(t)
 	binary := harness.BuildPatched(t, patches) // before any network runs, because it takes all cores
 	t.Parallel()
 	for _, s := range scenarios {
