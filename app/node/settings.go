@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus"
@@ -138,8 +139,21 @@ func (c *Config) poet() poet.Config {
 	own := &c.Settings.Smeshery
 	return poet.Config{
 		Network: c.Network, PoET: own.PoET, ConnLimits: own.Limits, Process: c.process(),
-		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10,
+		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10, EnoughLeaves: c.enoughPoetLeaves(),
 	}
+}
+
+// demoTicks is the length of a PoET proof in the demo. More ticks cost CPU time, and make each stored proof larger.
+const demoTicks = 10
+
+// enoughPoetLeaves limits the work of the demo's PoET, whose members compete with nobody (ADR 0106). In any other
+// network, a limit would cost them weight.
+func (c *Config) enoughPoetLeaves() uint64 {
+	isDemo := c.Settings.Main.Standalone && c.Network.Name == network.StandaloneName
+	if !isDemo {
+		return 0
+	}
+	return demoTicks * c.Network.TickSize
 }
 
 func (c *Config) bootstrap() bootstrap.Config {

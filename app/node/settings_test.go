@@ -134,3 +134,16 @@ func TestSettings_LeasesAreShortWhereStandbysCanExist(t *testing.T) {
 	require.Equal(t, sharedLeaseTTL, cfg.activation().LeaseTTL)
 	require.Equal(t, 2*time.Second, configure(t, file{"smeshery.lease-ttl": "2s"}.input(t)).activation().LeaseTTL)
 }
+
+func TestSettings_LimitOnlyThePoetOfTheDemo(t *testing.T) {
+	demo := configure(t, config.Input{Preset: "standalone", Standalone: true})
+	require.EqualValues(t, 1000, demo.poet().EnoughLeaves)
+	for _, in := range []config.Input{
+		{},
+		{Args: []string{"--preset", "fastnet"}},
+		{Preset: "standalone", Standalone: true, Args: []string{"--preset", "fastnet"}},
+	} {
+		cfg := configure(t, in)
+		require.Zero(t, cfg.poet().EnoughLeaves)
+	}
+}

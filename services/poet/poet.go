@@ -46,6 +46,8 @@ type Config struct {
 	StoredLayer uint8
 	// Nice lowers the priority of the working thread, 0 to 19.
 	Nice int
+	// EnoughLeaves is the number of leaves after which the worker only waits for the round's end; 0 is no limit.
+	EnoughLeaves uint64
 	lease.Process
 }
 
@@ -330,12 +332,13 @@ func (s *Service) startWorker(ctx context.Context, group *actor.Group, identity 
 	}
 	w := worker.New(worker.Config{
 		Schedule: s.schedule, Dir: s.cfg.Dir, StoredLayer: s.cfg.StoredLayer, Nice: s.cfg.Nice,
-		Paused: s.deps.Paused,
+		EnoughLeaves: s.cfg.EnoughLeaves, Paused: s.deps.Paused,
 	}, identity.Key.Public().(ed25519.PublicKey), s.deps.DB, s.deps.Log, s.deps.Now, func() {
 		s.metrics.proved.Inc()
 		proved.Notify()
 	})
 	s.worker.Store(w)
 	group.Go(func() error { return lease.NewElection(holder, db.Worker).Run(ctx, w.Lead) })
+	group.Go(func() error { return s.prune(ctx, w) })
 	return nil
 }

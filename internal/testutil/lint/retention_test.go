@@ -29,6 +29,9 @@ var testedRetention = map[string][]string{
 	},
 	"TestCosts_OutliveTheirTasksForAYearOfMainnet": {"services/activation/internal/scheduler/tasks:proof_costs"},
 	"TestSlowRange_IsNotReadAgainInAGapOfMainnet":  {"internal/post/postdata:slowTTL"},
+	"TestPrune_KeepsWhatClientsNeedWithMainnetsTimes": {
+		"services/poet:prune", "services/poet/internal/worker:Prune", "services/poet/internal/db:rounds",
+	},
 	"TestPruning_WithMainnetsTimes": {
 		"services/consensus:prune", "services/consensus:pruneBallots", "services/consensus/internal/db:PruneAttempts",
 		"services/consensus/internal/db:PruneBallots", "services/consensus/internal/db:PruneCertificates",

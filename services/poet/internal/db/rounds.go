@@ -72,6 +72,18 @@ func Skip(ctx context.Context, db *store.DB, term lease.Leadership, round uint32
 	return nil
 }
 
+// NthLastProved returns the oldest of the last n proved rounds before a round; 0 if fewer have a proof.
+func NthLastProved(ctx context.Context, db *store.DB, n int, before uint32) (uint32, error) {
+	args := pgx.StrictNamedArgs{"before": before, "newer": n - 1}
+	return store.Query[uint32](ctx, db, statement("nth_last_proved"), args).OrZero()
+}
+
+// DeleteRoundsBefore deletes rounds with all their rows. It is not fenced: any replica may do it, and millions of
+// registrations would hold the lease's row for too long.
+func DeleteRoundsBefore(ctx context.Context, db *store.DB, round uint32) error {
+	return store.Exec(ctx, db, statement("delete_rounds"), pgx.StrictNamedArgs{"before": round})
+}
+
 // Challenges yields the members of a closed round in the order of their registrants' ids (spec 03 §5), or ends with an
 // error. It reads them in pages, and no query is open during yield.
 func Challenges(ctx context.Context, db *store.DB, round uint32) iter.Seq2[poet.Node, error] {

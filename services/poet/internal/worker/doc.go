@@ -12,4 +12,6 @@
 //
 // A round's statement is the Merkle root of its members, the registered challenges. The work is to hash leaves on it,
 // one after another, until the round ends. The worker is paused while the clock may be wrong.
+//
+// Each replica deletes the rounds before the last four proved ones, with or without the lease.
 package worker

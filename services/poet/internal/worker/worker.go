@@ -33,6 +33,8 @@ type Config struct {
 	StoredLayer uint8
 	// Nice lowers the priority of the working thread, 0 to 19.
 	Nice int
+	// EnoughLeaves is the number of leaves after which the worker only waits for the round's end; 0 is no limit.
+	EnoughLeaves uint64
 	// Paused reports whether the clock may be wrong. Then no round is closed, skipped or ended, but work continues.
 	Paused func() bool
 }
@@ -182,8 +184,10 @@ func (w *Worker) nextRound(ctx context.Context, term lease.Leadership, now time.
 	return nil, nil
 }
 
+func (w *Worker) roundsDir() string { return filepath.Join(w.cfg.Dir, "rounds") }
+
 func (w *Worker) dir(round uint32) string {
-	return filepath.Join(w.cfg.Dir, "rounds", strconv.FormatUint(uint64(round), 10))
+	return filepath.Join(w.roundsDir(), strconv.FormatUint(uint64(round), 10))
 }
 
 // start works on a round on its own thread, which ends with the work, so that nothing
@@ -229,15 +233,31 @@ func (w *Worker) work(ctx context.Context, term lease.Leadership, number uint32)
 	end := w.cfg.Schedule.RoundEnd(number)
 	w.log.Info("round started", "round", number, "members", members, "leaves", round.Leaves(), "until", end)
 	if _, ok := round.Proof(); !ok {
-		err := round.Work(ctx, func() bool {
-			w.leaves.Store(round.Leaves())
-			return !w.now().Before(end) && !w.cfg.Paused()
-		})
-		if err != nil {
+		if err := w.workUntil(ctx, round, end); err != nil {
 			return fmt.Errorf("round %d: %w", number, err)
 		}
 	}
 	return w.publish(ctx, term, number, round)
+}
+
+// workUntil adds leaves to a round, and returns when the round has ended.
+func (w *Worker) workUntil(ctx context.Context, round *roundstore.Round, end time.Time) error {
+	hasEnded := func() bool { return !w.now().Before(end) && !w.cfg.Paused() }
+	err := round.Work(ctx, func() bool {
+		w.leaves.Store(round.Leaves())
+		hasEnough := w.cfg.EnoughLeaves > 0 && round.Leaves() >= w.cfg.EnoughLeaves
+		return hasEnough || hasEnded()
+	})
+	for err == nil && !hasEnded() {
+		w.leaves.Store(0) // leaves that stand still would look like stalled work
+		// The clock may be corrected meanwhile, so no sleep is long.
+		pause := time.Second
+		if remaining := end.Sub(w.now()); remaining > 0 {
+			pause = min(pause, remaining)
+		}
+		err = actor.Sleep(ctx, pause)
+	}
+	return err
 }
 
 // statement returns the root over the members of a closed round, and their number.
