@@ -8,11 +8,12 @@ import "C"
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"runtime"
 	"unicode/utf8"
 	"unsafe"
+
+	"github.com/spacemeshos/post/shared"
 
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
@@ -50,9 +51,11 @@ func verify_pos(
 	result.tag = C.VerifyPosResult_Invalid
 	body := (*C.VerifyPosResult_Invalid_Body)(unsafe.Pointer(&result.anon0))
 	body.offset = C.uint64_t(altered.Offset)
-	if _, err := fmt.Sscanf(altered.File, "postdata_%d.bin", &body.file); err != nil {
+	index, err := shared.ParseFileIndex(altered.File)
+	if err != nil {
 		return failed
 	}
+	body.file = C.uintptr_t(index)
 	return result
 }
 

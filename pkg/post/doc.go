@@ -5,6 +5,12 @@
 // below internal/post: postdata (directories), cpu and opencl (Engines) and
 // randomx (the proof of work).
 //
+// The formats of the metadata, of proofs and of the names of label files come from the package shared of
+// github.com/spacemeshos/post. The kernels are our own, because that module computes no label and no proof in Go: it
+// calls libpost, a library in Rust, through cgo. With it, building a node would need a prebuilt binary or a second
+// toolchain. Our kernels are also faster (docs/benchmarks.md), and they work on bytes in memory, so the node decides
+// how disks are read, shared and retried. That module's own tests check them, through cmd/libpost.
+//
 // Invariants:
 //   - A label depends on (commitment, index, N) only. Every kernel gives the same bytes
 //     as the plain one in scrypt.go, and every kernel that scans the same hits as scan_plain.go.

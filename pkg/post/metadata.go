@@ -1,15 +1,16 @@
 package post
 
 import (
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 
+	"github.com/spacemeshos/post/shared"
+
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// MetadataFile is the name of a data directory's metadata.
+// MetadataFile is the name of a data directory's metadata. Package shared does not have this name.
 const MetadataFile = "postdata_metadata.json"
 
 // maxMetadataSize bounds what is parsed; real files have some 300 bytes.
@@ -19,7 +20,7 @@ const maxMetadataSize = 64 << 10
 var ErrMetadata = errors.New("post: bad metadata file")
 
 // Metadata describes a data directory (spec 02 §3.2). Scrypt's N is not part of it:
-// only verification detects data of another N.
+// only verification detects data of another N. It is a shared.PostMetadata whose lengths have been checked.
 type Metadata struct {
 	NodeID        wire.NodeID
 	CommitmentATX wire.ATXID
@@ -40,29 +41,12 @@ func (m *Metadata) Layout() (Layout, error) {
 	return l, nil
 }
 
-// metadataJSON is the content of the file. Names are case-insensitive, and unknown ones are
-// ignored.
-type metadataJSON struct {
-	NodeId          []byte
-	CommitmentAtxId []byte
-	LabelsPerUnit   *uint64
-	NumUnits        *uint32
-	MaxFileSize     *uint64
-	Nonce           *uint64   `json:",omitempty"`
-	NonceValue      *hexBytes `json:",omitempty"`
-	LastPosition    *uint64   `json:",omitempty"`
-}
-
 // Encode returns the content of the file: tabs, fields in order, no newline at the end.
 func (m *Metadata) Encode() []byte {
-	out := metadataJSON{
+	out := shared.PostMetadata{
 		NodeId: m.NodeID[:], CommitmentAtxId: m.CommitmentATX[:],
-		LabelsPerUnit: &m.LabelsPerUnit, NumUnits: &m.NumUnits, MaxFileSize: &m.MaxFileSize,
-		Nonce: m.Nonce, LastPosition: m.LastPosition,
-	}
-	if len(m.NonceValue) > 0 {
-		value := hexBytes(m.NonceValue)
-		out.NonceValue = &value
+		LabelsPerUnit: m.LabelsPerUnit, NumUnits: m.NumUnits, MaxFileSize: m.MaxFileSize,
+		Nonce: m.Nonce, NonceValue: m.NonceValue, LastPosition: m.LastPosition,
 	}
 	raw, err := json.MarshalIndent(out, "", "\t")
 	if err != nil {
@@ -74,7 +58,7 @@ func (m *Metadata) Encode() []byte {
 // ParseMetadata reads a metadata file of this or another PoST tool. It fails with
 // ErrMetadata.
 func ParseMetadata(raw []byte) (*Metadata, error) {
-	var in metadataJSON
+	var in shared.PostMetadata
 	if len(raw) > maxMetadataSize {
 		return nil, fmt.Errorf("%w: %d bytes", ErrMetadata, len(raw))
 	}
@@ -86,30 +70,19 @@ func ParseMetadata(raw []byte) (*Metadata, error) {
 		return nil, fmt.Errorf("%w: NodeId has %d bytes", ErrMetadata, len(in.NodeId))
 	case len(in.CommitmentAtxId) != 32:
 		return nil, fmt.Errorf("%w: CommitmentAtxId has %d bytes", ErrMetadata, len(in.CommitmentAtxId))
-	case in.LabelsPerUnit == nil || in.NumUnits == nil || in.MaxFileSize == nil:
-		return nil, fmt.Errorf("%w: LabelsPerUnit, NumUnits or MaxFileSize is missing", ErrMetadata)
+	case in.LabelsPerUnit == 0 || in.NumUnits == 0 || in.MaxFileSize == 0:
+		return nil, fmt.Errorf("%w: LabelsPerUnit, NumUnits or MaxFileSize is missing or 0", ErrMetadata)
 	}
 	m := &Metadata{
 		NodeID: wire.NodeID(in.NodeId), CommitmentATX: wire.ATXID(in.CommitmentAtxId),
-		LabelsPerUnit: *in.LabelsPerUnit, NumUnits: *in.NumUnits, MaxFileSize: *in.MaxFileSize,
+		LabelsPerUnit: in.LabelsPerUnit, NumUnits: in.NumUnits, MaxFileSize: in.MaxFileSize,
 		Nonce: in.Nonce, LastPosition: in.LastPosition,
 	}
-	if in.NonceValue != nil && len(*in.NonceValue) > 0 {
-		if len(*in.NonceValue) != LabelSize {
-			return nil, fmt.Errorf("%w: NonceValue has %d bytes", ErrMetadata, len(*in.NonceValue))
+	if len(in.NonceValue) > 0 {
+		if len(in.NonceValue) != LabelSize {
+			return nil, fmt.Errorf("%w: NonceValue has %d bytes", ErrMetadata, len(in.NonceValue))
 		}
-		m.NonceValue = *in.NonceValue
+		m.NonceValue = in.NonceValue
 	}
 	return m, nil
-}
-
-// hexBytes is the format of NonceValue; all other fields are base64.
-type hexBytes []byte
-
-func (h hexBytes) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, h), nil }
-
-func (h *hexBytes) UnmarshalText(text []byte) error {
-	b, err := hex.DecodeString(string(text))
-	*h = b
-	return err
 }

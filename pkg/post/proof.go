@@ -1,13 +1,14 @@
 package post
 
-import "github.com/smeshery/smeshery/pkg/wire"
+import (
+	"github.com/spacemeshos/post/shared"
 
-// Proof is a PoST proof (spec 02 §7.1).
-type Proof struct {
-	Nonce   uint32
-	Indices []byte // K2 packed label indices
-	Pow     uint64 // of the nonce's group
-}
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Proof is a PoST proof (spec 02 §7.1). It has a Nonce, the K2 packed Indices of its labels, and the Pow of the nonce's
+// group.
+type Proof shared.Proof
 
 // Statement has the public inputs of a proof (spec 02 §9.1).
 type Statement struct {

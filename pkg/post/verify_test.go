@@ -218,7 +218,10 @@ func FuzzVerify(f *testing.F) {
 func FuzzParseMetadata(f *testing.F) {
 	value := uint64(7)
 	f.Add((&Metadata{LabelsPerUnit: 1, NumUnits: 2, MaxFileSize: 3}).Encode())
-	f.Add((&Metadata{Nonce: &value, NonceValue: make([]byte, 16), LastPosition: &value}).Encode())
+	f.Add((&Metadata{
+		LabelsPerUnit: 1, NumUnits: 2, MaxFileSize: 3,
+		Nonce: &value, NonceValue: make([]byte, 16), LastPosition: &value,
+	}).Encode())
 	f.Add([]byte(`{"nodeid":null,"Nonce":null}`))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		m, err := ParseMetadata(raw)

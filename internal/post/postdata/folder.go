@@ -14,6 +14,8 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/spacemeshos/post/shared"
+
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -26,7 +28,7 @@ const (
 )
 
 // FileName returns the name of label file k.
-func FileName(k uint64) string { return "postdata_" + strconv.FormatUint(k, 10) + ".bin" }
+func FileName(k uint64) string { return shared.InitFileName(int(k)) }
 
 // folder is an open directory of PoST data. Its files are regular files, never links. It changes only files of the
 // process's user or of the directory's.
@@ -81,6 +83,7 @@ func (f *folder) listNamed(nameOf func(uint64) string) ([]labelFile, error) {
 	}
 	var files []labelFile
 	for _, name := range names {
+		// shared.ParseFileIndex would compile a regular expression for each name, and a server has tens of thousands.
 		digits, _, _ := strings.Cut(strings.TrimPrefix(name, "postdata_"), ".")
 		number, err := strconv.ParseUint(digits, 10, 64)
 		if err != nil || nameOf(number) != name {
