@@ -10,11 +10,11 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 
+	"github.com/smeshery/smeshery/client"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
@@ -64,8 +64,7 @@ func (m *Member) Dial() (_ *grpc.ClientConn, err error) {
 		// By default gRPC waits up to two minutes until it resolves and dials again.
 		redial := grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: pollTimeout}
 		redial.Backoff.MaxDelay = pollTimeout
-		m.polled.conn, err = grpc.NewClient("passthrough:///"+m.Public,
-			grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithConnectParams(redial))
+		m.polled.conn, err = client.New(client.Config{Address: m.Public}, grpc.WithConnectParams(redial))
 	}
 	return m.polled.conn, err
 }

@@ -11,9 +11,9 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
+	"github.com/smeshery/smeshery/client"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -33,7 +33,7 @@ type Client struct {
 
 // Dial connects to a node's public API at host:port, and reads the parameters of its network.
 func Dial(ctx context.Context, target string) (*Client, error) {
-	conn, err := grpc.NewClient(target, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	conn, err := client.New(client.Config{Address: target})
 	if err != nil {
 		return nil, fmt.Errorf("--api %s: %w", target, err)
 	}

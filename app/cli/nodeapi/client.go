@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -15,9 +14,6 @@ import (
 	"github.com/spf13/pflag"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
@@ -28,8 +24,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node/datadir"
-	"github.com/smeshery/smeshery/internal/platform/hostos"
-	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/client"
 )
 
 // nodeTimeout is longer than any action.
@@ -42,7 +37,7 @@ var ErrNoNode = errors.New("no node is running")
 type Client struct {
 	*terminal.UI
 	set   *pflag.FlagSet
-	files mtls.Files
+	files client.TLS
 	// API, Dir and AsJSON are the values of --api, --data-dir and --json.
 	API    string
 	Dir    *string
@@ -53,9 +48,10 @@ type Client struct {
 func NewClient(ui *terminal.UI, set *pflag.FlagSet, dir *string) *Client {
 	n := &Client{UI: ui, set: set, Dir: dir}
 	set.StringVar(&n.API, "api", "", "`address` of the node's private API; default is the socket in --data-dir")
-	set.StringVar(&n.files.CA, "ca-cert", "", "`file` with the authority of the node's certificate, for mTLS at --api")
-	set.StringVar(&n.files.Cert, "cert", "", "`file` with the operator's certificate")
-	set.StringVar(&n.files.Key, "key", "", "`file` with its key")
+	set.StringVar(&n.files.CAFile, "ca-cert", "",
+		"`file` with the authority of the node's certificate, for mTLS at --api")
+	set.StringVar(&n.files.CertFile, "cert", "", "`file` with the operator's certificate")
+	set.StringVar(&n.files.KeyFile, "key", "", "`file` with its key")
 	return n
 }
 
@@ -71,7 +67,7 @@ func ClientOf(set *pflag.FlagSet) (*Client, bool) {
 		text, _ := set.GetString(name) // a flag that the command lacks is empty
 		return text
 	}
-	files := mtls.Files{CA: value("ca-cert"), Cert: value("cert"), Key: value("key")}
+	files := client.TLS{CAFile: value("ca-cert"), CertFile: value("cert"), KeyFile: value("key")}
 	return &Client{set: set, files: files, API: value("api"), Dir: new(value("data-dir"))}, true
 }
 
@@ -124,11 +120,7 @@ func (n *Client) Call(ctx context.Context, do func(context.Context, *grpc.Client
 
 // Stream is Call without a timeout, for a reply of any length.
 func (n *Client) Stream(ctx context.Context, do func(context.Context, *grpc.ClientConn) error) error {
-	dial := n.dial
-	if n.API == "" {
-		dial = n.dialSocket
-	}
-	ctx, conn, err := dial(ctx)
+	conn, err := n.connect(ctx)
 	if err != nil {
 		return err
 	}
@@ -142,13 +134,44 @@ func (n *Client) Stream(ctx context.Context, do func(context.Context, *grpc.Clie
 // largestReply lets the node's limit decide, which is a setting.
 var largestReply = grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(command.MaxDocument))
 
-// dialSocket connects to the node of the data directory.
-func (n *Client) dialSocket(ctx context.Context) (context.Context, *grpc.ClientConn, error) {
-	if n.files != (mtls.Files{}) {
-		return nil, nil, command.Usagef("--ca-cert, --cert and --key need --api")
+// connect connects to --api, or else to the node of the data directory.
+func (n *Client) connect(ctx context.Context) (*grpc.ClientConn, error) {
+	hasCertificate := n.files != client.TLS{}
+	if n.API == "" {
+		if hasCertificate {
+			return nil, command.Usagef("--ca-cert, --cert and --key need --api")
+		}
+		return DialSocket(ctx, n.set, n.Dir)
 	}
-	conn, err := DialSocket(ctx, n.set, n.Dir)
-	return ctx, conn, err
+	if !hasCertificate && isLoopback(n.API) {
+		return n.connectWithToken()
+	}
+	conn, err := client.New(client.Config{Address: n.API, TLS: n.files}, largestReply)
+	if errors.Is(err, client.ErrCertificate) {
+		return nil, fmt.Errorf("--ca-cert, --cert and --key: %w", err)
+	}
+	return conn, err
+}
+
+func isLoopback(address string) bool {
+	resolved, err := net.ResolveTCPAddr("tcp", address)
+	return err == nil && resolved.IP.IsLoopback()
+}
+
+// connectWithToken connects to --api with the token of the data directory.
+func (n *Client) connectWithToken() (*grpc.ClientConn, error) {
+	if err := nodeconfig.FindDataDir(n.set); err != nil {
+		return nil, err
+	}
+	tokenFile := filepath.Join(*n.Dir, datadir.TokenFile)
+	conn, err := client.New(client.Config{Address: n.API, TokenFile: tokenFile}, largestReply)
+	if errors.Is(err, fs.ErrNotExist) { // the node may need none
+		return client.New(client.Config{Address: n.API}, largestReply)
+	}
+	if errors.Is(err, client.ErrToken) {
+		return nil, fmt.Errorf("--data-dir: %w", err)
+	}
+	return conn, err
 }
 
 // DialSocket connects to the node of a data directory. dir is the value of --data-dir in set, and is set if it is
@@ -157,13 +180,7 @@ func DialSocket(ctx context.Context, set *pflag.FlagSet, dir *string) (*grpc.Cli
 	if err := nodeconfig.FindDataDir(set); err != nil {
 		return nil, err
 	}
-	dial := func(ctx context.Context, _ string) (net.Conn, error) {
-		return hostos.AtSocket(datadir.Socket(*dir), func(path string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, "unix", path)
-		})
-	}
-	// gRPC connects only at the first call, so a probe finds out whether a node runs.
-	probe, err := dial(ctx, "")
+	conn, err := client.DialSocket(ctx, datadir.Socket(*dir), largestReply)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf("%w; run the command as the node's user", err)
 	}
@@ -171,9 +188,7 @@ func DialSocket(ctx context.Context, set *pflag.FlagSet, dir *string) (*grpc.Cli
 		return nil, fmt.Errorf("%w in %s; start it, wait until it has started, or name another with --data-dir "+
 			"or --api", ErrNoNode, *dir)
 	}
-	_ = probe.Close()
-	return grpc.NewClient("passthrough:///node", largestReply,
-		grpc.WithContextDialer(dial), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	return conn, nil
 }
 
 // Print prints a reply as JSON, or as the table that show writes. A status fails the command unless all is well.
@@ -188,44 +203,6 @@ func (n *Client) Print(reply proto.Message, show func(*terminal.Table)) error {
 	table := n.Table()
 	show(table)
 	return command.Verdict(well, table.Flush())
-}
-
-// dial connects to --api: with mTLS if certificates are given, and otherwise without encryption. For an address on
-// loopback, the context that it returns carries the token.
-func (n *Client) dial(ctx context.Context) (_ context.Context, _ *grpc.ClientConn, err error) {
-	transport := insecure.NewCredentials()
-	switch {
-	case n.files != (mtls.Files{}):
-		host, _, _ := net.SplitHostPort(n.API)
-		config, err := n.files.LoadClient(host)
-		if err != nil {
-			return nil, nil, fmt.Errorf("--ca-cert, --cert and --key: %w", err)
-		}
-		transport = credentials.NewTLS(config)
-	case isLoopback(n.API): // a token never leaves the machine
-		if ctx, err = n.withToken(ctx); err != nil {
-			return nil, nil, err
-		}
-	}
-	conn, err := grpc.NewClient(n.API, largestReply, grpc.WithTransportCredentials(transport))
-	return ctx, conn, err
-}
-
-func isLoopback(address string) bool {
-	resolved, err := net.ResolveTCPAddr("tcp", address)
-	return err == nil && resolved.IP.IsLoopback()
-}
-
-// withToken returns a context whose calls carry the token of the data directory.
-func (n *Client) withToken(ctx context.Context) (context.Context, error) {
-	if err := nodeconfig.FindDataDir(n.set); err != nil {
-		return nil, err
-	}
-	token, err := os.ReadFile(filepath.Join(*n.Dir, datadir.TokenFile))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the node may need none
-		return nil, fmt.Errorf("--data-dir: %w", err)
-	}
-	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+strings.TrimSpace(string(token))), nil
 }
 
 func (n *Client) explain(err error) error {

@@ -17,6 +17,7 @@ var layers = [][]string{
 	{"pkg"},
 	{"api", "internal/contract"},
 	{"internal/platform"},
+	{"client"},
 	{"internal/domain"},
 	{"internal/farm"},
 	{"internal/post", "internal/poet"},

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/client"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
@@ -38,16 +39,16 @@ type session struct {
 // follow publishes snapshots from one connection, and returns why that has ended. It starts its three sources in order,
 // each after the first message of the source before it: the status, the work, and the identities.
 func (n *Node) follow(ctx context.Context, changed func(name string)) error {
-	conn, err := n.dial()
+	conn, err := client.New(n.Config)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
 	streams, ctx := actor.NewGroup(ctx)
 	defer streams.Stop()
-	client := pb.NewNodeServiceClient(conn)
+	api := pb.NewNodeServiceClient(conn)
 	s := &session{node: n, actions: pb.NewActionServiceClient(conn), changed: changed}
-	statuses := receive(ctx, streams, client.WatchStatus)
+	statuses := receive(ctx, streams, api.WatchStatus)
 	var changes <-chan *pb.IdentityChanges
 	var work <-chan *pb.Work
 	silent := time.NewTimer(maxSilence)
@@ -61,7 +62,7 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 			s.add(c)
 		case s.work = <-work:
 			if changes == nil { // only now, so that each snapshot has the work
-				changes = receive(ctx, streams, client.WatchIdentities)
+				changes = receive(ctx, streams, api.WatchIdentities)
 			}
 			s.refresh()
 		case s.status = <-statuses:
@@ -70,7 +71,7 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 				return err
 			}
 			if work == nil {
-				work = n.pollWork(ctx, streams, client)
+				work = n.pollWork(ctx, streams, api)
 			}
 			s.refresh()
 		}
@@ -78,12 +79,12 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 }
 
 // pollWork requests the node's disks and work as often as controllers use them. A failure ends the group.
-func (n *Node) pollWork(ctx context.Context, g *actor.Group, client pb.NodeServiceClient) <-chan *pb.Work {
+func (n *Node) pollWork(ctx context.Context, g *actor.Group, api pb.NodeServiceClient) <-chan *pb.Work {
 	out := make(chan *pb.Work)
 	g.Go(func() error {
 		for {
 			call, cancel := context.WithTimeout(ctx, maxSilence)
-			work, err := client.GetWork(call, new(pb.GetWorkRequest))
+			work, err := api.GetWork(call, new(pb.GetWorkRequest))
 			cancel()
 			if err == nil {
 				select {

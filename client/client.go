@@ -1,0 +1,64 @@
+package client
+
+import (
+	"context"
+	"net"
+	"slices"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+)
+
+// maxReply is enough for the 10,000 disks that a node reports at most. The default of gRPC is not.
+const maxReply = 32 << 20
+
+// Config says where a node listens, and how to authenticate there. The public listener needs only Address.
+type Config struct {
+	// Address is the listener, as HOST:PORT.
+	Address string
+	// TokenFile has the token of the private listener. It is private-api.token in the node's data directory.
+	// A token never leaves the machine, so Address must then lead to a loopback address.
+	TokenFile string
+	// TLS enables mutual TLS. With its zero value, the connection is not encrypted.
+	TLS TLS
+}
+
+// New returns a connection to a node, which the caller must close. It checks the files of the credentials, and fails
+// with [ErrToken] or [ErrCertificate]. The node is first contacted by a call, and again whenever the connection is
+// lost. The options override the defaults, such as the limit of 32 MiB for a reply.
+func New(cfg Config, options ...grpc.DialOption) (*grpc.ClientConn, error) {
+	defaults := []grpc.DialOption{
+		grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxReply)),
+	}
+	withToken, err := tokenFile(cfg.TokenFile).options()
+	if err != nil {
+		return nil, err
+	}
+	withTLS, err := cfg.TLS.options()
+	if err != nil {
+		return nil, err
+	}
+	// Without "passthrough", gRPC would also search DNS for a service configuration.
+	return grpc.NewClient("passthrough:///"+cfg.Address, slices.Concat(defaults, withToken, withTLS, options)...)
+}
+
+// DialSocket is [New] for the Unix socket of a node, which is api/socket in its data directory. The socket needs no
+// credentials, because only the node's user can open it. If no node listens there, DialSocket returns the error of the
+// operating system, so the caller knows that nothing was sent.
+func DialSocket(ctx context.Context, path string, options ...grpc.DialOption) (*grpc.ClientConn, error) {
+	dial := func(ctx context.Context, _ string) (net.Conn, error) {
+		return hostos.AtSocket(path, func(shortPath string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", shortPath)
+		})
+	}
+	probe, err := dial(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	_ = probe.Close()
+	options = append([]grpc.DialOption{grpc.WithContextDialer(dial)}, options...)
+	return New(Config{Address: "node"}, options...)
+}
