@@ -101,6 +101,10 @@ func unique(list []string) (out []string) {
 	return out
 }
 
+// standaloneEpochs is how many epochs of ballots a standalone network retains, which is a day with its preset. It has
+// no peers that could sync older ones (ADR 0106).
+const standaloneEpochs = 1440
+
 // completeStandalone gives a standalone network of any preset the defaults that it needs.
 func (c *Config) completeStandalone() {
 	if !c.set["main.data-folder"] {
@@ -111,6 +115,9 @@ func (c *Config) completeStandalone() {
 	}
 	if !c.set["smeshing.smeshing-start"] {
 		c.Smeshing.Start = true
+	}
+	if !c.set["smeshery.retain-epochs"] && c.Main.PruneInterval > 0 {
+		c.Smeshery.RetainEpochs = standaloneEpochs
 	}
 	c.completeLocalPoet()
 }

@@ -181,8 +181,8 @@ func (n *Node) ready(name string) error {
 }
 
 // WatchStatus calls show with each status of the node, until ctx ends or show fails. It requires the gateway in this
-// process, and waits while that restarts. With live, the status is read every second.
-func (n *Node) WatchStatus(ctx context.Context, live bool, show func(*pb.Status) error) error {
+// process, and waits while that restarts. While isLive is true, the status is read every second.
+func (n *Node) WatchStatus(ctx context.Context, isLive func() bool, show func(*pb.Status) error) error {
 	var status *pb.Status
 	for ctx.Err() == nil {
 		gateway := n.api()
@@ -190,7 +190,7 @@ func (n *Node) WatchStatus(ctx context.Context, live bool, show func(*pb.Status)
 			_ = actor.Sleep(ctx, time.Second) // the loop checks ctx
 			continue
 		}
-		status = gateway.NextStatus(ctx, status, live)
+		status = gateway.NextStatus(ctx, status, isLive())
 		if err := show(status); err != nil {
 			return err
 		}

@@ -137,7 +137,7 @@ func TestSettings_LeasesAreShortWhereStandbysCanExist(t *testing.T) {
 
 func TestSettings_LimitOnlyThePoetOfTheDemo(t *testing.T) {
 	demo := configure(t, config.Input{Preset: "standalone", Standalone: true})
-	require.EqualValues(t, 1000, demo.poet().EnoughLeaves)
+	require.EqualValues(t, 300, demo.poet().EnoughLeaves)
 	for _, in := range []config.Input{
 		{},
 		{Args: []string{"--preset", "fastnet"}},
@@ -146,4 +146,15 @@ func TestSettings_LimitOnlyThePoetOfTheDemo(t *testing.T) {
 		cfg := configure(t, in)
 		require.Zero(t, cfg.poet().EnoughLeaves)
 	}
+}
+
+func TestSettings_OnlyANetworkWithoutPeersPrunesBallotsByDefault(t *testing.T) {
+	retained := func(args ...string) int {
+		cfg := configure(t, config.Input{Args: args})
+		return int(cfg.consensus().RetainEpochs)
+	}
+	require.Equal(t, 1440, retained("--preset=standalone"))
+	require.Zero(t, retained("--preset=standalone", "--retain-epochs=0"))
+	require.Zero(t, retained("--preset=standalone", "--db-prune-interval=0s"))
+	require.Zero(t, retained("--preset=fastnet"))
 }

@@ -113,10 +113,23 @@ func runWhole(ctx context.Context, ui *terminal.UI, dir *datadir.Dir, warnings [
 	view := liveview.New(screen)
 	err = runNode(ctx, n, func(ctx context.Context) error {
 		defer view.Close()
-		// Terminal is a file descriptor, or negative without a terminal. Only a terminal gets a status every second.
-		return n.WatchStatus(ctx, screen.Terminal >= 0, view.Show)
+		return n.WatchStatus(ctx, needsEverySecond(screen, dir.Config), view.Show)
 	})
 	return command.Finished(&terminal.UI{Stdout: stdout}, err)
+}
+
+// demoAttention is how long somebody may watch a standalone network start. Its first reward comes within that time.
+const demoAttention = 3 * time.Minute
+
+// needsEverySecond returns a function that reports whether the screen needs a status every second. Only a terminal
+// does. A standalone network often stays in a forgotten terminal, where that would be much of its CPU time (ADR 0106).
+func needsEverySecond(screen liveview.Screen, cfg *config.Config) func() bool {
+	isTerminal := screen.Terminal >= 0 // it is a file descriptor
+	started := time.Now()
+	return func() bool {
+		unattended := cfg.Main.Standalone && time.Since(started) > demoAttention
+		return isTerminal && !unattended
+	}
 }
 
 // waitingPrinter returns a function that prints the services of a slow start, whenever they change.
