@@ -52,9 +52,8 @@ func within(distance uint32, layer, last wire.LayerID) bool {
 	return uint64(layer)+uint64(distance) > uint64(last)
 }
 
-// maxChain limits the number of layers on which one ballot votes. It exceeds any window
-// and any stall of a network, and limits the cost of a ballot with a far layer to a few
-// milliseconds.
+// maxChain limits the number of layers on which one ballot votes. It exceeds any window, and bounds the cost of a
+// ballot with a far layer. A network that has stalled for longer needs a later effective genesis (ADR 0105).
 const maxChain = 1 << 17
 
 // ParamsOf returns the parameters of a network. genesis is the effective genesis, which

@@ -97,9 +97,14 @@ func (n *node) store(in Input) {
 }
 
 // process handles a layer like the consensus service: tally, plan, execute, mark.
-func (n *node) process(layer wire.LayerID) {
-	n.t.Tally(layer)
-	n.mesh.Advance(layer)
+func (n *node) process(layer wire.LayerID) { n.processAll(layer, layer) }
+
+// processAll handles the layers from first to layer as one batch.
+func (n *node) processAll(first, layer wire.LayerID) {
+	n.t.TallyAll(first, layer)
+	for l := first; l <= layer; l++ {
+		n.mesh.Advance(l)
+	}
 	var updates []mesh.Update
 	for _, r := range n.t.Updates() {
 		u := mesh.Update{Layer: r.Layer, Verified: r.Verified, Opinion: r.Opinion}

@@ -4,16 +4,44 @@ import "github.com/smeshery/smeshery/pkg/wire"
 
 // Tally counts all layers up to id, a layer that has started, decides on blocks and
 // evicts old layers (spec 06 §9.11).
-func (t *Tortoise) Tally(id wire.LayerID) Effects {
+func (t *Tortoise) Tally(id wire.LayerID) Effects { return t.TallyAll(id, id) }
+
+// TallyAll has the result of a Tally for each layer from first to last. In a long run of idle layers it does not verify
+// the window again for each of them, which is nearly all the cost of such a layer.
+func (t *Tortoise) TallyAll(first, last wire.LayerID) Effects {
+	// After so many idle layers, hare's outputs have expired, and the votes have decided all that they can.
+	settling := t.params.Hdist + t.params.Zdist + 1
+	var idle uint32
+	for id := first; id <= last; id++ {
+		idle++
+		if !t.isIdle(id) {
+			idle = 0
+		}
+		t.countThrough(id)
+		if idle <= settling {
+			t.verifyLayers()
+			t.evict()
+		}
+	}
+	return t.effects()
+}
+
+// isIdle reports whether a layer adds neither votes nor expected weight, so that it moves no margin and no threshold.
+func (t *Tortoise) isIdle(id wire.LayerID) bool {
+	e := t.epochs[t.epochOf(id)]
+	hasWeight := e != nil && !e.weight.IsZero()
+	l := t.layers.get(id)
+	hasBallots := l != nil && len(l.ballots) > 0
+	return !hasWeight && !hasBallots && len(t.delayed[id]) == 0
+}
+
+func (t *Tortoise) countThrough(id wire.LayerID) {
 	t.updateLast(id)
 	t.drainRetries()
 	t.withdrawContradicted()
 	for t.processed < t.last {
 		t.process(t.processed + 1)
 	}
-	t.verifyLayers()
-	t.evict()
-	return t.effects()
 }
 
 // drainRetries counts ballots whose beacon is now known, in order of arrival.

@@ -37,30 +37,43 @@ func (t *leadership) process(ctx context.Context) error {
 	status := t.engine.Status()
 	stateLags := lost || t.engine.Behind()
 	if stateLags && status.Processed > t.cfg.Network.EffectiveGenesis() {
-		if err := t.processOne(ctx, status.Processed); err != nil {
+		if err := t.processBatch(ctx, status.Processed, status.Processed); err != nil {
 			return err
 		}
 	}
 	for {
 		status := t.engine.Status()
-		layer := status.Processed + 1
-		if layer >= status.Current {
+		last := t.endOfBatch(status.Processed, status.Current)
+		if last == status.Processed {
 			return nil
 		}
-		hareMayDecide := t.hareLayers.Contains(layer) && uint32(status.Current-layer) < t.cfg.Network.Tortoise.Zdist
-		if hareMayDecide {
-			return nil
-		}
-		if err := t.processOne(ctx, layer); err != nil {
+		if err := t.processBatch(ctx, status.Processed+1, last); err != nil {
 			return err
 		}
 	}
 }
 
-func (t *leadership) processOne(ctx context.Context, layer wire.LayerID) error {
+// maxBatch limits the missed layers that are processed together, because the duties of the current layer wait for them.
+const maxBatch = 256
+
+// endOfBatch returns the last layer of the next batch, or processed if no layer is due.
+func (t *leadership) endOfBatch(processed, current wire.LayerID) wire.LayerID {
+	end := min(current, processed+1+maxBatch)
+	last := processed
+	for layer := processed + 1; layer < end; layer++ {
+		hareMayDecide := t.hareLayers.Contains(layer) && uint32(current-layer) < t.cfg.Network.Tortoise.Zdist
+		if hareMayDecide {
+			break
+		}
+		last = layer
+	}
+	return last
+}
+
+func (t *leadership) processBatch(ctx context.Context, first, last wire.LayerID) error {
 	endStep := t.beginStep("processing a layer")
 	defer endStep()
-	reply, err := t.engine.Process(ctx, layer)
+	reply, err := t.engine.ProcessAll(ctx, first, last)
 	t.requestBlocks(reply.Missing)
 	return err
 }

@@ -44,8 +44,8 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 	e.mu.Lock()
 	// Skip the layers that are processed already, but always count the last one again.
 	first = min(max(first, e.mesh.Processed()+1), last)
+	e.evict(e.tortoise.TallyAll(first, last))
 	for layer := first; layer <= last; layer++ {
-		e.evict(e.tortoise.Tally(layer))
 		e.mesh.Advance(layer)
 	}
 	e.processed.Store(uint32(e.mesh.Processed()))
