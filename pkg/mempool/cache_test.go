@@ -160,7 +160,7 @@ func (w *cacheWorld) apply(s *cacheStep) error {
 			return err
 		}
 		var next []Inclusion
-		for _, id := range w.pool.PackedIn(s.Layer) {
+		for _, id := range w.pool.PackedIn(s.Layer, s.Layer) {
 			next = append(next, w.db.next(id, s.Layer))
 		}
 		w.pool.Unpack(next)

@@ -143,13 +143,13 @@ type Inclusion struct {
 	Block wire.BlockID
 }
 
-// PackedIn returns the transactions in the pool that a layer includes, in ascending
-// order. If the layer is empty, the caller must pass their next inclusions to Unpack
+// PackedIn returns the transactions in the pool that the layers from first to last include, in ascending
+// order. If these layers are empty, the caller must pass their next inclusions to Unpack
 // (spec 07 §13.6).
-func (p *Pool) PackedIn(layer wire.LayerID) []wire.TransactionID {
+func (p *Pool) PackedIn(first, last wire.LayerID) []wire.TransactionID {
 	var out []wire.TransactionID
 	for id, tx := range p.index {
-		if tx.Layer == layer {
+		if first <= tx.Layer && tx.Layer <= last {
 			out = append(out, id)
 		}
 	}

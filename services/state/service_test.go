@@ -257,6 +257,44 @@ func newRivals(t *testing.T) rivals {
 	}
 }
 
+func TestExecute_AppliesEmptyLayersTogether(t *testing.T) {
+	t.Parallel()
+	const empty = 20
+	net, wallets := testNet(t, 2)
+	w := newWorld(t, net)
+	first := net.FirstEffectiveGenesis() + 1
+	w.addATX(atx, net.Epoch(first)-1, wire.NodeID{9}, wire.Address{23: 9})
+	s := w.start()
+	released := wallets[0].spawn()
+	packed := wallets[1].spawn()
+	rejected := block(first+3, atx, released, packed)
+	next := block(first+empty, atx, packed)
+	for _, result := range []validation.Result{
+		w.gossip(released), w.gossip(packed), w.offerBlock(rejected), w.offerBlock(next),
+	} {
+		require.Equal(t, validation.Accept, result.Action)
+	}
+
+	request := contract.ExecuteRequest{Layer: first, Next: make([]wire.BlockID, empty)}
+	request.Next[empty-1] = next.ID()
+	reply, err := bus.Request(t.Context(), w.caller, contract.Execute(), request)
+	require.NoError(t, err)
+	require.EqualValues(t, empty-1, reply.Next, "the batch ends before the block")
+	require.Equal(t, []wire.TransactionID{txID(released)}, w.selected(first+empty+1, 10))
+	together, err := read.AppliedBetween(t.Context(), s.db, first, read.Latest)
+	require.NoError(t, err)
+
+	_, err = w.revert(first - 1)
+	require.NoError(t, err)
+	for layer := first; layer < first+empty; layer++ {
+		_, err := w.execute(layer, wire.BlockID{})
+		require.NoError(t, err)
+	}
+	oneByOne, err := read.AppliedBetween(t.Context(), s.db, first, read.Latest)
+	require.NoError(t, err)
+	require.Equal(t, oneByOne, together)
+}
+
 func TestExecute_RequiresOrder(t *testing.T) {
 	t.Parallel()
 	w := newRivals(t)

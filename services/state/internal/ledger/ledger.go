@@ -55,12 +55,12 @@ type Hooks interface {
 	Changed(ctx context.Context, tip wire.LayerID) error
 }
 
-// Application is a layer that is about to be written. Several layers with blocks are one Application:
+// Application is a layer that is about to be written. The layers of a run are one Application:
 // the last of them, with the transactions of all.
 type Application struct {
-	// Last is the previous layer.
-	Last wire.LayerID
-	// Empty reports whether the layer has no block.
+	// First is the first layer of the run.
+	First wire.LayerID
+	// Empty reports whether the layers have no blocks. Otherwise each has one.
 	Empty   bool
 	Effects *vm.Effects
 	// Txs are the transactions of the block, in its order.

@@ -362,7 +362,7 @@ func (f *fixture) executeMany(t *rapid.T, l *ledger.Ledger, crash *int) {
 	blocks := make([]*wire.Block, rapid.IntRange(2, 6).Draw(t, "layers"))
 	ids := make([]wire.BlockID, len(blocks))
 	for i := range blocks {
-		if rapid.IntRange(0, 9).Draw(t, "empty") < 9 {
+		if rapid.IntRange(0, 9).Draw(t, "empty") < 7 {
 			blocks[i] = f.drawBlock(t, f.model.tip()+1+wire.LayerID(i))
 			ids[i] = blocks[i].ID()
 		}

@@ -41,15 +41,11 @@ func (r *run) add(block wire.BlockID, e *vm.Effects) {
 	}
 }
 
-// compute executes the first layer, and as many of the following ones as fit a run. An empty layer
-// is a run of its own, because the mempool treats it differently. It writes nothing.
+// compute executes the first layer, and as many of the following ones as fit a run. Empty layers
+// are a run of their own, because the mempool treats them differently. It writes nothing.
 func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.BlockID) (*run, error) {
-	r := new(run)
 	if wire.IsZero(ids[0]) {
-		// An empty layer has no block, and so needs no reader.
-		effects, err := l.executor.Execute(first-1, first, nil, nil)
-		r.add(ids[0], &effects)
-		return r, err
+		return l.computeEmpty(first, ids)
 	}
 	blocks, err := db.ReadBlocks(ctx, l.db, ids, runBytes)
 	switch {
@@ -61,12 +57,30 @@ func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.Blo
 		return nil, fmt.Errorf("%w: %v is of layer %v", ErrWrongLayer, ids[0], blocks[0].LayerIndex)
 	}
 	effects, txs, err := l.apply(ctx, blocks[:runLength(blocks)]...)
+	r := new(run)
 	for i := range effects {
 		effects[i].SetBlock(ids[i])
 		r.add(ids[i], &effects[i])
 	}
 	r.txs = txs
 	return r, err
+}
+
+// computeEmpty executes the layers before the first one with a block.
+func (l *Ledger) computeEmpty(first wire.LayerID, ids []wire.BlockID) (*run, error) {
+	r := new(run)
+	for i, id := range ids {
+		if !wire.IsZero(id) {
+			break
+		}
+		layer := first + wire.LayerID(i)
+		effects, err := l.executor.Execute(layer-1, layer, nil, nil) // without a block it needs no reader
+		if err != nil {
+			return nil, err
+		}
+		r.add(id, &effects)
+	}
+	return r, nil
 }
 
 // runLength returns how many of the first blocks are of consecutive layers and share no transaction.

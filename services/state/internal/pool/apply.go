@@ -19,12 +19,12 @@ var _ ledger.Hooks = (*Pool)(nil)
 // committed.
 func (p *Pool) Applying(ctx context.Context, layer ledger.Application) ([]db.Header, func(committed bool), error) {
 	if layer.Empty {
-		settle, err := p.prepareEmptyLayer(ctx, layer)
+		settle, err := p.prepareEmptyLayers(ctx, layer)
 		return nil, settle, err
 	}
 	executed, ineffective, headers := settled(layer)
 	p.mu.Lock()
-	settlement, err := p.pool.Settle(layer.Last, layer.Effects.Layer, executed, ineffective)
+	settlement, err := p.pool.Settle(layer.Effects.Layer-1, layer.Effects.Layer, executed, ineffective)
 	p.mu.Unlock()
 	if err != nil {
 		return nil, nil, err
@@ -128,11 +128,11 @@ func (p *Pool) withTransactions(accounts []wire.Account, pending []mempool.Tx) [
 	})
 }
 
-// prepareEmptyLayer handles an empty layer: transactions that were packed in it move to the next
+// prepareEmptyLayers handles empty layers: transactions that were packed in them move to the next
 // block that includes them, or else to the next proposal.
-func (p *Pool) prepareEmptyLayer(ctx context.Context, a ledger.Application) (func(committed bool), error) {
+func (p *Pool) prepareEmptyLayers(ctx context.Context, a ledger.Application) (func(committed bool), error) {
 	p.mu.Lock()
-	packed := p.pool.PackedIn(a.Effects.Layer)
+	packed := p.pool.PackedIn(a.First, a.Effects.Layer)
 	p.mu.Unlock()
 	var next []mempool.Inclusion
 	if len(packed) > 0 {
