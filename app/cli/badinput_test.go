@@ -55,8 +55,8 @@ func TestStandalone_RefusesInvalidSettings(t *testing.T) {
 		"--coinbase banana":          "--smeshing-coinbase",
 		"--preset moon":              "preset moon is not registered",
 		"--genesis-time yesterday":   `"--genesis-time" flag`,
-		"--genesis-time 2020-01-01T00:00:00Z": "--genesis-time (genesis.genesis-time): " +
-			"2020-01-01T00:00:00Z is in the past",
+		"--genesis-time 1020-01-01T00:00:00Z": "--genesis-time (genesis.genesis-time): " +
+			"1020-01-01T00:00:00Z is in the past",
 		"--genesis-time 2999-01-01T00:00:00Z": "--genesis-time (genesis.genesis-time): " +
 			"2999-01-01T00:00:00Z is more than 24h0m0s away",
 		"--genesis-extra-data=":  "--genesis-extra-data",

@@ -49,6 +49,9 @@ func (n *Node) prepareDatabase(ctx context.Context) (err error) {
 	if err := n.cfg.recover(ctx, n.reader, n.log); err != nil {
 		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
 	}
+	if n.isWholeNetwork() {
+		return n.skipPause(ctx)
+	}
 	return nil
 }
 

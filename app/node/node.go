@@ -213,7 +213,13 @@ func (n *Node) startServices(ctx context.Context) error {
 			return err
 		}
 	}
-	return n.startModules(ctx, running)
+	if err := n.startModules(ctx, running); err != nil {
+		return err
+	}
+	if n.isWholeNetwork() {
+		n.spawn(func() { n.watchForPause(running) })
+	}
+	return nil
 }
 
 // Bus is the supervisor's connection to NATS; nil in a process that runs only some services.

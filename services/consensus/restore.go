@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
@@ -39,6 +40,18 @@ func BeginTx(ctx context.Context, tx pgx.Tx, n *network.Params) error {
 	}
 	_, err := db.On(tx).Claim(ctx, db.History{Genesis: n.Genesis.ID(), Restored: n.Restored})
 	return err
+}
+
+// RestartTx makes consensus continue at layer first (ADR 0105). It keeps the history up to the layer lastUsed. Later
+// layers have no ballots, and what is stored about them may come from a clock that was ahead.
+func RestartTx(ctx context.Context, tx pgx.Tx, n *network.Params, lastUsed, first wire.LayerID) error {
+	if _, err := tx.Exec(ctx, "SET LOCAL search_path = "+Schema().Name); err != nil {
+		return err
+	}
+	if err := db.On(tx).Rewind(ctx, lastUsed, lastUsed, n.Epoch(lastUsed)); err != nil {
+		return err
+	}
+	return db.SetRestored(ctx, tx, first)
 }
 
 // Rows for CopyResultsTx.

@@ -35,6 +35,18 @@ func BeginTx(ctx context.Context, tx pgx.Tx, n *network.Params) error {
 	return ledger.BeginTx(ctx, tx, origin)
 }
 
+// RestartTx makes the state of n continue at layer first, and keeps its accounts and its history (ADR 0105).
+func RestartTx(ctx context.Context, tx pgx.Tx, n *network.Params, first wire.LayerID) error {
+	origin, err := originOf(n)
+	if err != nil {
+		return err
+	}
+	if _, err := tx.Exec(ctx, "SET LOCAL search_path = "+schemaName); err != nil {
+		return err
+	}
+	return ledger.RestartTx(ctx, tx, origin, first)
+}
+
 // Rows of a History.
 type (
 	// Block is a block with its id and its bytes.

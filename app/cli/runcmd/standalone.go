@@ -3,6 +3,7 @@ package runcmd
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -77,6 +78,11 @@ func prepareNode(ctx context.Context, ui *terminal.UI, cfg *config.Config) error
 	nodeconfig.NoteBootstrap(ui, dir.Config)
 	ui.Warn(warnings)
 	err = runWhole(ctx, ui, dir, warnings)
+	for errors.Is(err, node.ErrPaused) {
+		fmt.Fprintf(ui.Stderr, "note: %v; starting again\n", err)
+		dir.New = false
+		err = runWhole(ctx, ui, dir, warnings)
+	}
 	if err := dir.MarkStopped(time.Now()); err != nil {
 		fmt.Fprintf(ui.Stderr, "note: %v\n", err) // the next start treats this one as a crash
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wallet"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -40,6 +41,9 @@ const (
 
 // maxGenesisAge is how long ago a new network may have begun. Scripts for go-spacemesh give the time at which they run.
 const maxGenesisAge = 10 * time.Minute
+
+// maxSkippedLayers is half of the layers that the database can number. By default they are 204 years.
+const maxSkippedLayers = 1 << 30
 
 // ErrInUse is returned if another process uses the directory.
 var ErrInUse = errors.New("another smeshery uses the data directory")
@@ -161,11 +165,16 @@ func (p *preparation) checkNetworkWithPeers() error {
 }
 
 // checkGenesisTime validates the configured genesis time of a new directory. It must not be
-// long past unless the network is restored from a checkpoint.
+// long past unless the network is restored from a checkpoint, or can skip the missed layers.
 func (p *preparation) checkGenesisTime(example time.Time, restores bool) error {
+	// With other extra data, an old genesis may belong to a network with peers, in which our signatures would be valid.
+	hasStandaloneGenesis := p.Config.Genesis.ExtraData == network.Standalone().Genesis.ExtraData
+	hasLayersLeft := p.now.Sub(p.Config.Genesis.Time)/maxSkippedLayers < p.Config.Main.LayerDuration
+	skipsMissedLayers := hasStandaloneGenesis && hasLayersLeft && p.Config.Smeshery.Database == ""
+	mayBeOld := restores || skipsMissedLayers
 	var text string
 	switch t := p.Config.Genesis.Time; {
-	case restores && t.Before(p.now):
+	case mayBeOld && t.Before(p.now):
 		return nil
 	case t.Before(p.now.Add(-maxGenesisAge)):
 		text = fmt.Sprintf("%s is in the past; for a new network it must be now or later, such as %s; "+

@@ -78,18 +78,25 @@ func TestPrepare_SecondStartResumes(t *testing.T) {
 }
 
 func TestPrepare_AcceptsTheTimeOfTheCommandAsGenesis(t *testing.T) {
-	settings := resolve(t, t.TempDir(), "--genesis-time", "2030-05-06T07:08:00Z")
+	settings := resolve(t, t.TempDir(), "--genesis-time", "2030-05-06T07:08:00Z", "--genesis-extra-data", "shared")
 	dir, err := datadir.Prepare(settings, now, rand.Reader)
 	require.NoError(t, err)
 	defer dir.Close()
 	require.True(t, dir.Config.Genesis.Time.Before(now))
 }
 
+func TestPrepare_AcceptsAStandaloneGenesisOfYearsAgo(t *testing.T) {
+	dir, err := datadir.Prepare(resolve(t, t.TempDir(), "--genesis-time", "2023-06-08T05:30:00Z"), now, rand.Reader)
+	require.NoError(t, err)
+	defer dir.Close()
+	require.Equal(t, 2023, dir.Config.Genesis.Time.Year())
+}
+
 func TestPrepare_ChecksNewNetworkBeforeWriting(t *testing.T) {
 	dir := t.TempDir()
 	for text, args := range map[string][]string{
 		"--genesis-time (genesis.genesis-time): 2030-05-06T06:58:09Z is in the past": {
-			"--genesis-time", "2030-05-06T06:58:09Z",
+			"--genesis-time", "2030-05-06T06:58:09Z", "--genesis-extra-data", "shared",
 		},
 		"is more than 24h0m0s away":           {"--genesis-time", "2031-05-06T07:08:09Z"},
 		"--cycle-gap (poet.cycle-gap)":        {"--cycle-gap", "1m"},

@@ -17,4 +17,7 @@
 // Failure handling: if the server is unavailable, or its status is not 200, the node starts
 // with its history. A new node of an existing network has none, and fails. All other errors
 // stop the start, without any change.
+//
+// A Restart is the same step for a standalone network that has paused for long. Its checkpoint is the database itself,
+// so nothing is archived or read: one transaction moves the effective genesis (ADR 0105).
 package recovery

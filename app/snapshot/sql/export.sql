@@ -17,6 +17,7 @@ UNION ALL SELECT 'ballots', count(*) FROM consensus.ballots
 UNION ALL SELECT 'certificates', count(*) FROM consensus.certificates
 UNION ALL SELECT 'beacons', count(*) FROM consensus.beacons
 UNION ALL SELECT 'layers', count(*) FROM consensus.layers FULL JOIN state.layers USING (layer)
+	WHERE layer >= (SELECT restored - 1 FROM state.genesis)
 UNION ALL SELECT 'blocks', count(*) FROM state.blocks
 UNION ALL SELECT 'transactions', count(*) FROM state.transactions
 UNION ALL SELECT 'accounts', count(*) FROM state.accounts
@@ -73,9 +74,11 @@ FROM consensus.beacons
 ORDER BY epoch
 
 -- name: export_layers
+-- A standalone network keeps the layers before a restart, but they are no part of its chain of hashes.
 SELECT layer, c.weak_coin, coalesce(c.processed, false) AS processed, s.applied_block, s.state_root, c.aggregated_hash
 FROM consensus.layers c
 FULL JOIN state.layers s USING (layer)
+WHERE layer >= (SELECT restored - 1 FROM state.genesis)
 ORDER BY layer
 
 -- name: export_blocks

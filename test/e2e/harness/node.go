@@ -88,6 +88,14 @@ func (s *Node) Await() {
 	s.Metrics = s.address(metrics)
 }
 
+// AwaitRestart calls cause, and waits until the running process has started its services again.
+func (s *Node) AwaitRestart(cause func()) {
+	s.t.Helper()
+	s.launched = len(s.out.String())
+	cause()
+	s.Await()
+}
+
 // address returns the one that the last run has printed after a pattern; empty if there is none.
 func (s *Node) address(after string) string {
 	if m := regexp.MustCompile(after + `(127\.0\.0\.1:\d+)\D`).FindStringSubmatch(s.printed()); m != nil {

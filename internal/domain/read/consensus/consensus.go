@@ -18,6 +18,11 @@ func Progress(ctx context.Context, q store.Querier, current wire.LayerID) (Tip, 
 	return store.Query[Tip](ctx, q, statement("progress"), current).One()
 }
 
+// LastBallotLayer returns the highest layer with a ballot, or 0.
+func LastBallotLayer(ctx context.Context, q store.Querier) (wire.LayerID, error) {
+	return store.Query[wire.LayerID](ctx, q, statement("last_ballot_layer")).One()
+}
+
 // AggregatedHashes reads the opinion hashes with which layers were applied, for the layers from to to,
 // both included. Layers without one are omitted.
 func AggregatedHashes(

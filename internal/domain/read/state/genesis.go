@@ -20,6 +20,12 @@ func ReadGenesis(ctx context.Context, q store.Querier) (g Genesis, found bool, e
 	return store.Query[Genesis](ctx, q, statement("genesis")).Find()
 }
 
+// LastExecuted returns the last layer that the state has executed, or else the layer of its first accounts; 0 before
+// the first start. It is before the effective genesis if a standalone network has just restarted.
+func LastExecuted(ctx context.Context, q store.Querier) (wire.LayerID, error) {
+	return store.Query[wire.LayerID](ctx, q, statement("last_executed")).One()
+}
+
 // Rules are those with which the history was validated. Each is empty if it is not stored.
 type Rules struct {
 	// Post has the PoST parameters. Unlike Settings, they are also stored with a snapshot or a checkpoint.

@@ -170,3 +170,8 @@ func (q queries) Claim(ctx context.Context, h History) (stored History, err erro
 	}
 	return store.Query[History](ctx, q, statement("network")).One()
 }
+
+// SetRestored changes History.Restored, if the tables are claimed.
+func SetRestored(ctx context.Context, q store.Execer, layer wire.LayerID) error {
+	return store.Exec(ctx, q, statement("set_restored"), layer)
+}

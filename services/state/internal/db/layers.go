@@ -39,6 +39,21 @@ func WriteGenesisTx(ctx context.Context, tx pgx.Tx, g Genesis, postRules string)
 	return tag.RowsAffected() == 1, nil
 }
 
+// MoveGenesisTx makes a layer the effective genesis and the tip. It must be after all executed layers.
+func MoveGenesisTx(ctx context.Context, tx pgx.Tx, effective wire.LayerID) error {
+	if err := store.Exec(ctx, tx, statement("delete_unused_genesis")); err != nil {
+		return err
+	}
+	// The lists may include the marker that was just deleted.
+	if err := store.Exec(ctx, tx, statement("revert_listed"), effective); err != nil {
+		return err
+	}
+	if err := store.Exec(ctx, tx, statement("move_genesis"), effective); err != nil {
+		return err
+	}
+	return WriteLayersTx(ctx, tx, []Layer{{ID: effective}})
+}
+
 // WriteRules replaces the pinned and the scheduled settings, unless rules is empty.
 func WriteRules(ctx context.Context, q store.Execer, rules string) error {
 	return store.Exec(ctx, q, statement("set_rules"), rules)

@@ -12,7 +12,7 @@
 //
 // Invariants:
 //   - A layer is in the database entirely or not at all. Its marker is a row of
-//     state.layers, which has no gaps.
+//     state.layers, which has no gaps after the effective genesis.
 //   - The writing transaction holds the lock of layers, and fails unless the tip is the
 //     one that the layer was computed on. So no layer is built on a state that another
 //     process changed, or that a commit of unknown outcome changed.

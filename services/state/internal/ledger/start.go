@@ -91,6 +91,15 @@ func BeginTx(ctx context.Context, tx pgx.Tx, o Origin) error {
 	return o.writeTx(ctx, tx, nil)
 }
 
+// RestartTx makes the state continue at layer first, with the accounts that it has. An empty state gets the accounts of
+// the origin.
+func RestartTx(ctx context.Context, tx pgx.Tx, o Origin, first wire.LayerID) error {
+	if err := o.writeTx(ctx, tx, o.Genesis); err != nil {
+		return err
+	}
+	return db.MoveGenesisTx(ctx, tx, first-1)
+}
+
 func (o *Origin) writeTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account) error {
 	first, err := db.WriteGenesisTx(ctx, tx, o.genesis(), o.PostRules)
 	if err != nil || !first {

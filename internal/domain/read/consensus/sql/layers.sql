@@ -39,6 +39,9 @@ SELECT hashtextextended(concat(
 	(SELECT sum(hashint8extended(layer, 0)) FROM consensus.layers WHERE layer > coalesce((SELECT max(layer) FROM state.layers), -1))
 ), 0)
 
+-- name: last_ballot_layer
+SELECT coalesce(max(layer), 0) FROM consensus.ballots
+
 -- name: progress
 SELECT coalesce((SELECT layer FROM consensus.layers WHERE processed ORDER BY layer DESC LIMIT 1), 0),
 	greatest((SELECT max(layer) FROM consensus.ballots WHERE layer <= $1),

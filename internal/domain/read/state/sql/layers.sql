@@ -14,6 +14,13 @@ SELECT coalesce(max(layer), 0)
 FROM state.layers
 WHERE applied_block <> decode(repeat('00', 20), 'hex')
 
+-- name: last_executed
+-- The marker of an effective genesis has no root.
+SELECT coalesce(
+	(SELECT max(layer) FROM state.layers WHERE state_root IS NOT NULL),
+	(SELECT min(layer) FROM state.layers),
+	0)
+
 -- name: genesis
 SELECT genesis_id, restored
 FROM state.genesis

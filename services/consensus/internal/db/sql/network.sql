@@ -4,3 +4,6 @@ ON CONFLICT (one_row) DO NOTHING
 
 -- name: network
 SELECT genesis_id, restored FROM network
+
+-- name: set_restored
+UPDATE network SET restored = $1

@@ -12,6 +12,16 @@ INSERT INTO genesis (genesis_id, accounts_sum, effective_layer, restored, post_r
 VALUES (@genesis_id, @accounts_sum, @effective_layer, @restored, @post_rules)
 ON CONFLICT (single) DO NOTHING
 
+-- name: move_genesis
+UPDATE genesis SET effective_layer = $1, restored = $1::bigint + 1
+
+-- name: delete_unused_genesis
+-- Deletes the marker of an earlier restart that no layer has followed. The first marker stays, as its accounts do.
+DELETE FROM layers
+WHERE layer = (SELECT effective_layer FROM genesis)
+	AND layer = (SELECT max(layer) FROM layers)
+	AND layer > (SELECT min(layer) FROM layers)
+
 -- name: write_layers
 INSERT INTO layers (layer, applied_block, state_root, executed, ineffective)
 SELECT * FROM unnest(@layers::bigint[], @blocks::bytea[], @roots::bytea[], @executed::bigint[], @ineffective::bigint[])
