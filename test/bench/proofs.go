@@ -21,12 +21,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-const (
-	// firstShare is the assumed share of mainnet's ATXs that are the first ones of their identities.
-	firstShare = 0.13
-	// mainnetATXs is the estimated number of all ATXs of mainnet. Nearly each of them has made one ballot.
-	mainnetATXs = 80_000_000
-)
+// firstShare is the assumed share of mainnet's ATXs that are the first ones of their identities.
+const firstShare = 0.13
 
 // syncCosts are the CPU times that a new node needs for one object.
 type syncCosts struct{ firstATX, laterATX, ballot time.Duration }
@@ -35,9 +31,6 @@ type syncCosts struct{ firstATX, laterATX, ballot time.Duration }
 func (c syncCosts) mixedATX() time.Duration {
 	return seconds(firstShare*c.firstATX.Seconds() + (1-firstShare)*c.laterATX.Seconds())
 }
-
-// mainnetHours returns the core hours for all ATXs and ballots of mainnet.
-func (c syncCosts) mainnetHours() float64 { return mainnetATXs * (c.mixedATX() + c.ballot).Hours() }
 
 // provenFastnet returns a fastnet whose PoST proofs cost as much to verify as those of mainnet. Its units are so small
 // that the generator can compute them.
@@ -77,8 +70,9 @@ func Proofs(ctx context.Context, o SyncOptions) (table string, err error) {
 	var b strings.Builder
 	fmt.Fprintf(&b, "CPU time with %s identities and %d epochs, on %d cores; medians of %d syncs.\n\n",
 		countText(o.Identities), o.Epochs, runtime.NumCPU(), repeats)
-	b.WriteString("| new node | a first ATX | a later ATX | an ATX of mainnet's mix | a ballot | all of mainnet |\n")
-	b.WriteString("|---|---|---|---|---|---|\n")
+	b.WriteString("Only Smeshery uses RandomX's dataset here, so the rows are not comparable.\n\n")
+	b.WriteString("| new node | a first ATX | a later ATX | an ATX of mainnet's mix | a ballot |\n")
+	b.WriteString("|---|---|---|---|---|\n")
 	for _, program := range programs {
 		fmt.Fprintln(&b, costsRow(program.name, medianCosts(costs[program.name])))
 	}
@@ -87,8 +81,8 @@ func Proofs(ctx context.Context, o SyncOptions) (table string, err error) {
 
 func costsRow(name string, c syncCosts) string {
 	milliseconds := func(d time.Duration) string { return fmt.Sprintf("%.2f ms", 1000*d.Seconds()) }
-	return fmt.Sprintf("| %s | %s | %s | %s | %s | %.0f core hours |", name, milliseconds(c.firstATX),
-		milliseconds(c.laterATX), milliseconds(c.mixedATX()), milliseconds(c.ballot), c.mainnetHours())
+	return fmt.Sprintf("| %s | %s | %s | %s | %s |", name, milliseconds(c.firstATX),
+		milliseconds(c.laterATX), milliseconds(c.mixedATX()), milliseconds(c.ballot))
 }
 
 func medianCosts(all []syncCosts) syncCosts {
