@@ -11,7 +11,7 @@
 // retired. A copy is in its place if it is on the same storage as when it was last verified.
 //
 // Either copy may be lost or set back: the next operation restores it from the other. Reconcile does that for
-// identities that do not sign. docs/concepts/signing.md has the states, and what each accident costs.
+// identities that do not sign. docs/development/signing-guard.md has the states, and what each accident costs.
 //
 // Both copies may be old. A process cannot tell a crash from a snapshot of the whole machine that was set back, so it
 // signs nothing new in the layer in which it started. If it can see that neither copy is in its place, the identity
