@@ -27,7 +27,7 @@ type Config struct {
 
 // New returns a connection to a node, which the caller must close. It checks the files of the credentials, and fails
 // with [ErrToken] or [ErrCertificate]. The node is first contacted by a call, and again whenever the connection is
-// lost. The options override the defaults, such as the limit of 32 MiB for a reply.
+// lost. The options override the defaults, such as the limit of 32 MiB for a reply, but not the credentials.
 func New(cfg Config, options ...grpc.DialOption) (*grpc.ClientConn, error) {
 	defaults := []grpc.DialOption{
 		grpc.WithTransportCredentials(insecure.NewCredentials()),
@@ -42,7 +42,7 @@ func New(cfg Config, options ...grpc.DialOption) (*grpc.ClientConn, error) {
 		return nil, err
 	}
 	// Without "passthrough", gRPC would also search DNS for a service configuration.
-	return grpc.NewClient("passthrough:///"+cfg.Address, slices.Concat(defaults, withToken, withTLS, options)...)
+	return grpc.NewClient("passthrough:///"+cfg.Address, slices.Concat(defaults, options, withToken, withTLS)...)
 }
 
 // DialSocket is [New] for the Unix socket of a node, which is api/socket in its data directory. The socket needs no

@@ -1,7 +1,9 @@
 package client_test
 
 import (
+	"context"
 	"io/fs"
+	"net"
 	"os/exec"
 	"strings"
 	"testing"
@@ -46,8 +48,14 @@ func TestToken_IsReadAgain(t *testing.T) {
 func TestToken_StaysOnTheMachine(t *testing.T) {
 	node := startNodeWithToken()
 	defer node.Stop()
-	conn := connect(t, client.Config{Address: "192.0.2.1:9093", TokenFile: node.file("private-api.token")})
-	require.ErrorContains(t, call(t, conn), "only to a loopback address")
+	cfg := client.Config{Address: "0.0.0.0:9093", TokenFile: node.file("private-api.token")}
+	require.ErrorContains(t, call(t, connect(t, cfg)), "only to a loopback address")
+
+	uncheckedDial := func(context.Context, string) (net.Conn, error) { return net.Dial("tcp", node.Address) }
+	conn, err := client.New(cfg, grpc.WithContextDialer(uncheckedDial))
+	require.NoError(t, err)
+	defer conn.Close()
+	require.ErrorContains(t, call(t, conn), "only to a loopback address", "a dialer of the caller")
 }
 
 func TestTLS_ReconnectsWithRenewedFiles(t *testing.T) {

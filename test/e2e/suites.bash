@@ -121,7 +121,7 @@ suite_race-services() { ## the services under the race detector
 suite_race-node() { ## all other packages with I/O, and a live network, under the race detector
 	local packages
 	# The tests of the settings and the lint compute for minutes under the detector, and start no goroutine.
-	packages=$(go list ./app/... ./internal/... ./deploy/... ./tools/... | grep -vxF "$(go list ./app/config ./internal/testutil/lint)")
+	packages=$(go list ./app/... ./client/... ./internal/... ./deploy/... ./tools/... | grep -vxF "$(go list ./app/config ./internal/testutil/lint)")
 	install_tools
 	go_test_race $packages ./test/e2e/harness
 	go_test_race ./test/e2e/smoke
