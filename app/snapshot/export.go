@@ -27,7 +27,8 @@ import (
 )
 
 // ErrPruned is returned for the export of a node that lacks a part of its history.
-var ErrPruned = errors.New("this node has deleted old ballots or ATXs (--retain-epochs); export one that retains all")
+var ErrPruned = errors.New("this node has deleted old ballots or ATXs; " +
+	"export one that has always run with --retain-epochs 0")
 
 // Export writes the history of a node to a new file in Smeshery's format, from one moment of its database, so the node
 // may run. The file is compressed if its name ends with .zst. Export returns the numbers of rows. progress may be nil.

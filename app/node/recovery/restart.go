@@ -44,7 +44,9 @@ func PlanRestart(
 	}
 	current := n.Clock().LayerAt(now)
 	restart := Restart{First: n.FirstLayer(n.Epoch(current) + activationEpochs), lastUsed: max(executed, voted)}
-	hasPaused := current > max(executed, n.EffectiveGenesis())+maxPause
+	// Short runs execute empty layers without any vote, so that the pauses between them add up for the next ballot.
+	lastActive := min(executed, voted)
+	hasPaused := current > max(lastActive, n.EffectiveGenesis())+maxPause
 	clockWasAhead := n.Restored > restart.First
 	keepsHistory := restart.First > restart.lastUsed+1
 	return restart, (hasPaused || clockWasAhead) && keepsHistory, nil

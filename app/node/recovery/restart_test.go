@@ -61,6 +61,13 @@ func TestRestart_SkipsOnlyALongPause(t *testing.T) {
 	require.Equal(t, before, w.history())
 }
 
+func TestRestart_AddsUpPausesWithoutAVoteBetweenThem(t *testing.T) {
+	w := newWorld(t)
+	w.exec(`INSERT INTO state.layers (layer, applied_block, state_root)
+		VALUES ($1, decode(repeat('00', 20), 'hex'), sha256(''))`, w.tip()+maxPause)
+	require.True(t, w.restartAt(w.tip()+maxPause))
+}
+
 func TestRestart_ReturnsFromAClockThatWasAhead(t *testing.T) {
 	w := newWorld(t)
 	before := w.history()
