@@ -74,7 +74,7 @@ func joinedWorker(t *testing.T) string {
 	for _, certificate := range certificates {
 		chain = append(chain, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw})...)
 	}
-	_, err = enrollment.StoreLogin(dir, key, chain)
+	_, err = enrollment.StoreCredentials(dir, key, chain)
 	require.NoError(t, err)
 	require.NoError(t, os.Rename(member(t, t.TempDir(), "mainnet", "a"), filepath.Join(dir, "network.json")))
 	return dir

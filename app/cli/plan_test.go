@@ -64,7 +64,7 @@ func TestPlan_AtItsLimits(t *testing.T) {
 func TestPlan_RefusesMistakes(t *testing.T) {
 	for args, text := range map[string]string{
 		"--disks 0": "expected 1 to 256", "--cores 1.5": "--cores", "--disk-speed 200": "--disk-speed",
-		"--disk-size NaN": "--disk-size", "--disk-size 500GB": "room for 0", "--identities 17": "room for 16",
+		"--disk-size NaN": "--disk-size", "--disk-size 500GB": "space for 0", "--identities 17": "space for 16",
 		"--units 2": "allows 4 to", "--nonces 100": "multiple of 16", "--preset other": "--preset",
 		"--schedule 288h": "PHASE/GAP", "--schedule 400h/12h": "PHASE/GAP", "--schedule a=9h/1h,a=19h/1h": "twice",
 		"--preset testnet": "set --identities", "farm": "unexpected argument",

@@ -61,10 +61,10 @@ func TestTables_HaveTheirChosenColumnsAt80(t *testing.T) {
 	text := largeFarm(80)
 	requireWidth(t, text, 80)
 	for _, header := range []string{
-		"name,id,state,units,data,last reward", "disk,size,room,identities,state", "worker,devices,tasks,lost since",
+		"name,id,state,units,data,last reward", "disk,size,free,identities,state", "worker,devices,tasks,lost since",
 		"task,identity,state,progress,ends", "disk,identity,state,labels",
 		"disk,speed,schedule,proofs,gap closes,margin",
-		"worker,state,disks,identities,data,room", "name,identities,gap opens,gap closes", "address,balance",
+		"worker,state,disks,identities,data,free", "name,identities,gap opens,gap closes", "address,balance",
 		"id,time,actor,action", "peer,direction,connected",
 	} {
 		require.Regexp(t, `(?m)^`+strings.ReplaceAll(header, ",", "  +")+`$`, text)

@@ -75,8 +75,8 @@ func (c *checker) gpuWorkers() {
 // its settings.
 func (c *checker) operators() {
 	const ca = "smeshery.private-api-ca-cert"
-	sharesAuthority := c.Smeshery.PrivateAuth == "mtls" && c.Smeshery.PrivateCA == ""
-	if sharesAuthority && c.API.TLSListener != "" {
+	sharesCA := c.Smeshery.PrivateAuth == "mtls" && c.Smeshery.PrivateCA == ""
+	if sharesCA && c.API.TLSListener != "" {
 		c.add(ca, "missing: clients of --grpc-tls-listener, such as post-services, could use the private API with "+
 			"their certificates")
 	}

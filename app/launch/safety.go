@@ -55,7 +55,7 @@ func (n *Network) checkGoSpacemesh(o *Options) error {
 	}}
 }
 
-// checkStrength refuses weak PoST parameters if strangers can join, and if they can still be chosen.
+// checkStrength refuses weak PoST parameters if untrusted peers can join, and if they can still be chosen.
 func (n *Network) checkStrength(o *Options) error {
 	if err := n.checkGoSpacemesh(o); err != nil {
 		return err

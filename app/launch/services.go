@@ -69,7 +69,7 @@ type services struct {
 	poetKeys     []ed25519.PrivateKey
 	certifierKey ed25519.PrivateKey
 	bootstrapKey ed25519.PrivateKey
-	// public: a bootnode has an address that strangers may be able to reach.
+	// public: a bootnode has an address that untrusted peers may be able to reach.
 	public bool
 }
 

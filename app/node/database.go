@@ -114,7 +114,7 @@ func (c *Config) recover(ctx context.Context, db store.Querier, log *slog.Logger
 }
 
 // Recover restores the checkpoint that settings name in a migrated database, if that is needed. It is for nodes whose
-// services must not have ownerURL, the login of the database's owner.
+// services must not have ownerURL, the credentials of the database's owner.
 func Recover(ctx context.Context, settings *config.Config, ownerURL string, log *slog.Logger) error {
 	cfg, err := configOf(settings)
 	if err != nil {

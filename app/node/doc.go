@@ -20,7 +20,7 @@
 //
 // Failure handling: a service whose Run returns or panics is restarted with backoff, with
 // new connections and a new metrics registry. A private Postgres that exits is restarted on
-// the same socket. After a fail-over or a restore of the database, all services that use it
+// the same socket. After a failover or a restore of the database, all services that use it
 // restart, because their memory may be ahead of its rows. A service does not run beside replicas that use another
 // database. Work that hangs fails /healthz, and is not answered to systemd's watchdog.
 //

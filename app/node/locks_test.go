@@ -15,8 +15,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
-// login connects as a role; as the database's owner if it is empty.
-func login(t *testing.T, url, role string) *pgx.Conn {
+// logIn connects as a role; as the database's owner if it is empty.
+func logIn(t *testing.T, url, role string) *pgx.Conn {
 	t.Helper()
 	if role != "" {
 		url = storetest.Services(t, url) + "&user=" + role
@@ -32,14 +32,14 @@ func login(t *testing.T, url, role string) *pgx.Conn {
 func TestAttack_OtherRolesLockNoTableOfActivation(t *testing.T) {
 	t.Parallel()
 	url := storetest.URL(t, node.Schemas()...)
-	rows, _ := login(t, url, "").Query(t.Context(), "SELECT tablename FROM pg_tables WHERE schemaname = 'activation'")
+	rows, _ := logIn(t, url, "").Query(t.Context(), "SELECT tablename FROM pg_tables WHERE schemaname = 'activation'")
 	tables, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	require.NoError(t, err)
-	_, err = login(t, url, "").Exec(t.Context(),
+	_, err = logIn(t, url, "").Exec(t.Context(),
 		"BEGIN; LOCK activation."+strings.Join(tables, ", activation.")+" IN ROW EXCLUSIVE MODE")
 	require.NoError(t, err)
 	for _, schema := range []string{"reader", "consensus", "state", "gossip", "poet", "bootstrap"} {
-		conn := login(t, url, store.WriterRole(schema))
+		conn := logIn(t, url, store.WriterRole(schema))
 		_, err = conn.Exec(t.Context(), "SET lock_timeout = '1s'")
 		require.NoError(t, err)
 		attacks := []string{"SELECT nextval('activation.outbox_id_seq')", "LOCK migration.lock IN ACCESS SHARE MODE"}
@@ -62,7 +62,7 @@ func TestAttack_OtherRolesLockNoTableOfActivation(t *testing.T) {
 func TestAttack_AdvisoryLockDelaysNoMigration(t *testing.T) {
 	t.Parallel()
 	url := storetest.URL(t, node.Schemas()...)
-	_, err := login(t, url, store.ReaderRole).Exec(t.Context(),
+	_, err := logIn(t, url, store.ReaderRole).Exec(t.Context(),
 		"SELECT pg_advisory_lock(hashtextextended('smeshery migrate ' || current_database(), 0))")
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)

@@ -44,7 +44,7 @@ func CheckMachine(ctx context.Context, s *config.Config) (warnings []string, err
 		return nil, err
 	}
 	m.checkProvider()
-	m.checkAuthorities()
+	m.checkCAs()
 	return m.warnings, nil
 }
 
@@ -150,8 +150,8 @@ func (m *machineCheck) checkProvider() {
 	}
 }
 
-// checkAuthorities is for minimal systems. An identity first contacts its PoET in the cycle gap.
-func (m *machineCheck) checkAuthorities() {
+// checkCAs is for minimal systems. An identity first contacts its PoET in the cycle gap.
+func (m *machineCheck) checkCAs() {
 	var urls []string
 	if m.cfg.runsAny(contract.ActivationService) {
 		urls = m.cfg.Settings.PoetURLs()

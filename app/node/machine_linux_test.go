@@ -97,7 +97,7 @@ func TestCheckMachine_WarnsOfAMissingOpenCL(t *testing.T) {
 	})
 }
 
-func TestCheckMachine_WarnsOfMissingAuthorities(t *testing.T) {
+func TestCheckMachine_WarnsOfMissingCAs(t *testing.T) {
 	confinetest.Run(t, []string{"SSL_CERT_FILE=" + os.DevNull, "SSL_CERT_DIR=" + t.TempDir()}, func() {
 		require.Contains(t, machineWarnings(t), "ca-certificates")
 		require.NotContains(t, machineWarnings(t, "--preset=standalone"), "ca-certificates")

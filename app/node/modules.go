@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/postdata"
@@ -49,7 +50,7 @@ type module struct {
 	name string
 	// schema that the service writes; without a name the service only reads.
 	schema store.Schema
-	// noDatabase: the service has no login for Postgres.
+	// noDatabase: the service has no credentials for Postgres.
 	noDatabase bool
 	// optional: the other services do their duties without it, so its failure at the start does not stop them.
 	optional bool
@@ -121,7 +122,7 @@ func selectModules(cfg *Config) ([]module, error) {
 	for _, name := range cfg.Targets {
 		if !slices.ContainsFunc(all, func(m module) bool { return m.name == name }) {
 			return nil, fmt.Errorf("unknown service %q; expected one of %s",
-				name, strings.Join(store.Column(all, func(m *module) string { return m.name }), ", "))
+				name, strings.Join(slicesx.Map(all, func(m *module) string { return m.name }), ", "))
 		}
 	}
 	return out, nil

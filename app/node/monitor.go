@@ -85,7 +85,7 @@ func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced b
 }
 
 // monitorDatabase logs once when Postgres becomes unavailable and when it is back, since services do not log every
-// failed statement. It notices a fail-over or a restore.
+// failed statement. It notices a failover or a restore.
 func (n *Node) monitorDatabase(ctx context.Context) {
 	var failingSince time.Time
 	interval := pingInterval

@@ -35,7 +35,7 @@ type Config struct {
 	// DatabaseURL is the URL of an external Postgres that services use (see
 	// store.Config.URL), prepared with `smeshery node migrate`. Empty starts a private one.
 	DatabaseURL string
-	// AdminURL is the same database with the login of its owner, as for `smeshery node migrate`.
+	// AdminURL is the same database with the credentials of its owner, as for `smeshery node migrate`.
 	// It is used for the migrations of a whole node and for recovery from a checkpoint, never
 	// by services; optional.
 	AdminURL string

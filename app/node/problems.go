@@ -92,7 +92,7 @@ func (c *selfCheck) check(now time.Time) {
 	c.report(found)
 }
 
-// report sends each service's problems with that service's login.
+// report sends each service's problems with that service's credentials.
 func (c *selfCheck) report(found []problems.Finding) {
 	services := c.node.services()
 	for i, name := range slices.Sorted(maps.Keys(services)) {

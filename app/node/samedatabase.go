@@ -109,7 +109,7 @@ func (c *databaseCheck) compare(ctx context.Context, other contract.DatabaseInUs
 	if last := c.last.Load(); last != nil && *last == other.Database {
 		return
 	}
-	own, err := c.read(ctx) // the other replica may only be the first to have noticed a restart or a fail-over
+	own, err := c.read(ctx) // the other replica may only be the first to have noticed a restart or a failover
 	if err != nil || own == other.Database {
 		return
 	}

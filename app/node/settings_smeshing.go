@@ -7,7 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -19,7 +19,7 @@ import (
 const (
 	// diskStateDir has what the post-worker knows of its disks.
 	diskStateDir = "disks"
-	// storageWorkersDir has the list of the storage workers, and the authority of their certificates.
+	// storageWorkersDir has the list of the storage workers, and the CA of their certificates.
 	storageWorkersDir = "storage-workers"
 )
 
@@ -32,7 +32,7 @@ func (c *Config) activation() activation.Config {
 		Schedules: s.Schedules(), Coinbase: coinbase, Poet: s.Poet.PoetClient, Certifier: s.Certifier.Client,
 		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits,
 		Activation: s.Smeshery.Activation, Retention: s.Smeshery.Retention, Pruning: s.Main.Pruning,
-		DataRoots:    store.Column(s.Disks(), func(d *settings.Disk) string { return d.Path }),
+		DataRoots:    slicesx.Map(s.Disks(), func(d *settings.Disk) string { return d.Path }),
 		PostServices: activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
 	out.LeaseTTL = c.identityLeaseTTL()

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -57,7 +58,7 @@ func (t table[T]) compare(ctx context.Context, r *run, inSource []T, args ...any
 		return err
 	}
 	presence := cmp.Or(t.presence, stored)
-	for _, expected := range store.Column(inSource, t.describe) {
+	for _, expected := range slicesx.Map(inSource, t.describe) {
 		found, ok := inTarget[expected.name]
 		delete(inTarget, expected.name)
 		if !ok {

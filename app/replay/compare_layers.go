@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/app/history"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -79,7 +79,7 @@ func (r *run) compareRest(ctx context.Context) error {
 		return err
 	}
 	err = open(r, r.src.Transactions(ctx)).batches(batchSize, pending, func(batch []history.Transaction) error {
-		return mempool.compare(ctx, r, batch, keys(store.Column(batch, transaction)))
+		return mempool.compare(ctx, r, batch, keys(slicesx.Map(batch, transaction)))
 	})
 	return cmp.Or(err,
 		identities.compareAll(ctx, r, r.src.Identities(ctx)), marriages.compareAll(ctx, r, r.src.Marriages(ctx)))

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -18,7 +19,7 @@ var known = map[wire.Hint]string{
 }
 
 func keys(objects []object) [][]byte {
-	return store.Column(objects, func(o *object) []byte { return history.Key(o.kind, o.hash) })
+	return slicesx.Map(objects, func(o *object) []byte { return history.Key(o.kind, o.hash) })
 }
 
 // missingInTarget returns the objects that their owner does not have. All must be of one kind.

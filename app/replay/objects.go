@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/app/history"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -57,7 +57,7 @@ func feed[T any](
 		size = 1 // of up to 256 MB
 	}
 	return c.batches(size, match, func(batch []T) error {
-		objects := store.Column(batch, as)
+		objects := slicesx.Map(batch, as)
 		if err := r.submit(ctx, k, objects); err != nil || compared == nil {
 			return err
 		}

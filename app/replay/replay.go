@@ -65,8 +65,8 @@ type run struct {
 	voted wire.LayerID
 	// verified is the last layer that the target's tortoise verified and its state applied.
 	verified wire.LayerID
-	// present is the network's real current layer, used to validate history.
-	present wire.LayerID
+	// current is the network's real current layer, used to validate history.
+	current wire.LayerID
 	// supplied has the dependencies that were requested from the source, and whether it has
 	// them; rejected the objects that their owner did not accept.
 	supplied, rejected map[validation.Missing]bool
@@ -162,7 +162,7 @@ func (r *run) bounds(ctx context.Context, stopAt wire.LayerID) error {
 			r.settled = l.Layer
 		}
 	}
-	r.present = max(r.last, r.times.LayerAt(time.Now()))
+	r.current = max(r.last, r.times.LayerAt(time.Now()))
 	r.reachesEnd = stopAt == 0 || stopAt >= r.last
 	if stopAt > 0 {
 		if stopAt <= r.genesis {

@@ -166,9 +166,9 @@ func (r *run) retryAsOldBallots(waiting []object) (changed bool) {
 	for i := range waiting {
 		o := &waiting[i]
 		set := func(m validation.Missing) bool { return m.Hint == wire.HintActiveSet }
-		isPresentBallot := o.kind == wire.HintBallot && o.current == 0
-		if isPresentBallot && slices.ContainsFunc(o.missing, set) {
-			o.current = r.present
+		isCurrentBallot := o.kind == wire.HintBallot && o.current == 0
+		if isCurrentBallot && slices.ContainsFunc(o.missing, set) {
+			o.current = r.current
 			changed = true
 		}
 	}

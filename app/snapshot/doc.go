@@ -7,7 +7,7 @@
 //
 // The mark is a schema that says that an import is unfinished. The tip is the last layer whose hash continues the
 // chain. A workspace is the directory for the download and its decompressed copy.
-// The services' own writers store the rows, with the login of the database's owner.
+// The services' own writers store the rows, with the credentials of the database's owner.
 //
 // Invariants:
 //   - The schema snapshot_import exists from before the download until after the last index. No node starts

@@ -69,7 +69,7 @@ func ExportForGoSpacemesh(ctx context.Context, url, path string, progress Progre
 // writeFunc writes a history to a file of one format.
 type writeFunc func(ctx context.Context, path string, src history.Rows, progress history.Progress) error
 
-// export writes the history as one read-only transaction sees it, if the disk has room for it.
+// export writes the history as one read-only transaction sees it, if the disk has free space for it.
 func export(ctx context.Context, url, path string, write writeFunc, progress Progress) (map[history.Kind]int, error) {
 	conn, err := store.Connect(ctx, store.WithUser(url, store.ReaderRole))
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 
 // Options configure an import.
 type Options struct {
-	// Database is a URL with the login of the database's owner.
+	// Database is a URL with the credentials of the database's owner.
 	Database string
 	// DatabaseDir is on the file system of the database; empty if that is on another machine.
 	DatabaseDir string
@@ -116,8 +116,8 @@ func (s *session) importFile(ctx context.Context, path string, o *Options) (*Rep
 // maxWAL is the most that a private Postgres keeps of its write-ahead log.
 const maxWAL = 4 << 30
 
-// spacePercent returns the room that the database needs for its rows, its indexes and their sorting, in percent of the
-// file's size. Smeshery's format is the smaller file for the same history.
+// spacePercent returns the free space that the database needs for its rows, its indexes and their sorting, in percent
+// of the file's size. Smeshery's format is the smaller file for the same history.
 func spacePercent(format history.Format) int64 {
 	if format == history.Smeshery {
 		return 175

@@ -17,7 +17,7 @@ import (
 )
 
 // Load migrates a database without a history and fills it with the history of src, or resumes doing so. It checks the
-// chain of layer hashes and the ids of all objects, but no signature. url has the login of the database's owner.
+// chain of layer hashes and the ids of all objects, but no signature. url has the credentials of the database's owner.
 // progress may be nil.
 func Load(ctx context.Context, url string, src history.Rows, progress Progress) (*Report, error) {
 	s, err := connect(ctx, url, progress)

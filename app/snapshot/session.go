@@ -138,7 +138,7 @@ func clearTx(ctx context.Context, tx pgx.Tx) error {
 	return store.Exec(ctx, tx, statement("drop_archives"))
 }
 
-// Discard deletes what an unfinished import has loaded, so that the node can start and sync. url has the login of
+// Discard deletes what an unfinished import has loaded, so that the node can start and sync. url has the credentials of
 // the database's owner.
 func Discard(ctx context.Context, url string, progress Progress) error {
 	s, err := connect(ctx, url, progress)

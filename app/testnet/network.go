@@ -28,7 +28,7 @@ type Network struct {
 	program  string
 	notify   func(format string, args ...any)
 	attached bool // see Attach
-	// prometheus has the memory and the processor time of attached nodes; it may be empty.
+	// prometheus has the memory and the CPU time of attached nodes; it may be empty.
 	prometheus string
 
 	mu    sync.Mutex // for Plan, too

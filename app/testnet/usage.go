@@ -5,7 +5,7 @@ import "github.com/prometheus/procfs"
 // stat is what a process uses.
 type stat struct {
 	memory int64
-	// cpu is the processor time of the process in seconds.
+	// cpu is the CPU time of the process in seconds.
 	cpu float64
 }
 

@@ -135,7 +135,7 @@ func checkPorts(t *testing.T, m manifests) {
 	}
 }
 
-func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
+func TestChart_EachServiceHasOnlyItsCredentials(t *testing.T) {
 	m := render(t, "smeshery", installations["split with options"])
 	secret := m["Secret/n-credentials"]
 	require.NotEqual(t, secret.at("data", "state.nk"),
@@ -155,20 +155,20 @@ func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
 		if a.Service == contract.ActivationService {
 			expected = append(expected, "key-transfer")
 		}
-		var logins []string
+		var credentials []string
 		for file, key := range secretFiles(m.pods()[a.Service]) {
 			text, generated := secret.at("data", key).(string)
 			if file == "pgpass" {
 				raw, err := base64.StdEncoding.DecodeString(text)
 				require.NoError(t, err)
 				for line := range strings.Lines(string(raw)) {
-					logins = append(logins, strings.Split(line, ":")[3])
+					credentials = append(credentials, strings.Split(line, ":")[3])
 				}
 			} else if generated {
-				logins = append(logins, key)
+				credentials = append(credentials, key)
 			}
 		}
-		require.ElementsMatch(t, expected, logins)
+		require.ElementsMatch(t, expected, credentials)
 	}
 }
 
@@ -226,9 +226,9 @@ func TestChart_OperatorReadsOnlyItsOwnSecrets(t *testing.T) {
 }
 
 // verify checks the generated certificate in the files of a pod against an entry of the generated Secret.
-func verify(t *testing.T, m manifests, files map[string]string, authority, host string, usage x509.ExtKeyUsage) error {
+func verify(t *testing.T, m manifests, files map[string]string, ca, host string, usage x509.ExtKeyUsage) error {
 	secret, roots := m["Secret/n-credentials"], x509.NewCertPool()
-	require.True(t, roots.AppendCertsFromPEM(entry(t, secret, authority)))
+	require.True(t, roots.AppendCertsFromPEM(entry(t, secret, ca)))
 	pair, err := tls.X509KeyPair(entry(t, secret, files["tls.crt"]), entry(t, secret, files["tls.key"]))
 	require.NoError(t, err)
 	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host, KeyUsages: []x509.ExtKeyUsage{usage}})
@@ -335,7 +335,7 @@ func TestChart_WorkersReachOnlyNATS(t *testing.T) {
 func TestChart_OnlyStorageWorkersReachGPUWorkers(t *testing.T) {
 	m := render(t, "smeshery", installations["operator"])
 	gpu, storage := secretFiles(m.pods()["gpu-workers"]), secretFiles(m.pods()["storage-workers"])
-	require.Equal(t, []string{"ca.crt", "tls.crt", "tls.key"}, slices.Sorted(maps.Keys(gpu)), "no login")
+	require.Equal(t, []string{"ca.crt", "tls.crt", "tls.key"}, slices.Sorted(maps.Keys(gpu)), "no credentials")
 	require.NoError(t, verify(t, m, gpu, storage["ca.crt"], "gpu-worker", x509.ExtKeyUsageServerAuth))
 	require.NoError(t, verify(t, m, storage, gpu["ca.crt"], "", x509.ExtKeyUsageClientAuth))
 	require.Error(t, verify(t, m, gpu, gpu["ca.crt"], "", x509.ExtKeyUsageClientAuth))

@@ -3,7 +3,7 @@
 # The identity farm-0, for SQL.
 farm="(SELECT node_id FROM activation.identity_options WHERE key_file = 'farm-0.k8s.key') AS farm"
 
-# Prints the processor time and the memory of each pod's container.
+# Prints the CPU time and the memory of each pod's container.
 usage() {
 	local m
 	for m in $control_plane $opencl_node; do docker exec "$m" crictl --timeout 1m stats -o json; done |

@@ -215,9 +215,9 @@ func TestAlertmanager_ACauseInhibitsNothingElse(t *testing.T) {
 		e.add(node+": on another node", target.with("network", "not "+node), false)
 		e.add(node+": in a PoET of the release", target.with("network_service", "poet-main"), false)
 		e.add(node+": of another program", target.with("part_of", "other"), false)
-		stranger := "beside " + node
-		e.add(stranger, alertOf("NodeProblem", stranger, cause).with("part_of", "other"), false)
-		e.add(stranger+": our alert", target.with("network", stranger), false)
+		otherProgram := "beside " + node
+		e.add(otherProgram, alertOf("NodeProblem", otherProgram, cause).with("part_of", "other"), false)
+		e.add(otherProgram+": our alert", target.with("network", otherProgram), false)
 
 		// Alertmanager learns of a cause in the background. This alert shows that it has.
 		e.add(node+": its consequence", alertOf("NodeProblem", node, consequences[0]).with("cause", cause.Name), true)

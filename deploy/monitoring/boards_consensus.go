@@ -30,11 +30,11 @@ func addLeadership(b *dashboard.DashboardBuilder) {
 			shows("The identities that propose and vote through each node.").
 			noLimit("It should be the number of the node's keys.")).
 		WithPanel(summary("Beacon", units.NoUnit, worstLowest(beacon("current"))).
-			shows("Whether all selected nodes know the beacon of the present epoch.").
+			shows("Whether all selected nodes know the beacon of the current epoch.").
 			badOn(noOrYes(), "No. A node without the beacon cannot propose.")).
 		WithPanel(number("Next beacon", units.NoUnit, beacon("next")).
 			shows("Whether each node knows the beacon of the next epoch.").
-			noLimit("It must be known before the present epoch ends.").
+			noLimit("It must be known before the current epoch ends.").
 			naming("Not yet", "Known")).
 		WithPanel(summary("Skipped layers", units.NoUnit,
 			worstHighest(orZero(inTimeRange("smeshery_consensus_layers_missed_total")))).

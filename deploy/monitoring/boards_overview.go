@@ -92,7 +92,7 @@ func consequencesTable() *panel {
 
 func nodesTable() *panel {
 	income := func(title, part string, s scale) column {
-		expr := highest(`smeshery_api_gateway_income_smh{epoch="present", part="` + part + `"}`)
+		expr := highest(`smeshery_api_gateway_income_smh{epoch="current", part="` + part + `"}`)
 		return column{title: title, expr: expr, unit: units.Short, scale: s, details: []detailBoard{identitiesDetails}}
 	}
 	badDisks := count(nodesWith(diskAvailable+" == 0 or "+diskFailing+" == 1", "storage_worker", "disk"))
@@ -123,7 +123,7 @@ func nodesTable() *panel {
 		},
 	)
 	return (&panel{builder: builder}).
-		shows("Each node with its next deadline, its income in the present epoch, and its disks. Bad disks are disks " +
+		shows("Each node with its next deadline, its income in the current epoch, and its disks. Bad disks are disks " +
 			"for PoST data that are unavailable or failing. Free space is that of the node's fullest directory.").
 		bad("a node that is layers behind, has no peers, has lost income, has a bad disk, or has less than a tenth " +
 			"of its space free. A standalone network has no peers.")
@@ -145,11 +145,11 @@ func disksTable() *panel {
 		},
 		figure("Identities", units.NoUnit, "identities"),
 		figure("Size", units.BytesIEC, "size_bytes"),
-		figure("Room", units.BytesIEC, "room_bytes"),
+		figure("Free for data", units.BytesIEC, "free_for_data_bytes"),
 		figure("Expected SMH", units.Short, "income_smh"),
 	)
 	return (&panel{builder: builder.Height(10).NoValue("None reported")}).
-		shows("Each disk, with the room for new data, and with what its identities expect in the present epoch.").
+		shows("Each disk, with the free space for new data, and with what its identities expect in the current epoch.").
 		bad("a disk that is not available, or whose drive fails its SMART check. A full disk is normal.")
 }
 

@@ -41,7 +41,7 @@ func board(name, title string) *dashboard.DashboardBuilder {
 
 func row(title string) *dashboard.RowBuilder { return dashboard.NewRowBuilder(title) }
 
-// tiles returns a panel with the present value of each series. Its query is instant, because the last value of a range
+// tiles returns a panel with the current value of each series. Its query is instant, because the last value of a range
 // would still be shown for a node that has died since.
 func tiles(title, unit string, q *prometheus.DataqueryBuilder) *stat.PanelBuilder {
 	return stat.NewPanelBuilder().Title(title).Unit(unit).Span(4).Height(4).

@@ -95,7 +95,7 @@ func TestPanels_ShowWordsForYesAndNo(t *testing.T) {
 }
 
 // The last value of a range would be that of a node which has died since. Without data, Grafana uses the first color.
-func TestTiles_AreNotGreenWithoutPresentData(t *testing.T) {
+func TestTiles_AreNotGreenWithoutCurrentData(t *testing.T) {
 	for _, q := range panelQueries(t) {
 		if q.Panel.Type == "timeseries" {
 			continue

@@ -20,7 +20,7 @@ import (
 
 var (
 	errNoData       = errors.New("it returns nothing, so it is not tested")
-	errStranger     = errors.New("another program changes its result")
+	errOtherProgram = errors.New("another program changes its result")
 	errStandby      = errors.New("a standby changes its result")
 	errSelection    = errors.New("a node that is not selected changes its result")
 	errMixesNodes   = errors.New("it mixes nodes, but is no summary with thresholds")
@@ -31,7 +31,7 @@ var (
 
 // worlds has the nodes a and b in several setups.
 type worlds struct {
-	onlyA, onlyB, both, withStrangers, withStandby, withDeadB, unnamed world
+	onlyA, onlyB, both, withOtherPrograms, withStandby, withDeadB, unnamed world
 }
 
 func newWorlds(t *testing.T, queries []monitoringtest.Query) *worlds {
@@ -43,11 +43,11 @@ func newWorlds(t *testing.T, queries []monitoringtest.Query) *worlds {
 		onlyA: newWorld(t, templates, a),
 		onlyB: newWorld(t, templates, b),
 		both:  newWorld(t, templates, a, b),
-		withStrangers: newWorld(t, templates, a, b,
-			stranger(`job="coredns",instance="dns"`),
-			stranger(`network="a",job="node-exporter",instance="local"`),
-			stranger(`network="a",job="smeshery",instance="sidecar"`),
-			stranger(`network="c",job="smeshery",instance="local"`),
+		withOtherPrograms: newWorld(t, templates, a, b,
+			otherProgram(`job="coredns",instance="dns"`),
+			otherProgram(`network="a",job="node-exporter",instance="local"`),
+			otherProgram(`network="a",job="smeshery",instance="sidecar"`),
+			otherProgram(`network="c",job="smeshery",instance="local"`),
 		),
 		withStandby: newWorld(t, templates, a, b, standby(`network="a",job="smeshery",instance="standby"`)),
 		withDeadB:   newWorld(t, templates, a, diesAfterFirstDraw(b)),
@@ -91,8 +91,8 @@ func plantedMistakes(t *testing.T) []mistake {
 	const graph = "Network / Layers"
 	return []mistake{
 		in(graph, narrow("smeshery_state_applied_layer < 0"), errNoData),
-		in(graph, narrow("go_goroutines"), errStranger),
-		in(graph, narrow("sum by (network) (rate(grpc_server_handled_total[3m]))"), errStranger),
+		in(graph, narrow("go_goroutines"), errOtherProgram),
+		in(graph, narrow("sum by (network) (rate(grpc_server_handled_total[3m]))"), errOtherProgram),
 		in(graph, narrow("min by (network) (smeshery_state_applied_layer)"), errStandby),
 		in(graph, "max by (network) (smeshery_state_applied_layer)", errSelection),
 		in(graph, narrow("max(smeshery_state_applied_layer)"), errMixesNodes),
@@ -111,7 +111,7 @@ func (w *worlds) check(t *testing.T, q *monitoringtest.Query) error {
 	a := w.onlyA.evaluate(t, q, all)
 	b := w.onlyB.evaluate(t, q, all)
 	faults := []error{
-		differs(both, w.withStrangers.evaluate(t, q, all), errStranger),
+		differs(both, w.withOtherPrograms.evaluate(t, q, all), errOtherProgram),
 		differs(both, w.withStandby.evaluate(t, q, all), errStandby),
 	}
 	if q.Panel != nil {

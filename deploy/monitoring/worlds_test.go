@@ -167,9 +167,9 @@ func standby(target string) process {
 	}}
 }
 
-// stranger returns another program. It has each metric that is not ours by its name, and alerts with the names of ours.
-// It restarts each minute, and is down half of the time.
-func stranger(target string) process {
+// otherProgram returns another program. It has each metric that is not ours by its name, and alerts with the names of
+// ours. It restarts each minute, and is down half of the time.
+func otherProgram(target string) process {
 	return process{target: target, value: func(series *template, minute int) (float64, bool) {
 		isOurs := strings.HasPrefix(series.metric, "smeshery_") || slices.Contains(series.labels, `part_of="smeshery"`)
 		return float64(minute / 3 % 2 * minute), !isOurs

@@ -357,11 +357,11 @@ type DiskStatus struct {
 	Path string `json:"path,omitzero"`
 	// Device is the physical device. Disks of one machine that have the same device share its speed.
 	Device string `json:"device,omitzero"`
-	// These three are in bytes. Room is what is free when all announced data is complete, so writing labels does not
-	// change it.
-	Size uint64 `json:"size,omitzero"`
-	Free uint64 `json:"free,omitzero"`
-	Room uint64 `json:"room,omitzero"`
+	// These three are in bytes. FreeForData is what is free when all announced data is complete, so writing labels does
+	// not change it.
+	Size        uint64 `json:"size,omitzero"`
+	Free        uint64 `json:"free,omitzero"`
+	FreeForData uint64 `json:"free_for_data,omitzero"`
 	// ReadOnly: the worker writes no new data there.
 	ReadOnly bool `json:"read_only,omitzero"`
 	// Error is why the disk cannot be used; empty if it can.
@@ -371,7 +371,7 @@ type DiskStatus struct {
 	// KeyFile is the path of one file that may have a private key, which no drain copies.
 	KeyFile string `json:"key_file,omitzero"`
 	// Machine is the same for all workers whose Device names come from one kernel. Disks with the same FileSystem share
-	// their room. Both are valid until the machine restarts.
+	// their free space. Both are valid until the machine restarts.
 	Machine    string `json:"machine,omitzero"`
 	FileSystem string `json:"file_system,omitzero"`
 	// Drives are the hardware of Device, as far as the system describes it.
@@ -387,7 +387,7 @@ func (m *DiskStatus) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "device", MaxLen: 512}, &m.Device, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "size"}, &m.Size, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "free"}, &m.Free, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "room"}, &m.Room, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "free_for_data"}, &m.FreeForData, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "read_only"}, &m.ReadOnly, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "error", MaxLen: 512}, &m.Error, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "warning", MaxLen: 512}, &m.Warning, protobuf.String)

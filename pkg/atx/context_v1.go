@@ -28,10 +28,10 @@ func (r *Rules) contextV1(m *Message, s Reader, proofs Proofs) (Row, error) {
 		return Row{}, err
 	}
 	if a.NumUnits < r.Params.MinNumUnits || a.NumUnits > r.Params.MaxNumUnits {
-		return Row{}, broken(RuleNumUnits, "%d", a.NumUnits)
+		return Row{}, violation(RuleNumUnits, "%d", a.NumUnits)
 	}
 	if a.NIPost.PostMetadata.LabelsPerUnit < r.Params.LabelsPerUnit {
-		return Row{}, broken(RuleLabelsPerUnit, "%d", a.NIPost.PostMetadata.LabelsPerUnit)
+		return Row{}, violation(RuleLabelsPerUnit, "%d", a.NIPost.PostMetadata.LabelsPerUnit)
 	}
 	if err := checkNIPostV1(a, commitment, proofs); err != nil {
 		return Row{}, err
@@ -56,18 +56,18 @@ func (r *Rules) ancestryV1(a *wire.ActivationTxV1, s Reader, proofs Proofs, row 
 
 func (r *Rules) chainedV1(a *wire.ActivationTxV1, commitment wire.ATXID, s Reader, proofs Proofs, row *Row) error {
 	if a.PrevATXID == r.Params.Golden { // it is not a dependency, so it was not checked before
-		return broken(RulePreviousGolden, "")
+		return violation(RulePreviousGolden, "")
 	}
 	prev, err := need(s, a.PrevATXID)
 	switch {
 	case err != nil:
 		return err
 	case prev.NodeID != a.SmesherID:
-		return broken(RulePreviousOfOther, "%v", prev.NodeID)
+		return violation(RulePreviousOfOther, "%v", prev.NodeID)
 	case prev.PublishEpoch >= a.PublishEpoch:
-		return broken(RulePreviousEpoch, "%d, in %d", prev.PublishEpoch, a.PublishEpoch)
+		return violation(RulePreviousEpoch, "%d, in %d", prev.PublishEpoch, a.PublishEpoch)
 	case a.Sequence != prev.Sequence+1:
-		return broken(RuleSequence, "%d after %d", a.Sequence, prev.Sequence)
+		return violation(RuleSequence, "%d after %d", a.Sequence, prev.Sequence)
 	}
 	row.VRFNonce = prev.VRFNonce
 	if a.VRFNonce != nil {
@@ -83,7 +83,7 @@ func (r *Rules) chainedV1(a *wire.ActivationTxV1, commitment wire.ATXID, s Reade
 	case err != nil:
 		return failed("read units of previous atx", err)
 	case !ok:
-		return broken(RulePreviousWithoutID, "%v", a.PrevATXID)
+		return violation(RulePreviousWithoutID, "%v", a.PrevATXID)
 	}
 	row.EffectiveUnits = min(a.NumUnits, declared)
 	return nil
@@ -91,7 +91,7 @@ func (r *Rules) chainedV1(a *wire.ActivationTxV1, commitment wire.ATXID, s Reade
 
 func checkNIPostV1(a *wire.ActivationTxV1, commitment wire.ATXID, proofs Proofs) error {
 	if !a.NIPost.PostMetadata.Provable() {
-		return broken(RulePost, "challenge of %d bytes", len(a.NIPost.PostMetadata.Challenge))
+		return violation(RulePost, "challenge of %d bytes", len(a.NIPost.PostMetadata.Challenge))
 	}
 	found, err := proofs.Post(PostCheck{
 		Statement: post.Statement{
@@ -106,7 +106,7 @@ func checkNIPostV1(a *wire.ActivationTxV1, commitment wire.ATXID, proofs Proofs)
 	case found.BadIndex:
 		return &badIndexError{found.Index}
 	case !found.Valid:
-		return broken(RulePost, "of %v", a.SmesherID)
+		return violation(RulePost, "of %v", a.SmesherID)
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func (r *Rules) weighV1(a *wire.ActivationTxV1, s Reader, row *Row) error {
 	challenge := [1]poet.Node{poet.Node(a.NIPostChallengeV1.Hash())}
 	index := [1]uint64{member.LeafIndex}
 	if err := poet.VerifyMembership(poet.Node(proof.Statement), challenge[:], index[:], member.Nodes); err != nil {
-		return broken(RuleMembership, "%v", err)
+		return violation(RuleMembership, "%v", err)
 	}
 	return r.weigh(row, []poet.PostUnits{{Leaves: proof.Leaves, Units: row.EffectiveUnits}})
 }
@@ -136,7 +136,7 @@ func (r *Rules) weigh(row *Row, posts []poet.PostUnits) error {
 	}
 	total, err := poet.WeightOf(posts, r.Params.TickSize)
 	if err != nil {
-		return broken(RuleWeight, "%v", err)
+		return violation(RuleWeight, "%v", err)
 	}
 	row.EffectiveUnits = total.Units
 	row.Ticks = total.Ticks

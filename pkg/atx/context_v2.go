@@ -82,14 +82,14 @@ func (r *Rules) shares(a *wire.ActivationTxV2, s State, out *merged) error {
 // shareOf returns the post with its identity, and its effective units (spec 04 §10.16).
 func shareOf(a *wire.ActivationTxV2, p *wire.SubPostV2, set []wire.NodeID, s Reader) (Post, uint32, error) {
 	if uint64(p.MarriageIndex) >= uint64(len(set)) {
-		return Post{}, 0, broken(RuleMarriageIndex, "%d of %d", p.MarriageIndex, len(set))
+		return Post{}, 0, violation(RuleMarriageIndex, "%d of %d", p.MarriageIndex, len(set))
 	}
 	share := Post{NodeID: set[p.MarriageIndex], PrevIndex: p.PrevATXIndex, Units: p.NumUnits}
 	if a.Initial != nil {
 		return share, p.NumUnits, nil
 	}
 	if uint64(p.PrevATXIndex) >= uint64(len(a.PreviousATXs)) {
-		return Post{}, 0, broken(RulePrevIndex, "%d of %d", p.PrevATXIndex, len(a.PreviousATXs))
+		return Post{}, 0, violation(RulePrevIndex, "%d of %d", p.PrevATXIndex, len(a.PreviousATXs))
 	}
 	share.Previous = a.PreviousATXs[p.PrevATXIndex]
 	declared, ok, err := s.Units(share.Previous, share.NodeID)
@@ -97,7 +97,7 @@ func shareOf(a *wire.ActivationTxV2, p *wire.SubPostV2, set []wire.NodeID, s Rea
 		return Post{}, 0, failed("read units of previous atx", err)
 	}
 	if !ok {
-		return Post{}, 0, broken(RulePreviousWithoutID, "%v has no post of %v", share.Previous, share.NodeID)
+		return Post{}, 0, violation(RulePreviousWithoutID, "%v has no post of %v", share.Previous, share.NodeID)
 	}
 	return share, min(declared, p.NumUnits), nil
 }
@@ -127,7 +127,7 @@ func checkMembershipV2(a *wire.ActivationTxV2, n *wire.NiPostsV2, statement wire
 		challenges[i] = l.challenge
 	}
 	if err := poet.VerifyMembership(poet.Node(statement), challenges, indices, n.Membership.Nodes); err != nil {
-		return broken(RuleMembership, "%v", err)
+		return violation(RuleMembership, "%v", err)
 	}
 	return nil
 }
@@ -171,7 +171,7 @@ func (r *Rules) checkProofsV2(a *wire.ActivationTxV2, s Reader, proofs Proofs, o
 			return failed("check post", err)
 		}
 		if !found.Valid {
-			return broken(RulePost, "of %v", owner)
+			return violation(RulePost, "of %v", owner)
 		}
 		included = included || owner == a.SmesherID
 	}
@@ -179,7 +179,7 @@ func (r *Rules) checkProofsV2(a *wire.ActivationTxV2, s Reader, proofs Proofs, o
 		return nil
 	}
 	if !included {
-		return broken(RuleSignerNotIncluded, "%v", a.SmesherID)
+		return violation(RuleSignerNotIncluded, "%v", a.SmesherID)
 	}
 	commitment, err := commitmentOf(s, a.SmesherID)
 	if err != nil {

@@ -24,7 +24,7 @@ func (r *Rules) spouses(a *wire.ActivationTxV2, s Reader) ([]wire.NodeID, error)
 		id := a.SmesherID
 		if !wire.IsZero(certificate.ReferenceAtx) {
 			if certificate.ReferenceAtx == r.Params.Golden { // it is not a dependency and has no signer
-				return nil, broken(RuleReferenceGolden, "certificate %d", i)
+				return nil, violation(RuleReferenceGolden, "certificate %d", i)
 			}
 			row, err := need(s, certificate.ReferenceAtx)
 			if err != nil {
@@ -33,10 +33,10 @@ func (r *Rules) spouses(a *wire.ActivationTxV2, s Reader) ([]wire.NodeID, error)
 			id = row.NodeID
 		}
 		if !r.Verifier.Verify(signing.Marriage, id, a.SmesherID[:], certificate.Signature) {
-			return nil, broken(RuleMarriageSignature, "certificate %d of %v", i, id)
+			return nil, violation(RuleMarriageSignature, "certificate %d of %v", i, id)
 		}
 		if _, twice := seen[id]; twice {
-			return nil, broken(RuleMarriageTwice, "%v", id)
+			return nil, violation(RuleMarriageTwice, "%v", id)
 		}
 		seen[id] = struct{}{}
 		found = append(found, id)
@@ -59,16 +59,16 @@ func EquivocationSet(s interface {
 	case err != nil:
 		return nil, failed("read marriage", err)
 	case !ok:
-		return nil, broken(RuleNotMarried, "%v", a.SmesherID)
+		return nil, violation(RuleNotMarried, "%v", a.SmesherID)
 	case marriage.ATX != *a.MarriageATX:
-		return nil, broken(RuleMarriageATX, "%v, not %v", marriage.ATX, *a.MarriageATX)
+		return nil, violation(RuleMarriageATX, "%v, not %v", marriage.ATX, *a.MarriageATX)
 	}
 	row, err := need(s, marriage.ATX)
 	if err != nil {
 		return nil, err
 	}
 	if uint64(row.PublishEpoch)+marriageAge > uint64(a.PublishEpoch) {
-		return nil, broken(RuleMarriageRecent, "epoch %d, in %d", row.PublishEpoch, a.PublishEpoch)
+		return nil, violation(RuleMarriageRecent, "epoch %d, in %d", row.PublishEpoch, a.PublishEpoch)
 	}
 	set, err := s.MarriageSet(marriage.ID)
 	if err != nil {

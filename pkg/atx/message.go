@@ -35,19 +35,19 @@ type Message struct {
 func Decode(blob []byte, versions Versions) (*Message, error) {
 	publish, err := wire.PublishEpochOf(blob)
 	if err != nil {
-		return nil, broken(RuleMalformed, "%v", err)
+		return nil, violation(RuleMalformed, "%v", err)
 	}
 	if versions.At(publish) == Version1 {
 		m := &Message{Blob: blob, V1: new(wire.ActivationTxV1)}
 		if err := codec.Decode(blob, m.V1); err != nil {
-			return nil, broken(RuleMalformed, "%v", err)
+			return nil, violation(RuleMalformed, "%v", err)
 		}
 		m.ID = m.V1.ID()
 		return m, nil
 	}
 	m := &Message{Blob: blob, V2: new(wire.ActivationTxV2)}
 	if err := codec.Decode(blob, m.V2); err != nil {
-		return nil, broken(RuleMalformed, "%v", err)
+		return nil, violation(RuleMalformed, "%v", err)
 	}
 	m.ID = m.V2.ID()
 	return m, nil
@@ -122,7 +122,7 @@ func (m *Message) checkSignature(v signing.Verifier) error {
 		m.SetSignature(v.Verify(signing.ATX, m.NodeID(), body, sig))
 	}
 	if m.stage == forged {
-		return broken(RuleSignature, "of %v", m.NodeID())
+		return violation(RuleSignature, "of %v", m.NodeID())
 	}
 	return nil
 }

@@ -201,7 +201,7 @@ func (o *oracle) v1(a *wire.ActivationTxV1) Rule {
 	})
 }
 
-// usually draws the first value most of the time.
+// usually generates the first value most of the time.
 func usually[T any](t *rapid.T, name string, values ...T) T {
 	if i := rapid.IntRange(0, 3*len(values)).Draw(t, name); i < len(values) {
 		return values[i]

@@ -14,7 +14,7 @@ import (
 // again. The ATX is ignored if they cannot be fetched.
 func (r *Rules) Process(m *Message, src Source, current wire.EpochID, s State, proofs Proofs) Outcome {
 	if src.Sync && wire.Hash32(m.ID) != src.Expected {
-		return refused(broken(RuleWrongHash, "%v, not %v", m.ID, src.Expected))
+		return refused(violation(RuleWrongHash, "%v, not %v", m.ID, src.Expected))
 	}
 	if err := r.admit(m, s); err != nil {
 		return known(m, src, err)
@@ -60,7 +60,7 @@ func (r *Rules) wellFormed(m *Message, current wire.EpochID, proofs Proofs) erro
 	}
 	m.weak = r.Params.hasWeakPost(m)
 	if m.weak && r.Params.Strict.InEpoch(m.PublishEpoch()) {
-		return broken(RuleWeakPost, "its indices repeat, or are beyond its data")
+		return violation(RuleWeakPost, "its indices repeat, or are beyond its data")
 	}
 	var err error
 	if m.V1 != nil {
@@ -105,7 +105,7 @@ func (r *Rules) reportMalfeasance(m *Message, index uint32, src Source, s State)
 		return refused(failed("read malicious", err))
 	}
 	if known {
-		return refused(broken(RuleIndexOfMalicious, "index %d", index))
+		return refused(violation(RuleIndexOfMalicious, "index %d", index))
 	}
 	proof := r.proofFor(m, wire.InvalidPostIndex, &wire.InvalidPostIndexProof{Atx: *m.V1, InvalidIdx: index})
 	out := Outcome{Action: validation.Accept, Effects: &Effects{Proof: newProof(proof, !src.Sync)}}

@@ -18,14 +18,14 @@ type Rules struct {
 // 04 §22.6).
 func checkNonce(proofs Proofs, claim post.NonceClaim) error {
 	if _, err := claim.Difficulty(); err != nil {
-		return broken(RuleVRFNonce, "%d units of %d labels", claim.NumUnits, claim.LabelsPerUnit)
+		return violation(RuleVRFNonce, "%d units of %d labels", claim.NumUnits, claim.LabelsPerUnit)
 	}
 	valid, err := proofs.Nonce(claim)
 	if err != nil {
 		return failed("check vrf nonce", err)
 	}
 	if !valid {
-		return broken(RuleVRFNonce, "%d", claim.Nonce)
+		return violation(RuleVRFNonce, "%d", claim.Nonce)
 	}
 	return nil
 }
@@ -41,7 +41,7 @@ func checkInitialPost(proofs Proofs, id wire.NodeID, commitment wire.ATXID, unit
 		return failed("check initial post", err)
 	}
 	if !found.Valid {
-		return broken(RuleInitialPost, "of %v", id)
+		return violation(RuleInitialPost, "of %v", id)
 	}
 	return nil
 }
@@ -53,7 +53,7 @@ func (r *Rules) olderThan(s Reader, id wire.ATXID, publish wire.EpochID, rule Ru
 		return Row{}, err
 	}
 	if row.PublishEpoch >= publish {
-		return Row{}, broken(rule, "%v of epoch %d, in epoch %d", id, row.PublishEpoch, publish)
+		return Row{}, violation(rule, "%v of epoch %d, in epoch %d", id, row.PublishEpoch, publish)
 	}
 	return row, nil
 }
@@ -84,7 +84,7 @@ func commitmentOf(s Reader, id wire.NodeID) (wire.ATXID, error) {
 		return wire.ATXID{}, failed("read commitment", err)
 	}
 	if !ok {
-		return wire.ATXID{}, broken(RuleNoCommitment, "%v", id)
+		return wire.ATXID{}, violation(RuleNoCommitment, "%v", id)
 	}
 	return commitment, nil
 }

@@ -9,28 +9,28 @@ import (
 func (r *Rules) syntaxV1(a *wire.ActivationTxV1, current wire.EpochID, proofs Proofs) error {
 	switch {
 	case a.NIPost == nil:
-		return broken(RuleNoNIPost, "")
+		return violation(RuleNoNIPost, "")
 	case a.NIPost.Post == nil:
-		return broken(RuleNoNIPostPost, "")
+		return violation(RuleNoNIPostPost, "")
 	case a.NIPost.PostMetadata == nil:
-		return broken(RuleNoMetadata, "")
+		return violation(RuleNoMetadata, "")
 	}
 	if err := checkPublishEpoch(a.PublishEpoch, current); err != nil {
 		return err
 	}
 	if wire.IsZero(a.PositioningATXID) {
-		return broken(RuleEmptyPositioning, "")
+		return violation(RuleEmptyPositioning, "")
 	}
 	if wire.IsZero(a.PrevATXID) {
 		return r.syntaxInitialV1(a, proofs)
 	}
 	switch {
 	case a.NodeID != nil:
-		return broken(RuleNodeIDPresent, "")
+		return violation(RuleNodeIDPresent, "")
 	case a.InitialPost != nil:
-		return broken(RuleInitialPostPresent, "")
+		return violation(RuleInitialPostPresent, "")
 	case a.CommitmentATXID != nil:
-		return broken(RuleCommitmentPresent, "")
+		return violation(RuleCommitmentPresent, "")
 	}
 	return nil
 }
@@ -38,7 +38,7 @@ func (r *Rules) syntaxV1(a *wire.ActivationTxV1, current wire.EpochID, proofs Pr
 // checkPublishEpoch has no lower limit: old ATXs are accepted.
 func checkPublishEpoch(publish, current wire.EpochID) error {
 	if uint64(publish) > uint64(current)+1 {
-		return broken(RulePublishEpoch, "%d in epoch %d", publish, current)
+		return violation(RulePublishEpoch, "%d in epoch %d", publish, current)
 	}
 	return nil
 }
@@ -46,17 +46,17 @@ func checkPublishEpoch(publish, current wire.EpochID) error {
 func (r *Rules) syntaxInitialV1(a *wire.ActivationTxV1, proofs Proofs) error {
 	switch {
 	case a.InitialPost == nil:
-		return broken(RuleInitialPostMissing, "")
+		return violation(RuleInitialPostMissing, "")
 	case a.NodeID == nil: // its value is not compared with the signer (spec 04 §22.3)
-		return broken(RuleNodeIDMissing, "")
+		return violation(RuleNodeIDMissing, "")
 	case a.VRFNonce == nil:
-		return broken(RuleVRFNonceMissing, "")
+		return violation(RuleVRFNonceMissing, "")
 	case a.CommitmentATXID == nil:
-		return broken(RuleCommitmentMissing, "")
+		return violation(RuleCommitmentMissing, "")
 	case wire.IsZero(*a.CommitmentATXID):
-		return broken(RuleEmptyCommitment, "")
+		return violation(RuleEmptyCommitment, "")
 	case a.Sequence != 0:
-		return broken(RuleSequenceNotZero, "%d", a.Sequence)
+		return violation(RuleSequenceNotZero, "%d", a.Sequence)
 	}
 	if err := r.checkNonceV1(a, *a.CommitmentATXID, *a.VRFNonce, proofs); err != nil {
 		return err
@@ -69,7 +69,7 @@ func (r *Rules) syntaxInitialV1(a *wire.ActivationTxV1, proofs Proofs) error {
 func (r *Rules) checkNonceV1(a *wire.ActivationTxV1, commitment wire.ATXID, nonce uint64, proofs Proofs) error {
 	perUnit := a.NIPost.PostMetadata.LabelsPerUnit
 	if perUnit < r.Params.LabelsPerUnit {
-		return broken(RuleVRFNonce, "%d labels per unit, at least %d", perUnit, r.Params.LabelsPerUnit)
+		return violation(RuleVRFNonce, "%d labels per unit, at least %d", perUnit, r.Params.LabelsPerUnit)
 	}
 	return checkNonce(proofs, post.NonceClaim{
 		NodeID: a.SmesherID, CommitmentATX: commitment,

@@ -8,10 +8,10 @@ import (
 // syntaxV2 runs the checks of a version 2 ATX that need no other ATX (spec 04 §10.3–9).
 func (r *Rules) syntaxV2(a *wire.ActivationTxV2, current wire.EpochID, proofs Proofs) error {
 	if wire.IsZero(a.PositioningATX) {
-		return broken(RuleEmptyPositioning, "")
+		return violation(RuleEmptyPositioning, "")
 	}
 	if len(a.Marriages) > 0 && !marriesItself(a) {
-		return broken(RuleNoSelfMarriage, "")
+		return violation(RuleNoSelfMarriage, "")
 	}
 	if err := checkPublishEpoch(a.PublishEpoch, current); err != nil {
 		return err
@@ -40,11 +40,11 @@ func marriesItself(a *wire.ActivationTxV2) bool {
 func soloShape(a *wire.ActivationTxV2) error {
 	switch {
 	case len(a.NiPosts) != 1:
-		return broken(RuleSoloOneNIPost, "%d", len(a.NiPosts))
+		return violation(RuleSoloOneNIPost, "%d", len(a.NiPosts))
 	case len(a.NiPosts[0].Posts) != 1:
-		return broken(RuleSoloOnePost, "%d", len(a.NiPosts[0].Posts))
+		return violation(RuleSoloOnePost, "%d", len(a.NiPosts[0].Posts))
 	case a.NiPosts[0].Posts[0].PrevATXIndex != 0:
-		return broken(RuleSoloPrevIndex, "%d", a.NiPosts[0].Posts[0].PrevATXIndex)
+		return violation(RuleSoloPrevIndex, "%d", a.NiPosts[0].Posts[0].PrevATXIndex)
 	}
 	return nil
 }
@@ -52,11 +52,11 @@ func soloShape(a *wire.ActivationTxV2) error {
 func (r *Rules) syntaxInitialV2(a *wire.ActivationTxV2, proofs Proofs) error {
 	switch {
 	case a.MarriageATX != nil:
-		return broken(RuleInitialMarriageATX, "")
+		return violation(RuleInitialMarriageATX, "")
 	case wire.IsZero(a.Initial.CommitmentATX):
-		return broken(RuleCommitmentMissing, "")
+		return violation(RuleCommitmentMissing, "")
 	case len(a.PreviousATXs) > 0:
-		return broken(RuleInitialPrevious, "%d", len(a.PreviousATXs))
+		return violation(RuleInitialPrevious, "%d", len(a.PreviousATXs))
 	}
 	units := a.NiPosts[0].Posts[0].NumUnits
 	err := checkNonce(proofs, post.NonceClaim{
@@ -74,24 +74,24 @@ func (r *Rules) chainedShape(a *wire.ActivationTxV2) error {
 	for _, previous := range a.PreviousATXs {
 		switch previous {
 		case wire.ATXID{}:
-			return broken(RulePreviousEmpty, "")
+			return violation(RulePreviousEmpty, "")
 		case r.Params.Golden:
-			return broken(RulePreviousGolden, "")
+			return violation(RulePreviousGolden, "")
 		}
 	}
 	if a.MarriageATX == nil {
 		if len(a.PreviousATXs) != 1 {
-			return broken(RuleSoloOnePrevious, "%d", len(a.PreviousATXs))
+			return violation(RuleSoloOnePrevious, "%d", len(a.PreviousATXs))
 		}
 		return nil
 	}
 	if len(a.Marriages) > 0 {
-		return broken(RuleMergedMarriages, "%d", len(a.Marriages))
+		return violation(RuleMergedMarriages, "%d", len(a.Marriages))
 	}
 	seen := make(map[uint32]struct{})
 	for _, p := range subPosts(a) {
 		if _, twice := seen[p.MarriageIndex]; twice {
-			return broken(RuleMarriageIndexTwice, "%d", p.MarriageIndex)
+			return violation(RuleMarriageIndexTwice, "%d", p.MarriageIndex)
 		}
 		seen[p.MarriageIndex] = struct{}{}
 	}

@@ -117,13 +117,13 @@ func (c *Certifier) OnLayer(current wire.LayerID) {
 func (c *Certifier) OnMessage(raw []byte, current wire.LayerID, rows Rows) (validation.Action, *Save, error) {
 	var m wire.CertifyMessage
 	if err := codec.Decode(raw, &m); err != nil {
-		return validation.Reject, nil, refuse(RuleMalformed, "%v", err)
+		return validation.Reject, nil, violation(RuleMalformed, "%v", err)
 	}
 	if !c.validator.BeaconKnown(m.LayerID) {
-		return validation.Ignore, nil, refuse(RuleUnknownBeacon, "layer %d", m.LayerID)
+		return validation.Ignore, nil, violation(RuleUnknownBeacon, "layer %d", m.LayerID)
 	}
 	if !c.inTime(m.LayerID, current) {
-		return validation.Ignore, nil, refuse(RuleUnexpectedLayer, "layer %d in layer %d", m.LayerID, current)
+		return validation.Ignore, nil, violation(RuleUnexpectedLayer, "layer %d in layer %d", m.LayerID, current)
 	}
 	l := c.layers[m.LayerID]
 	alreadyCertified := l != nil && l.blocks[m.BlockID] != nil && l.blocks[m.BlockID].done
@@ -131,7 +131,7 @@ func (c *Certifier) OnMessage(raw []byte, current wire.LayerID, rows Rows) (vali
 		return validation.Accept, nil, nil
 	}
 	if !c.validator.Signed(&m) {
-		return validation.Reject, nil, refuse(RuleMalformed, "signature of %s", m.SmesherID)
+		return validation.Reject, nil, violation(RuleMalformed, "signature of %s", m.SmesherID)
 	}
 	if ok, err := c.validator.Eligible(&m); !ok || err != nil {
 		return validation.Ignore, nil, err
@@ -217,7 +217,7 @@ func (c *Certifier) OnCertificate(layer wire.LayerID, certificate *wire.Certific
 		return nil, err
 	}
 	if !ok {
-		return nil, refuse(RuleInvalidCertificate, "block %s in layer %d", certificate.BlockID, layer)
+		return nil, violation(RuleInvalidCertificate, "block %s in layer %d", certificate.BlockID, layer)
 	}
 	return c.save(layer, *certificate, rows)
 }
@@ -285,7 +285,7 @@ func (c *Certifier) save(layer wire.LayerID, certificate wire.Certificate, rows 
 		return s, nil
 	}
 	c.layer(layer).block(certificate.BlockID).done = true
-	return s, refuse(RuleMultipleCertificates, "layer %d", layer)
+	return s, violation(RuleMultipleCertificates, "layer %d", layer)
 }
 
 // Pertinent returns those messages of a fetched certificate that a Certifier would collect from gossip: distinct ones

@@ -46,4 +46,6 @@ const (
 // RuleError is an error with one of the rules above.
 type RuleError = validation.Error[Rule]
 
-func refuse(r Rule, format string, args ...any) error { return validation.Broken(r, format, args...) }
+func violation(r Rule, format string, args ...any) error {
+	return validation.Violation(r, format, args...)
+}

@@ -79,7 +79,7 @@ func Generate(params Params, layer wire.LayerID, candidates []Candidate, prev wi
 	}
 	if hash, ok := majority(candidates, params.Threshold, vote); ok {
 		if hash != prev {
-			return nil, refuse(RuleMeshHash, "proposals have %s, this node has %s", hash, prev)
+			return nil, violation(RuleMeshHash, "proposals have %s, this node has %s", hash, prev)
 		}
 		plan.Optimistic = true
 	}
@@ -107,7 +107,7 @@ func (p *Plan) rewards(candidates []Candidate) error {
 	for i := range candidates {
 		c := &candidates[i]
 		if c.Slots == 0 {
-			return refuse(RuleNoSlots, "atx %s", c.ATX)
+			return violation(RuleNoSlots, "atx %s", c.ATX)
 		}
 		p.TickHeight = max(p.TickHeight, c.BaseHeight)
 		p.Rewards = append(p.Rewards, wire.AnyReward{AtxID: c.ATX, Weight: share(c.Weight, c.Slots, c.Proofs)})
@@ -115,7 +115,7 @@ func (p *Plan) rewards(candidates []Candidate) error {
 	slices.SortFunc(p.Rewards, func(a, b wire.AnyReward) int { return wire.Compare(a.AtxID, b.AtxID) })
 	for i := 1; i < len(p.Rewards); i++ {
 		if p.Rewards[i-1].AtxID == p.Rewards[i].AtxID {
-			return refuse(RuleDuplicateATX, "%s", p.Rewards[i].AtxID)
+			return violation(RuleDuplicateATX, "%s", p.Rewards[i].AtxID)
 		}
 	}
 	return nil
@@ -205,7 +205,7 @@ func collect(candidates []Candidate, lookup Txs) ([]mempool.BlockTx, error) {
 			seen[id] = struct{}{}
 			tx, ok := lookup(id)
 			if !ok {
-				return nil, refuse(RuleMissingTx, "%s", id)
+				return nil, violation(RuleMissingTx, "%s", id)
 			}
 			txs = append(txs, tx)
 		}

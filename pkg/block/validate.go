@@ -13,13 +13,13 @@ import (
 func Read(raw []byte, id wire.BlockID, genesis wire.LayerID) (*wire.Block, error) {
 	var b wire.Block
 	if err := codec.Decode(raw, &b); err != nil {
-		return nil, refuse(RuleMalformed, "%v", err)
+		return nil, violation(RuleMalformed, "%v", err)
 	}
 	if got := b.ID(); got != id {
-		return nil, refuse(RuleWrongID, "got %s, expected %s", got, id)
+		return nil, violation(RuleWrongID, "got %s, expected %s", got, id)
 	}
 	if b.LayerIndex <= genesis {
-		return nil, refuse(RuleBeforeGenesis, "layer %d", b.LayerIndex)
+		return nil, violation(RuleBeforeGenesis, "layer %d", b.LayerIndex)
 	}
 	if err := CheckWeights(b.Rewards, func(wire.ATXID) bool { return true }); err != nil {
 		return nil, err
@@ -27,7 +27,7 @@ func Read(raw []byte, id wire.BlockID, genesis wire.LayerID) (*wire.Block, error
 	seen := make(map[wire.TransactionID]struct{}, len(b.TxIDs))
 	for _, tx := range b.TxIDs {
 		if _, twice := seen[tx]; twice {
-			return nil, refuse(RuleDuplicateTx, "%s", tx)
+			return nil, violation(RuleDuplicateTx, "%s", tx)
 		}
 		seen[tx] = struct{}{}
 	}
@@ -51,15 +51,15 @@ func CheckWeights(rewards []wire.AnyReward, weightless func(wire.ATXID) bool) er
 // CheckRewards returns a *RuleError if the rewards of a block are invalid (spec 06 §10.7).
 func CheckRewards(rewards []wire.AnyReward) error {
 	if len(rewards) == 0 {
-		return refuse(RuleNoRewards, "")
+		return violation(RuleNoRewards, "")
 	}
 	seen := make(map[wire.ATXID]struct{}, len(rewards))
 	for _, r := range rewards {
 		if r.Weight.Num == 0 || r.Weight.Denom == 0 {
-			return refuse(RuleZeroWeight, "atx %s: %d/%d", r.AtxID, r.Weight.Num, r.Weight.Denom)
+			return violation(RuleZeroWeight, "atx %s: %d/%d", r.AtxID, r.Weight.Num, r.Weight.Denom)
 		}
 		if _, twice := seen[r.AtxID]; twice {
-			return refuse(RuleDuplicateReward, "atx %s", r.AtxID)
+			return violation(RuleDuplicateReward, "atx %s", r.AtxID)
 		}
 		seen[r.AtxID] = struct{}{}
 	}

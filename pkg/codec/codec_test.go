@@ -66,12 +66,12 @@ func unsigned(t *rapid.T, width int) uint64 {
 	return rapid.OneOf(rapid.SampledFrom([]uint64{0, edge - 1, edge, top}), rapid.Uint64Max(top)).Draw(t, "number")
 }
 
-func drawHash(t *rapid.T) (h hash32) {
+func randomHash(t *rapid.T) (h hash32) {
 	copy(h[:], rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "hash"))
 	return h
 }
 
-// few draws a list; an empty one is nil, as after decoding.
+// few generates a list; an empty one is nil, as after decoding.
 func few[T any](t *rapid.T, draw func(*rapid.T) T) (out []T) {
 	for range rapid.IntRange(0, 8).Draw(t, "length") {
 		out = append(out, draw(t))
@@ -79,20 +79,20 @@ func few[T any](t *rapid.T, draw func(*rapid.T) T) (out []T) {
 	return out
 }
 
-func drawEverything(t *rapid.T) *everything {
+func randomEverything(t *rapid.T) *everything {
 	raw := func(t *rapid.T) []byte { return few(t, func(t *rapid.T) byte { return rapid.Byte().Draw(t, "byte") }) }
 	e := &everything{
 		Plain8: uint8(unsigned(t, 8)), Plain16: uint16(unsigned(t, 16)),
 		Plain32: uint32(unsigned(t, 32)), Plain64: unsigned(t, 64),
 		Flag: rapid.Bool().Draw(t, "flag"),
 		C8:   uint8(unsigned(t, 8)), C16: uint16(unsigned(t, 16)), C32: uint32(unsigned(t, 32)), C64: unsigned(t, 64),
-		Bytes: raw(t), Text: string(raw(t)), Structs: few(t, drawHash), Hashes: few(t, drawHash),
+		Bytes: raw(t), Text: string(raw(t)), Structs: few(t, randomHash), Hashes: few(t, randomHash),
 		Numbers: few(t, func(t *rapid.T) uint32 { return uint32(unsigned(t, 32)) }),
-		Strings: few(t, raw), Pair: [2]hash32{drawHash(t), drawHash(t)},
+		Strings: few(t, raw), Pair: [2]hash32{randomHash(t), randomHash(t)},
 	}
 	copy(e.Fixed[:], raw(t))
 	if rapid.Bool().Draw(t, "present") {
-		n, h := unsigned(t, 64), drawHash(t)
+		n, h := unsigned(t, 64), randomHash(t)
 		e.Maybe, e.Optional, e.Option20 = &n, &h, new([20]byte)
 	}
 	return e
@@ -100,7 +100,7 @@ func drawEverything(t *rapid.T) *everything {
 
 func TestCoder_EveryHelperRoundTrips(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		want := drawEverything(t)
+		want := randomEverything(t)
 		encoded, err := Encode(want)
 		require.NoError(t, err)
 		got := new(everything)

@@ -91,7 +91,7 @@ func plainDiv(x, y plain) plain {
 	return plain{sign, rest.Add(rest, new(big.Int).Lsh(a, 56))}
 }
 
-func drawNum(t *rapid.T, name string) fixed.Num {
+func randomNum(t *rapid.T, name string) fixed.Num {
 	width := rapid.IntRange(0, 127).Draw(t, name+" bits")
 	var b [16]byte
 	binary.BigEndian.PutUint64(b[:8], rapid.Uint64().Draw(t, name+" hi"))
@@ -104,7 +104,7 @@ func drawNum(t *rapid.T, name string) fixed.Num {
 
 func TestCalc_MatchesBigIntegers(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		x, y := drawNum(t, "x"), drawNum(t, "y")
+		x, y := randomNum(t, "x"), randomNum(t, "y")
 		check := func(name string, want plain, op func(*fixed.Calc, fixed.Num, fixed.Num) fixed.Num) {
 			var c fixed.Calc
 			got := op(&c, x, y)

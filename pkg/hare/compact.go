@@ -13,7 +13,7 @@ func (h *Hare) wireForm(m *wire.HareMessage) (*wire.HareMessage, *RuleError) {
 	}
 	full := m.Body.Value.Proposals
 	if len(full) > wire.MaxCompactResponse {
-		return nil, broken(FetchFull, "%d proposals could not be served", len(full))
+		return nil, violation(FetchFull, "%d proposals could not be served", len(full))
 	}
 	compact := make(map[wire.ProposalID]*wire.CompactProposalID)
 	for _, p := range h.node.LocalProposals(m.Body.Layer) {
@@ -23,7 +23,7 @@ func (h *Hare) wireForm(m *wire.HareMessage) (*wire.HareMessage, *RuleError) {
 	wired.Body.Value.CompactProposals = make([]wire.CompactProposalID, 0, len(full))
 	for _, id := range full {
 		if compact[id] == nil {
-			return nil, broken(NoProposals, "proposal %v has no compact id", id)
+			return nil, violation(NoProposals, "proposal %v has no compact id", id)
 		}
 		wired.Body.Value.CompactProposals = append(wired.Body.Value.CompactProposals, *compact[id])
 	}
@@ -38,7 +38,7 @@ func (h *Hare) expand(in incoming) Step {
 	in.compact = len(body.Value.CompactProposals)
 	local := h.node.LocalProposals(body.Layer)
 	if len(local) == 0 {
-		return refuse(broken(NoProposals, "layer %d", body.Layer))
+		return refuse(violation(NoProposals, "layer %d", body.Layer))
 	}
 	full, ok := match(body.Value.CompactProposals, local)
 	if !ok {

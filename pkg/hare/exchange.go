@@ -57,11 +57,11 @@ func (w *waiting) remove(t Ticket) (incoming, bool) {
 // fetch requests the full list from the peer that sent the message.
 func (h *Hare) fetch(in incoming) Step {
 	if in.local {
-		return refuse(broken(FetchFull, "local message"))
+		return refuse(violation(FetchFull, "local message"))
 	}
 	ticket, ok := h.waiting.add(in)
 	if !ok {
-		return refuse(broken(FetchFull, "too many messages wait"))
+		return refuse(violation(FetchFull, "too many messages wait"))
 	}
 	return Step{
 		Action:  validation.Unknown,
@@ -75,25 +75,25 @@ func (h *Hare) fetch(in incoming) Step {
 func (h *Hare) Fetched(t Ticket, response []byte, failure error) Step {
 	in, ok := h.waiting.remove(t)
 	if !ok {
-		return refuse(broken(FetchFull, "unknown ticket %d", t))
+		return refuse(violation(FetchFull, "unknown ticket %d", t))
 	}
 	if failure != nil {
-		return refuse(broken(FetchFull, "%v", failure))
+		return refuse(violation(FetchFull, "%v", failure))
 	}
 	full, err := DecodeResponse(response)
 	if err != nil {
-		return refuse(broken(FetchFull, "%v", err))
+		return refuse(violation(FetchFull, "%v", err))
 	}
 	switch {
 	case !in.recovered:
 		slices.SortFunc(full, wire.Compare20[wire.ProposalID])
 	case len(full) != in.compact:
-		return refuse(broken(ProposalsMismatch, "%d for %d", len(full), in.compact))
+		return refuse(violation(ProposalsMismatch, "%d for %d", len(full), in.compact))
 	}
 	in = in.with(full)
 	in.exchanged = true
 	if h.session(in.message.Body.Layer) == nil {
-		return refuse(broken(NotRegistered, "layer %d", in.message.Body.Layer))
+		return refuse(violation(NotRegistered, "layer %d", in.message.Body.Layer))
 	}
 	return h.verify(in)
 }

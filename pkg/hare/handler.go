@@ -38,7 +38,7 @@ type incoming struct {
 func (h *Hare) Handle(peer Peer, raw []byte) Step {
 	m, err := wire.DecodeHare(raw, h.params.Hare4)
 	if err != nil {
-		return refuse(broken(Decoding, "%v", err))
+		return refuse(violation(Decoding, "%v", err))
 	}
 	return h.receive(incoming{message: m, peer: peer})
 }
@@ -48,7 +48,7 @@ func (h *Hare) receive(in incoming) Step {
 		return refuse(err)
 	}
 	if h.session(in.message.Body.Layer) == nil {
-		return refuse(broken(NotRegistered, "layer %d", in.message.Body.Layer))
+		return refuse(violation(NotRegistered, "layer %d", in.message.Body.Layer))
 	}
 	if h.isCompact(in.message) {
 		return h.expand(in)
@@ -60,11 +60,11 @@ func (h *Hare) receive(in incoming) Step {
 func checkForm(b *wire.HareBody) *RuleError {
 	switch {
 	case refers(b.Round) && b.Value.Reference == nil:
-		return broken(Form, "round %d without reference", b.Round)
+		return violation(Form, "round %d without reference", b.Round)
 	case lists(b.Round) && b.Value.Reference != nil:
-		return broken(Form, "round %d with reference", b.Round)
+		return violation(Form, "round %d with reference", b.Round)
 	case b.Round > wire.Notify:
-		return broken(RoundRange, "round %d", b.Round)
+		return violation(RoundRange, "round %d", b.Round)
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func (h *Hare) verify(in incoming) Step {
 		if h.isCompact(in.message) && !in.exchanged {
 			return h.fetch(in)
 		}
-		return refuse(broken(InvalidSignature, "sender %v", in.message.Sender))
+		return refuse(violation(InvalidSignature, "sender %v", in.message.Sender))
 	}
 	if h.params.Strict.InLayer(in.message.Body.Layer) {
 		if err := checkStrictForm(&in.message.Body); err != nil {
@@ -96,14 +96,14 @@ func (h *Hare) admit(in incoming, hash wire.Hash32) Step {
 	m := in.message
 	s := h.session(m.Body.Layer)
 	if s == nil {
-		return refuse(broken(NotRegistered, "layer %d", m.Body.Layer))
+		return refuse(violation(NotRegistered, "layer %d", m.Body.Layer))
 	}
 	if h.isCompact(m) {
 		h.serving.add(in.id, m, false)
 	}
 	malicious := h.isMalicious(s, m.Sender)
 	if !h.seatsValid(m) {
-		return refuse(broken(ZeroGrade, "sender %v, round %d", m.Sender, m.Body.Absolute()))
+		return refuse(violation(ZeroGrade, "sender %v, round %d", m.Sender, m.Body.Absolute()))
 	}
 	if h.isCompact(m) {
 		h.serving.add(in.id, m, true)
@@ -119,7 +119,7 @@ func (h *Hare) admit(in incoming, hash wire.Hash32) Step {
 		}})
 	}
 	if !gossip {
-		step := refuse(broken(GradedGossip, "sender %v, round %d", m.Sender, m.Body.Absolute()))
+		step := refuse(violation(GradedGossip, "sender %v, round %d", m.Sender, m.Body.Absolute()))
 		step.Effects = effects
 		return step
 	}

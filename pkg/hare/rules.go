@@ -44,6 +44,6 @@ func (r Rule) action() validation.Action {
 	}
 }
 
-func broken(r Rule, format string, args ...any) *RuleError {
-	return validation.Broken(r, format, args...)
+func violation(r Rule, format string, args ...any) *RuleError {
+	return validation.Violation(r, format, args...)
 }

@@ -9,13 +9,13 @@ import (
 func checkStrictForm(b *wire.HareBody) *RuleError {
 	isLaterPreround := b.Round == wire.Preround && b.Iter > 0 // each would be one more draw for the coin
 	if !canSend(b.Round) || isLaterPreround {
-		return broken(Form, "round %d of iteration %d has no messages", b.Round, b.Iter)
+		return violation(Form, "round %d of iteration %d has no messages", b.Round, b.Iter)
 	}
 	// A repeated proposal would get its sender's seats again, and a list with one gives no block.
 	list := b.Value.Proposals
 	for i := 1; i < len(list); i++ {
 		if wire.Compare20(list[i-1], list[i]) >= 0 {
-			return broken(Form, "proposal %v follows %v", list[i], list[i-1])
+			return violation(Form, "proposal %v follows %v", list[i], list[i-1])
 		}
 	}
 	return nil

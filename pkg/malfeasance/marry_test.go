@@ -26,7 +26,7 @@ func BuildDoubleMarry(
 	id wire.NodeID, a, b *wire.ActivationTxV2, signer References,
 ) (*wire.ProofDoubleMarry, error) {
 	if a.ID() == b.ID() {
-		return nil, broken(RuleSameATX, "%v", a.ID())
+		return nil, violation(RuleSameATX, "%v", a.ID())
 	}
 	proof := &wire.ProofDoubleMarry{NodeID: id}
 	for i, atx := range [2]*wire.ActivationTxV2{a, b} {
@@ -93,7 +93,7 @@ func certificateOf(id wire.NodeID, a *wire.ActivationTxV2, signer References) (i
 // RuleErrors.
 func VerifyDoubleMarry(v signing.Verifier, p *wire.ProofDoubleMarry) (wire.NodeID, error) {
 	if p.Proofs[0].ATXID == p.Proofs[1].ATXID {
-		return wire.NodeID{}, broken(RuleSameATX, "%v", p.Proofs[0].ATXID)
+		return wire.NodeID{}, violation(RuleSameATX, "%v", p.Proofs[0].ATXID)
 	}
 	for i := range p.Proofs {
 		if err := verifyMarry(v, p.NodeID, &p.Proofs[i]); err != nil {
@@ -105,18 +105,18 @@ func VerifyDoubleMarry(v signing.Verifier, p *wire.ProofDoubleMarry) (wire.NodeI
 
 func verifyMarry(v signing.Verifier, id wire.NodeID, p *wire.MarryProof) error {
 	if !v.Verify(signing.ATX, p.SmesherID, p.ATXID[:], p.Signature) {
-		return broken(RuleATXSignature, "%v", p.SmesherID)
+		return violation(RuleATXSignature, "%v", p.SmesherID)
 	}
 	if !v.Verify(signing.Marriage, id, p.SmesherID[:], p.CertificateSignature) {
-		return broken(RuleCertificateSignature, "%v", id)
+		return violation(RuleCertificateSignature, "%v", id)
 	}
 	if !proves(marriagesLeaf, p.MarriageRoot[:], p.MarriageProof, p.ATXID[:]) {
-		return broken(RuleMarriageProof, "")
+		return violation(RuleMarriageProof, "")
 	}
 	certificate := wire.MarriageCertificate{ReferenceAtx: p.CertificateReference, Signature: p.CertificateSignature}
 	leaf := certificate.MerkleRoot()
 	if !proves(p.CertificateIndex, leaf[:], p.CertificateProof, p.MarriageRoot[:]) {
-		return broken(RuleCertificateProof, "")
+		return violation(RuleCertificateProof, "")
 	}
 	return nil
 }

@@ -30,10 +30,10 @@ type Outcome struct {
 func (v *Validator) ValidateGossip(message []byte, local bool) Outcome {
 	var g wire.MalfeasanceGossip
 	if err := codec.Decode(message, &g); err != nil {
-		return refused(broken(RuleMalformed, "%v", err))
+		return refused(violation(RuleMalformed, "%v", err))
 	}
 	if g.Eligibility != nil {
-		return refused(broken(RuleEligibility, ""))
+		return refused(violation(RuleEligibility, ""))
 	}
 	id, err := v.Validate(&g.MalfeasanceProof)
 	if err != nil {
@@ -49,7 +49,7 @@ func (v *Validator) ValidateGossip(message []byte, local bool) Outcome {
 func (v *Validator) ValidateSync(response []byte, expected wire.NodeID) Outcome {
 	var p wire.MalfeasanceProof
 	if err := codec.Decode(response, &p); err != nil {
-		return refused(broken(RuleMalformed, "%v", err))
+		return refused(violation(RuleMalformed, "%v", err))
 	}
 	id, err := v.Validate(&p)
 	if err != nil {
@@ -58,7 +58,7 @@ func (v *Validator) ValidateSync(response []byte, expected wire.NodeID) Outcome 
 	out := v.newProof(id, &p)
 	if out.Action == validation.Accept && id != expected {
 		out.Action = validation.Reject
-		out.Err = broken(RuleWrongIdentity, "got %v, expected %v", id, expected)
+		out.Err = violation(RuleWrongIdentity, "got %v, expected %v", id, expected)
 	}
 	return out
 }

@@ -28,7 +28,9 @@ const (
 // RuleError reports that a peer's proof breaks a rule.
 type RuleError = validation.Error[Rule]
 
-func broken(r Rule, format string, args ...any) error { return validation.Broken(r, format, args...) }
+func violation(r Rule, format string, args ...any) error {
+	return validation.Violation(r, format, args...)
+}
 
 // RuleOf returns the rule that err reports as broken, or "".
 func RuleOf(err error) Rule { return validation.RuleOf[Rule](err) }

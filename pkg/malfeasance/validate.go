@@ -49,7 +49,7 @@ func (v *Validator) Validate(p *wire.MalfeasanceProof) (wire.NodeID, error) {
 	case *wire.InvalidPrevAtxProof:
 		err = v.invalidPrevious(data)
 	default:
-		return wire.NodeID{}, broken(RuleMalformed, "type %d", p.Type)
+		return wire.NodeID{}, violation(RuleMalformed, "type %d", p.Type)
 	}
 	if err != nil {
 		return wire.NodeID{}, err
@@ -70,7 +70,7 @@ type half struct {
 func (v *Validator) equivocation(domain signing.Domain, a, b half) error {
 	for _, h := range [2]half{a, b} {
 		if !v.Verifier.Verify(domain, h.id, h.body, h.sig) {
-			return broken(RuleSignature, "%v under %v", h.id, domain)
+			return violation(RuleSignature, "%v under %v", h.id, domain)
 		}
 	}
 	if err := v.known(a.id); err != nil {
@@ -78,7 +78,7 @@ func (v *Validator) equivocation(domain signing.Domain, a, b half) error {
 	}
 	sameSignerAndSlot := a.id == b.id && a.slot == b.slot
 	if !sameSignerAndSlot || a.hash == b.hash {
-		return broken(RuleNotEquivocation, "%v and %v", a.id, b.id)
+		return violation(RuleNotEquivocation, "%v and %v", a.id, b.id)
 	}
 	return nil
 }
@@ -125,14 +125,14 @@ func (v *Validator) known(id wire.NodeID) error {
 		return failed("read atx", err)
 	}
 	if !ok {
-		return broken(RuleUnknownIdentity, "%v", id)
+		return violation(RuleUnknownIdentity, "%v", id)
 	}
 	return nil
 }
 
 func (v *Validator) signedATX(a *wire.ActivationTxV1) error {
 	if !v.Verifier.Verify(signing.ATX, a.SmesherID, a.SignedBytes(), a.Signature) {
-		return broken(RuleSignature, "of atx %v", a.ID())
+		return violation(RuleSignature, "of atx %v", a.ID())
 	}
 	return nil
 }
@@ -146,7 +146,7 @@ func (v *Validator) invalidPost(p *wire.InvalidPostIndexProof) error {
 	}
 	lacksPost := a.NIPost == nil || a.NIPost.Post == nil || a.NIPost.PostMetadata == nil
 	if lacksPost {
-		return broken(RuleNoPost, "atx %v", a.ID())
+		return violation(RuleNoPost, "atx %v", a.ID())
 	}
 	commitment, err := v.commitmentOf(a)
 	if err != nil {
@@ -163,7 +163,7 @@ func (v *Validator) invalidPost(p *wire.InvalidPostIndexProof) error {
 		return failed("check post", err)
 	}
 	if valid {
-		return broken(RulePostIsValid, "index %d", p.InvalidIdx)
+		return violation(RulePostIsValid, "index %d", p.InvalidIdx)
 	}
 	return nil
 }
@@ -177,7 +177,7 @@ func (v *Validator) commitmentOf(a *wire.ActivationTxV1) (wire.ATXID, error) {
 		return wire.ATXID{}, failed("read commitment", err)
 	}
 	if !ok {
-		return wire.ATXID{}, broken(RuleUnknownIdentity, "%v", a.SmesherID)
+		return wire.ATXID{}, violation(RuleUnknownIdentity, "%v", a.SmesherID)
 	}
 	return commitment, nil
 }
@@ -192,16 +192,16 @@ func (v *Validator) invalidPrevious(p *wire.InvalidPrevAtxProof) error {
 		return err
 	}
 	if a.SmesherID != b.SmesherID {
-		return broken(RuleIdentities, "%v and %v", a.SmesherID, b.SmesherID)
+		return violation(RuleIdentities, "%v and %v", a.SmesherID, b.SmesherID)
 	}
 	if err := v.signedATX(b); err != nil {
 		return err
 	}
 	switch {
 	case a.ID() == b.ID():
-		return broken(RuleSameATX, "%v", a.ID())
+		return violation(RuleSameATX, "%v", a.ID())
 	case a.PrevATXID != b.PrevATXID:
-		return broken(RulePrevious, "%v and %v", a.PrevATXID, b.PrevATXID)
+		return violation(RulePrevious, "%v and %v", a.PrevATXID, b.PrevATXID)
 	}
 	return nil
 }

@@ -48,4 +48,4 @@ func (e *RuleError) Reason() (rule, detail string) {
 
 func (e *RuleError) Unwrap() error { return e.Cause }
 
-func broken(rule Rule) error { return &RuleError{Rule: rule} }
+func violation(rule Rule) error { return &RuleError{Rule: rule} }

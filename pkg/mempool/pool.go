@@ -61,7 +61,7 @@ func (p *Pool) Add(tx Tx, state vm.AccountReader) error {
 	}
 	defer p.drop(principal)
 	if tx.Header.Nonce < a.nonce {
-		return broken(RuleNonce)
+		return violation(RuleNonce)
 	}
 	if len(a.list) >= MaxNonces {
 		a.more = true
@@ -77,7 +77,7 @@ func (p *Pool) insert(a *account, tx *Tx) error {
 		balance = a.list[i].post + a.list[i].tx.Spending()
 	}
 	if balance < tx.Spending() {
-		return broken(RuleBalance)
+		return violation(RuleBalance)
 	}
 	switch {
 	case !used:

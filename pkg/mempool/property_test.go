@@ -11,9 +11,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// drawTx returns a transaction of one of a few accounts with small numbers, so that
+// randomTx returns a transaction of one of a few accounts with small numbers, so that
 // nonces collide and balances are exceeded.
-func drawTx(t *rapid.T) Tx {
+func randomTx(t *rapid.T) Tx {
 	var id wire.TransactionID
 	copy(id[:], rapid.SliceOfN(rapid.Byte(), 4, 4).Draw(t, "id"))
 	return Tx{
@@ -38,7 +38,7 @@ func TestPool_Invariants(t *testing.T) {
 		}
 		t.Repeat(map[string]func(*rapid.T){
 			"add": func(t *rapid.T) {
-				tx := drawTx(t)
+				tx := randomTx(t)
 				if db.stored(tx.ID) != Absent {
 					return
 				}
@@ -127,11 +127,11 @@ func slowSelect(candidates [][]*Tx, gas uint64) (out []*Tx) {
 	return out
 }
 
-func drawCandidates(t *rapid.T) (out [][]*Tx) {
+func randomCandidates(t *rapid.T) (out [][]*Tx) {
 	for i := range rapid.IntRange(0, 12).Draw(t, "accounts") {
 		var txs []*Tx
 		for n := range rapid.IntRange(1, 6).Draw(t, "txs") {
-			tx := drawTx(t)
+			tx := randomTx(t)
 			tx.Header.Principal, tx.Header.Nonce = address(uint32(i)), uint64(n)
 			txs = append(txs, &tx)
 		}
@@ -142,7 +142,7 @@ func drawCandidates(t *rapid.T) (out [][]*Tx) {
 
 func TestSelect_MatchesSimpleSelect(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		candidates := drawCandidates(t)
+		candidates := randomCandidates(t)
 		gas := rapid.Uint64Range(0, 120).Draw(t, "gas")
 		require.Equal(t, slowSelect(candidates, gas), Select(candidates, gas))
 	})
@@ -151,14 +151,14 @@ func TestSelect_MatchesSimpleSelect(t *testing.T) {
 // A proposal has distinct transactions, and includes each account's transactions from its first nonce on.
 func TestPropose_KeepsNonceOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		sequence := Select(drawCandidates(t), 1<<63)
+		sequence := Select(randomCandidates(t), 1<<63)
 		n := rapid.IntRange(0, 80).Draw(t, "n")
 		byID := map[wire.TransactionID]*Tx{}
 		for _, tx := range sequence {
 			byID[tx.ID] = tx
 		}
 		if len(byID) < len(sequence) {
-			return // two candidates drew the same id
+			return // two candidates got the same id
 		}
 		got := Propose(sequence, n, [32]byte{1})
 		require.Len(t, got, min(n, len(sequence)))
@@ -177,7 +177,7 @@ func TestBlockTxs_IsDeterministic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var txs []BlockTx
 		for range rapid.IntRange(0, 30).Draw(t, "n") {
-			txs = append(txs, BlockTx{Tx: drawTx(t), Applied: rapid.IntRange(0, 4).Draw(t, "applied") == 0})
+			txs = append(txs, BlockTx{Tx: randomTx(t), Applied: rapid.IntRange(0, 4).Draw(t, "applied") == 0})
 		}
 		slices.SortFunc(txs, func(a, b BlockTx) int { return wire.Compare(a.ID, b.ID) })
 		txs = slices.CompactFunc(txs, func(a, b BlockTx) bool { return a.ID == b.ID })

@@ -49,4 +49,6 @@ type RuleError = validation.Error[Rule]
 // Broken returns a rule's error without detail, for errors.Is.
 func (r Rule) Broken() error { return &RuleError{Rule: r} }
 
-func (r Rule) because(format string, args ...any) error { return validation.Broken(r, format, args...) }
+func (r Rule) because(format string, args ...any) error {
+	return validation.Violation(r, format, args...)
+}

@@ -12,7 +12,7 @@ type Difficulty uint64
 // labels or fewer.
 func ProvingDifficulty(k1 uint32, numLabels uint64) (Difficulty, error) {
 	if numLabels <= uint64(k1) {
-		return 0, broken(RuleNumLabels, "%d labels for k1 %d", numLabels, k1)
+		return 0, violation(RuleNumLabels, "%d labels for k1 %d", numLabels, k1)
 	}
 	d, _ := bits.Div64(uint64(k1), 0, numLabels)
 	return Difficulty(d), nil

@@ -29,7 +29,9 @@ const (
 // do not count against a peer.
 type RuleError = validation.Error[Rule]
 
-func broken(r Rule, format string, args ...any) error { return validation.Broken(r, format, args...) }
+func violation(r Rule, format string, args ...any) error {
+	return validation.Violation(r, format, args...)
+}
 
 // IndexError reports that the label of an index is not good for the nonce. Only this
 // failure proves malfeasance; the malfeasance proof has Ordinal (spec 02 §9.2).

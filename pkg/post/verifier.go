@@ -116,7 +116,7 @@ func (v *Verifier) VerifySolution(task *PowTask, pow uint64) error {
 	valid, err := task.Check(v.pow, pow)
 	badPow := !valid || pow > MaxPow
 	if err == nil && badPow {
-		return broken(RulePow, "%d in group %d", pow, task.Group)
+		return violation(RulePow, "%d in group %d", pow, task.Group)
 	}
 	return err
 }

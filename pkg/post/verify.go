@@ -18,11 +18,11 @@ func (p *Params) prepare(t *Task, pow PowHasher) (*check, error) {
 	numUnits := t.Statement.NumUnits
 	switch {
 	case numUnits < p.MinNumUnits || numUnits == 0:
-		return nil, broken(RuleNumUnitsTooSmall, "%d, at least %d", numUnits, max(p.MinNumUnits, 1))
+		return nil, violation(RuleNumUnitsTooSmall, "%d, at least %d", numUnits, max(p.MinNumUnits, 1))
 	case numUnits > p.MaxNumUnits:
-		return nil, broken(RuleNumUnitsTooLarge, "%d, at most %d", numUnits, p.MaxNumUnits)
+		return nil, violation(RuleNumUnitsTooLarge, "%d, at most %d", numUnits, p.MaxNumUnits)
 	case NonceGroup(t.Proof.Nonce) > MaxNonceGroup:
-		return nil, broken(RuleNonceGroup, "nonce %d", t.Proof.Nonce)
+		return nil, violation(RuleNonceGroup, "nonce %d", t.Proof.Nonce)
 	}
 	if !t.PowVerified {
 		if err := p.checkPow(t, pow); err != nil {
@@ -31,11 +31,11 @@ func (p *Params) prepare(t *Task, pow PowHasher) (*check, error) {
 	}
 	numLabels, ok := NumLabels(numUnits, p.LabelsPerUnit)
 	if !ok {
-		return nil, broken(RuleNumLabels, "%d units of %d", numUnits, p.LabelsPerUnit)
+		return nil, violation(RuleNumLabels, "%d units of %d", numUnits, p.LabelsPerUnit)
 	}
 	width := IndexBits(numLabels)
 	if want := PackedLen(uint64(p.K2), width); uint64(len(t.Proof.Indices)) != want {
-		return nil, broken(RuleIndicesLength, "%d bytes, expected %d", len(t.Proof.Indices), want)
+		return nil, violation(RuleIndicesLength, "%d bytes, expected %d", len(t.Proof.Indices), want)
 	}
 	limit, err := ProvingDifficulty(p.K1, numLabels)
 	if err != nil {
@@ -61,7 +61,7 @@ func (p *Params) checkPow(t *Task, pow PowHasher) error {
 	case err != nil:
 		return err
 	case !valid:
-		return broken(RulePow, "%d in group %d", t.Proof.Pow, group)
+		return violation(RulePow, "%d in group %d", t.Proof.Pow, group)
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func (p *Params) selected(t *Task, limit Difficulty, width int) (*check, error) 
 	for i, ordinal := range c.ordinals {
 		index, ok := UnpackIndex(t.Proof.Indices, width, ordinal)
 		if !ok {
-			return nil, broken(RulePackedIndexLength, "ordinal %d", ordinal)
+			return nil, violation(RulePackedIndexLength, "ordinal %d", ordinal)
 		}
 		c.places[i] = Place{Commitment: commitment, Index: index}
 	}

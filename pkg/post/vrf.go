@@ -18,7 +18,7 @@ func VRFDifficulty(numLabels uint64) ([32]byte, error) {
 		numLabels = -numLabels
 	}
 	if numLabels <= 8 {
-		return out, broken(RuleVRFNumLabels, "%d", numLabels)
+		return out, violation(RuleVRFNumLabels, "%d", numLabels)
 	}
 	var words [4]uint64 // of 2^256 / numLabels, most significant first
 	rem := uint64(1)
@@ -105,7 +105,7 @@ func (c *NonceClaim) check(label *FullLabel) error {
 		return err
 	}
 	if bytes.Compare(label[:], limit[:]) >= 0 {
-		return broken(RuleVRFNonce, "label %d is %x, difficulty %x", c.Nonce, *label, limit)
+		return violation(RuleVRFNonce, "label %d is %x, difficulty %x", c.Nonce, *label, limit)
 	}
 	return nil
 }

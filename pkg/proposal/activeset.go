@@ -151,7 +151,8 @@ func usable(set *ActiveSet) (*ActiveSet, error) {
 // name it (spec 06 §7.4). The hash of a set does not cover its epoch, so that another peer may have a true copy.
 func CheckSetEpoch(stated, target wire.EpochID) error {
 	if stated != target {
-		return broke(RuleActiveSetEpoch, validation.Ignore, "it states epoch %d, and has an ATX for %d", stated, target)
+		return violation(RuleActiveSetEpoch, validation.Ignore,
+			"it states epoch %d, and has an ATX for %d", stated, target)
 	}
 	return nil
 }
@@ -159,7 +160,7 @@ func CheckSetEpoch(stated, target wire.EpochID) error {
 // CheckSetSize returns a RuleError for a ballot that names an empty set (spec 06 §7.4).
 func CheckSetSize(hash wire.Hash32, size int) error {
 	if size == 0 {
-		return broke(RuleActiveSetEmpty, validation.Reject, "%s", hash)
+		return violation(RuleActiveSetEmpty, validation.Reject, "%s", hash)
 	}
 	return nil
 }

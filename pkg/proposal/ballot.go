@@ -20,16 +20,16 @@ type Validator struct{ Params Params }
 func (j *Validator) SyncedBallot(w World, blob []byte, expected wire.BallotID) (Stored, error) {
 	b := new(wire.Ballot)
 	if err := codec.Decode(blob, b); err != nil {
-		return Stored{}, broke(RuleMalformed, validation.Reject, "%v", err)
+		return Stored{}, violation(RuleMalformed, validation.Reject, "%v", err)
 	}
 	if b.Layer <= j.Params.EffectiveGenesis {
-		return Stored{}, broke(RuleBeforeGenesis, validation.Reject, "layer %d", b.Layer)
+		return Stored{}, violation(RuleBeforeGenesis, validation.Reject, "layer %d", b.Layer)
 	}
 	if !j.Params.Verifier.Verify(signing.Ballot, b.SmesherID, b.SignedBytes(), b.Signature) {
-		return Stored{}, broke(RuleBallotSignature, validation.Reject, "smesher %s", b.SmesherID)
+		return Stored{}, violation(RuleBallotSignature, validation.Reject, "smesher %s", b.SmesherID)
 	}
 	if id := b.ID(); id != expected {
-		return Stored{}, broke(RuleWrongID, validation.Reject, "expected %s, got %s", expected, id)
+		return Stored{}, violation(RuleWrongID, validation.Reject, "expected %s, got %s", expected, id)
 	}
 	if err := j.checkATXField(b); err != nil {
 		return Stored{}, err
@@ -43,7 +43,7 @@ func (j *Validator) SyncedBallot(w World, blob []byte, expected wire.BallotID) (
 
 func (j *Validator) checkATXField(b *wire.Ballot) error {
 	if wire.IsZero(b.AtxID) || b.AtxID == j.Params.GoldenATX {
-		return broke(RuleNoATX, validation.Reject, "ATX %s", b.AtxID)
+		return violation(RuleNoATX, validation.Reject, "ATX %s", b.AtxID)
 	}
 	return nil
 }
@@ -53,7 +53,7 @@ func (j *Validator) Ballot(w World, b *wire.Ballot) (Stored, error) {
 	hash := b.Hash()
 	id := wire.BallotID(hash.Truncate())
 	if w.BallotKnown(id) {
-		return Stored{Known: true}, broke(RuleKnown, validation.Ignore, "ballot %s", id)
+		return Stored{Known: true}, violation(RuleKnown, validation.Ignore, "ballot %s", id)
 	}
 	valid := &Valid{ID: id, Hash: hash, Ballot: b}
 	if err := j.validate(w, valid); err != nil {
@@ -97,17 +97,17 @@ func missing(err error) error {
 func (j *Validator) integrity(w World, b *wire.Ballot) (uint64, error) {
 	if !wire.IsZero(b.RefBallot) {
 		if b.EpochData != nil {
-			return 0, broke(RuleEpochDataTwice, validation.Reject, "reference %s", b.RefBallot)
+			return 0, violation(RuleEpochDataTwice, validation.Reject, "reference %s", b.RefBallot)
 		}
 		return 0, nil
 	}
 	switch {
 	case b.EpochData == nil:
-		return 0, broke(RuleNoEpochData, validation.Reject, "")
+		return 0, violation(RuleNoEpochData, validation.Reject, "")
 	case wire.IsZero(b.EpochData.Beacon):
-		return 0, broke(RuleZeroBeacon, validation.Reject, "")
+		return 0, violation(RuleZeroBeacon, validation.Reject, "")
 	case b.EpochData.EligibilityCount == 0:
-		return 0, broke(RuleNoSlots, validation.Reject, "")
+		return 0, violation(RuleNoSlots, validation.Reject, "")
 	}
 	_, current := w.Layers()
 	lpe := j.Params.LayersPerEpoch
@@ -125,12 +125,12 @@ func (j *Validator) integrity(w World, b *wire.Ballot) (uint64, error) {
 func (j *Validator) eligibility(w World, v *Valid, setWeight uint64) error {
 	b := v.Ballot
 	if len(b.EligibilityProofs) == 0 {
-		return broke(RuleNoProofs, validation.Reject, "")
+		return violation(RuleNoProofs, validation.Reject, "")
 	}
 	epoch := b.Layer.Epoch(j.Params.LayersPerEpoch)
 	atx, ok := w.ATX(epoch, b.AtxID)
 	if !ok {
-		return broke(RuleATXUnknown, validation.Ignore, "ATX %s in epoch %d", b.AtxID, epoch)
+		return violation(RuleATXUnknown, validation.Ignore, "ATX %s in epoch %d", b.AtxID, epoch)
 	}
 	if err := CheckOwner(b, atx); err != nil {
 		return err
@@ -145,7 +145,7 @@ func (j *Validator) eligibility(w World, v *Valid, setWeight uint64) error {
 // CheckOwner implements row 3 of spec 06 §7.6.
 func CheckOwner(b *wire.Ballot, atx ATX) error {
 	if atx.Node != b.SmesherID {
-		return broke(RuleForeignATX, validation.Reject, "ATX of %s", atx.Node)
+		return violation(RuleForeignATX, validation.Reject, "ATX of %s", atx.Node)
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func CheckOwner(b *wire.Ballot, atx ATX) error {
 // CheckFirstProof applies the rules of spec 06 §7.6 to the first proof of a first ballot. They need no active set.
 func (j *Validator) CheckFirstProof(w World, b *wire.Ballot) error {
 	if len(b.EligibilityProofs) == 0 {
-		return broke(RuleNoProofs, validation.Reject, "")
+		return violation(RuleNoProofs, validation.Reject, "")
 	}
 	epoch := b.Layer.Epoch(j.Params.LayersPerEpoch)
 	first := *b
@@ -183,11 +183,12 @@ func (j *Validator) slots(w World, v *Valid, epoch wire.EpochID, setWeight uint6
 	expected, err := Slots(v.ATX.Weight, minWeight, setWeight, j.Params.LayerSize, lpe)
 	switch {
 	case errors.Is(err, ErrZeroTotalWeight):
-		return broke(RuleActiveSetWeight, validation.Reject, "active set %s has no weight", b.EpochData.ActiveSetHash)
+		return violation(RuleActiveSetWeight, validation.Reject,
+			"active set %s has no weight", b.EpochData.ActiveSetHash)
 	case err != nil:
 		return err
 	case v.Slots != expected:
-		return broke(RuleSlotCount, validation.Reject, "declares %d slots, has %d", v.Slots, expected)
+		return violation(RuleSlotCount, validation.Reject, "declares %d slots, has %d", v.Slots, expected)
 	}
 	return nil
 }
@@ -197,9 +198,9 @@ func (j *Validator) referenced(w World, v *Valid, epoch wire.EpochID) error {
 	ref, ok := w.Reference(b.RefBallot)
 	switch {
 	case !ok:
-		return broke(RuleReferenceUnknown, validation.Ignore, "ballot %s", b.RefBallot)
+		return violation(RuleReferenceUnknown, validation.Ignore, "ballot %s", b.RefBallot)
 	case ref.Atx != b.AtxID || ref.Smesher != b.SmesherID || ref.Epoch != epoch:
-		return broke(RuleReferenceMismatch, validation.Reject, "ballot %s", b.RefBallot)
+		return violation(RuleReferenceMismatch, validation.Reject, "ballot %s", b.RefBallot)
 	}
 	v.Beacon = ref.Beacon
 	v.Slots = ref.Slots
@@ -212,19 +213,19 @@ func (j *Validator) proofs(w World, v *Valid, epoch wire.EpochID) error {
 	for i := range b.EligibilityProofs {
 		p := &b.EligibilityProofs[i]
 		if p.J >= v.Slots {
-			return broke(RuleSlotOutOfRange, validation.Reject, "slot %d of %d", p.J, v.Slots)
+			return violation(RuleSlotOutOfRange, validation.Reject, "slot %d of %d", p.J, v.Slots)
 		}
 		if i > 0 && p.J <= b.EligibilityProofs[i-1].J {
-			return broke(RuleSlotOrder, validation.Reject, "slot %d after %d", p.J, b.EligibilityProofs[i-1].J)
+			return violation(RuleSlotOrder, validation.Reject, "slot %d after %d", p.J, b.EligibilityProofs[i-1].J)
 		}
 		if !w.VerifyVRF(b.SmesherID, SlotMessage(v.Beacon, epoch, v.ATX.Nonce, p.J), &p.Sig) {
 			return served(RuleVRF, "slot %d", p.J)
 		}
 		if j.Params.Strict.InEpoch(epoch) && !vrf.IsCanonical(p.Sig) {
-			return broke(RuleVRFVariant, validation.Reject, "slot %d", p.J)
+			return violation(RuleVRFVariant, validation.Reject, "slot %d", p.J)
 		}
 		if layer := vrf.EligibleLayer(p.Sig, epoch, j.Params.LayersPerEpoch); layer != b.Layer {
-			return broke(RuleWrongLayer, validation.Reject, "slot %d is in layer %d", p.J, layer)
+			return violation(RuleWrongLayer, validation.Reject, "slot %d is in layer %d", p.J, layer)
 		}
 	}
 	return nil

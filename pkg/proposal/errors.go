@@ -78,7 +78,7 @@ func (e *RuleError) Error() string {
 	return string(e.Rule) + ": " + e.Detail
 }
 
-func broke(rule Rule, action validation.Action, format string, args ...any) error {
+func violation(rule Rule, action validation.Action, format string, args ...any) error {
 	return &RuleError{Rule: rule, Action: action, Detail: fmt.Sprintf(format, args...)}
 }
 

@@ -47,7 +47,7 @@ func (j *Validator) Synced(s ProposalStore, blob []byte, expected wire.Hash32) (
 func (j *Validator) proposal(s ProposalStore, blob []byte, expected *wire.Hash32) (*Arrival, error) {
 	p := new(wire.Proposal)
 	if err := codec.Decode(blob, p); err != nil {
-		return nil, broke(RuleMalformed, validation.Reject, "%v", err)
+		return nil, violation(RuleMalformed, validation.Reject, "%v", err)
 	}
 	if err := j.timely(s, p.Layer); err != nil {
 		return nil, err
@@ -55,21 +55,21 @@ func (j *Validator) proposal(s ProposalStore, blob []byte, expected *wire.Hash32
 	signed := p.SignedBytes()
 	a := &Arrival{Proposal: p, ID: wire.ProposalID(wire.Sum(signed).Truncate())}
 	if !j.Params.Verifier.Verify(signing.Proposal, p.SmesherID, signed, p.Signature) {
-		return nil, broke(RuleProposalSignature, validation.Ignore, "smesher %s", p.SmesherID)
+		return nil, violation(RuleProposalSignature, validation.Ignore, "smesher %s", p.SmesherID)
 	}
 	if !j.Params.Verifier.Verify(signing.Ballot, p.SmesherID, p.Ballot.SignedBytes(), p.Ballot.Signature) {
-		return nil, broke(RuleBallotSignature, validation.Ignore, "smesher %s", p.SmesherID)
+		return nil, violation(RuleBallotSignature, validation.Ignore, "smesher %s", p.SmesherID)
 	}
 	known := s.ProposalKnown(a.ID)
 	wasRequested := expected != nil && !wire.IsZero(*expected)
 	if wasRequested && *expected != wire.Pad32(a.ID) {
-		return nil, broke(RuleWrongID, validation.Reject, "expected %s, got %s", expected, a.ID)
+		return nil, violation(RuleWrongID, validation.Reject, "expected %s, got %s", expected, a.ID)
 	}
 	if err := j.checkATXField(&p.Ballot); err != nil {
 		return nil, err
 	}
 	if known {
-		return a, broke(RuleKnown, validation.Ignore, "proposal %s", a.ID)
+		return a, violation(RuleKnown, validation.Ignore, "proposal %s", a.ID)
 	}
 	return a, j.contents(s, a)
 }
@@ -79,11 +79,11 @@ func (j *Validator) timely(w World, layer wire.LayerID) error {
 	processed, current := w.Layers()
 	switch {
 	case layer <= j.Params.EffectiveGenesis:
-		return broke(RuleBeforeGenesis, validation.Ignore, "layer %d", layer)
+		return violation(RuleBeforeGenesis, validation.Ignore, "layer %d", layer)
 	case layer <= processed:
-		return broke(RuleLayerProcessed, validation.Ignore, "layer %d, processed %d", layer, processed)
+		return violation(RuleLayerProcessed, validation.Ignore, "layer %d, processed %d", layer, processed)
 	case layer > current:
-		return broke(RuleLayerInFuture, validation.Ignore, "layer %d, current %d", layer, current)
+		return violation(RuleLayerInFuture, validation.Ignore, "layer %d, current %d", layer, current)
 	}
 	return nil
 }
@@ -101,7 +101,7 @@ func (j *Validator) contents(s ProposalStore, a *Arrival) error {
 	}
 	a.Ballot = stored
 	if id, twice := duplicate(a.Proposal.TxIDs); twice {
-		return broke(RuleDuplicateTx, validation.Reject, "%s", id)
+		return violation(RuleDuplicateTx, validation.Reject, "%s", id)
 	}
 	if err := s.ObtainTxs(a.Proposal.TxIDs); err != nil {
 		if _, ok := RuleOf(err); ok {
@@ -116,7 +116,7 @@ func (j *Validator) contents(s ProposalStore, a *Arrival) error {
 		return err
 	}
 	if stored.Malicious {
-		return broke(RuleMaliciousBallot, validation.Ignore, "smesher %s", a.Proposal.SmesherID)
+		return violation(RuleMaliciousBallot, validation.Ignore, "smesher %s", a.Proposal.SmesherID)
 	}
 	return nil
 }
@@ -131,9 +131,9 @@ func (a *Arrival) declare(w World) error {
 	ref, ok := w.Reference(a.Proposal.RefBallot)
 	switch {
 	case !ok:
-		return broke(RuleReferenceUnknown, validation.Ignore, "ballot %s", a.Proposal.RefBallot)
+		return violation(RuleReferenceUnknown, validation.Ignore, "ballot %s", a.Proposal.RefBallot)
 	case ref.Inherited:
-		return broke(RuleReferenceNotFirst, validation.Ignore, "ballot %s", a.Proposal.RefBallot)
+		return violation(RuleReferenceNotFirst, validation.Ignore, "ballot %s", a.Proposal.RefBallot)
 	}
 	a.Beacon = ref.Beacon
 	a.Slots = ref.Slots

@@ -15,12 +15,12 @@ func (j *Validator) checkStrictForm(b *wire.Ballot) error {
 		return nil
 	}
 	if data := b.EpochData; data != nil && data.EligibilityCount > rules.MaxSlots() {
-		return broke(RuleTooManySlots, validation.Reject, "declares %d slots, and the epoch has %d",
+		return violation(RuleTooManySlots, validation.Reject, "declares %d slots, and the epoch has %d",
 			data.EligibilityCount, rules.MaxSlots())
 	}
 	for _, vote := range slices.Concat(b.Votes.Support, b.Votes.Against) {
 		if vote.Height != 0 && rules.InLayer(vote.LayerID) {
-			return broke(RuleVoteHeight, validation.Reject, "block %s has height %d", vote.ID, vote.Height)
+			return violation(RuleVoteHeight, validation.Reject, "block %s has height %d", vote.ID, vote.Height)
 		}
 	}
 	return nil

@@ -16,7 +16,8 @@ func CheckVotes(layer wire.LayerID, votes *wire.Votes, hdist, maxExceptions uint
 		conflicts := twice && other != v.ID
 		withinHdist := uint64(v.LayerID)+uint64(hdist) > uint64(layer)
 		if conflicts && withinHdist {
-			return broke(RuleDoubleVote, validation.Reject, "supports %s and %s in layer %d", other, v.ID, v.LayerID)
+			return violation(RuleDoubleVote, validation.Reject,
+				"supports %s and %s in layer %d", other, v.ID, v.LayerID)
 		}
 		byLayer[v.LayerID] = v.ID
 		supported[v.ID] = true
@@ -25,18 +26,18 @@ func CheckVotes(layer wire.LayerID, votes *wire.Votes, hdist, maxExceptions uint
 	for i := range votes.Against {
 		v := &votes.Against[i]
 		if supported[v.ID] {
-			return broke(RuleConflictingVotes, validation.Reject, "for and against %s", v.ID)
+			return violation(RuleConflictingVotes, validation.Reject, "for and against %s", v.ID)
 		}
 	}
 	if n := len(supported); uint64(n) > uint64(maxExceptions) {
-		return broke(RuleTooManyVotes, validation.Reject, "%d exceptions of at most %d", n, maxExceptions)
+		return violation(RuleTooManyVotes, validation.Reject, "%d exceptions of at most %d", n, maxExceptions)
 	}
 	for i := range votes.Against {
 		voted[votes.Against[i].LayerID] = votes.Against[i].ID
 	}
 	for _, abstained := range votes.Abstain {
 		if _, both := voted[abstained]; both {
-			return broke(RuleConflictingVotes, validation.Reject, "abstains and votes in layer %d", abstained)
+			return violation(RuleConflictingVotes, validation.Reject, "abstains and votes in layer %d", abstained)
 		}
 	}
 	return nil

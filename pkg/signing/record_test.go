@@ -43,17 +43,17 @@ func TestRecord_CloseVotesLeavesATXsOpen(t *testing.T) {
 	}
 }
 
-func drawSlot(t *rapid.T) (Slot, wire.Hash32) {
+func randomSlot(t *rapid.T) (Slot, wire.Hash32) {
 	return Slot{
 		rapid.SampledFrom([]SlotKind{SlotATX, SlotHare}).Draw(t, "kind"),
 		rapid.Uint32Range(0, 7).Draw(t, "major"), rapid.Uint32Range(0, 1).Draw(t, "minor"),
 	}, wire.Hash32{rapid.ByteRange(1, 2).Draw(t, "bytes")}
 }
 
-func drawRecord(t *rapid.T) (r Record) {
+func randomRecord(t *rapid.T) (r Record) {
 	r.Enter(rapid.SampledFrom(Reasons()).Draw(t, "reason"), rapid.Int64Range(0, 3).Draw(t, "time"))
 	for range rapid.IntRange(0, 9).Draw(t, "changes") {
-		if slot, hash := drawSlot(t); rapid.IntRange(0, 5).Draw(t, "closes") == 0 {
+		if slot, hash := randomSlot(t); rapid.IntRange(0, 5).Draw(t, "closes") == 0 {
 			r.Close(slot.Kind, slot.Major)
 		} else {
 			r.Add(slot, hash)
@@ -66,7 +66,7 @@ func merged(a, b Record) Record { a.Merge(&b); return a }
 
 func TestRecord_MergeInAnyOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		a, b, c := drawRecord(t), drawRecord(t), drawRecord(t)
+		a, b, c := randomRecord(t), randomRecord(t), randomRecord(t)
 		require.Equal(t, a, merged(a, a))
 		require.Equal(t, merged(a, b), merged(b, a))
 		require.Equal(t, merged(merged(a, b), c), merged(a, merged(b, c)))
@@ -76,11 +76,11 @@ func TestRecord_MergeInAnyOrder(t *testing.T) {
 
 func TestRecord_MergePermitsOnlyWhatBothDo(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		a, b := drawRecord(t), drawRecord(t)
+		a, b := randomRecord(t), randomRecord(t)
 		both := merged(a, b)
 		permits := func(r *Record, s Slot, h wire.Hash32) bool { v := r.Check(s, h); return v == Open || v == Repeat }
 		for range 30 {
-			if slot, hash := drawSlot(t); permits(&both, slot, hash) {
+			if slot, hash := randomSlot(t); permits(&both, slot, hash) {
 				require.True(t, permits(&a, slot, hash) && permits(&b, slot, hash), slot)
 			}
 		}
@@ -93,7 +93,7 @@ func TestRecord_OneMessageForEachSlot(t *testing.T) {
 		var r, older Record
 		signed := make(map[Slot]wire.Hash32)
 		for range 40 {
-			slot, hash := drawSlot(t)
+			slot, hash := randomSlot(t)
 			if v := r.Check(slot, hash); v == Open || v == Repeat {
 				before, ok := signed[slot]
 				require.True(t, !ok || before == hash, slot)

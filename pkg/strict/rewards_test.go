@@ -115,7 +115,7 @@ type simulation struct {
 	tortoise   *tortoise.Tortoise
 	identities []*identity
 	decoded    *tortoise.Decoded
-	// opinion is against all blocks before the present layer, and base is the last ballot of an earlier layer.
+	// opinion is against all blocks before the current layer, and base is the last ballot of an earlier layer.
 	opinion    wire.Hash32
 	base, last wire.BallotID
 }

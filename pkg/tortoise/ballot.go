@@ -121,11 +121,11 @@ func (r *Trial) Decode(b *Ballot) (*Decoded, error) {
 func (r *Trial) decode(b *Ballot, d *Decoded) (err error) {
 	t := r.t
 	if b.Layer <= t.evicted {
-		return refuse(RuleCannotDecode, "layer %d is evicted", b.Layer)
+		return violation(RuleCannotDecode, "layer %d is evicted", b.Layer)
 	}
 	if d.ballot, d.known = r.ballot(&b.ID); d.known {
 		if d.ballot.opinion.hash != b.Opinion {
-			return refuse(RuleOpinionMismatch, "ballot %s is known with another", b.ID)
+			return violation(RuleOpinionMismatch, "ballot %s is known with another", b.ID)
 		}
 		return nil
 	}
@@ -144,7 +144,7 @@ func (r *Trial) decode(b *Ballot, d *Decoded) (err error) {
 	fresh.weightless = malicious
 	fresh.malicious = malicious
 	if _, fits := fresh.checkedWeight(); !fits {
-		return refuse(RuleWeightOverflow, "%d proofs of %d/%d", b.Proofs, fresh.atxWeight, fresh.slots)
+		return violation(RuleWeightOverflow, "%d proofs of %d/%d", b.Proofs, fresh.atxWeight, fresh.slots)
 	}
 	if baseErr != nil && !t.recovering {
 		return baseErr
@@ -170,10 +170,10 @@ func (t *Tortoise) decodeChecked(b *Ballot, base *opinion) (*decoded, error) {
 		return nil, err
 	}
 	if votes.from <= t.evicted {
-		return nil, refuse(RuleOutsideWindow, "layer %d, evicted %d", votes.from, t.evicted)
+		return nil, violation(RuleOutsideWindow, "layer %d, evicted %d", votes.from, t.evicted)
 	}
 	if votes.hash != b.Opinion {
-		return nil, refuse(RuleOpinionMismatch, "ballot %s: %s, signed %s", b.ID, votes.hash, b.Opinion)
+		return nil, violation(RuleOpinionMismatch, "ballot %s: %s, signed %s", b.ID, votes.hash, b.Opinion)
 	}
 	return votes, nil
 }
@@ -191,10 +191,10 @@ func (r *Trial) base(b *Ballot) (*opinion, error) {
 		base = known.opinion
 	default:
 		base = emptyOpinion(t.evicted)
-		missing = refuse(RuleBaseMissing, "%s", b.Votes.Base)
+		missing = violation(RuleBaseMissing, "%s", b.Votes.Base)
 	}
 	if base.end >= b.Layer {
-		return nil, refuse(RuleBaseNotEarlier, "base in layer %d, ballot in %d", base.end, b.Layer)
+		return nil, violation(RuleBaseNotEarlier, "base in layer %d, ballot in %d", base.end, b.Layer)
 	}
 	return base, missing
 }
@@ -209,7 +209,7 @@ func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 	if b.EpochData == nil {
 		ref, ok := r.ballot(&b.Ref)
 		if !ok {
-			return refuse(RuleCannotDecode, "reference ballot %s is unknown", b.Ref)
+			return violation(RuleCannotDecode, "reference ballot %s is unknown", b.Ref)
 		}
 		fresh.atx = ref.atx
 		fresh.atxWeight = ref.atxWeight
@@ -220,11 +220,11 @@ func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 		return nil
 	}
 	if b.EpochData.Slots == 0 {
-		return refuse(RuleNoEligibility, "ballot %s", b.ID)
+		return violation(RuleNoEligibility, "ballot %s", b.ID)
 	}
 	atx := r.t.atxValuesOf(b)
 	if !atx.known {
-		return refuse(RuleATXMissing, "%s in epoch %d", b.ATX, r.t.epochOf(b.Layer))
+		return violation(RuleATXMissing, "%s in epoch %d", b.ATX, r.t.epochOf(b.Layer))
 	}
 	fresh.atx = b.ATX
 	fresh.atxWeight = atx.weight

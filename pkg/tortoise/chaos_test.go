@@ -153,7 +153,7 @@ func (c *chaos) stored(v *voter, b *Ballot) {
 	}
 }
 
-// votes draws a random difference to a known base, and sets the matching opinion hash.
+// votes generates a random difference to a known base, and sets the matching opinion hash.
 func (c *chaos) votes(b *Ballot) bool {
 	base := &modelBallot{layer: c.params.EffectiveGenesis}
 	if len(c.sent) > 0 && !c.one(6, "on genesis") {

@@ -36,7 +36,7 @@ func newExceptions(votes *wire.Votes) (exceptions, error) {
 	slices.SortFunc(list, order)
 	for i := 1; i < len(list); i++ {
 		if order(list[i-1], list[i]) == 0 {
-			return nil, refuse(RuleDuplicateVote, "block %s in layer %d", list[i].vote.ID, list[i].layer)
+			return nil, violation(RuleDuplicateVote, "block %s in layer %d", list[i].vote.ID, list[i].layer)
 		}
 	}
 	if len(votes.Abstain) == 0 {
@@ -48,7 +48,7 @@ func newExceptions(votes *wire.Votes) (exceptions, error) {
 	slices.SortStableFunc(list, func(a, b exception) int { return cmp.Compare(a.layer, b.layer) })
 	for i := 1; i < len(list); i++ {
 		if list[i].abstain && list[i-1].layer == list[i].layer {
-			return nil, refuse(RuleAbstainConflict, "layer %d", list[i].layer)
+			return nil, violation(RuleAbstainConflict, "layer %d", list[i].layer)
 		}
 	}
 	return list, nil
@@ -113,7 +113,7 @@ func (t *Tortoise) decodeVotes(base *opinion, votes *wire.Votes, at, low wire.La
 	d := &decoded{base: base, from: list.from(base.end)}
 	d.start = base.firstFrom(max(d.from, low))
 	if at-d.start > maxChain {
-		return nil, refuse(RuleOutsideWindow, "votes on %d layers", at-d.start)
+		return nil, violation(RuleOutsideWindow, "votes on %d layers", at-d.start)
 	}
 	list = list.seek(d.start)
 	d.votes = make([]*layerVote, 0, at-d.start)
@@ -192,7 +192,7 @@ func (t *Tortoise) changeVote(old *layerVote, here exceptions) (*layerVote, erro
 		if e == nil {
 			vote.support = append(vote.support, b)
 		} else if !e.support && e.vote.Height != b.height {
-			return nil, refuse(RuleAgainstWrongHeight, "block %s: %d, not %d", b.id, e.vote.Height, b.height)
+			return nil, violation(RuleAgainstWrongHeight, "block %s: %d, not %d", b.id, e.vote.Height, b.height)
 		}
 	}
 	for _, e := range here {

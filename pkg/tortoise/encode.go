@@ -27,10 +27,10 @@ type encoder struct {
 // *RuleError.
 func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID) (*wire.Opinion, error) {
 	if t.waitsForBeacon(current) {
-		return nil, refuse(RuleUncounted, "%d ballots wait for a beacon", len(t.retry))
+		return nil, violation(RuleUncounted, "%d ballots wait for a beacon", len(t.retry))
 	}
 	if current <= t.evicted+1 || current-t.evicted > maxChain {
-		return nil, refuse(RuleNoBase, "layer %d, evicted %d", current, t.evicted)
+		return nil, violation(RuleNoBase, "layer %d, evicted %d", current, t.evicted)
 	}
 	e := &encoder{t: t, current: current, local: make([]localVote, current-t.evicted-1)}
 	for _, id := range preferred {
@@ -43,7 +43,7 @@ func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID)
 			}
 		}
 	}
-	err := refuse(RuleNoBase, "layer %d", current)
+	err := violation(RuleNoBase, "layer %d", current)
 	for id := current - 1; id > t.evicted; id-- {
 		opinion, failed := e.tryLayer(id)
 		if opinion != nil {
@@ -94,12 +94,12 @@ func (e *encoder) encode(base *opinion, id wire.BallotID) (*wire.Opinion, error)
 		return nil, err
 	}
 	if n := len(e.votes.Support) + len(e.votes.Against); n > e.t.params.MaxExceptions {
-		return nil, refuse(RuleTooManyExceptions, "%d", n)
+		return nil, violation(RuleTooManyExceptions, "%d", n)
 	}
 	// A base may support a block in a false layer, which no valid ballot can correct (spec 06 §7.5 step 2).
 	for _, against := range e.votes.Against {
 		if slices.ContainsFunc(e.votes.Support, func(v wire.Vote) bool { return v.ID == against.ID }) {
-			return nil, refuse(RuleDuplicateVote, "for and against %s", against.ID)
+			return nil, violation(RuleDuplicateVote, "for and against %s", against.ID)
 		}
 	}
 	d, err := e.t.decodeVotes(base, &e.votes, e.current, e.t.evicted+1)
@@ -135,7 +135,7 @@ func (e *encoder) compare(at wire.LayerID, vote *layerVote) error {
 	terminated := l != nil && l.terminated
 	switch {
 	case vote.abstain && terminated:
-		return refuse(RuleBaseAbstained, "layer %d", at)
+		return violation(RuleBaseAbstained, "layer %d", at)
 	case vote.abstain:
 		return nil
 	case !terminated:
@@ -194,7 +194,7 @@ func (e *encoder) localVotes(l *layer) ([]int8, error) {
 		}
 	}
 	if local.missing {
-		return nil, refuse(RuleCoinMissing, "layer %d", e.current-1)
+		return nil, violation(RuleCoinMissing, "layer %d", e.current-1)
 	}
 	return local.votes, nil
 }

@@ -25,7 +25,7 @@ func (t *Tortoise) addWeight(e *epoch, atx *ATX) error {
 	}
 	sum, ok := e.weight.AddChecked(fixed.FromUint64(atx.Weight))
 	if !ok || atx.Weight > math.MaxInt64 {
-		return refuse(RuleWeightOverflow, "ATX of %s weighs %d", atx.Node, atx.Weight)
+		return violation(RuleWeightOverflow, "ATX of %s weighs %d", atx.Node, atx.Weight)
 	}
 	e.weight = sum
 	e.total += min(atx.Weight, math.MaxUint64-e.total)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -68,9 +69,7 @@ type uncountedDisk struct{ *disk }
 func (d uncountedDisk) LastCounted() wire.LayerID { return d.counted }
 
 func TestPause_IsLimitedByTheCostOfABallot(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it counts 131,072 layers twice")
-	}
+	needs.Time(t)
 	const stopped, healing = 40, 24
 	for woke, heals := range map[wire.LayerID]bool{maxChain - healing: true, maxChain + stopped: false} {
 		n := paused(restartParams(2), stopped, woke, maxChain)

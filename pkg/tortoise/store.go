@@ -12,7 +12,7 @@ func (t *Tortoise) Store(d *Decoded, malicious bool) error {
 		return nil
 	}
 	if t.Knows(b.id) {
-		return refuse(RuleBallotExists, "%s", b.id)
+		return violation(RuleBallotExists, "%s", b.id)
 	}
 	if malicious {
 		b.malicious = true

@@ -30,8 +30,8 @@ func (e *Error[R]) Is(target error) bool {
 	return ok && other.Rule == e.Rule
 }
 
-// Broken returns an Error with a formatted detail.
-func Broken[R ~string](rule R, format string, args ...any) *Error[R] {
+// Violation returns an Error with a formatted detail.
+func Violation[R ~string](rule R, format string, args ...any) *Error[R] {
 	return &Error[R]{Rule: rule, Detail: fmt.Sprintf(format, args...)}
 }
 

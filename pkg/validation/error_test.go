@@ -16,7 +16,7 @@ type (
 )
 
 func TestError_IdentifiesRule(t *testing.T) {
-	err := fmt.Errorf("ballot: %w", validation.Broken(ballotRule("late"), "by %d layers", 3))
+	err := fmt.Errorf("ballot: %w", validation.Violation(ballotRule("late"), "by %d layers", 3))
 	require.EqualError(t, err, "ballot: late: by 3 layers")
 	require.Equal(t, ballotRule("late"), validation.RuleOf[ballotRule](err))
 	require.ErrorIs(t, err, &validation.Error[ballotRule]{Rule: "late"})
@@ -25,7 +25,7 @@ func TestError_IdentifiesRule(t *testing.T) {
 }
 
 func TestError_RuleTypesAreDistinct(t *testing.T) {
-	err := validation.Broken(ballotRule("late"), "")
+	err := validation.Violation(ballotRule("late"), "")
 	require.Empty(t, validation.RuleOf[hareRule](err))
 	require.NotErrorIs(t, err, &validation.Error[hareRule]{Rule: "late"})
 	require.Empty(t, validation.RuleOf[ballotRule](errors.New("late")))

@@ -14,7 +14,7 @@ import (
 type rules string
 
 func TestOf(t *testing.T) {
-	late := fmt.Errorf("ballot: %w", validation.Broken(rules("late"), "by %d layers", 3))
+	late := fmt.Errorf("ballot: %w", validation.Violation(rules("late"), "by %d layers", 3))
 	missing := validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32{1}}
 	for name, c := range map[string]struct {
 		action  validation.Action

@@ -45,7 +45,7 @@ func (t Template) has(method uint8) bool {
 func (k *contract) load(account *wire.Account) error {
 	t, ok := TemplateAt(*account.TemplateAddress)
 	if !ok {
-		return broken(RuleMalformed, "principal has an unknown template")
+		return violation(RuleMalformed, "principal has an unknown template")
 	}
 	k.template = t
 	if _, err := codec.DecodePrefix(account.State, k); err != nil {
@@ -59,14 +59,14 @@ func (k *contract) validate() error {
 	switch m, v := &k.multisig, &k.vault; {
 	case k.template == Wallet:
 	case k.template == Vault && v.Initial > v.Total:
-		return broken(RuleArguments, "initial unlock exceeds total")
+		return violation(RuleArguments, "initial unlock exceeds total")
 	case k.template == Vault && v.End < v.Start:
-		return broken(RuleArguments, "vesting ends before it starts")
+		return violation(RuleArguments, "vesting ends before it starts")
 	case k.template == Vault:
 	case m.Required == 0:
-		return broken(RuleArguments, "no signature required")
+		return violation(RuleArguments, "no signature required")
 	case len(m.Keys) < int(m.Required):
-		return broken(RuleArguments, "more signatures required than keys given")
+		return violation(RuleArguments, "more signatures required than keys given")
 	}
 	return nil
 }

@@ -36,4 +36,4 @@ const (
 // RuleError reports the rule that a transaction broke.
 type RuleError = validation.Error[Rule]
 
-func broken(r Rule, detail string) error { return &RuleError{Rule: r, Detail: detail} }
+func violation(r Rule, detail string) error { return &RuleError{Rule: r, Detail: detail} }

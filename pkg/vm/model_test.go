@@ -249,7 +249,8 @@ func TestApply_MatchesModel(t *testing.T) {
 		}
 		if rapid.Bool().Draw(t, "rewarded") {
 			in.Rewards = []rewards.Share{
-				{Coinbase: w.draw(t).address, Num: 1, Denom: 3}, {Coinbase: w.draw(t).address, Num: 3, Denom: 7},
+				{Coinbase: w.randomActor(t).address, Num: 1, Denom: 3},
+				{Coinbase: w.randomActor(t).address, Num: 3, Denom: 7},
 			}
 			m.reward(in.Rewards)
 		}

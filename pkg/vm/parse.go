@@ -30,15 +30,15 @@ func stateError(address wire.Address, err error) error {
 // readHead decodes the part that does not need the principal's account.
 func (tx *Transaction) readHead(raw []byte) error {
 	if len(raw) > MaxTransaction {
-		return broken(RuleSize, "over 1024 bytes")
+		return violation(RuleSize, "over 1024 bytes")
 	}
 	var h head
 	n, err := codec.DecodePrefix(raw, &h)
 	if err != nil {
-		return broken(RuleMalformed, err.Error())
+		return violation(RuleMalformed, err.Error())
 	}
 	if h.version != 0 {
-		return broken(RuleMalformed, "unknown version")
+		return violation(RuleMalformed, "unknown version")
 	}
 	tx.raw = raw
 	tx.bodyEnd = n
@@ -60,7 +60,7 @@ func (tx *Transaction) readBody(principal *wire.Account) error {
 	}
 	n, err := codec.DecodePrefix(tx.raw[tx.bodyEnd:], (*body)(tx))
 	if err != nil {
-		return broken(RuleMalformed, err.Error())
+		return violation(RuleMalformed, err.Error())
 	}
 	tx.bodyEnd += n
 	if tx.Header.Method == MethodSpawn {
@@ -80,7 +80,7 @@ func (tx *Transaction) chooseTemplates(isSpawned bool) error {
 			return err
 		}
 	} else if !isSpawned {
-		return broken(RuleNotSpawned, "")
+		return violation(RuleNotSpawned, "")
 	}
 	payload := tx.template
 	if isSpawned {
@@ -89,7 +89,7 @@ func (tx *Transaction) chooseTemplates(isSpawned bool) error {
 	tx.payload = payload != Vault
 	tx.Header.TemplateAddress = tx.template.Address()
 	if !tx.template.has(tx.Header.Method) {
-		return broken(RuleMalformed, "unknown method")
+		return violation(RuleMalformed, "unknown method")
 	}
 	return nil
 }
@@ -98,11 +98,11 @@ func (tx *Transaction) chooseTemplates(isSpawned bool) error {
 func (tx *Transaction) readTemplate() error {
 	rest := tx.raw[tx.bodyEnd:]
 	if len(rest) < len(wire.Address{}) {
-		return broken(RuleMalformed, codec.ErrEOF.Error())
+		return violation(RuleMalformed, codec.ErrEOF.Error())
 	}
 	t, ok := TemplateAt(wire.Address(rest[:len(wire.Address{})]))
 	if !ok {
-		return broken(RuleMalformed, "unknown template")
+		return violation(RuleMalformed, "unknown template")
 	}
 	tx.template = t
 	tx.spawned.template = t
@@ -115,7 +115,7 @@ func (tx *Transaction) readTemplate() error {
 func (tx *Transaction) checkSpawn(isSpawned bool) error {
 	tx.SelfSpawn = tx.target() == tx.Header.Principal
 	if !tx.SelfSpawn && !isSpawned {
-		return broken(RuleNotSpawned, "")
+		return violation(RuleNotSpawned, "")
 	}
 	if err := tx.spawned.validate(); err != nil {
 		return err

@@ -88,7 +88,7 @@ func (w *world) intent(t *rapid.T) intent {
 	i := intent{
 		method: rapid.SampledFrom([]uint8{vm.MethodSpawn, vm.MethodSpend, vm.MethodSpend, vm.MethodDrain}).Draw(t,
 			"method"),
-		from: w.draw(t), to: w.draw(t), other: w.draw(t),
+		from: w.randomActor(t), to: w.randomActor(t), other: w.randomActor(t),
 		payload: vm.Payload{
 			Nonce:    rapid.SampledFrom([]uint64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}).Draw(t, "nonce"),
 			GasPrice: rapid.SampledFrom([]uint64{1, 1, 1, 1, 2, 0, 1 << 62, 1<<64 - 1}).Draw(t, "price"),
@@ -125,7 +125,7 @@ func (w *world) make(i *intent) vm.Tx {
 	return vm.Tx{ID: wire.NewRawTx(raw).ID, Raw: raw}
 }
 
-func (w *world) draw(t *rapid.T) actor { return rapid.SampledFrom(w.actors).Draw(t, "actor") }
+func (w *world) randomActor(t *rapid.T) actor { return rapid.SampledFrom(w.actors).Draw(t, "actor") }
 
 func (w *world) sign(a actor, raw []byte) []byte {
 	required := 1
@@ -163,7 +163,7 @@ func TestApply_Properties(t *testing.T) {
 		before := state.all()
 		in := vm.Input{Layer: worldLayer, Txs: rapid.SliceOfN(rapid.Custom(w.tx), 0, 12).Draw(t, "txs")}
 		if rapid.Bool().Draw(t, "rewarded") {
-			in.Rewards = []rewards.Share{{Coinbase: w.draw(t).address, Num: 1, Denom: 3}, {Num: 2, Denom: 3}}
+			in.Rewards = []rewards.Share{{Coinbase: w.randomActor(t).address, Num: 1, Denom: 3}, {Num: 2, Denom: 3}}
 		}
 		effects, err := w.machine.Apply(in, state)
 		require.NoError(t, err)

@@ -14,7 +14,7 @@ import (
 
 var proofData = reflect.TypeFor[MalfeasanceData]()
 
-// fill draws a value for every field of a message. Lists stay below the
+// fill generates a value for every field of a message. Lists stay below the
 // smallest limit of any.
 func fill(t *rapid.T, v reflect.Value) {
 	switch v.Kind() {
@@ -95,8 +95,8 @@ func fillSlice(t *rapid.T, v reflect.Value) {
 	}
 }
 
-// drawMessage draws a type and a value of it.
-func drawMessage(t *rapid.T) (string, codec.Serializer) {
+// randomMessage generates a type and a value of it.
+func randomMessage(t *rapid.T) (string, codec.Serializer) {
 	name := rapid.SampledFrom(names).Draw(t, "type")
 	message := every[name]()
 	v := reflect.ValueOf(message)
@@ -112,7 +112,7 @@ func drawMessage(t *rapid.T) (string, codec.Serializer) {
 
 func TestMessages_RoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		name, message := drawMessage(t)
+		name, message := randomMessage(t)
 		encoded, err := codec.Encode(message)
 		require.NoError(t, err, name)
 		decoded := every[name]()
@@ -130,7 +130,7 @@ func TestMessages_RoundTrip(t *testing.T) {
 // TestDecode_RejectsTruncatedAndTrailingBytes decodes truncated and extended messages.
 func TestDecode_RejectsTruncatedAndTrailingBytes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		name, message := drawMessage(t)
+		name, message := randomMessage(t)
 		encoded := codec.MustEncode(message)
 		cut := rapid.IntRange(0, len(encoded)-1).Draw(t, "cut")
 		require.ErrorIs(t, codec.Decode(encoded[:cut], every[name]()), codec.ErrEOF, name)

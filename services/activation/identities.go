@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	tables "github.com/smeshery/smeshery/services/activation/internal/db"
@@ -34,7 +35,7 @@ func RecordGenerated(ctx context.Context, dir string, files ...keyfile.Identity)
 	if len(files) == 0 {
 		return nil
 	}
-	ids := store.Column(files, func(f *keyfile.Identity) wire.NodeID { return f.Key.NodeID() })
+	ids := slicesx.Map(files, func(f *keyfile.Identity) wire.NodeID { return f.Key.NodeID() })
 	return journal.New(dir).Generated(ctx, ids...)
 }
 

@@ -66,12 +66,12 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 	}()
 	address := w.scheduler.PostAddr("post").String()
 	connectPostService(t, address, keys[0].NodeID())
-	stranger := wire.NodeID{7, 7}
-	connectPostService(t, address, stranger)
-	require.Equal(t, &events.PostServiceUnknown{Node: stranger, Units: 4}, <-published)
+	unknownIdentity := wire.NodeID{7, 7}
+	connectPostService(t, address, unknownIdentity)
+	require.Equal(t, &events.PostServiceUnknown{Node: unknownIdentity, Units: 4}, <-published)
 	require.Eventually(t, func() bool {
 		unknown, err := read.UnknownPostServices(t.Context(), w.db)
-		return err == nil && len(unknown) == 1 && unknown[0].Node == stranger
+		return err == nil && len(unknown) == 1 && unknown[0].Node == unknownIdentity
 	}, 10*time.Second, 10*time.Millisecond)
 	d.clock.ElapseUntil(t, time.Second, func() bool {
 		return testutil.GatherAndCompare(w.registry, strings.NewReader(unknownMetric),

@@ -97,7 +97,7 @@ func (s *Service) drain(stop func(), group *actor.Group) (err error) {
 // synced reports whether identities take part in the network.
 func (s *Service) synced() bool { return s.gossip.Status().Synced }
 
-// hasCurrentATXs reports whether the node is synced, and also has the ATXs that its peers know of the present epoch.
+// hasCurrentATXs reports whether the node is synced, and also has the ATXs that its peers know of the current epoch.
 func (s *Service) hasCurrentATXs() bool {
 	status := s.gossip.Status()
 	return status.Synced && status.Listed

@@ -68,7 +68,7 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 	t.Run("a drain begins only without a dry run", func(t *testing.T) {
 		reply, err := client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", DryRun: true})
 		require.NoError(t, err)
-		require.EqualValues(t, 1, reply.WithoutRoom)
+		require.EqualValues(t, 1, reply.WithoutSpace)
 		require.Nil(t, drain.Load())
 		_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "rack1:d1"})
 		require.NoError(t, err)

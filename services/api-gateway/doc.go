@@ -17,7 +17,7 @@
 //	internal/live      subscriptions fed from the stream of events
 //
 // The hub passes events to the subscriptions of streams. The catalogue has all gRPC services, from which each listener
-// selects some by name. A budget limits the processor time and the memory of all calls of its listeners.
+// selects some by name. A budget limits the CPU time and the memory of all calls of its listeners.
 //
 // Invariants:
 //   - It changes state only by requests over the bus, so any number of gateways may run.

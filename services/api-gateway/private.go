@@ -13,7 +13,7 @@ const (
 	// AuthToken requires a secret, which a file of the node contains. It is sent
 	// unencrypted, so the listener must have a loopback address.
 	AuthToken = "token"
-	// AuthMTLS requires a certificate of the operators' authority.
+	// AuthMTLS requires a certificate of the operators' CA.
 	AuthMTLS = "mtls"
 	// AuthNone requires nothing, as in go-spacemesh.
 	AuthNone = "none"

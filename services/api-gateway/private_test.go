@@ -126,7 +126,7 @@ func TestPrivate_NeedsACertificate(t *testing.T) {
 	}
 	require.NoError(t, ask(operators.Client(t, ca)))
 	for _, other := range []credentials.TransportCredentials{
-		insecure.NewCredentials(), (*certtest.Authority)(nil).Client(t, ca), ca.Client(t, ca),
+		insecure.NewCredentials(), (*certtest.CA)(nil).Client(t, ca), ca.Client(t, ca),
 	} {
 		require.Equal(t, codes.Unavailable, status.Code(ask(other)))
 	}

@@ -45,7 +45,7 @@ func spawned(b *testing.B, w *seedtest.World, n int) []signing.WalletKey {
 }
 
 // BenchmarkSubmit submits transactions over gRPC from a number of concurrent clients,
-// with a durable Postgres. CPU is the processor time of clients and services together, without
+// with a durable Postgres. CPU is the CPU time of clients and services together, without
 // Postgres. The target is 1000 transactions per second.
 func BenchmarkSubmit(b *testing.B) {
 	server := storetest.Server(b, b.TempDir(), nil)
@@ -100,7 +100,7 @@ func benchmarkSubmit(b *testing.B, g *gateway, keys []signing.WalletKey, next *a
 	b.ReportMetric(0, "ns/op")
 }
 
-// spent returns the processor time of this process.
+// spent returns the CPU time of this process.
 func spent() time.Duration {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)

@@ -243,7 +243,7 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 				"UPDATE tasks SET state = 'cancelled', worker = NULL, heartbeat = NULL, ended_at = now(), error = ''",
 				v1.PostSetupStatus_STATE_PAUSED, 77,
 			},
-			{"UPDATE tasks SET state = 'failed', error = 'no room'", v1.PostSetupStatus_STATE_ERROR, 77},
+			{"UPDATE tasks SET state = 'failed', error = 'no free space'", v1.PostSetupStatus_STATE_ERROR, 77},
 			{"DELETE FROM tasks", v1.PostSetupStatus_STATE_PREPARED, 0},
 			{"DELETE FROM initializations", v1.PostSetupStatus_STATE_NOT_STARTED, 0},
 		} {

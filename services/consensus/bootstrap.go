@@ -8,7 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
 )
@@ -38,7 +38,7 @@ func (t *leadership) unknownATXs(epoch wire.EpochID, ids []wire.ATXID) ([]wire.A
 func (t *leadership) fetchATXs(ctx context.Context, ids []wire.ATXID) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	hashes := store.Column(ids, func(id *wire.ATXID) wire.Hash32 { return wire.Hash32(*id) })
+	hashes := slicesx.Map(ids, func(id *wire.ATXID) wire.Hash32 { return wire.Hash32(*id) })
 	reply, err := bus.Request(ctx, t.deps.Bus, contract.Fetch(wire.HintATX), contract.FetchRequest{Hashes: hashes})
 	lacking := func(o contract.FetchOutcome) bool { return o != contract.FetchStored }
 	return !slices.ContainsFunc(reply.Outcomes, lacking), err

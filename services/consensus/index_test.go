@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/testutil/settest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -49,7 +49,7 @@ func (w *world) works(kind string) int {
 func (w *world) addATXs(target wire.EpochID, ids []wire.ATXID) {
 	w.exec(`INSERT INTO activation.atxs SELECT $1 + n, id, $2, id, substr(id, 1, 24), 1, 0, 1, 0, 1
 		FROM unnest($3::bytea[]) WITH ORDINALITY AS a (id, n)`,
-		w.seq, int64(target-1), store.Column(ids, func(id *wire.ATXID) []byte { return id[:] }))
+		w.seq, int64(target-1), slicesx.Map(ids, func(id *wire.ATXID) []byte { return id[:] }))
 	w.seq += int64(len(ids))
 }
 
@@ -136,7 +136,7 @@ func TestActiveSet_MissingATXsAreReportedInPieces(t *testing.T) {
 		passes := n.works("weigh_set")
 		require.Equal(t, r.Missing, n.name(n.genesis+1, hash).Missing)
 		require.Equal(t, passes, n.works("weigh_set"), "the set is not read again")
-		n.addATXs(2, store.Column(r.Missing, func(m *validation.Missing) wire.ATXID { return wire.ATXID(m.Hash) }))
+		n.addATXs(2, slicesx.Map(r.Missing, func(m *validation.Missing) wire.ATXID { return wire.ATXID(m.Hash) }))
 		reported += len(r.Missing)
 	}
 	require.Equal(t, len(ids)-100, reported)

@@ -90,7 +90,7 @@ type leadership struct {
 	blocksToFetch chan []wire.BlockID
 	// updates polls the bootstrap server; nil until the duties begin.
 	updates atomic.Pointer[bootstrap.Updater]
-	// needsBeacon is set if, at the start of the present layer, the synced node lacked the beacon of the next layer.
+	// needsBeacon is set if, at the start of the current layer, the synced node lacked the beacon of the next layer.
 	needsBeacon atomic.Bool
 }
 

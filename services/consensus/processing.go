@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -112,7 +112,7 @@ func (t *leadership) runBlockFetching(ctx context.Context) error {
 // fetchBlocks reports whether some blocks were stored.
 func (t *leadership) fetchBlocks(ctx context.Context, blocks []wire.BlockID) (bool, error) {
 	request := contract.FetchRequest{
-		Hashes: store.Column(blocks, func(id *wire.BlockID) wire.Hash32 { return wire.Pad32(*id) }),
+		Hashes: slicesx.Map(blocks, func(id *wire.BlockID) wire.Hash32 { return wire.Pad32(*id) }),
 	}
 	t.deps.Log.Info("blocks missing", "count", len(blocks))
 	fetched, err := bus.Request(ctx, t.deps.Bus, contract.Fetch(wire.HintBlock), request)

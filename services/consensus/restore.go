@@ -14,9 +14,9 @@ import (
 
 // These functions load the trusted history of a checkpoint or a snapshot. No consensus may run meanwhile.
 
-// ClearTx archives the history in a schema named aside.
-func ClearTx(ctx context.Context, tx pgx.Tx, aside string) error {
-	err := Schema().ArchiveTx(ctx, tx, aside, func(table string) bool {
+// ClearTx archives the history in the schema that archive names.
+func ClearTx(ctx context.Context, tx pgx.Tx, archive string) error {
+	err := Schema().ArchiveTx(ctx, tx, archive, func(table string) bool {
 		switch table {
 		case "built", // prevents a second ballot of an identity in a layer
 			"lease", "outbox": // their numbers must keep growing

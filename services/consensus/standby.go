@@ -14,7 +14,7 @@ import (
 const standbyPoll = 250 * time.Millisecond
 
 // standby has the index of ATXs in memory while another process leads. Loading it is most of a start
-// in a large network, and would make a takeover too late for hare's preround.
+// in a large network, and would make a failover too late for hare's preround.
 type standby struct {
 	*candidate
 	group *actor.Group
@@ -31,7 +31,7 @@ func (s *standby) start(ctx context.Context) {
 			}
 			pause = s.cfg.FollowEvery
 			if err := s.update(ctx); err != nil && ctx.Err() == nil {
-				s.deps.Log.Warn("loading ATXs for a takeover failed; retrying", telemetry.KeyErr, err)
+				s.deps.Log.Warn("loading ATXs for a failover failed; retrying", telemetry.KeyErr, err)
 			}
 		}
 	})

@@ -42,7 +42,7 @@ func (n timed) Run(ctx context.Context, h gossip.Handlers) error {
 }
 
 // BenchmarkValidate sends 1,000 messages a second through one replica: from a peer over libp2p and
-// NATS to their owners, and back. The processor time includes all of them.
+// NATS to their owners, and back. The CPU time includes all of them.
 func BenchmarkValidate(b *testing.B) {
 	const perSecond, size = 1000, 1024
 	connect := connections(b)
@@ -76,7 +76,7 @@ func BenchmarkValidate(b *testing.B) {
 		<-node.took
 	}
 
-	before, next := processorTime(b), time.Now()
+	before, next := cpuTime(b), time.Now()
 	all := make([]time.Duration, 0, b.N)
 	b.ResetTimer()
 	for i := range b.N {
@@ -90,11 +90,11 @@ func BenchmarkValidate(b *testing.B) {
 	b.StopTimer()
 	slices.Sort(all)
 	b.ReportMetric(all[b.N*99/100].Seconds()*1000, "p99-ms")
-	b.ReportMetric(float64((processorTime(b)-before).Microseconds())/float64(b.N), "cpu-µs/op")
+	b.ReportMetric(float64((cpuTime(b)-before).Microseconds())/float64(b.N), "cpu-µs/op")
 }
 
 // BenchmarkFetch gets ATXs from the database of one peer, over libp2p, to their owner, which accepts
-// them. The processor time includes the peer, without its Postgres.
+// them. The CPU time includes the peer, without its Postgres.
 func BenchmarkFetch(b *testing.B) {
 	const size, call = 2000, 5000 // bytes of an ATX, ATXs of a request to the service
 	url := storetest.URL(b, seedtest.Schemas()...)
@@ -123,7 +123,7 @@ func BenchmarkFetch(b *testing.B) {
 	for i := range hashes {
 		hashes[i] = sha256.Sum256([]byte(strconv.Itoa(i)))
 	}
-	before := processorTime(b)
+	before := cpuTime(b)
 	b.ResetTimer()
 	for part := range slices.Chunk(hashes, call) {
 		reply, err := bus.Request(b.Context(), caller, contract.Fetch(wire.HintATX),
@@ -133,10 +133,10 @@ func BenchmarkFetch(b *testing.B) {
 	}
 	b.StopTimer()
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "atx/s")
-	b.ReportMetric(float64((processorTime(b)-before).Microseconds())/float64(b.N), "cpu-µs/op")
+	b.ReportMetric(float64((cpuTime(b)-before).Microseconds())/float64(b.N), "cpu-µs/op")
 }
 
-func processorTime(b *testing.B) time.Duration {
+func cpuTime(b *testing.B) time.Duration {
 	var u syscall.Rusage
 	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())

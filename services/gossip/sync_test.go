@@ -209,8 +209,8 @@ func TestReplicas_DoNotCountEachOtherAndRelayForEachOther(t *testing.T) {
 	require.NoError(t, err)
 	first := hub.Join("first")
 	second := &spy{Node: hub.Join("second"), results: make(chan validation.Result, 1)}
-	stranger := hub.Join("stranger")
-	new(listener).run(t, stranger)
+	untrusted := hub.Join("stranger")
+	new(listener).run(t, untrusted)
 	for name, node := range map[string]gossip.Network{"first": first, "second": second} {
 		run(t, gossip.Config{
 			Sync:    &gossip.SyncConfig{Network: network.Fastnet(), Syncer: settings.Syncer{Interval: time.Hour}},
@@ -218,11 +218,11 @@ func TestReplicas_DoNotCountEachOtherAndRelayForEachOther(t *testing.T) {
 		}, gossip.Deps{Bus: connect(contract.GossipService), Network: node, DB: storetest.Open(t, url, "gossip")})
 	}
 	require.Eventually(t, func() bool {
-		return len(stranger.Peers()) == 2 && len(first.Peers()) == 1 && len(second.Peers()) == 1
+		return len(untrusted.Peers()) == 2 && len(first.Peers()) == 1 && len(second.Peers()) == 1
 	}, patience, tick)
 
 	require.NoError(t, first.Publish(contract.TopicATX, []byte("local")))
 	require.Equal(t, validation.Accept, (<-second.results).Action)
-	require.NoError(t, stranger.Publish(contract.TopicATX, []byte("known")))
+	require.NoError(t, untrusted.Publish(contract.TopicATX, []byte("known")))
 	require.Equal(t, validation.Ignore, (<-second.results).Action)
 }

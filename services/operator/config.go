@@ -29,7 +29,7 @@ func parseFlags() (*config, error) {
 		{&c.namePrefix, "name-prefix", "start of the names of the chart's objects"},
 		{&c.node.Address, "api", "address of the node's private API, as HOST:PORT"},
 		{&c.node.TLS.ServerName, "api-server-name", "host name for which the node's certificate must be valid"},
-		{&c.node.TLS.CAFile, "ca-cert", "file with the authority of the node's certificate"},
+		{&c.node.TLS.CAFile, "ca-cert", "file with the CA of the node's certificate"},
 		{&c.node.TLS.CertFile, "cert", "file with the operator's certificate"},
 		{&c.node.TLS.KeyFile, "key", "file with its key"},
 		{&c.transferSecret, "key-transfer-secret-file", "file with the secret of the same setting of activation"},

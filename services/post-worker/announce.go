@@ -208,10 +208,10 @@ func (w *watcher) announce(ctx context.Context, justScanned bool) (*contract.Ann
 // similar reports whether announcements differ at most by a thousandth of the disk in its free space.
 func similar(a, b contract.AnnounceRequest) bool {
 	near := func(x, y uint64) bool { return max(x, y)-min(x, y) <= a.Status.Size/1000 }
-	if near(a.Status.Free, b.Status.Free) && near(a.Status.Room, b.Status.Room) {
+	if near(a.Status.Free, b.Status.Free) && near(a.Status.FreeForData, b.Status.FreeForData) {
 		a.Status.Size = b.Status.Size
 		a.Status.Free = b.Status.Free
-		a.Status.Room = b.Status.Room
+		a.Status.FreeForData = b.Status.FreeForData
 	}
 	return reflect.DeepEqual(a, b)
 }

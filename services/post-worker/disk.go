@@ -181,7 +181,7 @@ func (d *disk) requestScan() {
 	}
 }
 
-// rescan returns when the queue knows the present state of the disk, or ctx ends.
+// rescan returns when the queue knows the current state of the disk, or ctx ends.
 func (d *disk) rescan(ctx context.Context) {
 	done := make(chan struct{})
 	select {

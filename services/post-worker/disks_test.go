@@ -124,7 +124,7 @@ func TestDisks_NothingIsWrittenToThoseOfOthers(t *testing.T) {
 	}
 }
 
-func TestDisks_RoomAllowsForUnfinishedData(t *testing.T) {
+func TestDisks_FreeSpaceAllowsForUnfinishedData(t *testing.T) {
 	needs.Root(t)
 	disk := smalldisk.New(t, 1)
 	dir := filepath.Join(disk.Dir, "post")
@@ -132,7 +132,7 @@ func TestDisks_RoomAllowsForUnfinishedData(t *testing.T) {
 	require.NoError(t, os.Remove(filepath.Join(dir, postdata.FileName(3))))
 	s := (<-start(t, disk.Dir, nil).queue.announced).Status
 	require.EqualValues(t, 1<<20, s.Size)
-	require.Equal(t, s.Free-2048-s.Size/1000, s.Room)
+	require.Equal(t, s.Free-2048-s.Size/1000, s.FreeForData)
 }
 
 // BenchmarkScan scans a disk of the farm, with cached inodes: 16 identities with 256 files each.

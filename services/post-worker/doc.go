@@ -1,7 +1,7 @@
 // Package postworker is the service that does identities' heavy work: it initializes and
 // proves PoST data, and solves proofs of work.
 //
-// It has no database login, and is not trusted (ADR 0037).
+// It has no database credentials, and is not trusted (ADR 0037).
 // It takes tasks from activation's queue over the bus, sends heartbeats
 // with its progress, and returns results. It finds data on its disks by the metadata, in any
 // directory (ADR 0055). New data has the layout that other tools of the network read:

@@ -106,10 +106,11 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	return nil
 }
 
-// summarize reserves the room that incomplete data will need, and lists the complete data on the root's file system.
+// summarize reserves the free space that incomplete data will need, and lists the complete data on the root's file
+// system.
 func (s *scan) summarize(rootDevice uint64) {
 	for _, f := range s.all {
-		s.status.Room -= min(s.status.Room, f.missing)
+		s.status.FreeForData -= min(s.status.FreeForData, f.missing)
 		isComplete := f.data != nil && f.data.Complete
 		if isComplete && f.device == rootDevice {
 			s.readable = append(s.readable, f)
@@ -199,7 +200,7 @@ func (d *disk) measure(ctx context.Context) (fileSystem, error) {
 		status.ReadOnly = hostos.Writable(d.Path) != nil
 		status.Device = truncate(status.Device, contract.MaxReason)
 		reserve := min(status.Free, status.Size/1000, maxReserve)
-		status.Room = status.Free - reserve
+		status.FreeForData = status.Free - reserve
 		return root, err
 	})
 }

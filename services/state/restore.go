@@ -16,9 +16,9 @@ import (
 
 // These functions load the trusted history of a checkpoint or a snapshot. No state service may run meanwhile.
 
-// ClearTx archives the history in a schema named aside.
-func ClearTx(ctx context.Context, tx pgx.Tx, aside string) error {
-	return Schema().ArchiveTx(ctx, tx, aside, func(table string) bool {
+// ClearTx archives the history in the schema that archive names.
+func ClearTx(ctx context.Context, tx pgx.Tx, archive string) error {
+	return Schema().ArchiveTx(ctx, tx, archive, func(table string) bool {
 		return table == "lease" || table == "outbox" // their sequences must never restart
 	})
 }

@@ -113,5 +113,5 @@ func (f *follower) status(ctx context.Context) *v2.NodeStatusResponse {
 	return reply
 }
 
-// processor returns the CPU time of the node so far, including its Postgres.
-func (f *follower) processor() time.Duration { return timesOf(family(f.PID())).sum() }
+// cpuTime returns the CPU time of the node so far, including its Postgres.
+func (f *follower) cpuTime() time.Duration { return timesOf(family(f.PID())).sum() }

@@ -101,7 +101,7 @@ func WriteSnapshot(ctx context.Context, o Options, path string) (err error) {
 	return writeJSON(path+".json", r.plan.network(r.plan.Size.LayerDuration))
 }
 
-// prepareFile checks that there is room for a file with the history, and announces that it is written.
+// prepareFile checks that there is free space for a file with the history, and announces that it is written.
 func (r *run) prepareFile(path string) error {
 	if err := requireSpace(filepath.Dir(path), databaseBytes(r.plan.History), filepath.Base(path)); err != nil {
 		return err

@@ -106,7 +106,7 @@ func (r *run) restoreCheckpoint(ctx context.Context, dir string) (_ string, err 
 }
 
 // serveOnce serves a file of a directory, and then removes the directory. A restore builds its indexes after it has
-// read the file, so the disk needs no room for both.
+// read the file, so the disk needs no free space for both.
 func serveOnce(dir string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		http.FileServer(http.Dir(dir)).ServeHTTP(w, r)

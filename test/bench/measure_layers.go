@@ -29,7 +29,7 @@ func (s *session) measureFirstLayers(ctx context.Context) (string, error) {
 	for _, l := range layers {
 		proposed += len(s.peer.arrivals(l.id))
 	}
-	used := readProcessorTimes().since(layers[0].processor)
+	used := readCPUTimes().since(layers[0].cpuTime)
 	return fmt.Sprintf("%d of %d layers missed, %d local proposals; %s of CPU (%s)", missed(layers), count, proposed,
 		durationText(used.sum()), s.splitText(used)), nil
 }
@@ -78,13 +78,13 @@ func (s *session) measureLayers(ctx context.Context) (string, error) {
 		return "", err
 	}
 	layers := slices.DeleteFunc(s.player.played(), func(l layer) bool { return l.id < first })
-	var times []processorTimes
+	var times []cpuTimes
 	proposals := 0
 	for i := range count {
-		times = append(times, layers[i+1].processor.since(layers[i].processor))
+		times = append(times, layers[i+1].cpuTime.since(layers[i].cpuTime))
 		proposals += layers[i].proposals
 	}
-	slices.SortFunc(times, func(a, b processorTimes) int { return cmp.Compare(a.sum(), b.sum()) })
+	slices.SortFunc(times, func(a, b cpuTimes) int { return cmp.Compare(a.sum(), b.sum()) })
 	m := s.consensus.metrics(ctx)
 	return fmt.Sprintf("%s of CPU (%s), at most %s, with %s proposals; %d of %d layers missed; "+
 		"verified %.0f layers later", durationText(times[count/2].sum()), s.splitText(times[count/2]),
@@ -93,7 +93,7 @@ func (s *session) measureLayers(ctx context.Context) (string, error) {
 }
 
 // splitText returns the shares of the processes in some CPU time.
-func (s *session) splitText(times processorTimes) (text string) {
+func (s *session) splitText(times cpuTimes) (text string) {
 	rest := times.sum()
 	for _, p := range s.programs {
 		if used, ok := times[p.PID()]; ok {
@@ -139,9 +139,9 @@ func (s *session) measureMemory(ctx context.Context) (string, error) {
 		s.params.Clock().LayerAt(peak.at)), nil
 }
 
-// measureTakeover kills the leader when it has made a block. In the middle of hare that would cost the layer in any
+// measureFailover kills the leader when it has made a block. In the middle of hare that would cost the layer in any
 // case, because no process knows which messages were sent.
-func (s *session) measureTakeover(ctx context.Context) (string, error) {
+func (s *session) measureFailover(ctx context.Context) (string, error) {
 	standby, err := s.startServices(ctx, "standby", contract.ConsensusService)
 	if err != nil {
 		return "", err

@@ -104,7 +104,7 @@ func (r *run) intake(ctx context.Context, count int, withPost bool) (string, err
 func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
 	var early int
 	earlyAt := time.Now()
-	earlyUsed := readProcessorTimes()
+	earlyUsed := readCPUTimes()
 	err := s.await(ctx, "the ATXs", func() (bool, error) {
 		m := s.services.metrics(ctx)
 		if m.sum("activation_objects_total", `object="atx"`, `result="reject"`) > 0 {
@@ -114,7 +114,7 @@ func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
 		if accepted > early && accepted <= count*2/3 {
 			early = accepted
 			earlyAt = time.Now()
-			earlyUsed = readProcessorTimes()
+			earlyUsed = readCPUTimes()
 		}
 		return accepted >= count, nil
 	})
@@ -124,7 +124,7 @@ func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
 	began, _ := s.peer.requests(wire.Hash32{})
 	all := rateText(count, time.Since(began))
 	last := rateText(count-early, min(time.Since(earlyAt), time.Since(began)))
-	each := readProcessorTimes().since(earlyUsed)
+	each := readCPUTimes().since(earlyUsed)
 	for pid := range each {
 		each[pid] /= time.Duration(count - early)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/test/bench/history"
 )
@@ -36,8 +36,8 @@ type player struct {
 type layer struct {
 	id    wire.LayerID
 	start time.Time
-	// processor has the CPU times of all children at the start.
-	processor processorTimes
+	// cpuTime has the CPU times of all children at the start.
+	cpuTime cpuTimes
 	// published is when the network sent its proposals.
 	published time.Time
 	// set is the new active set that ballot names, if any.
@@ -100,7 +100,7 @@ func (p *player) next(ctx, waiting context.Context, id wire.LayerID) error {
 	// A player that is late must not stay late: hare would fail in all further layers.
 	if start := p.params.Clock().Start(id); time.Since(start) > p.params.Hare3.PreroundDelay {
 		p.run.Progress("layer %d: skipped, and counted as missed, because the machine is too busy for the peer", id)
-		p.record(layer{id: id, start: start, processor: readProcessorTimes(), done: true})
+		p.record(layer{id: id, start: start, cpuTime: readCPUTimes(), done: true})
 		return p.change(func(plan *plan) { plan.Played = id })
 	}
 	committees, err := p.run.history.Committees(id) // while the node is idle
@@ -117,7 +117,7 @@ func (p *player) play(ctx context.Context, id wire.LayerID, committees *history.
 	if next := h.Current() + 1; id+documentLead >= p.params.FirstLayer(next) {
 		p.documents.publish(next)
 	}
-	l := layer{id: id, start: p.params.Clock().Start(id), processor: readProcessorTimes()}
+	l := layer{id: id, start: p.params.Clock().Start(id), cpuTime: readCPUTimes()}
 	ids, err := p.propose(ctx, &l)
 	if err != nil {
 		return err
@@ -167,7 +167,7 @@ func (p *player) propose(ctx context.Context, l *layer) ([]wire.ProposalID, erro
 	}
 	l.published = time.Now()
 	p.peer.propose(proposals, l.set)
-	return store.Column(proposals, func(p **wire.Proposal) wire.ProposalID { return (*p).ID() }), nil
+	return slicesx.Map(proposals, func(p **wire.Proposal) wire.ProposalID { return (*p).ID() }), nil
 }
 
 // readMesh returns the node's blocks up to a layer. It applies them later if hare has failed in an earlier layer.

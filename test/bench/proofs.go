@@ -14,7 +14,7 @@ import (
 	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
 	"github.com/smeshery/smeshery/app/node/datadir"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
@@ -87,9 +87,9 @@ func costsRow(name string, c syncCosts) string {
 
 func medianCosts(all []syncCosts) syncCosts {
 	return syncCosts{
-		firstATX: median(store.Column(all, func(c *syncCosts) time.Duration { return c.firstATX })),
-		laterATX: median(store.Column(all, func(c *syncCosts) time.Duration { return c.laterATX })),
-		ballot:   median(store.Column(all, func(c *syncCosts) time.Duration { return c.ballot })),
+		firstATX: median(slicesx.Map(all, func(c *syncCosts) time.Duration { return c.firstATX })),
+		laterATX: median(slicesx.Map(all, func(c *syncCosts) time.Duration { return c.laterATX })),
+		ballot:   median(slicesx.Map(all, func(c *syncCosts) time.Duration { return c.ballot })),
 	}
 }
 
@@ -133,18 +133,18 @@ func (r *syncRun) measureSync(ctx context.Context, i implementation, last wire.E
 	err = f.await(ctx, "get ready", func() bool {
 		return f.status(ctx) != nil && (i.name != smeshery || f.hasDataset())
 	})
-	before := f.processor()
+	before := f.cpuTime()
 	generator.serve(listed)
 	if err != nil {
 		return used, err
 	}
 	err = f.await(ctx, "fetch the ATXs", func() bool { return f.countATXs(ctx, last) == r.Identities })
-	used.atxs = f.processor() - before
+	used.atxs = f.cpuTime() - before
 	if err != nil || !isWhole {
 		return used, err
 	}
 	err = f.await(ctx, "fetch the ballots", func() bool { return r.hasHistory(ctx, f) })
-	used.ballots = f.processor() - before - used.atxs
+	used.ballots = f.cpuTime() - before - used.atxs
 	return used, err
 }
 

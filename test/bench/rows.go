@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // row is a line of the table. Its target is that for the size full on two cores.
@@ -38,7 +38,7 @@ func rows() []row {
 			"memory", "memory of all services and Postgres, without RandomX", "3 GB steady, 4 GB at the peak",
 			live((*session).measureMemory),
 		},
-		{"takeover", "a standby of consensus takes over", "no layer missed", live((*session).measureTakeover)},
+		{"failover", "a standby of consensus takes over", "no layer missed", live((*session).measureFailover)},
 		{"intake", "ATX intake without PoST", "no layer missed", (*run).measureIntake},
 		{"post", "ATX intake with PoST", noTarget, (*run).measurePost},
 		{"poet", "the positioning ATX; a PoET's round", "1 s; none", (*run).measureRound},
@@ -58,7 +58,7 @@ func live(measure func(*session, context.Context) (string, error)) func(*run, co
 }
 
 // RowNames returns the names of all rows.
-func RowNames() []string { return store.Column(rows(), func(r *row) string { return r.name }) }
+func RowNames() []string { return slicesx.Map(rows(), func(r *row) string { return r.name }) }
 
 func selectRows(names []string) ([]row, error) {
 	for _, name := range names {

@@ -56,7 +56,7 @@ type syncRun struct {
 // origin is the only peer of a new node.
 type origin struct {
 	name, address string
-	processor     func() time.Duration
+	cpuTime       func() time.Duration
 }
 
 // syncedFastnet returns the parameters of the history that nodes sync.
@@ -115,7 +115,7 @@ func (r *syncRun) syncFrom(ctx context.Context, first implementation, others ...
 	}
 	defer source.close()
 	for _, other := range others {
-		f, err := r.sync(ctx, other, origin{first.name, source.address, source.processor})
+		f, err := r.sync(ctx, other, origin{first.name, source.address, source.cpuTime})
 		if err != nil {
 			return err
 		}
@@ -185,8 +185,8 @@ func (r *syncRun) sync(ctx context.Context, i implementation, from origin) (*fol
 		return f.api.GetState() == connectivity.Ready && (i.name == smeshery || f.status(ctx).GetConnectedPeers() > 0)
 	})
 	began := time.Now()
-	own := f.processor()
-	peers := from.processor()
+	own := f.cpuTime()
+	peers := from.cpuTime()
 	if err == nil {
 		err = f.await(ctx, "sync from "+from.name, func() bool { return r.hasHistory(ctx, f) })
 	}
@@ -195,7 +195,7 @@ func (r *syncRun) sync(ctx context.Context, i implementation, from origin) (*fol
 		return nil, err
 	}
 	row := fmt.Sprintf("| %s | %s | %s | %s | %s | %s, with %s of CPU |", i.name, from.name,
-		durationText(time.Since(began)), durationText(f.processor()-own), durationText(from.processor()-peers),
+		durationText(time.Since(began)), durationText(f.cpuTime()-own), durationText(from.cpuTime()-peers),
 		durationText(began.Sub(f.started)), durationText(own))
 	r.Progress("%s", row)
 	r.rows = append(r.rows, row+"\n")

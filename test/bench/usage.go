@@ -36,16 +36,16 @@ func family(pid int) (found []procfs.ProcStat) {
 	return found
 }
 
-// processorTimes has CPU times by process id.
-type processorTimes map[int]time.Duration
+// cpuTimes has CPU times by process id.
+type cpuTimes map[int]time.Duration
 
-// readProcessorTimes returns the processor times of the children. Sessions of Postgres that have ended count for their
+// readCPUTimes returns the CPU times of the children. Sessions of Postgres that have ended count for their
 // parent.
-func readProcessorTimes() processorTimes { return timesOf(children()) }
+func readCPUTimes() cpuTimes { return timesOf(children()) }
 
-func timesOf(processes []procfs.ProcStat) processorTimes {
+func timesOf(processes []procfs.ProcStat) cpuTimes {
 	const tick = 10 * time.Millisecond
-	times := make(processorTimes)
+	times := make(cpuTimes)
 	for _, s := range processes {
 		times[s.PID] = time.Duration(int(s.UTime+s.STime)+s.CUTime+s.CSTime) * tick
 	}
@@ -53,7 +53,7 @@ func timesOf(processes []procfs.ProcStat) processorTimes {
 }
 
 // since returns what was used after an earlier reading. A process that has ended cancels what its parent has gained.
-func (t processorTimes) since(earlier processorTimes) processorTimes {
+func (t cpuTimes) since(earlier cpuTimes) cpuTimes {
 	used := maps.Clone(t)
 	for pid, before := range earlier {
 		used[pid] -= before
@@ -61,7 +61,7 @@ func (t processorTimes) since(earlier processorTimes) processorTimes {
 	return used
 }
 
-func (t processorTimes) sum() (sum time.Duration) {
+func (t cpuTimes) sum() (sum time.Duration) {
 	for _, used := range t {
 		sum += used
 	}

@@ -79,7 +79,7 @@ func Run(ctx context.Context, network *testnet.Network, dir string, epochs int) 
 		return n.transact(ctx, founders)
 	})
 	_ = actor.Sleep(ctx, time.Until(n.start(end-2)))
-	r = append(r, Check{Name: "processor", Found: sampleTimes(founders).since(before).String()})
+	r = append(r, Check{Name: "CPU time", Found: sampleTimes(founders).since(before).String()})
 	n.checkEnd(ctx, &r, founders, end)
 	if r.Passed() {
 		n.checkRestart(ctx, &r, founders)

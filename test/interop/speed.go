@@ -26,9 +26,9 @@ const LongLayers = `{
 // repeats is the number of measurements of which a result is the median.
 const repeats = 3
 
-// MeasureProcessor compares the processor time of both programs in periods of some epochs, from the first ballots on.
+// MeasureCPUTime compares the CPU time of both programs in periods of some epochs, from the first ballots on.
 // The figures count only if the nodes have done the same work, so it checks that too.
-func MeasureProcessor(ctx context.Context, network *testnet.Network, dir string, epochs wire.EpochID) (r Report) {
+func MeasureCPUTime(ctx context.Context, network *testnet.Network, dir string, epochs wire.EpochID) (r Report) {
 	n := &checker{network, dir}
 	params := network.Params()
 	first := params.Epoch(params.EffectiveGenesis() + 1)
@@ -42,9 +42,9 @@ func MeasureProcessor(ctx context.Context, network *testnet.Network, dir string,
 	for i := range repeats {
 		period := samples[i+1].since(samples[i])
 		ratios = append(ratios, period.ratio())
-		r = append(r, Check{Name: "processor", Found: period.String()})
+		r = append(r, Check{Name: "CPU time", Found: period.String()})
 	}
-	r = append(r, Check{Name: "processor", Found: fmt.Sprintf("the median is %.2f times as much", median(ratios))})
+	r = append(r, Check{Name: "CPU time", Found: fmt.Sprintf("the median is %.2f times as much", median(ratios))})
 
 	soon := time.Now().Add(time.Minute)
 	r.check(ctx, "agreement", soon, func(ctx context.Context) (string, error) {

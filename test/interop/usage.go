@@ -10,7 +10,7 @@ import (
 // stat has figures of a process.
 type stat struct {
 	parent int
-	// cpu is the processor time of the process in seconds, and ended the time of its children that have ended.
+	// cpu is the CPU time of the process in seconds, and ended the time of its children that have ended.
 	cpu, ended float64
 }
 
@@ -29,7 +29,7 @@ func readProcesses() processes {
 	return all
 }
 
-// children returns the processor time of all that a process has started, such as Postgres or a post-service.
+// children returns the CPU time of all that a process has started, such as Postgres or a post-service.
 func (all processes) children(pid int) float64 {
 	sum := all[pid].ended
 	for child, s := range all {
@@ -40,13 +40,13 @@ func (all processes) children(pid int) float64 {
 	return sum
 }
 
-// times has the mean processor time in seconds that the nodes of each kind had used at a moment.
+// times has the mean CPU time in seconds that the nodes of each kind had used at a moment.
 type times struct {
 	at                    time.Time
 	smeshery, goSpacemesh cost
 }
 
-// cost is the processor time of a node's own process, and of its children.
+// cost is the CPU time of a node's own process, and of its children.
 type cost struct{ own, children float64 }
 
 // sampleTimes leaves out the first node, which runs the PoET.

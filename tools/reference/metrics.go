@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/deploy/monitoring/inventory"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )
@@ -52,7 +53,7 @@ func sharedTable(p *page, shared map[string][]inventory.Metric) {
 	p.table("metric", "type", "labels", "meaning", "services")
 	for _, generic := range slices.Sorted(maps.Keys(shared)) {
 		if copies := shared[generic]; len(copies) > 1 {
-			services := store.Column(copies, func(m *inventory.Metric) string {
+			services := slicesx.Map(copies, func(m *inventory.Metric) string {
 				service, _ := serviceOf(*m)
 				return service
 			})

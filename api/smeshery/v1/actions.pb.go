@@ -1082,10 +1082,10 @@ type DrainDiskResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Not set for a dry run.
 	Action *Action `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
-	// The identities that will be copied, initialized again, or wait for a disk with room.
-	Copied      uint32 `protobuf:"varint,2,opt,name=copied,proto3" json:"copied,omitempty"`
-	Initialized uint32 `protobuf:"varint,3,opt,name=initialized,proto3" json:"initialized,omitempty"`
-	WithoutRoom uint32 `protobuf:"varint,4,opt,name=without_room,json=withoutRoom,proto3" json:"without_room,omitempty"`
+	// The identities that will be copied, initialized again, or wait for a disk with free space.
+	Copied       uint32 `protobuf:"varint,2,opt,name=copied,proto3" json:"copied,omitempty"`
+	Initialized  uint32 `protobuf:"varint,3,opt,name=initialized,proto3" json:"initialized,omitempty"`
+	WithoutSpace uint32 `protobuf:"varint,4,opt,name=without_space,json=withoutSpace,proto3" json:"without_space,omitempty"`
 	// What the drain will not move, so that the disk cannot be removed; empty if there is nothing.
 	Obstacle string `protobuf:"bytes,5,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
 	// As in Change.
@@ -1146,9 +1146,9 @@ func (x *DrainDiskResponse) GetInitialized() uint32 {
 	return 0
 }
 
-func (x *DrainDiskResponse) GetWithoutRoom() uint32 {
+func (x *DrainDiskResponse) GetWithoutSpace() uint32 {
 	if x != nil {
-		return x.WithoutRoom
+		return x.WithoutSpace
 	}
 	return 0
 }
@@ -2538,12 +2538,12 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vdestination\x18\x05 \x01(\tR\vdestination\x12\x12\n" +
 	"\x04rate\x18\x06 \x01(\x04R\x04rate\x12\x1f\n" +
 	"\vkeep_device\x18\a \x01(\bR\n" +
-	"keepDevice\"\x82\x02\n" +
+	"keepDevice\"\x84\x02\n" +
 	"\x11DrainDiskResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x16\n" +
 	"\x06copied\x18\x02 \x01(\rR\x06copied\x12 \n" +
-	"\vinitialized\x18\x03 \x01(\rR\vinitialized\x12!\n" +
-	"\fwithout_room\x18\x04 \x01(\rR\vwithoutRoom\x12\x1a\n" +
+	"\vinitialized\x18\x03 \x01(\rR\vinitialized\x12#\n" +
+	"\rwithout_space\x18\x04 \x01(\rR\fwithoutSpace\x12\x1a\n" +
 	"\bobstacle\x18\x05 \x01(\tR\bobstacle\x12\x18\n" +
 	"\aeffects\x18\x06 \x03(\tR\aeffects\x12-\n" +
 	"\x12needs_confirmation\x18\a \x01(\bR\x11needsConfirmation\"\xb6\x01\n" +

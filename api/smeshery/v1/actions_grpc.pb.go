@@ -72,7 +72,7 @@ type ActionServiceClient interface {
 	// shown as a task in NodeService.GetIdentity. A dry run returns an action that has only a description.
 	CheckData(ctx context.Context, in *CheckDataRequest, opts ...grpc.CallOption) (*Action, error)
 	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
-	// FAILED_PRECONDITION: a disk lacks room, or labels would be deleted without shrink; nothing was changed.
+	// FAILED_PRECONDITION: a disk lacks free space, or labels would be deleted without shrink; nothing was changed.
 	SetUnits(ctx context.Context, in *SetUnitsRequest, opts ...grpc.CallOption) (*SetUnitsResponse, error)
 	// DrainDisk moves all identities of a disk, or of a storage worker, to other disks. Disk.drain in
 	// NodeService.GetWork has the progress.
@@ -82,7 +82,8 @@ type ActionServiceClient interface {
 	MoveIdentities(ctx context.Context, in *MoveIdentitiesRequest, opts ...grpc.CallOption) (*Change, error)
 	// AddDisk gives a running storage worker another disk, within the directories that its settings allow.
 	AddDisk(ctx context.Context, in *AddDiskRequest, opts ...grpc.CallOption) (*Change, error)
-	// FillDisk creates identities for the room of a disk. FAILED_PRECONDITION: they do not fit; nothing was changed.
+	// FillDisk creates identities for the free space of a disk. FAILED_PRECONDITION: they do not fit; nothing was
+	// changed.
 	FillDisk(ctx context.Context, in *FillDiskRequest, opts ...grpc.CallOption) (*Change, error)
 	// ReplaceDisk drains a disk to its successor, which it adds if that is mounted in the same place.
 	ReplaceDisk(ctx context.Context, in *ReplaceDiskRequest, opts ...grpc.CallOption) (*Change, error)
@@ -391,7 +392,7 @@ type ActionServiceServer interface {
 	// shown as a task in NodeService.GetIdentity. A dry run returns an action that has only a description.
 	CheckData(context.Context, *CheckDataRequest) (*Action, error)
 	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
-	// FAILED_PRECONDITION: a disk lacks room, or labels would be deleted without shrink; nothing was changed.
+	// FAILED_PRECONDITION: a disk lacks free space, or labels would be deleted without shrink; nothing was changed.
 	SetUnits(context.Context, *SetUnitsRequest) (*SetUnitsResponse, error)
 	// DrainDisk moves all identities of a disk, or of a storage worker, to other disks. Disk.drain in
 	// NodeService.GetWork has the progress.
@@ -401,7 +402,8 @@ type ActionServiceServer interface {
 	MoveIdentities(context.Context, *MoveIdentitiesRequest) (*Change, error)
 	// AddDisk gives a running storage worker another disk, within the directories that its settings allow.
 	AddDisk(context.Context, *AddDiskRequest) (*Change, error)
-	// FillDisk creates identities for the room of a disk. FAILED_PRECONDITION: they do not fit; nothing was changed.
+	// FillDisk creates identities for the free space of a disk. FAILED_PRECONDITION: they do not fit; nothing was
+	// changed.
 	FillDisk(context.Context, *FillDiskRequest) (*Change, error)
 	// ReplaceDisk drains a disk to its successor, which it adds if that is mounted in the same place.
 	ReplaceDisk(context.Context, *ReplaceDiskRequest) (*Change, error)

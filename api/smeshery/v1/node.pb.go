@@ -56,7 +56,7 @@ const (
 	IdentityState_retired IdentityState = 15
 	// No running process of the node has the key.
 	IdentityState_no_key IdentityState = 16
-	// Neither the node nor its peers have the identity's last ATX. Only a history has this value: the present state of
+	// Neither the node nor its peers have the identity's last ATX. Only a history has this value: the current state of
 	// such an identity is halted.
 	IdentityState_chain_broken IdentityState = 17
 )
@@ -524,7 +524,7 @@ type Schedule struct {
 	Poets []string `protobuf:"bytes,5,rep,name=poets,proto3" json:"poets,omitempty"`
 	// How many smeshing identities have it as Identity.schedule.
 	Identities uint32 `protobuf:"varint,6,opt,name=identities,proto3" json:"identities,omitempty"`
-	// The present gap, or else the next one. Registration closes with it.
+	// The current gap, or else the next one. Registration closes with it.
 	NextGap       *CycleGap `protobuf:"bytes,7,opt,name=next_gap,json=nextGap,proto3" json:"next_gap,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2067,11 +2067,11 @@ type Identity struct {
 	Units   uint32 `protobuf:"varint,6,opt,name=units,proto3" json:"units,omitempty"`
 	// The labels of its PoST data.
 	Data *Progress `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
-	// Weight and eligibilities are for the present epoch.
+	// Weight and eligibilities are for the current epoch.
 	Weight        uint64         `protobuf:"varint,8,opt,name=weight,proto3" json:"weight,omitempty"`
 	Eligibilities *Eligibilities `protobuf:"bytes,9,opt,name=eligibilities,proto3" json:"eligibilities,omitempty"`
 	LastReward    *Reward        `protobuf:"bytes,10,opt,name=last_reward,json=lastReward,proto3" json:"last_reward,omitempty"`
-	// Of the last, the present and the next epoch, ascending, and of the one after them once a part of it is lost.
+	// Of the last, the current and the next epoch, ascending, and of the one after them once a part of it is lost.
 	Income       []*Income        `protobuf:"bytes,60,rep,name=income,proto3" json:"income,omitempty"`
 	NextDeadline *Deadline        `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
 	Options      *IdentityOptions `protobuf:"bytes,20,opt,name=options,proto3" json:"options,omitempty"`
@@ -3369,7 +3369,7 @@ type Work struct {
 	Disks   []*Disk   `protobuf:"bytes,7,rep,name=disks,proto3" json:"disks,omitempty"`
 	// The sum of the gaps of all phases in use.
 	// The labels that are missing of all data that is being initialized or waits for it. Data is left out while its
-	// disk is unavailable or no disk has room for it.
+	// disk is unavailable or no disk has free space for it.
 	LabelsToInitialize uint64 `protobuf:"varint,9,opt,name=labels_to_initialize,json=labelsToInitialize,proto3" json:"labels_to_initialize,omitempty"`
 	// Not set unless a running storage worker has its k2pow solved by k2pow workers.
 	K2Pow *K2PowWork `protobuf:"bytes,10,opt,name=k2pow,proto3" json:"k2pow,omitempty"`
@@ -3504,10 +3504,10 @@ type StorageWorker struct {
 	Running bool   `protobuf:"varint,2,opt,name=running,proto3" json:"running,omitempty"`
 	Disks   uint32 `protobuf:"varint,3,opt,name=disks,proto3" json:"disks,omitempty"`
 	// The sums of these fields of Disk.
-	Identities uint32  `protobuf:"varint,4,opt,name=identities,proto3" json:"identities,omitempty"`
-	Bytes      uint64  `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	Room       uint64  `protobuf:"varint,6,opt,name=room,proto3" json:"room,omitempty"`
-	Income     *Income `protobuf:"bytes,7,opt,name=income,proto3" json:"income,omitempty"`
+	Identities  uint32  `protobuf:"varint,4,opt,name=identities,proto3" json:"identities,omitempty"`
+	Bytes       uint64  `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	FreeForData uint64  `protobuf:"varint,6,opt,name=free_for_data,json=freeForData,proto3" json:"free_for_data,omitempty"`
+	Income      *Income `protobuf:"bytes,7,opt,name=income,proto3" json:"income,omitempty"`
 	// Only ListWorkers sets these: when it got its certificate, and when its open invitation expires.
 	Joined        *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=joined,proto3" json:"joined,omitempty"`
 	InvitedUntil  *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=invited_until,json=invitedUntil,proto3" json:"invited_until,omitempty"`
@@ -3580,9 +3580,9 @@ func (x *StorageWorker) GetBytes() uint64 {
 	return 0
 }
 
-func (x *StorageWorker) GetRoom() uint64 {
+func (x *StorageWorker) GetFreeForData() uint64 {
 	if x != nil {
-		return x.Room
+		return x.FreeForData
 	}
 	return 0
 }
@@ -4042,10 +4042,10 @@ type Disk struct {
 	Path string `protobuf:"bytes,11,opt,name=path,proto3" json:"path,omitempty"`
 	// The physical device on the machine of its storage worker.
 	Device string `protobuf:"bytes,12,opt,name=device,proto3" json:"device,omitempty"`
-	// In bytes. Room is what is left for new identities when the data of the placed ones is complete.
-	Size uint64 `protobuf:"varint,13,opt,name=size,proto3" json:"size,omitempty"`
-	Free uint64 `protobuf:"varint,14,opt,name=free,proto3" json:"free,omitempty"`
-	Room uint64 `protobuf:"varint,15,opt,name=room,proto3" json:"room,omitempty"`
+	// In bytes. FreeForData is what is left for new identities when the data of the placed ones is complete.
+	Size        uint64 `protobuf:"varint,13,opt,name=size,proto3" json:"size,omitempty"`
+	Free        uint64 `protobuf:"varint,14,opt,name=free,proto3" json:"free,omitempty"`
+	FreeForData uint64 `protobuf:"varint,15,opt,name=free_for_data,json=freeForData,proto3" json:"free_for_data,omitempty"`
 	// No new data is placed on it.
 	ReadOnly bool `protobuf:"varint,16,opt,name=read_only,json=readOnly,proto3" json:"read_only,omitempty"`
 	// Why the search for PoST data may have missed some; empty if it was complete.
@@ -4062,7 +4062,7 @@ type Disk struct {
 	Drives []*Drive `protobuf:"bytes,22,rep,name=drives,proto3" json:"drives,omitempty"`
 	// Set while data is written to it or waits for that, in bytes of all its data.
 	Filling *Progress `protobuf:"bytes,23,opt,name=filling,proto3" json:"filling,omitempty"`
-	// Of its identities, in the present epoch.
+	// Of its identities, in the current epoch.
 	Income *Income `protobuf:"bytes,24,opt,name=income,proto3" json:"income,omitempty"`
 	// The time of its last rehearsal or proof.
 	Measured *timestamppb.Timestamp `protobuf:"bytes,30,opt,name=measured,proto3" json:"measured,omitempty"`
@@ -4192,9 +4192,9 @@ func (x *Disk) GetFree() uint64 {
 	return 0
 }
 
-func (x *Disk) GetRoom() uint64 {
+func (x *Disk) GetFreeForData() uint64 {
 	if x != nil {
-		return x.Room
+		return x.FreeForData
 	}
 	return 0
 }
@@ -4584,7 +4584,7 @@ type Coinbase struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Address string                 `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
 	Balance uint64                 `protobuf:"varint,2,opt,name=balance,proto3" json:"balance,omitempty"`
-	// What the node's identities earned for it in the present epoch, and in the last 24.
+	// What the node's identities earned for it in the current epoch, and in the last 24.
 	EpochRewards  uint64 `protobuf:"varint,3,opt,name=epoch_rewards,json=epochRewards,proto3" json:"epoch_rewards,omitempty"`
 	RecentRewards uint64 `protobuf:"varint,4,opt,name=recent_rewards,json=recentRewards,proto3" json:"recent_rewards,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -5362,7 +5362,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
 	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
 	"\ftotal_copies\x18\f \x01(\rR\vtotalCopies\x12C\n" +
-	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xbf\x02\n" +
+	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xcf\x02\n" +
 	"\rStorageWorker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -5370,8 +5370,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"identities\x18\x04 \x01(\rR\n" +
 	"identities\x12\x14\n" +
-	"\x05bytes\x18\x05 \x01(\x04R\x05bytes\x12\x12\n" +
-	"\x04room\x18\x06 \x01(\x04R\x04room\x12+\n" +
+	"\x05bytes\x18\x05 \x01(\x04R\x05bytes\x12\"\n" +
+	"\rfree_for_data\x18\x06 \x01(\x04R\vfreeForData\x12+\n" +
 	"\x06income\x18\a \x01(\v2\x13.smeshery.v1.IncomeR\x06income\x122\n" +
 	"\x06joined\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06joined\x12?\n" +
 	"\rinvited_until\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\finvitedUntil\"\x89\x02\n" +
@@ -5413,7 +5413,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x8b\a\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x9b\a\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -5429,8 +5429,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04path\x18\v \x01(\tR\x04path\x12\x16\n" +
 	"\x06device\x18\f \x01(\tR\x06device\x12\x12\n" +
 	"\x04size\x18\r \x01(\x04R\x04size\x12\x12\n" +
-	"\x04free\x18\x0e \x01(\x04R\x04free\x12\x12\n" +
-	"\x04room\x18\x0f \x01(\x04R\x04room\x12\x1b\n" +
+	"\x04free\x18\x0e \x01(\x04R\x04free\x12\"\n" +
+	"\rfree_for_data\x18\x0f \x01(\x04R\vfreeForData\x12\x1b\n" +
 	"\tread_only\x18\x10 \x01(\bR\breadOnly\x12\x18\n" +
 	"\awarning\x18\x11 \x01(\tR\awarning\x12+\n" +
 	"\x05drain\x18\x12 \x01(\v2\x15.smeshery.v1.ProgressR\x05drain\x12%\n" +

@@ -42,7 +42,7 @@ Without PATH, the worker takes what is mounted at the path that it has under thi
 
 func diskFill(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "fill DISK --units UNITS [flags]", Short: "create identities for the room of a disk",
+		Use: "fill DISK --units UNITS [flags]", Short: "create identities for the free space of a disk",
 		Long: `Creates as many identities as fit on a disk, beside all data that waits for it. The command asks first.
 "smeshery disk list" shows the progress.`,
 	}

@@ -18,7 +18,7 @@ identity proves from the old disk until its new data is verified. Nothing is del
 func diskDrain(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "drain DISK [flags]", Short: "move the identities of a disk to other disks",
-		Long: "Moves all identities of a disk to disks with room on other physical devices." + drainText,
+		Long: "Moves all identities of a disk to disks with free space on other physical devices." + drainText,
 	}
 	return withDrain(ui, c, func(r *pb.DrainDiskRequest, name string) { r.Disk = name })
 }

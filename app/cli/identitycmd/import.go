@@ -21,6 +21,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/poet/poetclient"
 	"github.com/smeshery/smeshery/internal/post/postdata"
@@ -134,7 +135,7 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 	if proceed, err := m.mayProceed(ui, plans); !proceed {
 		return err
 	}
-	docs := store.Column(identitiesOf(plans), func(i **importer.Identity) *records.Document { return (*i).Records })
+	docs := slicesx.Map(identitiesOf(plans), func(i **importer.Identity) *records.Document { return (*i).Records })
 	description := fmt.Sprintf("Import %d identities of %.200q", len(docs), strings.Join(m.args, ", "))
 	return m.importStopped(ctx, ui, params, description, docs, plans, func(waiting []wire.NodeID) error {
 		return m.place(ui, cfg, identitiesOf(plans), keys, waiting)
@@ -273,7 +274,7 @@ func (m *importFlags) importStopped(
 		if err := t.Import(ctx, docs...); err != nil {
 			return err
 		}
-		waiting, err := t.Waiting(ctx, store.Column(docs, func(d **records.Document) wire.NodeID {
+		waiting, err := t.Waiting(ctx, slicesx.Map(docs, func(d **records.Document) wire.NodeID {
 			return (*d).Identity
 		}))
 		if err != nil {

@@ -21,7 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -75,7 +75,7 @@ func identityPack(ui *terminal.UI) *cobra.Command {
 			return err
 		}
 		fields := terminal.Object{"file": p.output, "dry_run": p.dryRun}
-		return printIdentities(ui, store.Column(m.Identities, packedID), fields)
+		return printIdentities(ui, slicesx.Map(m.Identities, packedID), fields)
 	})
 }
 

@@ -25,6 +25,7 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -179,7 +180,7 @@ func (m *importFlags) importAny(ctx context.Context, ui *terminal.UI, fromPack *
 	case err != nil:
 		return fmt.Errorf("%s: %w", first, err)
 	default:
-		m.identities = store.Column(packed, packedID)
+		m.identities = slicesx.Map(packed, packedID)
 		return fromPack.run(ctx, packed, *m.yes)
 	}
 }

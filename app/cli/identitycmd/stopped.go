@@ -48,8 +48,8 @@ func openStopped(ctx context.Context, url string, private bool) (*store.DB, erro
 	return store.Open(ctx, store.Config{URL: url, Schema: activation.Schema().Name, MaxConns: 2, AllowSuperuser: true})
 }
 
-// checkStopped fails if the schemas do not fit this release, or if activation runs on the database. It uses the login
-// of url, because the roles of services do not exist before the first migration.
+// checkStopped fails if the schemas do not fit this release, or if activation runs on the database. It uses the
+// credentials of url, because the roles of services do not exist before the first migration.
 func checkStopped(ctx context.Context, url string, private bool) error {
 	conn, err := store.Connect(ctx, url)
 	if err != nil {

@@ -23,7 +23,7 @@ func identityUnits(ui *terminal.UI) *cobra.Command {
 		Long: `Has a running node change the size of identities. IDENTITY is a name, an id, or a quoted pattern
 such as 'rack7-*'.
 
-Data grows on its disk, which needs the room. The identity proves with its old size meanwhile, and
+Data grows on its disk, which needs the free space. The identity proves with its old size meanwhile, and
 loses no epoch. The network counts the new size from the second ATX that has it.
 
 Fewer units than the disk has labels for delete those, also during a growth. The command asks first.`,

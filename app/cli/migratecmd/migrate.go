@@ -39,7 +39,7 @@ func New(ui *terminal.UI) *cobra.Command {
 			"With --config it also restores the checkpoint that the section recovery of that file names,\n" +
 			"unless the database has it already. All services must be stopped for that.\n\n" +
 			"--upgrade-postgres first converts a private Postgres to a newer major version. It needs the\n" +
-			"programs of both versions, and room for a copy. The old database remains in postgres/data.old.\n\n" +
+			"programs of both versions, and free space for a copy. The old database remains in postgres/data.old.\n\n" +
 			"--restore-dump first creates a private Postgres from a file of pg_dump --format=custom. The\n" +
 			"data directory must have no database.",
 	}

@@ -49,7 +49,7 @@ func NewClient(ui *terminal.UI, set *pflag.FlagSet, dir *string) *Client {
 	n := &Client{UI: ui, set: set, Dir: dir}
 	set.StringVar(&n.API, "api", "", "`address` of the node's private API; default is the socket in --data-dir")
 	set.StringVar(&n.files.CAFile, "ca-cert", "",
-		"`file` with the authority of the node's certificate, for mTLS at --api")
+		"`file` with the CA of the node's certificate, for mTLS at --api")
 	set.StringVar(&n.files.CertFile, "cert", "", "`file` with the operator's certificate")
 	set.StringVar(&n.files.KeyFile, "key", "", "`file` with its key")
 	return n

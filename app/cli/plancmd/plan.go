@@ -174,9 +174,9 @@ func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, erro
 		farm.LabelRate = assumedCoreLabels * float64(farm.Servers*farm.CPU.Cores)
 	}
 	identitySize := uint64(forecast.New(*rules).Bytes(farm.Units))
-	room := f.diskSize.value / identitySize
+	capacity := f.diskSize.value / identitySize
 	if farm.Identities == 0 {
-		farm.Identities = int(min(room, maxPlannedProofs+1))
+		farm.Identities = int(min(capacity, maxPlannedProofs+1))
 	}
 	switch {
 	case farm.Units < rules.MinNumUnits || farm.Units > rules.MaxNumUnits:
@@ -184,9 +184,9 @@ func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, erro
 			rules.MaxNumUnits)
 	case farm.Nonces%post.NoncesPerGroup != 0:
 		return nil, fmt.Errorf("--nonces is %d, expected a multiple of 16", farm.Nonces)
-	case room < uint64(max(farm.Identities, 1)):
-		return nil, fmt.Errorf("a disk of %s has room for %d identities of %s; lower --units or --identities",
-			f.diskSize, room, humanize.IBytes(identitySize))
+	case capacity < uint64(max(farm.Identities, 1)):
+		return nil, fmt.Errorf("a disk of %s has free space for %d identities of %s; lower --units or --identities",
+			f.diskSize, capacity, humanize.IBytes(identitySize))
 	case farm.Identities*farm.Disks > maxPlannedProofs:
 		return nil, fmt.Errorf("a server would have more than %d identities; raise --units, or set --identities",
 			maxPlannedProofs)

@@ -69,7 +69,7 @@ func (f *serviceFlags) connectionFlags(set *pflag.FlagSet) {
 	set.IntVar(&f.cfg.MaxRetries, "max-retries", -1, "`number` of retries of a failed connection; -1 is unlimited")
 	set.IntVar(&f.watch, "watch-pid", 0, "exit when the process with this `id` has ended")
 	set.StringVar(&f.operator, "operator-address", "", "`address` that serves /status, without authentication")
-	set.StringVar(&f.cfg.TLS.CA, "ca-cert", "", "`file` with the authority of the node's certificate")
+	set.StringVar(&f.cfg.TLS.CA, "ca-cert", "", "`file` with the CA of the node's certificate")
 	set.StringVar(&f.cfg.TLS.Cert, "cert", "", "`file` with the client certificate")
 	set.StringVar(&f.cfg.TLS.Key, "key", "", "`file` with its key")
 	set.StringVar(&f.cfg.Domain, "domain", "", "`name` in the node's certificate; default is the host of --address")

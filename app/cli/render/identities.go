@@ -31,8 +31,8 @@ func Identities(t *terminal.Table, r *pb.ListIdentitiesResponse) {
 	}
 }
 
-// History writes an identity with its steps in each epoch. present is the current epoch.
-func History(t *terminal.Table, h *pb.IdentityHistory, present uint32) {
+// History writes an identity with its steps in each epoch. current is the current epoch.
+func History(t *terminal.Table, h *pb.IdentityHistory, current uint32) {
 	fmt.Fprintf(t, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase,
 		h.DataLocation)
 	if change := h.Identity.GetStorage().GetChange(); change != "" {
@@ -42,7 +42,7 @@ func History(t *terminal.Table, h *pb.IdentityHistory, present uint32) {
 	if why := h.Identity.GetSigning().GetMessage(); why != "" {
 		fmt.Fprintf(t, "\t%s\n", why)
 	}
-	showIncome(t, h.Identity.GetIncome(), present)
+	showIncome(t, h.Identity.GetIncome(), current)
 	steps := func(title string, all []*pb.Step) {
 		fmt.Fprintf(t, "\n%s\n", title)
 		for _, s := range all {
@@ -51,8 +51,8 @@ func History(t *terminal.Table, h *pb.IdentityHistory, present uint32) {
 	}
 	steps("setup", h.Setup)
 	for _, e := range h.Epochs {
-		title := epochTitle(e.Epoch, present)
-		if e.Epoch <= present {
+		title := epochTitle(e.Epoch, current)
+		if e.Epoch <= current {
 			title += fmt.Sprintf(": weight %d, rewards %s", e.Weight, rewards.Coins(e.Rewards))
 		} else if e.Atx != "" {
 			title += fmt.Sprintf(": weight %d", e.Weight)

@@ -52,10 +52,10 @@ func Overview(w io.Writer, status *pb.Status) {
 	}
 }
 
-func showIncome(w io.Writer, all []*pb.Income, present uint32) {
+func showIncome(w io.Writer, all []*pb.Income, current uint32) {
 	for _, i := range all {
 		if i.Expected+i.Lost > 0 {
-			terminal.Row(w, epochTitle(i.Epoch, present), i.Text())
+			terminal.Row(w, epochTitle(i.Epoch, current), i.Text())
 		}
 	}
 }

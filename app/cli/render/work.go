@@ -52,7 +52,7 @@ func Work(t *terminal.Table, r *pb.Work) {
 
 // Disks writes a row for each disk.
 func Disks(t *terminal.Table, r *pb.Work) {
-	list := t.List("disk", wide("device"), "size", wide("free"), "room", "identities", wide("data"), "state",
+	list := t.List("disk", wide("device"), "size", wide("free now"), "free", "identities", wide("data"), "state",
 		wide("drive"))
 	for _, d := range r.Disks {
 		state := diskState(d)
@@ -60,7 +60,7 @@ func Disks(t *terminal.Table, r *pb.Work) {
 		if t.IsFitted() {
 			cell = briefDiskState(d)
 		}
-		list.Row(d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.Room),
+		list.Row(d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.FreeForData),
 			d.Identities, humanize.IBytes(d.Bytes), cell, d.DrivesText())
 		if cell != state {
 			list.Remark(state)
@@ -122,7 +122,7 @@ func endText(p *pb.Progress) string {
 
 // StorageWorkers writes a row for each machine with disks.
 func StorageWorkers(t *terminal.Table, r *pb.ListWorkersResponse) {
-	list := t.List("worker", "state", "disks", "identities", "data", "room", wide("joined"))
+	list := t.List("worker", "state", "disks", "identities", "data", "free", wide("joined"))
 	for _, worker := range r.Workers {
 		state := "not running"
 		switch {
@@ -132,7 +132,7 @@ func StorageWorkers(t *terminal.Table, r *pb.ListWorkersResponse) {
 			state = "invited until " + Time(worker.InvitedUntil)
 		}
 		list.Row(workerName(worker.Name), state, worker.Disks, worker.Identities,
-			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.Room), Time(worker.Joined))
+			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.FreeForData), Time(worker.Joined))
 	}
 }
 

@@ -98,7 +98,7 @@ type storageWorker struct {
 
 // logIn returns the name of the worker. It joins first if the token is new to it.
 func (w *storageWorker) logIn(ctx context.Context, tokenText string) (name string, _ error) {
-	login, err := enrollment.LoadLogin(w.dir)
+	credentials, err := enrollment.LoadCredentials(w.dir)
 	if tokenText == "" && errors.Is(err, fs.ErrNotExist) {
 		return "", command.Usagef(`--token is missing, and %s has no certificate; run "smeshery worker invite NAME" `+
 			`on the node`, w.dir)
@@ -107,25 +107,25 @@ func (w *storageWorker) logIn(ctx context.Context, tokenText string) (name strin
 		if err != nil {
 			return "", err
 		}
-		return login.Name(), nil
+		return credentials.Name(), nil
 	}
 
 	token, tokenErr := enrollment.ParseToken(tokenText)
 	if tokenErr != nil {
 		return "", command.Usagef("--token: %v", tokenErr)
 	}
-	hasLogin := err == nil
-	if hasLogin && login.IsFrom(token) {
-		return login.Name(), nil
+	hasCredentials := err == nil
+	if hasCredentials && credentials.IsFrom(token) {
+		return credentials.Name(), nil
 	}
 	joined, err := storageport.Join(ctx, w.node, token, w.dir)
 	switch {
 	case err == nil:
 		fmt.Fprintf(w.ui.Stderr, "joined as %s; the certificate is in %s\n", joined.Name(), w.dir)
 		return joined.Name(), nil
-	case hasLogin: // an old token may be left in the flags of a service
-		fmt.Fprintf(w.ui.Stderr, "note: --token is not used, and the worker stays %s: %v\n", login.Name(), err)
-		return login.Name(), nil
+	case hasCredentials: // an old token may be left in the flags of a service
+		fmt.Fprintf(w.ui.Stderr, "note: --token is not used, and the worker stays %s: %v\n", credentials.Name(), err)
+		return credentials.Name(), nil
 	default:
 		return "", fmt.Errorf("join the node: %w", err)
 	}

@@ -47,7 +47,7 @@ func snapshotNode(c *cobra.Command, database string) func() (*config.Config, err
 	}
 }
 
-const ownerText = "`URL` of an external Postgres, with the login of smeshery node migrate"
+const ownerText = "`URL` of an external Postgres, with the credentials of smeshery node migrate"
 
 func rowCounts(rows map[history.Kind]int) string {
 	var parts []string

@@ -17,7 +17,7 @@ import (
 	_ "modernc.org/sqlite" // the driver "sqlite"
 
 	"github.com/smeshery/smeshery/app/history"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -251,7 +251,7 @@ func (d *Database) rows(ctx context.Context, k history.Kind, text string, args .
 
 // visitRows reads one row after the other into row, until visit returns false or a value is invalid.
 func (q Query) visitRows(rows *sql.Rows, row *Fields, visit func(*Fields) bool) error {
-	targets := store.Column(q.names, func(name *string) any { return columnValue{row, *name} })
+	targets := slicesx.Map(q.names, func(name *string) any { return columnValue{row, *name} })
 	for rows.Next() {
 		row.Place.Line++
 		if err := rows.Scan(targets...); err != nil {

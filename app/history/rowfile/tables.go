@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // Table describes the table of a kind of row in a SQLite file. go-spacemesh has renamed columns over time, so several
@@ -112,7 +112,7 @@ func (t Table) query(found map[string][]string) (Query, error) {
 	q.rows = "SELECT " + strings.Join(selected, ", ") + from
 	q.Unordered = strings.Replace(q.rows, " JOIN ", " LEFT JOIN ", 1)
 	if len(t.Order) > 0 {
-		keys := store.Column(t.Order, func(name *string) string { return exprs[*name] })
+		keys := slicesx.Map(t.Order, func(name *string) string { return exprs[*name] })
 		q.rows += " ORDER BY " + strings.Join(keys, ", ")
 	}
 	if t.StoredBy != "" {

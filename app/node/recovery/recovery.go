@@ -33,7 +33,7 @@ type Config struct {
 
 // Deps are the dependencies of Recover; all but SessionTimeout are required.
 type Deps struct {
-	// Database is the URL of a migrated database of this network, with the login of its owner.
+	// Database is the URL of a migrated database of this network, with the credentials of its owner.
 	Database string
 	Network  network.Params
 	Now      func() time.Time
@@ -51,7 +51,7 @@ var (
 		"this node has no history of the network; make the checkpoint available at that address, then start again")
 	// ErrRole: the role is not allowed to change schemas.
 	ErrRole = errors.New(
-		"this role is not allowed to change schemas; use the login of smeshery node migrate for the first start")
+		"this role is not allowed to change schemas; use the credentials of smeshery node migrate for the first start")
 )
 
 // sessionTimeout is the default of Deps.SessionTimeout.

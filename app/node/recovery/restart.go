@@ -52,7 +52,8 @@ func PlanRestart(
 	return restart, (hasPaused || clockWasAhead) && keepsHistory, nil
 }
 
-// Apply stores the restart in one transaction. ownerURL has the login of the database's owner. No service may run.
+// Apply stores the restart in one transaction. ownerURL has the credentials of the database's owner. No service may
+// run.
 func (r Restart) Apply(ctx context.Context, ownerURL string, n *network.Params) error {
 	conn, err := store.Connect(ctx, ownerURL)
 	if err != nil {

@@ -47,7 +47,7 @@ image:
 
 # Stops all services of the node, for restores and imports. Postgres and NATS of mode split, bootnodes, PoETs and the certifier continue.
 stopped: false
-# Starts a pod with a shell, the keys and the login of the database's owner, for `smeshery identity`.
+# Starts a pod with a shell, the keys and the credentials of the database's owner, for `smeshery identity`.
 # Mode single has it only while it is stopped: its own pod has all of that.
 toolbox: false
 
@@ -265,7 +265,7 @@ workerPools: {}
 operator:
   # Runs it, with one leader and standbys. The chart then creates the namespace NAMESPACE-RELEASE-keys, for the Secrets of its identities.
   enabled: false
-  # Only with privateAPI.caSecret: a Secret with the operator's tls.crt and tls.key from that authority, and the ca.crt
+  # Only with privateAPI.caSecret: a Secret with the operator's tls.crt and tls.key from that CA, and the ca.crt
   # of the node's certificate, which must be valid for RELEASE-private-api. Otherwise the chart generates certificates.
   certificateSecret: ""
   # The pause before it connects to the node again. It plans workers twice in this time.

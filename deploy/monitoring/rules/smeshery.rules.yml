@@ -16,7 +16,7 @@ groups:
             {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run meanwhile.
             {{- else if eq $labels.problem "NoLeaseHeld" }}No process holds the lease of the service. Without activation nothing is signed, without state no layer is applied, and without consensus there are no proposals and votes. Each layer costs all rewards.
             {{- else if eq $labels.problem "GossipUnavailable" }}Nothing is published or received, so each layer costs all rewards.
-            {{- else if eq $labels.problem "PoetStopped" }}The node ran a PoET recently, and no process runs it now. Its members get no proof for the present round, and cannot register for the next one. Those without another PoET lose an epoch.
+            {{- else if eq $labels.problem "PoetStopped" }}The node ran a PoET recently, and no process runs it now. Its members get no proof for the current round, and cannot register for the next one. Those without another PoET lose an epoch.
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
             {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus or state retries a part of its work without success. Layers may be lost meanwhile.
             {{- else if eq $labels.problem "SyncFailing" }}Gossip retries a part of its work without success, so the node may fall behind the network.
@@ -58,7 +58,7 @@ groups:
             {{- else if eq $labels.problem "EvidenceMissing" }}The records of these identities may lack an ATX, and a second one would cancel them. Only a peer with recent ballots of other nodes can show that the network has no such ATX. No peer of this node has any, or all such peers have pruned an epoch that the node has synced without them.
             {{- else if eq $labels.problem "ChainBroken" }}The identity has signed an ATX that neither this node nor its peers have, usually because a checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the identity, so it publishes none. `smeshery identity resume` does not change that.
             {{- else if eq $labels.problem "IdentityMalicious" }}The network has a proof that the identity signed twice, and ignores it for ever.
-            {{- else if eq $labels.problem "SigningRecordsRepaired" }}Postgres or the file beside the keys lacked signatures. That follows a restore, a fail-over that lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.
+            {{- else if eq $labels.problem "SigningRecordsRepaired" }}Postgres or the file beside the keys lacked signatures. That follows a restore, a failover that lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.
             {{- else if eq $labels.problem "KeyMissing" }}These identities have weight in this epoch, but they sign nothing and earn nothing.
             {{- else if eq $labels.problem "IdleKeyMissing" }}These identities build no ATXs, so they earn nothing in the coming epochs.
             {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and a backup of its directory lacks their keys.
@@ -77,14 +77,14 @@ groups:
             {{- else if eq $labels.problem "PostDataSizeDiffers" }}Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, or than an unfinished growth has written. No setting deletes labels, so the identities smesh with the data that they have. Or their data is missing or damaged, and they use a smaller copy.
             {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that waits for its turn is no problem.
             {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. The identity does not advance meanwhile.
-            {{- else if eq $labels.problem "DataDiskFull" }}Other files have taken the room that the node had reserved. The labels that were written are kept.
+            {{- else if eq $labels.problem "DataDiskFull" }}Other files have taken the free space that the node had reserved. The labels that were written are kept.
             {{- else if eq $labels.problem "CopyFailing" }}The worker with the new disk retries the copy without success. The identities keep proving with the old data.
             {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "DriveFailing" }}The drive expects to die soon. While it can be read, its labels are copied in hours. Later they take days to compute.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
             {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is not available: a disk is not mounted, a directory was moved, a file is truncated or belongs to other data. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
-            {{- else if eq $labels.problem "NoRoomForData" }}These identities will not be initialized, grow, or leave a drained disk. The room of a disk allows for the data that is placed on it and for the data that waits before them.
+            {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but makes no progress: its disk or device hangs.
@@ -126,7 +126,7 @@ groups:
             {{- else if eq $labels.problem "PoolExhausted" }}Queries wait for connections, so duties are slow.
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
             {{- else if eq $labels.problem "DatabaseErrors" }}`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: shut down or cancelled; `58` and `XX`: corruption.
-            {{- else if eq $labels.problem "StandbyAsynchronous" }}A fail-over to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
+            {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
             {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
             {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB: writes will fail within the hour.
@@ -151,7 +151,7 @@ groups:
             {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run meanwhile.
             {{- else if eq $labels.problem "NoLeaseHeld" }}No process holds the lease of the service. Without activation nothing is signed, without state no layer is applied, and without consensus there are no proposals and votes. Each layer costs all rewards.
             {{- else if eq $labels.problem "GossipUnavailable" }}Nothing is published or received, so each layer costs all rewards.
-            {{- else if eq $labels.problem "PoetStopped" }}The node ran a PoET recently, and no process runs it now. Its members get no proof for the present round, and cannot register for the next one. Those without another PoET lose an epoch.
+            {{- else if eq $labels.problem "PoetStopped" }}The node ran a PoET recently, and no process runs it now. Its members get no proof for the current round, and cannot register for the next one. Those without another PoET lose an epoch.
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
             {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus or state retries a part of its work without success. Layers may be lost meanwhile.
             {{- else if eq $labels.problem "SyncFailing" }}Gossip retries a part of its work without success, so the node may fall behind the network.
@@ -193,7 +193,7 @@ groups:
             {{- else if eq $labels.problem "EvidenceMissing" }}The records of these identities may lack an ATX, and a second one would cancel them. Only a peer with recent ballots of other nodes can show that the network has no such ATX. No peer of this node has any, or all such peers have pruned an epoch that the node has synced without them.
             {{- else if eq $labels.problem "ChainBroken" }}The identity has signed an ATX that neither this node nor its peers have, usually because a checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the identity, so it publishes none. `smeshery identity resume` does not change that.
             {{- else if eq $labels.problem "IdentityMalicious" }}The network has a proof that the identity signed twice, and ignores it for ever.
-            {{- else if eq $labels.problem "SigningRecordsRepaired" }}Postgres or the file beside the keys lacked signatures. That follows a restore, a fail-over that lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.
+            {{- else if eq $labels.problem "SigningRecordsRepaired" }}Postgres or the file beside the keys lacked signatures. That follows a restore, a failover that lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.
             {{- else if eq $labels.problem "KeyMissing" }}These identities have weight in this epoch, but they sign nothing and earn nothing.
             {{- else if eq $labels.problem "IdleKeyMissing" }}These identities build no ATXs, so they earn nothing in the coming epochs.
             {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and a backup of its directory lacks their keys.
@@ -212,14 +212,14 @@ groups:
             {{- else if eq $labels.problem "PostDataSizeDiffers" }}Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, or than an unfinished growth has written. No setting deletes labels, so the identities smesh with the data that they have. Or their data is missing or damaged, and they use a smaller copy.
             {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that waits for its turn is no problem.
             {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. The identity does not advance meanwhile.
-            {{- else if eq $labels.problem "DataDiskFull" }}Other files have taken the room that the node had reserved. The labels that were written are kept.
+            {{- else if eq $labels.problem "DataDiskFull" }}Other files have taken the free space that the node had reserved. The labels that were written are kept.
             {{- else if eq $labels.problem "CopyFailing" }}The worker with the new disk retries the copy without success. The identities keep proving with the old data.
             {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "DriveFailing" }}The drive expects to die soon. While it can be read, its labels are copied in hours. Later they take days to compute.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
             {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is not available: a disk is not mounted, a directory was moved, a file is truncated or belongs to other data. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
-            {{- else if eq $labels.problem "NoRoomForData" }}These identities will not be initialized, grow, or leave a drained disk. The room of a disk allows for the data that is placed on it and for the data that waits before them.
+            {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but makes no progress: its disk or device hangs.
@@ -261,7 +261,7 @@ groups:
             {{- else if eq $labels.problem "PoolExhausted" }}Queries wait for connections, so duties are slow.
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
             {{- else if eq $labels.problem "DatabaseErrors" }}`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: shut down or cancelled; `58` and `XX`: corruption.
-            {{- else if eq $labels.problem "StandbyAsynchronous" }}A fail-over to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
+            {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
             {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
             {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB: writes will fail within the hour.

@@ -54,7 +54,7 @@ var databaseProblems = []*Problem{
 		Name: "StandbyAsynchronous", For: 5 * time.Minute, Severity: Warning,
 		Check:   exceeds(metric("activation_database_asynchronous_standbys"), 0),
 		Summary: "Commits do not wait for {count} of the standbys of Postgres",
-		Meaning: "A fail-over to such a standby loses the last commits. They may have the records of signatures, " +
+		Meaning: "A failover to such a standby loses the last commits. They may have the records of signatures, " +
 			"or the progress of identities towards their next ATXs.",
 		Diagnosis: "As a superuser, `select application_name, sync_state from pg_stat_replication`. As " +
 			"`smeshery_activation`, `show synchronous_standby_names` and `show synchronous_commit`. The node sees " +

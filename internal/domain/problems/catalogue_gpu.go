@@ -24,7 +24,7 @@ var (
 		Summary:   "The GPU worker {subject} accepts no connection",
 		Meaning:   "An address of `--gpu-workers` is not used. The other GPU workers compute all labels.",
 		Diagnosis: "The storage worker's log `GPU worker dropped` has the error.",
-		Resolution: "Check its process, the network, and that both certificates have the same authority. It is " +
+		Resolution: "Check its process, the network, and that both certificates have the same CA. It is " +
 			"tried again at least once a minute.",
 	}
 	gpuWorkerDropped = &Problem{

@@ -19,7 +19,7 @@ var identitiesProblems = []*Problem{
 		Name: "SigningRecordsRepaired", Severity: Warning, Window: 10 * time.Minute,
 		Check:   rises(metric("activation_signing_records_repaired_total"), 0, 10*time.Minute),
 		Summary: "{count} signing records were repaired from their other copy",
-		Meaning: "Postgres or the file beside the keys lacked signatures. That follows a restore, a fail-over that " +
+		Meaning: "Postgres or the file beside the keys lacked signatures. That follows a restore, a failover that " +
 			"lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.",
 		Diagnosis: "Logs `signing records repaired` with the copy that was behind; whether all replicas of " +
 			"activation use the same database.",

@@ -68,7 +68,7 @@ var layersProblems = []*Problem{
 		Meaning: "Another client than consensus reverted state, or its tables were restored from an older backup. " +
 			"Consensus detected it and had the layers applied again, with the same blocks.",
 		Diagnosis: "Logs of consensus for `state lost layers that it had applied`, with the layers; who has the " +
-			"NATS key of consensus or a login to Postgres; recent restores.",
+			"NATS key of consensus or credentials for Postgres; recent restores.",
 		Resolution: "After a restore: nothing. Otherwise find the cause: no service reverts without a log line " +
 			"`layers reverted` of consensus.",
 	},

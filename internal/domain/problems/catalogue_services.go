@@ -116,7 +116,7 @@ var (
 		Logs:     []string{"leader failed; retrying"},
 		Summary:  "This node's PoET has stopped",
 		Meaning: "The node ran a PoET recently, and no process runs it now. Its members get no proof for the " +
-			"present round, and cannot register for the next one. Those without another PoET lose an epoch.",
+			"current round, and cannot register for the next one. Those without another PoET lose an epoch.",
 		Diagnosis: "Whether the node was started with `--poet-listener`; the log of the process that should " +
 			"run the PoET.",
 		Resolution: "Start the PoET again. Its round resumes from the last checkpoint.",

@@ -6,9 +6,9 @@ const (
 	// certificateNotice is in seconds. It is less than the 30 days at which cert-manager renews by default.
 	certificateNotice = 28 * 24 * 60 * 60
 
-	certificateDiagnosis = "`openssl x509 -noout -enddate -in FILE`, also for its authority. A peer is a GPU worker, " +
+	certificateDiagnosis = "`openssl x509 -noout -enddate -in FILE`, also for its CA. A peer is a GPU worker, " +
 		"a post-service or a client of the API. Its old certificate is reported for a day after a renewal."
-	certificateResolution = "Replace the certificate and its key. After a change of the authority, restart both " +
+	certificateResolution = "Replace the certificate and its key. After a change of the CA, restart both " +
 		"sides. Restart a peer, so that it connects with its new certificate. If a peer no longer connects, restart " +
 		"the process that reports it. `smeshery config generate gpu-certs` creates new certificates for GPU workers."
 )

@@ -19,7 +19,7 @@ var workProblems = []*Problem{
 	WorkerRefused,
 	PostDataUnavailable,
 	PostDataWithoutKey,
-	NoRoomForData,
+	NoSpaceForData,
 	ProofsLate,
 	DiskTooSlow,
 	TaskStalled,
@@ -110,7 +110,7 @@ var (
 	}
 	DiskUnavailable = &Problem{
 		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical, Partial: true, Transient: true,
-		CanCause: []string{"PostDataUnavailable", "CopyFailing", "NoRoomForData", "TaskRequeued", "TaskStalled"},
+		CanCause: []string{"PostDataUnavailable", "CopyFailing", "NoSpaceForData", "TaskRequeued", "TaskStalled"},
 		Summary:  "A disk for PoST data is not available",
 		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. " +
 			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
@@ -132,7 +132,7 @@ var (
 	}
 	WorkerRefused = &Problem{
 		Name: "WorkerRefused", For: 30 * time.Second, Severity: Warning, Partial: true,
-		CanCause: []string{"DiskUnavailable", "NoRoomForData"},
+		CanCause: []string{"DiskUnavailable", "NoSpaceForData"},
 		Summary:  "The node does not accept the disks of a storage worker",
 		Meaning: "Two machines have the same name, or one has too many disks. Identities on the refused disks cannot " +
 			"prove, and no new data is placed there.",
@@ -148,14 +148,14 @@ var (
 		Resolution: "Restore or import the key. If another node uses the data, move it out of this node's disks. " +
 			"No new key can use it.",
 	}
-	NoRoomForData = &Problem{
-		Name: "NoRoomForData", For: 10 * time.Minute, Severity: Warning, Partial: true,
+	NoSpaceForData = &Problem{
+		Name: "NoSpaceForData", For: 10 * time.Minute, Severity: Warning, Partial: true,
 		CanCause: []string{"TaskWithoutWorker"},
-		Summary:  "No disk has room for the PoST data of {count} identities",
-		Meaning: "These identities will not be initialized, grow, or leave a drained disk. The room of a disk allows " +
-			"for the data that is placed on it and for the data that waits before them.",
-		Diagnosis: "`smeshery disk list` has the room of each disk. The placement in an identity's options may name " +
-			"a disk that is full, read-only or unknown.",
+		Summary:  "No disk has free space for the PoST data of {count} identities",
+		Meaning: "These identities will not be initialized, grow, or leave a drained disk. The free space of a disk " +
+			"allows for the data that is placed on it and for the data that waits before them.",
+		Diagnosis: "`smeshery disk list` has the free space of each disk. The placement in an identity's options may " +
+			"name a disk that is full, read-only or unknown.",
 		Resolution: "Add a disk with `smeshery disk add`, or free space with `smeshery disk prune`. Name another " +
 			"place for the identity with `smeshery identity move`.",
 	}
@@ -222,9 +222,9 @@ var (
 	}
 	DataDiskFull = &Problem{
 		Name: "DataDiskFull", For: 10 * time.Second, Severity: Warning, Partial: true,
-		CanCause: []string{"NoRoomForData", "TaskFailing"},
+		CanCause: []string{"NoSpaceForData", "TaskFailing"},
 		Summary:  "A disk has filled up before the PoST data of {count} identities was complete",
-		Meaning: "Other files have taken the room that the node had reserved. The labels that were written " +
+		Meaning: "Other files have taken the free space that the node had reserved. The labels that were written " +
 			"are kept.",
 		Diagnosis: "`smeshery disk list` shows the free space; `du` on that machine shows what else is on " +
 			"the disk.",

@@ -121,7 +121,7 @@ func value(m *dto.Metric, over float64) float64 {
 	return float64(h.GetSampleCount() - within)
 }
 
-// Rise implements Metrics. It records the present values of a query, and returns by how much each value has risen
+// Rise implements Metrics. It records the current values of a query, and returns by how much each value has risen
 // within length. A series that appears has risen from 0, since its process began without it.
 func (s *Sampler) Rise(q Query, length time.Duration) Values {
 	counters := s.counters[window{q, length}]

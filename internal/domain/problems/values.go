@@ -9,7 +9,7 @@ import (
 
 // Metrics are the metrics of a process, as checks read them.
 type Metrics interface {
-	// Value returns the present values.
+	// Value returns the current values.
 	Value(Query) Values
 	// Rise returns by how much counters have increased within a window.
 	Rise(Query, time.Duration) Values

@@ -3,7 +3,7 @@
 //
 // An identity has two schedules at a time, which differ only during a change:
 //
-//	Set.Present   the schedule of its stored challenge, whatever has been configured or chosen since
+//	Set.Current   the schedule of its stored challenge, whatever has been configured or chosen since
 //	Set.Next      the schedule of its next challenge
 //
 // The package is pure, so that activation and the gateway derive the same from a State.

@@ -156,10 +156,10 @@ func (s Set) Next(st *State) Schedule {
 	return s.All[0]
 }
 
-// Present returns the schedule that an identity follows now: the schedule of its stored challenge, whose publish epoch
+// Current returns the schedule that an identity follows now: the schedule of its stored challenge, whose publish epoch
 // is pending, or else Next. A challenge keeps its times. If no configured schedule has its phase shift any more, the
 // result has no PoETs.
-func (s Set) Present(st *State, pending wire.EpochID) Schedule {
+func (s Set) Current(st *State, pending wire.EpochID) Schedule {
 	last := &st.Last
 	if pending == 0 || last.Publish != pending {
 		return s.Next(st)

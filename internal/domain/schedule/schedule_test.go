@@ -28,7 +28,7 @@ func TestSet_FollowsRenamedAndRemovedSchedules(t *testing.T) {
 	}
 	for _, c := range []struct {
 		state         State
-		present, next string
+		current, next string
 		poets         int
 	}{
 		{State{}, Default, Default, 1},
@@ -39,13 +39,13 @@ func TestSet_FollowsRenamedAndRemovedSchedules(t *testing.T) {
 		{State{Option: PhaseName(288 * time.Hour)}, "late", "late", 1},
 		{State{Last: last(Default, 100)}, Default, Default, 0},
 	} {
-		present := set.Present(&c.state, c.state.Last.Publish)
-		require.Equal(t, c.present, present.Name, c.state)
-		require.Len(t, present.PoETs, c.poets, c.state)
+		current := set.Current(&c.state, c.state.Last.Publish)
+		require.Equal(t, c.current, current.Name, c.state)
+		require.Len(t, current.PoETs, c.poets, c.state)
 		require.Equal(t, c.next, set.Next(&c.state).Name, c.state)
 		if c.state.Last.Publish > 0 {
-			require.Equal(t, c.state.Last.PhaseShift, present.PhaseShift, c.state)
-			require.Equal(t, c.state.Last.CycleGap, present.CycleGap, c.state)
+			require.Equal(t, c.state.Last.PhaseShift, current.PhaseShift, c.state)
+			require.Equal(t, c.state.Last.CycleGap, current.CycleGap, c.state)
 		}
 	}
 }

@@ -72,7 +72,7 @@ type Window struct {
 
 // Window returns that for a publish epoch. It is the cycle gap, unless the identity changes to a later phase then.
 func (s Set) Window(n *network.Params, st *State, publish wire.EpochID) Window {
-	w := Window{Schedule: s.Present(st, publish)}
+	w := Window{Schedule: s.Current(st, publish)}
 	w.Opens = w.Schedule.Calendar(n).RoundEnds(publish)
 	if next := s.Next(st); next.PhaseShift > w.Schedule.PhaseShift {
 		w.Schedule = next
@@ -109,7 +109,7 @@ func (s Set) Outlook(n *network.Params, st *State, pending wire.EpochID, to Sche
 	ready := now
 	latest := now
 	if pending > 0 {
-		c := s.Present(st, pending).Calendar(n)
+		c := s.Current(st, pending).Calendar(n)
 		ready = later(now, later(c.RoundEnds(pending), c.EpochStart(pending)))
 		latest = c.RoundStart(pending + 1)
 	}

@@ -26,7 +26,7 @@ const Unassigned = -1
 // Identity is an identity on the device of a Division.
 type Identity struct {
 	Units uint32
-	// Schedule is the index of its present schedule. Any other number counts as Unassigned.
+	// Schedule is the index of its current schedule. Any other number counts as Unassigned.
 	Schedule int
 	// Fixed is true if its operator has chosen the schedule.
 	Fixed bool

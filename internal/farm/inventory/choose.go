@@ -60,7 +60,7 @@ func (p *Plan) use(c *Copy) {
 		p.Labels = c.Labels
 	}
 
-	// A growth reserves its room as soon as a worker takes it, which is before any scan shows new labels.
+	// A growth reserves its free space as soon as a worker takes it, which is before any scan shows new labels.
 	task := p.OpenInit()
 	growsThisCopy := task.Units > p.Units && task.Target.Covers(c.Location)
 	wasTaken := task.Running || task.Units == p.Observed.Growing

@@ -65,10 +65,10 @@ func (f *Farm) canRestore(c *Copy, units uint32) bool {
 	if c.Units > units || hasGrownBeyond {
 		return false // the task would cut off the labels beyond the size
 	}
-	// Free is the space that the disk has now. Room is what remains once all data on it is complete.
+	// Free is the space that the disk has now. FreeForData is what remains once all data on it is complete.
 	reserved := f.bytes(max(c.Units, c.Growing))
 	fitsNow := c.Bytes+c.On.Status.Free >= size
-	fitsBesideReservations := reserved+c.On.Room(f.Unit) >= size
+	fitsBesideReservations := reserved+c.On.FreeForData(f.Unit) >= size
 	return fitsNow && fitsBesideReservations
 }
 

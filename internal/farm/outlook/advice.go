@@ -23,7 +23,7 @@ type Advice struct {
 	CostsEpoch bool
 }
 
-// moreCores are the additions that are tried, in eighths of the present cores. Many more would still gain a little,
+// moreCores are the additions that are tried, in eighths of the current cores. Many more would still gain a little,
 // by more nonces, but a further schedule is cheaper.
 var moreCores = []int{1, 2, 4, 8, 16, 32}
 
@@ -31,8 +31,8 @@ var moreCores = []int{1, 2, 4, 8, 16, 32}
 type adviser struct {
 	*gap
 	proofs []proof
-	// present is the estimate without a change.
-	present estimate
+	// current is the estimate without a change.
+	current estimate
 	tried   map[change]estimate
 }
 
@@ -41,12 +41,12 @@ type change struct {
 	chooseNonces       bool
 	cores, remoteCores int
 	move               int
-	// to is the name of the schedule whose gap is estimated after the move; empty for the present one.
+	// to is the name of the schedule whose gap is estimated after the move; empty for the current one.
 	to string
 }
 
-func newAdviser(g *gap, proofs []proof, present estimate) *adviser {
-	return &adviser{gap: g, proofs: proofs, present: present, tried: make(map[change]estimate)}
+func newAdviser(g *gap, proofs []proof, current estimate) *adviser {
+	return &adviser{gap: g, proofs: proofs, current: current, tried: make(map[change]estimate)}
 }
 
 // advise returns the changes that would each make the gap of a device fit: other nonces, more cores, or a move of
@@ -118,7 +118,7 @@ func (a *adviser) takeLargest(count int) (taken, rest []proof) {
 	}
 	rest = slices.DeleteFunc(slices.Clone(a.proofs), func(p proof) bool { return p.belongsTo(&a.Window) })
 	for device, own := range a.own {
-		if a.present.margins[device] >= 0 {
+		if a.current.margins[device] >= 0 {
 			rest = append(rest, own...)
 			continue
 		}

@@ -34,7 +34,7 @@ type Identity struct {
 	// Pending is the publish epoch for which it is registered and lacks the proof. Without one, Proved is the last
 	// publish epoch for which it has the proof, if that is known.
 	Pending, Proved wire.EpochID
-	// Task is the number of its open proof in the queue, or 0. Read is the bytes that the present pass has read, and
+	// Task is the number of its open proof in the queue, or 0. Read is the bytes that the current pass has read, and
 	// Speed their rate if it is reading now.
 	Task        int64
 	Read, Speed float64

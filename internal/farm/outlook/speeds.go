@@ -16,7 +16,7 @@ import (
 const trustedRehearsals = 2
 
 const (
-	// recentProofs is the number of proofs that show the present speed of a disk.
+	// recentProofs is the number of proofs that show the current speed of a disk.
 	recentProofs = 8
 	// minSlowness belongs to the outermost track. One very slow proof must not make all others seem faster than that.
 	minSlowness = 0.7

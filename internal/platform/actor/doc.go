@@ -15,7 +15,7 @@
 // starts from stored data. The step that was in progress is lost, as in a crash, so steps must be idempotent.
 //
 // A step that hangs neither fails nor panics. So actors enter their steps into Deadlines, by which a replica learns
-// that it should step aside, and a process that it should be restarted.
+// that it should step down, and a process that it should be restarted.
 //
 // There is one policy for panics. Every goroutine starts through a Group, which continues a panic
 // in the goroutine that waits for it. So a panic rises to the nearest supervisor: the supervisor of an

@@ -20,7 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
-func TestConnect_PrivateAuthority(t *testing.T) {
+func TestConnect_PrivateCA(t *testing.T) {
 	t.Parallel()
 	p := natstest.New(t, t.TempDir())
 	ca, foreign := certtest.New(t), certtest.New(t)
@@ -34,7 +34,7 @@ func TestConnect_PrivateAuthority(t *testing.T) {
 
 	for what, change := range map[string]func(*bus.Config){
 		"unknown authority": func(c *bus.Config) { c.RootCAs = "" },
-		"other authority":   func(c *bus.Config) { c.RootCAs = foreign.File },
+		"other CA":          func(c *bus.Config) { c.RootCAs = foreign.File },
 		"no certificate":    func(c *bus.Config) { c.CertFile, c.KeyFile = "", "" },
 		"other certificate": func(c *bus.Config) { c.CertFile, c.KeyFile = foreign.Issue(t) },
 		"no key":            func(c *bus.Config) { c.Credentials = "" },
@@ -46,7 +46,7 @@ func TestConnect_PrivateAuthority(t *testing.T) {
 	}
 }
 
-// With a private authority, a service does not connect to servers without TLS.
+// With a private CA, a service does not connect to servers without TLS.
 func TestConnect_RequiresTLS(t *testing.T) {
 	t.Parallel()
 	p := program(t)

@@ -18,7 +18,7 @@ import (
 // nothing was ever stored; First is Last + 1 if all messages were deleted.
 type Span struct{ First, Last uint64 }
 
-// SpanOf returns the present span of the topic's stream, for all subjects of that.
+// SpanOf returns the current span of the topic's stream, for all subjects of that.
 func SpanOf[M any](ctx context.Context, c *Conn, t contract.Topic[M]) (Span, error) {
 	if err := c.checkMayRead(t.Stream()); err != nil {
 		return Span{}, err
@@ -79,7 +79,7 @@ func (c *Conn) heartbeat() jetstream.PullHeartbeat {
 }
 
 // lossLevel is the level at which the loss of a consumer is logged. Heartbeats are also missed while this process gets
-// no processor time, and the connection itself warns of a server that is gone.
+// no CPU time, and the connection itself warns of a server that is gone.
 func lossLevel(err error) slog.Level {
 	if errors.Is(err, jetstream.ErrNoHeartbeat) {
 		return slog.LevelInfo

@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -35,10 +36,10 @@ func BenchmarkStoreFromGossip(b *testing.B) {
 		func(ctx context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
 			_, err := db.Exec(ctx,
 				"INSERT INTO object SELECT * FROM unnest($1::bytea[], $2::bytea[]) ON CONFLICT DO NOTHING",
-				store.Column(calls, func(c **bus.Call[contract.PeerMessage, validation.Result]) []byte {
+				slicesx.Map(calls, func(c **bus.Call[contract.PeerMessage, validation.Result]) []byte {
 					return (*c).Request.Body[:8]
 				}),
-				store.Column(calls, func(c **bus.Call[contract.PeerMessage, validation.Result]) []byte {
+				slicesx.Map(calls, func(c **bus.Call[contract.PeerMessage, validation.Result]) []byte {
 					return (*c).Request.Body
 				}))
 			for _, call := range calls {

@@ -378,7 +378,7 @@ func (h *Holder) report(changes []Change) {
 		}
 		return 1
 	})
-	if len(changes) > 0 { // counted once, so that a takeover of many identities does not look like flapping
+	if len(changes) > 0 { // counted once, so that a failover of many identities does not look like flapping
 		h.metrics.changes.WithLabelValues(string(changes[0].Event)).Inc()
 	}
 	for _, c := range changes {

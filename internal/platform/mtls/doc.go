@@ -3,8 +3,8 @@
 //
 // Metrics has the expiry of each certificate that the process has loaded, or has accepted from a peer.
 //
-// NewPair creates certificates for users without an authority. An Authority issues certificates at any time.
+// NewPair creates certificates for users without a CA. A CA issues certificates at any time.
 //
 // The watchlist has those certificates, by the path of their file or by the name of their peer. A bundle is a file of
-// authorities. A file is marked reread if the process uses its renewal without a restart.
+// CAs. A file is marked reread if the process uses its renewal without a restart.
 package mtls

@@ -17,7 +17,7 @@ var (
 
 // Files are paths of PEM files. All are required.
 type Files struct {
-	// CA is the certificate of the authority for the other side's certificates.
+	// CA is the certificate of the CA for the other side's certificates.
 	CA string
 	// Cert and Key identify this side.
 	Cert, Key string
@@ -30,7 +30,7 @@ func (f Files) Load() (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	const rereadsCA = false // a server keeps the authority that it has read at its start
+	const rereadsCA = false // a server keeps the CA that it has read at its start
 	f.watch(rereadsCA)
 	var last atomic.Pointer[tls.Certificate]
 	last.Store(&c.Certificates[0])

@@ -33,10 +33,10 @@ func (p PEM) Write(dir string) error {
 }
 
 // NewPair returns certificates for ten years, for servers with a name and for their clients. Neither is valid for the
-// other side. The key of their authority is discarded, so that there is never a third certificate.
+// other side. The key of their CA is discarded, so that there is never a third certificate.
 func NewPair(serverName string) (server, client PEM, err error) {
 	const years = 10
-	ca, err := NewAuthority(serverName+" CA", time.Now().AddDate(years, 0, 0))
+	ca, err := NewCA(serverName+" CA", time.Now().AddDate(years, 0, 0))
 	if err != nil {
 		return server, client, err
 	}
@@ -46,7 +46,7 @@ func NewPair(serverName string) (server, client PEM, err error) {
 	return server, client, err
 }
 
-func (a *Authority) issueWithKey(template *x509.Certificate) (PEM, error) {
+func (a *CA) issueWithKey(template *x509.Certificate) (PEM, error) {
 	key, err := NewKey()
 	if err != nil {
 		return PEM{}, err

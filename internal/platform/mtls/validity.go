@@ -14,7 +14,7 @@ import (
 var ErrExpired = errors.New("certificate is expired, or not valid yet")
 
 // Limiting returns the certificate with which a file expires. In a chain that is the first one to expire. In a bundle
-// of authorities it is the last one, because a bundle may keep an old authority beside the new one.
+// of CAs it is the last one, because a bundle may keep an old CA beside the new one.
 func Limiting(path string, bundle bool) (*x509.Certificate, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {

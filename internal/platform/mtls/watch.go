@@ -17,7 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 )
 
-// maxWatched bounds the series. All peers have a certificate of a configured authority.
+// maxWatched bounds the series. All peers have a certificate of a configured CA.
 const maxWatched = 256
 
 // peerMemory is how long a certificate counts beside a renewed one. All GPU workers have one name, and the addresses

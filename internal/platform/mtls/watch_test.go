@@ -56,5 +56,5 @@ func TestMetrics_HasFilesAndPeers(t *testing.T) {
 
 	require.NoError(t, os.Rename(issue("ca", 900).Cert, ca.File))
 	require.NoError(t, server.Valid(time.Now()))
-	require.ErrorContains(t, server.Valid(time.Now().AddDate(0, 0, 400)), ca.File, "it still uses the old authority")
+	require.ErrorContains(t, server.Valid(time.Now().AddDate(0, 0, 400)), ca.File, "it still uses the old CA")
 }

@@ -8,22 +8,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// Column returns one field of all rows, as an array for unnest:
-//
-//	INSERT INTO atx (id, layer)
-//	SELECT * FROM unnest($1::bytea[], $2::bigint[])
-//	ON CONFLICT DO NOTHING RETURNING id
-//
-// Such a statement needs one round trip and, unlike COPY, handles conflicts: RETURNING omits
-// rows that existed before.
-func Column[T, V any](rows []T, field func(*T) V) []V {
-	out := make([]V, len(rows))
-	for i := range rows {
-		out[i] = field(&rows[i])
-	}
-	return out
-}
-
 // Execer runs statements: a *DB, a connection or a transaction.
 type Execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)

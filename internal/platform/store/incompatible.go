@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // checkMigratable checks all schemas before the first one is migrated, so that a refusal changes nothing.
@@ -65,7 +67,7 @@ func (s Schema) needsStop(ctx context.Context, db Querier) (bool, error) {
 
 // requireStopped returns ErrServicesRunning if any service has a session in the database.
 func requireStopped(ctx context.Context, db Querier, schemas []Schema) error {
-	names := Column(schemas, func(s *Schema) string { return s.Name })
+	names := slicesx.Map(schemas, func(s *Schema) string { return s.Name })
 	connected, err := Query[string](ctx, db, statement("connected_services"), names).All()
 	if err != nil {
 		return err

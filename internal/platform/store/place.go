@@ -4,7 +4,7 @@ import (
 	"context"
 )
 
-// Place returns a text that changes when a database may have lost commits: after a fail-over, a recovery to a point
+// Place returns a text that changes when a database may have lost commits: after a failover, a recovery to a point
 // in time, or the restore of a dump. It does not change with a restart, or with a snapshot of the server's disk.
 func Place(ctx context.Context, q Querier) (string, error) {
 	return Query[string](ctx, q, statement("place")).One()
@@ -29,7 +29,7 @@ type Position struct {
 	flushed int64
 }
 
-// ReadPosition returns the present one.
+// ReadPosition returns the current one.
 func ReadPosition(ctx context.Context, q Querier) (p Position, err error) {
 	const flushed = ", CASE WHEN pg_is_in_recovery() THEN 0 ELSE pg_current_wal_flush_lsn() - '0/0' END::bigint"
 	return Query[Position](ctx, q, statement("place")+flushed).Into(func(p *Position) []any {

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // ErrPooler is returned for a connection pooler that does not give each client a session of its own.
@@ -42,7 +44,7 @@ func (s *session) start(ctx context.Context, conn *pgx.Conn) error {
 	defer cancel()
 	var backend uint32
 	err := conn.QueryRow(ctx, statement("configure"), pgx.QueryExecModeExec, names,
-		Column(names, func(name *string) string { return settings[*name] })).Scan(&backend, nil)
+		slicesx.Map(names, func(name *string) string { return settings[*name] })).Scan(&backend, nil)
 	if err != nil {
 		return err
 	}

@@ -71,7 +71,7 @@ func (s *socket) Close() error {
 }
 
 // lastHosts has the host that has accepted the last connection, by the first host of the URL. It is for the whole
-// process, because services open new pools after a fail-over.
+// process, because services open new pools after a failover.
 var lastHosts sync.Map
 
 type host struct {

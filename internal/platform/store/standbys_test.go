@@ -30,7 +30,7 @@ func (r replicated) exec(sql string) {
 	require.NoError(r, err)
 }
 
-// await waits until a condition in SQL is true for a new connection, which has the present settings.
+// await waits until a condition in SQL is true for a new connection, which has the current settings.
 func (r replicated) await(condition string, args ...any) {
 	require.Eventually(r, func() (ok bool) {
 		r.admin.Reset()

@@ -59,7 +59,7 @@ func encrypted(t *testing.T, server *url.URL, files mtls.Files) *url.URL {
 	return &url.URL{Scheme: "postgres", Host: l.Addr().String(), Path: server.Path}
 }
 
-func TestOpen_PrivateAuthority(t *testing.T) {
+func TestOpen_PrivateCA(t *testing.T) {
 	t.Parallel()
 	server, err := url.Parse(storetest.URL(t, alpha))
 	require.NoError(t, err)
@@ -85,7 +85,7 @@ func TestOpen_PrivateAuthority(t *testing.T) {
 	require.NoError(t, open(with(ca.File, cert, key)), "login as the service's role")
 	require.ErrorContains(t, open(with(foreign.File, cert, key)), "certificate signed by unknown authority")
 	cert, key = foreign.Issue(t)
-	require.Error(t, open(with(ca.File, cert, key)), "the server requires a certificate of its authority")
+	require.Error(t, open(with(ca.File, cert, key)), "the server requires a certificate of its CA")
 
 	// The URL for smeshery node migrate, without its user, is the URL of the services.
 	cert, key = ca.Issue(t)

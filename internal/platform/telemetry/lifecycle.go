@@ -53,7 +53,7 @@ func (l *Lifecycle) Advance(s State) {
 	}
 }
 
-// State returns the present state.
+// State returns the current state.
 func (l *Lifecycle) State() State { return State(l.state.Load()) }
 
 // Ready returns nil while serving, and otherwise an error with the state.

@@ -28,8 +28,8 @@ const (
 )
 
 // Repeats follows the warnings and errors of a process. It keeps a repeated message from flooding the log, and finds
-// the work that fails again and again: a message that keeps coming with the attribute KeyErr. So an error that a
-// stranger can cause at will is logged with KeyReason instead. Repeats is safe for concurrent use. Nil has no events.
+// the work that fails again and again: a message that keeps coming with the attribute KeyErr. So an error that an
+// adversary can cause at will is logged with KeyReason instead. Repeats is safe for concurrent use. Nil has no events.
 type Repeats struct {
 	mu     sync.Mutex
 	events map[event]*history

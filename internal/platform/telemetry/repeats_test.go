@@ -77,7 +77,7 @@ func TestRepeats_OtherWarningsAreNoFailingWork(t *testing.T) {
 		}
 		for range 2 * streakAttempts {
 			time.Sleep(attemptGap)
-			log.Warn("of a stranger", KeyReason, errBroken)
+			log.Warn("of an adversary", KeyReason, errBroken)
 			log.Warn("without an error", KeyErr, nil)
 			log.WarnContext(FromLibrary(context.Background()), "of a library", KeyErr, errBroken)
 		}

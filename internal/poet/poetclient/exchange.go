@@ -71,11 +71,11 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 // isPermanent reports whether a retry is useless, for errors other than a status.
 func isPermanent(err error) bool {
 	var certificate *tls.CertificateVerificationError
-	var authority x509.UnknownAuthorityError
+	var ca x509.UnknownAuthorityError
 	switch {
 	case errors.Is(err, rest.ErrMalformed), errors.Is(err, ErrRedirect):
 		return true
-	case errors.As(err, &certificate), errors.As(err, &authority):
+	case errors.As(err, &certificate), errors.As(err, &ca):
 		return true
 	case statusOf(err) != 0:
 		return false // the text of this error is the server's

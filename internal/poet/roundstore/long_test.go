@@ -102,7 +102,7 @@ func TestRound_ProvesWithLittleMemory(t *testing.T) {
 
 // BenchmarkMainnetRound opens and proves a round of two weeks that is on disk. A real
 // proof opens 150 leaves instead of one, which takes 149 times s/subtree more of
-// processor time.
+// CPU time.
 func BenchmarkMainnetRound(b *testing.B) {
 	const leaves, subtrees = 80_000*14*24*60*60 + 1, 64
 	for b.Loop() {

@@ -26,14 +26,14 @@ const NodeName = "smeshery-node"
 
 // The files of a registry.
 const (
-	authorityFile = "authority.pem"
-	workersFile   = "workers.json"
+	caFile      = "authority.pem"
+	workersFile = "workers.json"
 )
 
 const (
 	invitationLifetime  = 24 * time.Hour
 	certificateLifetime = 365 * 24 * time.Hour
-	authorityYears      = 100
+	caYears             = 100
 )
 
 // Errors of a Registry. Their texts are for the operator of the worker.
@@ -53,23 +53,23 @@ var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
 // Registry is the node's list of storage workers. It is safe for concurrent use. A change is on the disk before it
 // takes effect.
 type Registry struct {
-	dir       string
-	now       func() time.Time
-	authority *mtls.Authority
+	dir string
+	now func() time.Time
+	ca  *mtls.CA
 
 	mu      sync.Mutex
 	workers map[string]Entry
 }
 
-// Open reads the registry in a directory, or creates it. A new authority gets the key authorityKey, so that replicas
+// Open reads the registry in a directory, or creates it. A new CA gets the key caKey, so that replicas
 // accept each other's certificates. If that is nil, it gets a random key.
-func Open(dir string, authorityKey crypto.Signer, now func() time.Time) (_ *Registry, err error) {
+func Open(dir string, caKey crypto.Signer, now func() time.Time) (_ *Registry, err error) {
 	r := &Registry{dir: dir, now: now, workers: make(map[string]Entry)}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	if r.authority, err = loadAuthority(filepath.Join(dir, authorityFile), authorityKey); err != nil {
-		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, authorityFile), err)
+	if r.ca, err = loadCA(filepath.Join(dir, caFile), caKey); err != nil {
+		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, caFile), err)
 	}
 	path := filepath.Join(dir, workersFile)
 	content, err := os.ReadFile(path)
@@ -85,11 +85,11 @@ func Open(dir string, authorityKey crypto.Signer, now func() time.Time) (_ *Regi
 	return r, nil
 }
 
-// loadAuthority reads an authority. If there is none, it creates one with newKey, or with a random key.
-func loadAuthority(path string, newKey crypto.Signer) (*mtls.Authority, error) {
+// loadCA reads a CA. If there is none, it creates one with newKey, or with a random key.
+func loadCA(path string, newKey crypto.Signer) (*mtls.CA, error) {
 	pair, err := tls.LoadX509KeyPair(path, path)
 	if err == nil {
-		return &mtls.Authority{Cert: pair.Leaf, Key: pair.PrivateKey.(crypto.Signer)}, nil
+		return &mtls.CA{Cert: pair.Leaf, Key: pair.PrivateKey.(crypto.Signer)}, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -99,28 +99,28 @@ func loadAuthority(path string, newKey crypto.Signer) (*mtls.Authority, error) {
 			return nil, err
 		}
 	}
-	authority, err := mtls.AuthorityWith(newKey, NodeName+" CA", time.Now().AddDate(authorityYears, 0, 0))
+	ca, err := mtls.NewCAWithKey(newKey, NodeName+" CA", time.Now().AddDate(caYears, 0, 0))
 	if err != nil {
 		return nil, err
 	}
-	key, err := mtls.EncodeKey(authority.Key)
+	key, err := mtls.EncodeKey(ca.Key)
 	if err != nil {
 		return nil, err
 	}
-	return authority, atomicfile.Create(path, append(key, mtls.EncodeCertificates(authority.Cert)...), 0o600)
+	return ca, atomicfile.Create(path, append(key, mtls.EncodeCertificates(ca.Cert)...), 0o600)
 }
 
-// ServerCertificate issues a certificate for the listener. Its chain ends with the authority.
+// ServerCertificate issues a certificate for the listener. Its chain ends with the CA.
 func (r *Registry) ServerCertificate() (tls.Certificate, error) {
 	key, err := mtls.NewKey()
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	cert, err := r.authority.Issue(mtls.ServerTemplate(NodeName, r.authority.Cert.NotAfter), key.Public())
+	cert, err := r.ca.Issue(mtls.ServerTemplate(NodeName, r.ca.Cert.NotAfter), key.Public())
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	return tls.Certificate{Certificate: [][]byte{cert.Raw, r.authority.Cert.Raw}, PrivateKey: key}, nil
+	return tls.Certificate{Certificate: [][]byte{cert.Raw, r.ca.Cert.Raw}, PrivateKey: key}, nil
 }
 
 // Invite returns a token for a name, and withdraws the last one. A worker with that name stays until another joins.
@@ -130,7 +130,7 @@ func (r *Registry) Invite(name string) (_ Token, expires time.Time, _ error) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	token := newToken(r.authority.Cert)
+	token := newToken(r.ca.Cert)
 	entry := r.workers[name]
 	entry.Invitation = token.id()
 	entry.InvitedUntil = r.now().Add(invitationLifetime)
@@ -174,8 +174,8 @@ func (r *Registry) Renew(old *x509.Certificate) ([]*x509.Certificate, error) {
 func (r *Registry) issue(name, tokenID string, key crypto.PublicKey) ([]*x509.Certificate, error) {
 	template := mtls.ClientTemplate(name, r.now().Add(certificateLifetime))
 	template.Subject.SerialNumber = tokenID
-	cert, err := r.authority.Issue(template, key)
-	return []*x509.Certificate{cert, r.authority.Cert}, err
+	cert, err := r.ca.Issue(template, key)
+	return []*x509.Certificate{cert, r.ca.Cert}, err
 }
 
 // Authenticate returns the name of the worker whose client has shown a certificate. The error is ErrCertificate or
@@ -184,7 +184,7 @@ func (r *Registry) Authenticate(cert *x509.Certificate) (name string, _ error) {
 	options := x509.VerifyOptions{
 		Roots: x509.NewCertPool(), CurrentTime: r.now(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}
-	options.Roots.AddCert(r.authority.Cert)
+	options.Roots.AddCert(r.ca.Cert)
 	if _, err := cert.Verify(options); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrCertificate, err)
 	}

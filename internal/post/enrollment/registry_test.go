@@ -122,7 +122,7 @@ func TestAuthenticate_RefusesOtherCertificates(t *testing.T) {
 	foreign, err := other.Join(other.invite("rack1"), own.PublicKey)
 	require.NoError(t, err)
 	require.ErrorIs(t, n.refusal(foreign[0]), ErrCertificate)
-	require.Error(t, n.refusal(n.authority.Cert))
+	require.Error(t, n.refusal(n.ca.Cert))
 }
 
 func TestRevoke_LastsThroughARestart(t *testing.T) {
@@ -147,7 +147,7 @@ func TestRevoke_LastsThroughARestart(t *testing.T) {
 }
 
 func TestOpen_DoesNotReplaceDamagedFiles(t *testing.T) {
-	for _, name := range []string{workersFile, authorityFile} {
+	for _, name := range []string{workersFile, caFile} {
 		n := newNode(t)
 		require.NoError(t, os.WriteFile(filepath.Join(n.dir, name), []byte("{"), 0o600))
 		_, err := Open(n.dir, nil, time.Now)
@@ -155,9 +155,9 @@ func TestOpen_DoesNotReplaceDamagedFiles(t *testing.T) {
 	}
 }
 
-func TestLogin_KeepsItsKeyUntilItIsStored(t *testing.T) {
+func TestCredentials_KeepTheirKeyUntilTheyAreStored(t *testing.T) {
 	n, dir := newNode(t), filepath.Join(t.TempDir(), "worker")
-	_, err := LoadLogin(dir)
+	_, err := LoadCredentials(dir)
 	require.ErrorIs(t, err, os.ErrNotExist)
 	first, err := JoiningKey(dir)
 	require.NoError(t, err)
@@ -167,21 +167,21 @@ func TestLogin_KeepsItsKeyUntilItIsStored(t *testing.T) {
 
 	afterCrash, err := JoiningKey(dir)
 	require.NoError(t, err)
-	_, err = StoreLogin(dir, afterCrash.PrivateKey, mtls.EncodeCertificates(chain[0]))
+	_, err = StoreCredentials(dir, afterCrash.PrivateKey, mtls.EncodeCertificates(chain[0]))
 	require.ErrorIs(t, err, ErrChain)
-	login, err := StoreLogin(dir, afterCrash.PrivateKey, mtls.EncodeCertificates(chain...))
+	credentials, err := StoreCredentials(dir, afterCrash.PrivateKey, mtls.EncodeCertificates(chain...))
 	require.NoError(t, err)
 	require.NoFileExists(t, filepath.Join(dir, joiningFile))
-	require.Equal(t, "rack1", login.Name())
-	require.True(t, login.IsFrom(token))
-	require.False(t, login.IsFrom(n.invite("rack1")))
-	require.True(t, token.Names(login.Authority))
-	require.False(t, login.NeedsRenewal(n.time.Add(renewalAge-time.Hour)))
-	require.True(t, login.NeedsRenewal(n.time.Add(renewalAge+time.Hour)))
+	require.Equal(t, "rack1", credentials.Name())
+	require.True(t, credentials.IsFrom(token))
+	require.False(t, credentials.IsFrom(n.invite("rack1")))
+	require.True(t, token.Names(credentials.CA))
+	require.False(t, credentials.NeedsRenewal(n.time.Add(renewalAge-time.Hour)))
+	require.True(t, credentials.NeedsRenewal(n.time.Add(renewalAge+time.Hour)))
 }
 
 func FuzzParseToken(f *testing.F) {
-	f.Add(strings.Repeat("a", authorityDigits) + "." + strings.Repeat("A", secretLength))
+	f.Add(strings.Repeat("a", caDigits) + "." + strings.Repeat("A", secretLength))
 	f.Add(".")
 	f.Fuzz(func(t *testing.T, text string) {
 		if token, err := ParseToken(text); err == nil {

@@ -16,35 +16,35 @@ var ErrToken = errors.New(`expected the token that "smeshery worker invite" has 
 
 // The lengths of the parts of a token. Each has at least 128 bits.
 const (
-	authorityDigits = 32
-	secretLength    = 26
+	caDigits     = 32
+	secretLength = 26
 )
 
 // Token is an invitation. Its text is AUTHORITY.SECRET.
 type Token struct {
-	// authority is the beginning of the fingerprint of the node's authority.
-	authority, secret string
+	// ca is the beginning of the fingerprint of the node's CA.
+	ca, secret string
 }
 
-func newToken(authority *x509.Certificate) Token {
-	return Token{authority: mtls.Fingerprint(authority)[:authorityDigits], secret: rand.Text()[:secretLength]}
+func newToken(ca *x509.Certificate) Token {
+	return Token{ca: mtls.Fingerprint(ca)[:caDigits], secret: rand.Text()[:secretLength]}
 }
 
 // ParseToken is the inverse of Token.String.
 func ParseToken(text string) (Token, error) {
-	authority, secret, _ := strings.Cut(text, ".")
-	if len(authority) != authorityDigits || len(secret) != secretLength {
+	ca, secret, _ := strings.Cut(text, ".")
+	if len(ca) != caDigits || len(secret) != secretLength {
 		return Token{}, ErrToken
 	}
-	return Token{authority: authority, secret: secret}, nil
+	return Token{ca: ca, secret: secret}, nil
 }
 
 // String returns the text with the secret.
-func (t Token) String() string { return t.authority + "." + t.secret }
+func (t Token) String() string { return t.ca + "." + t.secret }
 
-// Names reports whether a certificate is the authority of the node that has made the token.
-func (t Token) Names(authority *x509.Certificate) bool {
-	return mtls.Fingerprint(authority)[:authorityDigits] == t.authority
+// Names reports whether a certificate is the CA of the node that has made the token.
+func (t Token) Names(ca *x509.Certificate) bool {
+	return mtls.Fingerprint(ca)[:caDigits] == t.ca
 }
 
 // id is public, and stands for the token in the list and in the certificate that it has obtained.

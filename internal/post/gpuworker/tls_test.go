@@ -57,10 +57,10 @@ func TestServer_RequiresClientCertificate(t *testing.T) {
 	require.ErrorContains(t, newClient(t, server, address).Probe(t.Context()), address,
 		"a GPU worker cannot use the others")
 
-	_, stranger := certs(t)
-	require.ErrorContains(t, newClient(t, stranger, address).Probe(t.Context()), "unknown authority")
-	require.NoError(t, os.Rename(mtls.In(client).CA, mtls.In(stranger).CA))
-	require.ErrorContains(t, newClient(t, stranger, address).Probe(t.Context()), address)
+	_, untrusted := certs(t)
+	require.ErrorContains(t, newClient(t, untrusted, address).Probe(t.Context()), "unknown authority")
+	require.NoError(t, os.Rename(mtls.In(client).CA, mtls.In(untrusted).CA))
+	require.ErrorContains(t, newClient(t, untrusted, address).Probe(t.Context()), address)
 }
 
 func TestServer_IsNotReadyWithAnExpiredCertificate(t *testing.T) {
@@ -146,8 +146,8 @@ func (c costly) Fill(places []post.Place, out []post.FullLabel) {
 	cheap{}.Fill(places, out)
 }
 
-// processorTime returns the seconds that this process has used.
-func processorTime(b *testing.B) float64 {
+// cpuTime returns the seconds that this process has used.
+func cpuTime(b *testing.B) float64 {
 	var u syscall.Rusage
 	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
 	return float64(u.Utime.Nano()+u.Stime.Nano()) / 1e9
@@ -171,13 +171,13 @@ func BenchmarkStream(b *testing.B) {
 			require.NoError(b, err)
 			job, out := post.LabelJob{N: 2, Difficulty: &difficulty}, make([]byte, s.BatchSize()*post.LabelSize)
 			b.SetBytes(int64(len(out)))
-			before := processorTime(b)
+			before := cpuTime(b)
 			for b.Loop() {
 				_, err := s.Labels(job, out)
 				require.NoError(b, err)
 				job.Start += s.BatchSize()
 			}
-			b.ReportMetric(float64(b.N*len(out))/1e6/(processorTime(b)-before), "MB/cpu-s")
+			b.ReportMetric(float64(b.N*len(out))/1e6/(cpuTime(b)-before), "MB/cpu-s")
 			require.Empty(b, c.Status().Dropped)
 		})
 	}

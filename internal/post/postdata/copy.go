@@ -73,7 +73,7 @@ type copier struct {
 	source     Supplier
 	target     *folder
 	commitment [32]byte
-	// first is the index of the first label of the present file, and computed counts its unreadable parts.
+	// first is the index of the first label of the current file, and computed counts its unreadable parts.
 	first, computed uint64
 }
 
@@ -186,7 +186,7 @@ func (c *copier) verifyAndRename(ctx context.Context, name string, size uint64, 
 	return hostos.SyncDir(c.target.root)
 }
 
-// compute replaces an unreadable part of the present file.
+// compute replaces an unreadable part of the current file.
 func (c *copier) compute(ctx context.Context, offset uint64, part []byte) error {
 	c.computed++
 	labeler, err := post.NewLabeler(c.Scrypt)

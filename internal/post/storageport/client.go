@@ -30,26 +30,26 @@ var ErrOtherNode = errors.New("it belongs to another node than the one that has 
 // Client connects a storage worker with its node. It implements bus.Proxy.
 type Client struct {
 	connection
-	dir   string
-	log   *slog.Logger
-	login atomic.Pointer[enrollment.Login]
+	dir         string
+	log         *slog.Logger
+	credentials atomic.Pointer[enrollment.Credentials]
 }
 
-// NewClient returns a client with the login in a worker's data directory. It connects when it is used.
+// NewClient returns a client with the credentials in a worker's data directory. It connects when it is used.
 func NewClient(address, dir string, log *slog.Logger) (*Client, error) {
-	login, err := enrollment.LoadLogin(dir)
+	credentials, err := enrollment.LoadCredentials(dir)
 	if err != nil {
 		return nil, err
 	}
 	c := &Client{dir: dir, log: log}
-	c.login.Store(login)
-	latest := func() *tls.Certificate { return &c.login.Load().Certificate }
-	c.connection = connect(address, latest, login.Trusts)
+	c.credentials.Store(credentials)
+	latest := func() *tls.Certificate { return &c.credentials.Load().Certificate }
+	c.connection = connect(address, latest, credentials.Trusts)
 	return c, nil
 }
 
-// Join gets a login for a token, and stores it in a worker's data directory.
-func Join(ctx context.Context, address string, token enrollment.Token, dir string) (*enrollment.Login, error) {
+// Join gets credentials for a token, and stores it in a worker's data directory.
+func Join(ctx context.Context, address string, token enrollment.Token, dir string) (*enrollment.Credentials, error) {
 	key, err := enrollment.JoiningKey(dir)
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func Join(ctx context.Context, address string, token enrollment.Token, dir strin
 	if err != nil {
 		return nil, err
 	}
-	return enrollment.StoreLogin(dir, key.PrivateKey, chain)
+	return enrollment.StoreCredentials(dir, key.PrivateKey, chain)
 }
 
 // Settings returns the network's settings.
@@ -104,7 +104,7 @@ func (c *Client) keepRenewed(ctx context.Context) {
 }
 
 func (c *Client) renewIfDue(ctx context.Context) error {
-	old := c.login.Load()
+	old := c.credentials.Load()
 	if !old.NeedsRenewal(time.Now()) {
 		return nil
 	}
@@ -112,11 +112,11 @@ func (c *Client) renewIfDue(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	renewed, err := enrollment.StoreLogin(c.dir, old.PrivateKey, chain)
+	renewed, err := enrollment.StoreCredentials(c.dir, old.PrivateKey, chain)
 	if err != nil {
 		return err
 	}
-	c.login.Store(renewed)
+	c.credentials.Store(renewed)
 	c.log.Info("certificate of the worker renewed", "expires", renewed.Leaf.NotAfter)
 	return nil
 }
@@ -127,14 +127,14 @@ type connection struct {
 	transport *http.Transport
 }
 
-// connect returns a connection that shows a certificate, and accepts only a listener of one authority.
-func connect(address string, own func() *tls.Certificate, isAuthority func(*x509.Certificate) bool) connection {
+// connect returns a connection that shows a certificate, and accepts only a listener of one CA.
+func connect(address string, own func() *tls.Certificate, isCA func(*x509.Certificate) bool) connection {
 	config := &tls.Config{
 		MinVersion:           tls.VersionTLS13,
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return own(), nil },
-		InsecureSkipVerify:   true, //nolint:gosec // VerifyConnection does that, with the authority from the chain
+		InsecureSkipVerify:   true, //nolint:gosec // VerifyConnection does that, with the CA from the chain
 		VerifyConnection: func(state tls.ConnectionState) error {
-			return verifyListener(state.PeerCertificates, isAuthority)
+			return verifyListener(state.PeerCertificates, isCA)
 		},
 	}
 	return connection{address: address, transport: &http.Transport{
@@ -143,13 +143,13 @@ func connect(address string, own func() *tls.Certificate, isAuthority func(*x509
 	}}
 }
 
-func verifyListener(chain []*x509.Certificate, isAuthority func(*x509.Certificate) bool) error {
-	authority := chain[len(chain)-1]
-	if !isAuthority(authority) {
+func verifyListener(chain []*x509.Certificate, isCA func(*x509.Certificate) bool) error {
+	ca := chain[len(chain)-1]
+	if !isCA(ca) {
 		return ErrOtherNode
 	}
 	options := x509.VerifyOptions{DNSName: enrollment.NodeName, Roots: x509.NewCertPool()}
-	options.Roots.AddCert(authority)
+	options.Roots.AddCert(ca)
 	_, err := chain[0].Verify(options)
 	return err
 }

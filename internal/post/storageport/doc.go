@@ -15,5 +15,5 @@
 //   - Each request is authenticated anew, so a revocation takes effect at once.
 //   - Each worker has limits of its own for connections, for the rate and the size of its requests, and for unread
 //     notifications. So it can neither exhaust the node's memory, nor take the place of other workers.
-//   - The connections of strangers give way to those of workers.
+//   - The connections of unknown clients give way to those of workers.
 package storageport

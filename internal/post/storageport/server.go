@@ -19,17 +19,17 @@ import (
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
-// maxConnections bounds the file descriptors that strangers can take from the node.
+// maxConnections bounds the file descriptors that unknown clients can take from the node.
 const maxConnections = 2048
 
-// errListUnavailable has no details, because strangers get it.
+// errListUnavailable has no details, because unknown clients get it.
 var errListUnavailable = bus.Errorf(bus.Unavailable, "the node cannot read its list of workers; see its status")
 
 // Config configures a Server. All fields are required.
 type Config struct {
 	Address  string
 	Registry *enrollment.Registry
-	// Sync merges the Registry with the lists of the other replicas. Strangers can cause calls at any rate.
+	// Sync merges the Registry with the lists of the other replicas. Unknown clients can cause calls at any rate.
 	Sync func(context.Context) error
 	// Settings are the network's settings, as a file for workers.
 	Settings []byte
@@ -153,7 +153,7 @@ func (s *Server) admit(r *http.Request) (*session, error) {
 	return worker, nil
 }
 
-// refuse answers a stranger, and ends its connection.
+// refuse answers an unknown client, and ends its connection.
 func refuse(w http.ResponseWriter, reason error) {
 	w.Header().Set("Connection", "close")
 	fail(w, bus.Errorf(bus.Forbidden, "%v", reason))

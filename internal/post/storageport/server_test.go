@@ -136,12 +136,12 @@ func TestJoin_WorksOnceAndOnlyAtItsNode(t *testing.T) {
 	require.ErrorIs(t, err, bus.Forbidden)
 }
 
-func TestServer_RefusesStrangers(t *testing.T) {
+func TestServer_RefusesUnknownClients(t *testing.T) {
 	n := newNode(t)
 	n.worker("rack1")
 	selfSigned, err := enrollment.JoiningKey(t.TempDir())
 	require.NoError(t, err)
-	namesake := newNode(t).worker("rack1").login.Load().Certificate
+	namesake := newNode(t).worker("rack1").credentials.Load().Certificate
 	for _, certificate := range []tls.Certificate{selfSigned, namesake, {}} {
 		anyNode := func(*x509.Certificate) bool { return true }
 		c := connect(n.Addr().String(), func() *tls.Certificate { return &certificate }, anyNode)
@@ -210,7 +210,7 @@ func TestClient_RenewsAndOutlivesItsFirstCertificate(t *testing.T) {
 	c := n.worker("rack1")
 	n.ahead.Store(0)
 	require.NoError(t, c.renewIfDue(t.Context()))
-	require.False(t, n.client(c.dir).login.Load().NeedsRenewal(time.Now()))
+	require.False(t, n.client(c.dir).credentials.Load().NeedsRenewal(time.Now()))
 
 	n.follow(c) // it keeps the connection open that has the first certificate
 	n.ahead.Store(int64(330 * day))

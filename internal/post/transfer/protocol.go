@@ -43,7 +43,7 @@ type Key struct {
 
 // NewKey generates a key.
 func NewKey() (*Key, error) {
-	own, err := mtls.NewAuthority("smeshery-storage-worker", time.Now().AddDate(1, 0, 0)) // only the key is compared
+	own, err := mtls.NewCA("smeshery-storage-worker", time.Now().AddDate(1, 0, 0)) // only the key is compared
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func New(t testing.TB, to string) *Cable {
 // Addr returns the address to which clients connect.
 func (c *Cable) Addr() net.Addr { return c.listener.Addr() }
 
-// Cut breaks all present connections: they stay open, but forward no more data. Later ones work.
+// Cut breaks all current connections: they stay open, but forward no more data. Later ones work.
 func (c *Cable) Cut() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -20,8 +20,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 )
 
-// Authority is a certificate authority.
-type Authority struct {
+// CA is a certificate authority.
+type CA struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 	// File is the path of its certificate.
@@ -30,8 +30,8 @@ type Authority struct {
 	CommonName string
 }
 
-// New creates an authority with a self-signed certificate.
-func New(t *testing.T) *Authority {
+// New creates a CA with a self-signed certificate.
+func New(t *testing.T) *CA {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
 	cert := &x509.Certificate{
@@ -42,7 +42,7 @@ func New(t *testing.T) *Authority {
 	require.NoError(t, err)
 	cert, err = x509.ParseCertificate(der)
 	require.NoError(t, err)
-	a := &Authority{cert, key, filepath.Join(t.TempDir(), "ca.pem"), "localhost"}
+	a := &CA{cert, key, filepath.Join(t.TempDir(), "ca.pem"), "localhost"}
 	writePEM(t, a.File, "CERTIFICATE", der)
 	return a
 }
@@ -52,12 +52,12 @@ func writePEM(t *testing.T, path, kind string, der []byte) {
 }
 
 // Issue creates a certificate for clients and servers on this machine, and returns its files.
-func (a *Authority) Issue(t *testing.T) (certFile, keyFile string) {
+func (a *CA) Issue(t *testing.T) (certFile, keyFile string) {
 	return a.IssueUntil(t, time.Now().AddDate(1, 0, 0))
 }
 
 // IssueUntil is Issue with the time at which the certificate expires.
-func (a *Authority) IssueUntil(t *testing.T, end time.Time) (certFile, keyFile string) {
+func (a *CA) IssueUntil(t *testing.T, end time.Time) (certFile, keyFile string) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
 	cert := &x509.Certificate{
@@ -77,9 +77,9 @@ func (a *Authority) IssueUntil(t *testing.T, end time.Time) (certFile, keyFile s
 	return certFile, keyFile
 }
 
-// Client returns credentials that trust the server's authority. They have a certificate of a, unless it
+// Client returns credentials that trust the server's CA. They have a certificate of a, unless it
 // is nil.
-func (a *Authority) Client(t *testing.T, server *Authority) credentials.TransportCredentials {
+func (a *CA) Client(t *testing.T, server *CA) credentials.TransportCredentials {
 	roots := x509.NewCertPool()
 	roots.AddCert(server.cert)
 	cfg := &tls.Config{RootCAs: roots, ServerName: "localhost", MinVersion: tls.VersionTLS12}

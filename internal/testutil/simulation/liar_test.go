@@ -15,10 +15,10 @@ type liar struct {
 // replaceLiar replaces the lying peer, in most cases with a new one, which no node has banned yet.
 func (w *network) replaceLiar() {
 	var next *liar
-	if w.draw(1, 4) > 1 {
+	if w.randomBetween(1, 4) > 1 {
 		lies := peertest.Lies()
-		next = &liar{name: peertest.ID(len(w.nodes) + len(w.story)).String(), of: w.nodes[w.draw(0, 2)]}
-		next.Store, next.Lie = served{next.of}, &lies[w.draw(0, len(lies)-1)]
+		next = &liar{name: peertest.ID(len(w.nodes) + len(w.story)).String(), of: w.nodes[w.randomBetween(0, 2)]}
+		next.Store, next.Lie = served{next.of}, &lies[w.randomBetween(0, len(lies)-1)]
 		w.tell("a peer lies with the data of %v: %s", next.of, next.Lie.Name)
 	}
 	w.do(func() { w.liar = next })

@@ -21,7 +21,7 @@ import (
 type network struct {
 	t        *testing.T
 	seed     uint64
-	rng      *rand.Rand // draws the network and its faults, and nothing else
+	rng      *rand.Rand // generates the network and its faults, and nothing else
 	params   params.Params
 	prefix   []byte // the genesis id
 	genesis  wire.LayerID
@@ -52,7 +52,7 @@ type network struct {
 	published  map[origin]int
 	liar       *liar // nil while no peer lies
 	bans       int   // of liars
-	// story has the faults that were drawn.
+	// story has the faults that were generated.
 	story []string
 }
 

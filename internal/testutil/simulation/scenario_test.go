@@ -9,7 +9,7 @@ import (
 )
 
 // draw returns a random whole number from low to high.
-func (w *network) draw(low, high int) int { return low + w.rng.IntN(high-low+1) }
+func (w *network) randomBetween(low, high int) int { return low + w.rng.IntN(high-low+1) }
 
 // populate creates the nodes and identities of a seed.
 func (w *network) populate() {
@@ -17,17 +17,17 @@ func (w *network) populate() {
 		w.params.Hare4, w.params.Hare3.Enable = w.params.Hare3, false
 	}
 	w.links = links{
-		latency: time.Duration(w.draw(5, 150)) * time.Millisecond,
-		jitter:  time.Duration(w.draw(1, 150)) * time.Millisecond,
-		loss:    float64(w.draw(0, 10)) / 100, repeats: float64(w.draw(0, 10)) / 100,
+		latency: time.Duration(w.randomBetween(5, 150)) * time.Millisecond,
+		jitter:  time.Duration(w.randomBetween(1, 150)) * time.Millisecond,
+		loss:    float64(w.randomBetween(0, 10)) / 100, repeats: float64(w.randomBetween(0, 10)) / 100,
 	}
-	for i := range w.draw(2, 4) {
+	for i := range w.randomBetween(2, 4) {
 		w.wallets = append(w.wallets, newWallet(byte(i+1)))
 	}
-	for range w.draw(3, 7) {
-		n := w.addNode(time.Duration(w.draw(-300, 300)) * time.Millisecond)
-		for range w.draw(1, 2) {
-			n.addIdentity(uint32(w.draw(3, 6)))
+	for range w.randomBetween(3, 7) {
+		n := w.addNode(time.Duration(w.randomBetween(-300, 300)) * time.Millisecond)
+		for range w.randomBetween(1, 2) {
+			n.addIdentity(uint32(w.randomBetween(3, 6)))
 		}
 	}
 }
@@ -56,28 +56,28 @@ func (w *network) simulate() {
 	epoch := int(w.params.LayersPerEpoch)
 	founders := w.nodes
 	late := founders[len(founders)-1]
-	if len(founders) > 3 && w.draw(1, 4) == 1 {
+	if len(founders) > 3 && w.randomBetween(1, 4) == 1 {
 		founders = founders[:len(founders)-1]
 	}
-	if len(founders) > 4 && w.draw(1, 3) == 1 {
-		from := w.genesis + wire.LayerID(w.draw(1, epoch))
+	if len(founders) > 4 && w.randomBetween(1, 3) == 1 {
+		from := w.genesis + wire.LayerID(w.randomBetween(1, epoch))
 		w.nodes[0].identities[0].faults = faults{
-			from: from, to: from + wire.LayerID(epoch/2), inHare: w.draw(0, 1) == 1,
+			from: from, to: from + wire.LayerID(epoch/2), inHare: w.randomBetween(0, 1) == 1,
 		}
 	}
 	w.replaceLiar()
 	w.found(founders)
-	w.agree(w.draw(epoch, 3*epoch))
+	w.agree(w.randomBetween(epoch, 3*epoch))
 	if !late.online() {
 		w.replaceLiar()
 		w.join(late)
 	}
-	for range w.draw(0, 2) {
+	for range w.randomBetween(0, 2) {
 		w.replaceLiar()
-		if length := w.draw(1, 2*epoch); w.draw(1, 2) == 1 {
+		if length := w.randomBetween(1, 2*epoch); w.randomBetween(1, 2) == 1 {
 			w.split(length)
 		} else {
-			w.interrupt(w.nodes[w.draw(0, len(w.nodes)-1)], length)
+			w.interrupt(w.nodes[w.randomBetween(0, len(w.nodes)-1)], length)
 		}
 		w.agree(epoch / 2)
 	}
@@ -109,7 +109,7 @@ func (w *network) during(layer wire.LayerID, rng *rand.Rand) time.Time {
 // soon runs a step at a random moment of the next layer.
 func (w *network) soon(step func()) { w.at(w.during(w.layer+1, w.rng), step) }
 
-// tell records a fault that was drawn.
+// tell records a fault that was generated.
 func (w *network) tell(format string, args ...any) {
 	w.story = append(w.story, fmt.Sprintf(format, args...))
 	w.t.Logf("after layer %v: %s", w.layer, w.story[len(w.story)-1])
@@ -218,7 +218,7 @@ func (w *network) join(n *node) {
 func (w *network) split(length int) {
 	parts := []int{0, 1} // no part is empty
 	for range w.nodes[2:] {
-		parts = append(parts, w.draw(0, 1))
+		parts = append(parts, w.randomBetween(0, 1))
 	}
 	w.tell("split into %v for %d layers", parts, length)
 	healed := false
@@ -246,7 +246,7 @@ func (w *network) split(length int) {
 // interrupt crashes a node, at any moment or between two of its transactions, and starts it again after
 // some layers. The others have to agree meanwhile, unless they lack a quarter of the weight.
 func (w *network) interrupt(n *node, length int) {
-	p, writes := n.running, max(w.draw(-12, 12), 0)
+	p, writes := n.running, max(w.randomBetween(-12, 12), 0)
 	w.tell("%v crashes for %d layers, before write %d", n, length, writes)
 	w.soon(func() {
 		p.fuse = writes

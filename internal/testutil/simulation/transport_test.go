@@ -31,7 +31,7 @@ type message struct {
 	topic contract.GossipTopic
 	body  []byte
 	id    wire.Hash32
-	// fate draws its losses and delays.
+	// fate generates its losses and delays.
 	fate *rand.Rand
 	// due is when it first arrives at each node.
 	due map[*process]time.Time

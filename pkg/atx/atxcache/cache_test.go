@@ -12,18 +12,18 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// drawID returns one of few IDs, many of which have the same first bytes.
-func drawID(t *rapid.T) (id [32]byte) {
+// randomID returns one of few IDs, many of which have the same first bytes.
+func randomID(t *rapid.T) (id [32]byte) {
 	id[0], id[31] = rapid.ByteMax(3).Draw(t, "first"), rapid.Byte().Draw(t, "last")
 	return id
 }
 
-// drawEpoch returns a table, and its entries in the order of their numbers.
-func drawEpoch(t *rapid.T) (*Epoch, []Entry) {
+// generateEpoch returns a table, and its entries in the order of their numbers.
+func generateEpoch(t *rapid.T) (*Epoch, []Entry) {
 	e := NewEpoch(4, rapid.Uint64().Draw(t, "seed"))
 	var model []Entry
 	for range rapid.IntRange(0, 3*chunkEntries).Draw(t, "count") {
-		entry := Entry{ID: drawID(t), NodeID: drawID(t), Weight: rapid.Uint64().Draw(t, "weight")}
+		entry := Entry{ID: randomID(t), NodeID: randomID(t), Weight: rapid.Uint64().Draw(t, "weight")}
 		known := slices.ContainsFunc(model, func(m Entry) bool { return m.ID == entry.ID })
 		require.Equal(t, !known, e.Add(&entry))
 		if !known {
@@ -35,7 +35,7 @@ func drawEpoch(t *rapid.T) (*Epoch, []Entry) {
 
 func TestEpoch_MatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		e, model := drawEpoch(t)
+		e, model := generateEpoch(t)
 		require.Equal(t, len(model), e.View().Len())
 		for number, entry := range e.View().All {
 			require.True(t, model[number] == *entry && *e.Get(&entry.ID) == *entry)
@@ -49,10 +49,10 @@ func TestEpoch_MatchesModel(t *testing.T) {
 
 func TestResolve_MatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		e, model := drawEpoch(t)
+		e, model := generateEpoch(t)
 		var ids []wire.ATXID
 		for range rapid.IntRange(0, 300).Draw(t, "ids") {
-			ids = append(ids, drawID(t))
+			ids = append(ids, randomID(t))
 		}
 		slices.SortFunc(ids, wire.Compare[wire.ATXID])
 		var got, expected List

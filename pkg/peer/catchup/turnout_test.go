@@ -9,9 +9,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// drawTurnout spreads the slots of an epoch over its layers, with 50 in a layer on average, as mainnet's parameters
+// randomTurnout spreads the slots of an epoch over its layers, with 50 in a layer on average, as mainnet's parameters
 // do. local and voting are shares of the whole weight.
-func drawTurnout(random *rand.Rand, local, voting float64) Turnout {
+func randomTurnout(random *rand.Rand, local, voting float64) Turnout {
 	const layers, slotsInLayer = 64, 50
 	t := Turnout{Local: local * turnoutLayers * slotsInLayer, Others: (1 - local) * turnoutLayers * slotsInLayer}
 	for range int(voting * layers * slotsInLayer) {
@@ -26,7 +26,7 @@ func TestTurnout_TellsTheNetworkFromATenthOfIt(t *testing.T) {
 	const draws = 2000
 	for name, c := range map[string]struct {
 		local, voting     float64
-		inNetwork, silent float64 // shares of the draws
+		inNetwork, silent float64 // shares of the samples
 	}{
 		"all vote":                           {local: 0.01, voting: 0.99, inNetwork: 1},
 		"half of the weight is lost":         {local: 0.01, voting: 0.49, inNetwork: 1},
@@ -39,7 +39,7 @@ func TestTurnout_TellsTheNetworkFromATenthOfIt(t *testing.T) {
 			random := rand.New(rand.NewPCG(1, 2))
 			var inNetwork, silent float64
 			for range draws {
-				turnout := drawTurnout(random, c.local, c.voting)
+				turnout := randomTurnout(random, c.local, c.voting)
 				if turnout.InNetwork() {
 					inNetwork++
 				}

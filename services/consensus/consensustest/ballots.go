@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -102,11 +102,11 @@ func (t *Tables) BallotsIn(layer wire.LayerID) []*wire.Ballot {
 // BallotIDs returns the ids of a layer's ballots.
 func (t *Tables) BallotIDs(layer wire.LayerID) []wire.BallotID {
 	defer t.lock()()
-	return store.Column(t.voted[layer], func(b **ballot) wire.BallotID { return (*b).ID })
+	return slicesx.Map(t.voted[layer], func(b **ballot) wire.BallotID { return (*b).ID })
 }
 
 func decoded(ballots []*ballot) []*wire.Ballot {
-	return store.Column(ballots, func(b **ballot) *wire.Ballot { return (*b).Decoded })
+	return slicesx.Map(ballots, func(b **ballot) *wire.Ballot { return (*b).Decoded })
 }
 
 // earliest returns the earliest ballot of each ATX in some layers, ascending by ATX.

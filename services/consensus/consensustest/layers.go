@@ -68,10 +68,10 @@ func (t *Tables) SetHashes(_ context.Context, steps ...mesh.Step) error {
 }
 
 // Rewind implements db.Queries.
-func (t *Tables) Rewind(_ context.Context, processed, present wire.LayerID, epoch wire.EpochID) error {
+func (t *Tables) Rewind(_ context.Context, processed, current wire.LayerID, epoch wire.EpochID) error {
 	defer t.lock()()
-	deleteAfter(t.layers, present)
-	deleteAfter(t.outputs, present)
+	deleteAfter(t.layers, current)
+	deleteAfter(t.outputs, current)
 	deleteAfter(t.beacons, epoch)
 	deleteAfter(t.prepared, epoch)
 	maps.DeleteFunc(t.schedules, func(s scheduled, _ db.Schedule) bool { return s.epoch > epoch })

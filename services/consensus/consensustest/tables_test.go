@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/settest"
 	"github.com/smeshery/smeshery/pkg/block"
@@ -20,7 +20,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// dice draws values from few, so that rows collide.
+// dice generates values from few, so that rows collide.
 type dice struct{ *rand.Rand }
 
 func (d dice) layer() wire.LayerID { return wire.LayerID(1 + d.IntN(5)) }
@@ -127,7 +127,7 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	from, to, epoch, n := d.layer(), d.layer(), d.epoch(), d.small()
 	r.add(q.Claim(ctx, db.History{Genesis: wire.Hash20{n}}))
 	slots, err := q.BallotsOfSlots(ctx, []db.Ballot{d.ballot()})
-	r.add(store.Column(slots, func(b **wire.Ballot) wire.ATXID { return (*b).AtxID }), err)
+	r.add(slicesx.Map(slots, func(b **wire.Ballot) wire.ATXID { return (*b).AtxID }), err)
 	r.add(q.Equivocations(ctx))
 	r.add(db.NewDigestReader(q).Layer(ctx, from))
 	r.add(q.Proposals(ctx, from))
@@ -137,7 +137,7 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	r.add(q.LastBallotLayer(ctx))
 	r.add(q.LastBallots(ctx, []db.Owner{{Node: wire.NodeID{n}, Atx: atxOf(n)}}, from, to))
 	signed, err := q.SignedBallots(ctx, []wire.ATXID{atxOf(n)})
-	r.add(store.Column(signed, func(b **wire.Ballot) wire.LayerID { return (*b).Layer }), err)
+	r.add(slicesx.Map(signed, func(b **wire.Ballot) wire.LayerID { return (*b).Layer }), err)
 	r.add(q.MarkBuilt(ctx, from, []wire.NodeID{{d.small()}}))
 	r.add(q.LayersFrom(ctx, from))
 	r.add(q.AggregatedHash(ctx, from))

@@ -48,7 +48,7 @@ const (
 
 var honestMessages = flag.Int("flood-messages", 300, "`number` of honest messages that are sent during each attack")
 
-// turn leaves processor time to the victim, which the attacker's machine would not use.
+// turn leaves CPU time to the victim, which the attacker's machine would not use.
 var turn = time.Tick(time.Millisecond)
 
 func open(ctx context.Context, attacker, victim *Host, id protocol.ID) (network.Stream, error) {

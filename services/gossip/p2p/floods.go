@@ -23,7 +23,7 @@ const (
 )
 
 // floods counts how often each peer exceeds a limit. Limits protect the other peers from it, but it
-// still costs processor time.
+// still costs CPU time.
 type floods struct {
 	// now is the clock of the limits for gossip, and of their excesses.
 	now func() time.Time

@@ -104,7 +104,7 @@ func requirePeers(t testing.TB, h *Host, n int) {
 }
 
 // neverRedial keeps a host from connecting to its bootnode again, which may follow a disconnection too soon for a
-// test to see that. The present connection stays.
+// test to see that. The current connection stays.
 func neverRedial(h, bootnode *Host) { h.gate.bans.add(bootnode.libp2p.ID(), time.Now()) }
 
 func TestHost_IsANetwork(t *testing.T) {

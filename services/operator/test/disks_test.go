@@ -44,7 +44,7 @@ func TestDisks(t *testing.T) {
 	w.await(fresh, func() bool { return fresh.Status.Initialized == api.Complete && fresh.Status.Disk == "rack:new" })
 	w.awaitReason(rack, api.Ready)
 	w.await(rack, func() bool { return rack.Status.Available == "2/2" && rack.Status.Identities == 2 })
-	require.Positive(t, rack.Status.Room.Value())
+	require.Positive(t, rack.Status.FreeForData.Value())
 	after, err := os.Stat(labels)
 	require.NoError(t, err)
 	require.Equal(t, before.ModTime(), after.ModTime())

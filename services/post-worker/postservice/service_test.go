@@ -66,9 +66,9 @@ func (w *world) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 }
 
 func newWorld(t *testing.T, identities byte) *world {
-	authority := certtest.New(t)
-	files := mtls.Files{CA: authority.File}
-	files.Cert, files.Key = authority.Issue(t)
+	ca := certtest.New(t)
+	files := mtls.Files{CA: ca.File}
+	files.Cert, files.Key = ca.Issue(t)
 	secure, err := files.Load()
 	require.NoError(t, err)
 	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")

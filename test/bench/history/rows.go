@@ -6,7 +6,7 @@ import (
 	"iter"
 
 	"github.com/smeshery/smeshery/app/history"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -133,7 +133,7 @@ func (h *History) Beacons(ctx context.Context) iter.Seq2[history.Beacon, error] 
 // Ballots implements history.Rows.
 func (h *History) Ballots(ctx context.Context) iter.Seq2[history.Ballot, error] {
 	return byLayer(ctx, h, func(layer wire.LayerID) []history.Ballot {
-		return store.Column(h.pastVoters(layer), func(v *voter) history.Ballot {
+		return slicesx.Map(h.pastVoters(layer), func(v *voter) history.Ballot {
 			b := h.pastBallot(layer, v)
 			return history.Ballot{ID: b.ID(), Layer: layer, ATX: v.atx, NodeID: v.key, Blob: codec.MustEncode(b)}
 		})
@@ -172,7 +172,7 @@ func (h *History) Layers(ctx context.Context) iter.Seq2[history.Layer, error] {
 // Accounts implements history.Rows.
 func (h *History) Accounts(ctx context.Context) iter.Seq2[history.Account, error] {
 	return byEffects(ctx, h, func(effects *vm.Effects) []history.Account {
-		return store.Column(effects.Accounts, func(a *wire.Account) history.Account {
+		return slicesx.Map(effects.Accounts, func(a *wire.Account) history.Account {
 			return history.Account{Address: a.Address, Balance: a.Balance, Layer: a.Layer}
 		})
 	})
@@ -181,7 +181,7 @@ func (h *History) Accounts(ctx context.Context) iter.Seq2[history.Account, error
 // Rewards implements history.Rows.
 func (h *History) Rewards(ctx context.Context) iter.Seq2[history.Reward, error] {
 	return byEffects(ctx, h, func(effects *vm.Effects) []history.Reward {
-		return store.Column(effects.Rewards, func(r *wire.Reward) history.Reward {
+		return slicesx.Map(effects.Rewards, func(r *wire.Reward) history.Reward {
 			return history.Reward{
 				NodeID: r.SmesherID, Coinbase: r.Coinbase, Layer: r.Layer, Total: r.TotalReward,
 				LayerReward: r.LayerReward,

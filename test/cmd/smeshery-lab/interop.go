@@ -29,8 +29,8 @@ func interopCommand(program *string) *cobra.Command {
 	binary := goSpacemeshFlag(c)
 	dir := c.Flags().String("data-dir", "", "new `directory` of the network")
 	epochs := c.Flags().Int("epochs", 10, "`number` of epochs with ballots")
-	long := c.Flags().Bool("long-layers", false, "only compare the processor time, with layers of five minutes")
-	speed := c.Flags().Bool("speed", false, "only compare the processor time, and the sync of new nodes")
+	long := c.Flags().Bool("long-layers", false, "only compare the CPU time, with layers of five minutes")
+	speed := c.Flags().Bool("speed", false, "only compare the CPU time, and the sync of new nodes")
 	c.MarkFlagsMutuallyExclusive("epochs", "long-layers", "speed")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		files, _ := os.ReadDir(*dir) // it need not exist
@@ -79,14 +79,14 @@ func allChecks(epochs int) checks {
 func speedChecks() checks {
 	const epochsOfPeriod = 2
 	return checks{minutes: 13, run: func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
-		return append(interop.MeasureProcessor(ctx, n, dir, epochsOfPeriod), interop.MeasureSync(ctx, n, dir)...)
+		return append(interop.MeasureCPUTime(ctx, n, dir, epochsOfPeriod), interop.MeasureSync(ctx, n, dir)...)
 	}}
 }
 
 func longLayerChecks() checks {
 	const epochsOfPeriod = 1
 	run := func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
-		return interop.MeasureProcessor(ctx, n, dir, epochsOfPeriod)
+		return interop.MeasureCPUTime(ctx, n, dir, epochsOfPeriod)
 	}
 	return checks{minutes: 51, config: interop.LongLayers, run: run}
 }

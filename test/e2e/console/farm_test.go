@@ -42,7 +42,7 @@ type farm struct {
 }
 
 // farmSize has the identities in each of the eight racks, the epochs of their history, and the rewards of each identity
-// before the present epoch.
+// before the current epoch.
 type farmSize struct{ perRack, epochs, rewardsEach int }
 
 // fullRack makes a farm of 10,000 identities.

@@ -84,7 +84,7 @@ func (b *browser) checkIncome() {
 	const passedShare = float64(farmLayer%4032) / 4032
 	present := b.incomeIn(30)
 	wholeEpoch := present.paid / passedShare
-	require.InEpsilon(b.tb, wholeEpoch, present.paid+present.open, 0.05, "the present epoch")
+	require.InEpsilon(b.tb, wholeEpoch, present.paid+present.open, 0.05, "the current epoch")
 	require.InEpsilon(b.tb, wholeEpoch, b.incomeIn(31).open, 0.05, "the next epoch")
 }
 

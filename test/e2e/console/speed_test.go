@@ -96,20 +96,20 @@ func measureOpen(b *testing.B, f *farm, paths []string) {
 	const span = 130 * time.Second // each part of the snapshot is read at least twice
 	ctx, cancel := context.WithTimeout(b.Context(), span)
 	defer cancel()
-	own, database := f.processorTime()
+	own, database := f.cpuTime()
 	var pages errgroup.Group
 	for i := range 50 {
 		path := paths[i%5] // the main pages are the dearest
 		pages.Go(func() error { return download(ctx, f.url+path, "text/event-stream") })
 	}
 	require.ErrorIs(b, pages.Wait(), context.DeadlineExceeded)
-	ownAfter, databaseAfter := f.processorTime()
+	ownAfter, databaseAfter := f.cpuTime()
 	b.ReportMetric(100*(ownAfter-own)/span.Seconds(), "gateway-%")
 	b.ReportMetric(100*(databaseAfter-database)/span.Seconds(), "postgres-%")
 }
 
-// processorTime returns the seconds of this process, and of all that Postgres has or had.
-func (f *farm) processorTime() (own, database float64) {
+// cpuTime returns the seconds of this process, and of all that Postgres has or had.
+func (f *farm) cpuTime() (own, database float64) {
 	backend, err := procfs.NewProc(int(f.db.PgConn().PID()))
 	require.NoError(f.tb, err)
 	child, err := backend.Stat()

@@ -51,8 +51,8 @@ type trial struct {
 	store   *store
 	sender  *scripted
 	targets []*node
-	// drawn counts the calls of random.
-	drawn int
+	// generated counts the calls of random.
+	generated int
 	// announced has the ordinary messages that the nodes must accept before the next one is sent.
 	announced []wire.Hash32
 	facts     []fact
@@ -124,8 +124,8 @@ func (c *trial) awaitRestart() {
 
 // random returns bytes that no other call returns, and that are the same in each run.
 func (c *trial) random() wire.Hash32 {
-	c.drawn++
-	return wire.Sum(fmt.Append(nil, c.name, "/", c.drawn))
+	c.generated++
+	return wire.Sum(fmt.Append(nil, c.name, "/", c.generated))
 }
 
 // next returns the first layer that leaves time to prepare for it.

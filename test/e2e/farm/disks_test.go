@@ -17,7 +17,7 @@ import (
 	it "github.com/smeshery/smeshery/internal/farm/inventory/inventorytest"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/powtest"
@@ -111,7 +111,7 @@ func labelFile(dir string, k int) []byte {
 func (d *farmDisks) dirs(disk int) (all []string) {
 	found, err := filepath.Glob(filepath.Join(d.disks[disk].Dir, "*", post.MetadataFile))
 	require.NoError(d.t, err)
-	return store.Column(found, func(path *string) string { return filepath.Dir(*path) })
+	return slicesx.Map(found, func(path *string) string { return filepath.Dir(*path) })
 }
 
 func (d *farmDisks) Folders() (all []it.Folder) {

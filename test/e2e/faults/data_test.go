@@ -43,7 +43,7 @@ func unmountDisk(s *site) (repair func()) {
 
 func hangDisk(s *site) (repair func()) { return smalldisk.Hang(s.T, s.bay) }
 
-// fillDisk takes the room away that the node has promised to an identity.
+// fillDisk takes the free space away that the node has promised to an identity.
 func fillDisk(s *site) (repair func()) {
 	path, identity := s.labelFile()
 	require.NoError(s, os.Remove(path))

@@ -56,12 +56,12 @@ func fillSystemDisk(s *site) (repair func()) {
 }
 
 func expireCertificate(s *site) (repair func()) {
-	authority := certtest.New(s.T)
-	cert, key := authority.IssueUntil(s.T, time.Now().Add(-time.Minute))
-	s.restart("--grpc-tls-listener", porttest.Reserve(s.T), "--gprc-tls-ca-cert", authority.File,
+	ca := certtest.New(s.T)
+	cert, key := ca.IssueUntil(s.T, time.Now().Add(-time.Minute))
+	s.restart("--grpc-tls-listener", porttest.Reserve(s.T), "--gprc-tls-ca-cert", ca.File,
 		"--grpc-tls-cert", cert, "--grpc-tls-key", key)
 	return func() {
-		newCert, newKey := authority.IssueUntil(s.T, time.Now().AddDate(0, 3, 0))
+		newCert, newKey := ca.IssueUntil(s.T, time.Now().AddDate(0, 3, 0))
 		require.NoError(s, os.Rename(newKey, key))
 		require.NoError(s, os.Rename(newCert, cert))
 	}

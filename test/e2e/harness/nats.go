@@ -24,7 +24,7 @@ type NATS struct {
 
 // StartNATS runs the built-in NATS server with Smeshery's accounts. With a CA, it requires TLS and client
 // certificates.
-func StartNATS(t *testing.T, ca *certtest.Authority) *NATS {
+func StartNATS(t *testing.T, ca *certtest.CA) *NATS {
 	t.Helper()
 	server := natstest.New(t, t.TempDir())
 	n := &NATS{Server: server, t: t, client: bus.Config{URL: server.URL, Credentials: server.Credentials}}

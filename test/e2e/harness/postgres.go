@@ -50,5 +50,5 @@ func (p *Postgres) Configure(changes ...string) {
 // Admin connects as the superuser until the test ends.
 func (p *Postgres) Admin() *store.DB { return storetest.Open(p.t, p.URL(), "") }
 
-// URL has the login of the superuser.
+// URL has the credentials of the superuser.
 func (p *Postgres) URL() string { return p.server.URL(p.server.Database()) }

@@ -34,7 +34,7 @@ var Replicas = []string{
 }
 
 // Split is a standalone network as a cluster runs it: a process for each replica, which has only
-// the logins of its service, and a process for each server. A process that exits is restarted.
+// the credentials of its service, and a process for each server. A process that exits is restarted.
 type Split struct {
 	*API
 	// Dir is the data directory of all replicas, unless they are Redundant.

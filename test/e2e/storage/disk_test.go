@@ -113,7 +113,7 @@ func (s *site) keepNumber(d *disk) {
 	s.atEnd(func() { _ = open.Close() })
 }
 
-// addNew gives a machine an empty disk with room for a few identities.
+// addNew gives a machine an empty disk with free space for a few identities.
 func (s *site) addNew(m *machine, bay string) *disk { return s.add(s.plug(m, bay, s.newFileSystem(8))) }
 
 // remove takes the physical device of a disk away for ever.

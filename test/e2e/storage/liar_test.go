@@ -40,7 +40,7 @@ func drainBesideLiar(s *site) {
 	s.Await("the node has heard the claim", func() bool { return len(s.unusedCopies()) > 0 })
 	require.Equal(s, l.name+":d1", s.unusedCopies()[0].Place)
 
-	command := draw(s, "command",
+	command := pick(s, "command",
 		[]string{"disk", "drain", honest.place(), "--to", l.name},
 		[]string{"identity", "move", s.pattern(), l.name})
 	s.move(command...)
@@ -87,10 +87,10 @@ func (s *site) newLiar(claimed *disk) *liar {
 }
 
 func (l *liar) announce(ctx context.Context) (contract.AnnounceReply, error) {
-	const room = 1 << 30
+	const free = 1 << 30
 	return bus.Request(ctx, l.conn, contract.AnnouncePostData(), contract.AnnounceRequest{
 		Disk: l.secret, Place: l.claimed.place(), Worker: l.worker, Copies: []contract.Copy{{Data: l.data}},
-		Status: contract.DiskStatus{Path: filepath.Dir(l.data.Dir), Size: room, Free: room, Room: room},
+		Status: contract.DiskStatus{Path: filepath.Dir(l.data.Dir), Size: free, Free: free, FreeForData: free},
 	})
 }
 

@@ -32,13 +32,13 @@ func moveBetweenMachines(s *site, choose victim) {
 	s.fill(source, 2)
 	killed := choose(s.node, source.machine, target.machine)
 
-	command := draw(s, "command",
+	command := pick(s, "command",
 		[]string{"identity", "move", s.pattern(), target.place()},
 		[]string{"disk", "drain", source.place(), "--to", target.place()},
 		[]string{"worker", "drain", source.machine.name, "--to", target.machine.name})
 	s.cli.Run(append(command, "--dry-run")...)
 	s.move(append(command, "--rate", lowestRate)...) // without --yes, it would refuse to compute labels
-	begun := draw(s, "files before the kill", 1, files/2, files)
+	begun := pick(s, "files before the kill", 1, files/2, files)
 	s.Every(glance).Await("the copy has begun", func() bool { return len(target.find(labelFiles)) >= begun })
 	s.killAndStart(killed)
 
@@ -67,12 +67,12 @@ func (s *site) killAndStart(process *harness.Node) {
 	}
 }
 
-// drainPartition drains one half of a device. The other half has the most room, but leaves the machine with it.
+// drainPartition drains one half of a device. The other half has the most free space, but leaves the machine with it.
 func drainPartition(s *site) {
 	m := s.join("a")
 	first, second := s.newPartitions()
 	drained := s.add(s.plug(m, "d1", first))
-	neighbour := s.plug(draw(s, "machine of the second partition", m, s.join("b")), "d2", second)
+	neighbour := s.plug(pick(s, "machine of the second partition", m, s.join("b")), "d2", second)
 	neighbour.device = drained.device
 	s.add(neighbour)
 	s.fill(drained, 1)
@@ -89,7 +89,7 @@ func drainReadOnlyDisk(s *site) {
 	failing := smalldisk.New(s.T, 8)
 	source := s.add(s.plug(s.join("a"), "d1", failing.Dir))
 	s.fill(source, 1)
-	target := s.addNew(draw(s, "machine of the new disk", source.machine, s.join("b")), "d2")
+	target := s.addNew(pick(s, "machine of the new disk", source.machine, s.join("b")), "d2")
 	s.Await("the disk has no open files for writing", func() bool { return remountReadOnly(failing.Dir) == nil })
 	s.Await("the disk is read-only", func() bool { return s.statusOf(source).GetReadOnly() })
 
@@ -144,7 +144,7 @@ func replaceDeadDisk(s *site, inSameBay bool) {
 	s.awaitAllOn(successor)
 }
 
-// shareFileSystem gives two machines a directory each on one file system, which has room for three identities.
+// shareFileSystem gives two machines a directory each on one file system, which has free space for three identities.
 func shareFileSystem(s *site) {
 	shared := s.newFileSystem(4)
 	var disks []*disk
@@ -156,9 +156,9 @@ func shareFileSystem(s *site) {
 	fill := func(d *disk, count string) []string {
 		return []string{"disk", "fill", d.place(), "--units", "1", "--count", count, "--yes"}
 	}
-	s.requireRefusal("room for 3 more units", fill(disks[0], "4")...)
+	s.requireRefusal("free space for 3 more units", fill(disks[0], "4")...)
 	s.cli.Run(fill(disks[0], "2")...)
-	s.requireRefusal("room for 1 more units", fill(disks[1], "2")...)
+	s.requireRefusal("free space for 1 more units", fill(disks[1], "2")...)
 	s.cli.Run(fill(disks[1], "1")...)
 	s.Await("all identities are complete", func() bool {
 		complete := 0

@@ -23,7 +23,7 @@ func meetSecondPath(s *site, arrange secondPath) {
 	first := s.addNew(s.join("a"), "d1")
 	s.fill(first, 1)
 	m := first.machine
-	if draw(s, "another machine", true, false) {
+	if pick(s, "another machine", true, false) {
 		m = s.join("b")
 	}
 	id := s.identities()[0].Id
@@ -82,13 +82,13 @@ func (s *site) drainIfPossible(d, destination *disk) {
 	}
 }
 
-// fileOrder draws the order in which label files become shared. The first file comes last, because a scan compares
+// fileOrder generates the order in which label files become shared. The first file comes last, because a scan compares
 // only that one, and would leave nothing for a verification to find.
 func (s *site) fileOrder() []int {
 	return append(slices.DeleteFunc(s.random.Perm(files), func(k int) bool { return k == 0 }), 0)
 }
 
-// sharedFiles draws the numbers of half of the label files.
+// sharedFiles generates the numbers of half of the label files.
 func (s *site) sharedFiles() []int { return s.fileOrder()[:files/2] }
 
 // mountInstead replaces a label file with an empty one, and mounts another file on it.
@@ -109,7 +109,7 @@ func (s *site) plugCopy(first *disk, m *machine, id string) *disk {
 func (s *site) copySomeFiles(first *disk, root, id string) {
 	dir := filepath.Join(root, id)
 	require.NoError(s, os.MkdirAll(dir, 0o700))
-	shared := draw(s, "shared files", 1, 2, files/2, files)
+	shared := pick(s, "shared files", 1, 2, files/2, files)
 	for _, k := range s.fileOrder()[shared:] {
 		harness.Shell(s.T, `cp --remove-destination "$1" "$2"`, filepath.Join(first.root, id, labelFile(k)), dir)
 	}
@@ -133,7 +133,7 @@ func splitOverTwoDisks(s *site, first *disk, m *machine, id string) *disk {
 func copyWithBorrowedFiles(s *site, first *disk, m *machine, id string) *disk {
 	second := s.plugCopy(first, m, id)
 	borrower, lender := first, second
-	if draw(s, "the new copy borrows", true, false) {
+	if pick(s, "the new copy borrows", true, false) {
 		borrower, lender = second, first
 	}
 	for _, k := range s.sharedFiles() {

@@ -48,9 +48,9 @@ type machine struct {
 
 func (m *machine) String() string { return m.name }
 
-func draw[T any](s *site, what string, choices ...T) T {
+func pick[T any](s *site, what string, choices ...T) T {
 	choice := choices[s.random.IntN(len(choices))]
-	s.Logf("drawn %s: %v", what, choice)
+	s.Logf("chosen %s: %v", what, choice)
 	return choice
 }
 

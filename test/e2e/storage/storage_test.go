@@ -17,7 +17,7 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-var seed = flag.Uint64("seed", 1, "the seed from which the scenarios draw")
+var seed = flag.Uint64("seed", 1, "the seed from which the scenarios are generated")
 
 // An identity has 1 MiB, so a copy at the lowest rate takes long enough for a kill.
 const (
@@ -60,9 +60,9 @@ func startFarm(t *testing.T) *farm {
 	return f
 }
 
-// newSite returns a site whose draws depend only on the seed and on its name, and not on the sites beside it.
+// newSite returns a site whose random choices depend only on the seed and on its name, and not on the sites beside it.
 func (f *farm) newSite(t *testing.T, name string) *site {
-	t.Logf("to draw this again: -run '%s' -seed %d", t.Name(), *seed)
+	t.Logf("to generate this again: -run '%s' -seed %d", t.Name(), *seed)
 	stream := crc64.Checksum([]byte(name), crc64.MakeTable(crc64.ISO))
 	s := &site{
 		T: t, farm: f, name: name, random: rand.New(rand.NewPCG(*seed, stream)),

@@ -20,7 +20,7 @@ func TestStandalone_CommandsWithClientCertificates(t *testing.T) {
 	s := harness.NewStandalone(t, "--private-api-auth=mtls", "--private-api-ca-cert", operators.File,
 		"--grpc-tls-cert", cert, "--grpc-tls-key", key, "--grpc-private-listener", private)
 	s.Start()
-	with := func(authority *certtest.Authority, args ...string) []string {
+	with := func(authority *certtest.CA, args ...string) []string {
 		cert, key := authority.Issue(t)
 		return append(args, "--api", private, "--ca-cert", nodes.File, "--cert", cert, "--key", key)
 	}

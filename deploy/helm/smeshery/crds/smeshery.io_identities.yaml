@@ -121,7 +121,7 @@ spec:
               placement:
                 description: |-
                   Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
-                  is any disk with room. Existing data is used wherever it is.
+                  is any disk with free space. Existing data is used wherever it is.
                 maxLength: 512
                 type: string
               release:
@@ -258,7 +258,7 @@ spec:
                 description: The share of the labels that are written.
                 type: string
               labelsPerSecond:
-                description: The present speed of the initialization.
+                description: The current speed of the initialization.
                 format: int64
                 type: integer
               lastReward:

@@ -92,7 +92,7 @@ spec:
               placement:
                 description: |-
                   Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
-                  is any disk with room. Existing data is used wherever it is.
+                  is any disk with free space. Existing data is used wherever it is.
                 maxLength: 512
                 type: string
               release:

@@ -32,8 +32,8 @@ spec:
     - jsonPath: .status.size
       name: Size
       type: string
-    - jsonPath: .status.room
-      name: Room
+    - jsonPath: .status.freeForData
+      name: Free
       type: string
     - jsonPath: .status.kubernetesNode
       name: Kubernetes-Node
@@ -71,7 +71,7 @@ spec:
                   the pod.
                 items:
                   description: Disk is a file system with PoST data in any layout,
-                    or with room for it.
+                    or with free space for it.
                   properties:
                     claim:
                       description: 'An existing PersistentVolumeClaim. Its name must
@@ -89,7 +89,7 @@ spec:
                       properties:
                         destination:
                           description: The name of a StorageWorker or of a disk, or
-                            WORKER:DISK. The default is any disk with room.
+                            WORKER:DISK. The default is any disk with free space.
                           maxLength: 512
                           type: string
                         keepDevice:
@@ -143,7 +143,7 @@ spec:
                 properties:
                   destination:
                     description: The name of a StorageWorker or of a disk, or WORKER:DISK.
-                      The default is any disk with room.
+                      The default is any disk with free space.
                     maxLength: 512
                     type: string
                   keepDevice:
@@ -371,7 +371,8 @@ spec:
                           properties:
                             destination:
                               description: The name of a StorageWorker or of a disk,
-                                or WORKER:DISK. The default is any disk with room.
+                                or WORKER:DISK. The default is any disk with free
+                                space.
                               maxLength: 512
                               type: string
                             keepDevice:
@@ -397,6 +398,14 @@ spec:
                       description: How much of a drain is done. At 100% the disk can
                         be removed.
                       type: string
+                    freeForData:
+                      anyOf:
+                      - type: integer
+                      - type: string
+                      description: What is left for new identities when the data of
+                        these is complete.
+                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      x-kubernetes-int-or-string: true
                     identities:
                       description: The identities whose data is there.
                       format: int32
@@ -410,14 +419,6 @@ spec:
                       description: 'No new data is placed on it: it is mounted read-only,
                         or belongs to another user.'
                       type: boolean
-                    room:
-                      anyOf:
-                      - type: integer
-                      - type: string
-                      description: What is left for new identities when the data of
-                        these is complete.
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
-                      x-kubernetes-int-or-string: true
                     size:
                       anyOf:
                       - type: integer
@@ -434,23 +435,16 @@ spec:
                         PoST data may have missed some.
                       type: string
                   required:
+                  - freeForData
                   - identities
                   - name
-                  - room
                   - size
                   type: object
                 type: array
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
-              identities:
-                description: The identities whose data is there.
-                format: int32
-                type: integer
-              kubernetesNode:
-                description: Where the pod runs.
-                type: string
-              room:
+              freeForData:
                 anyOf:
                 - type: integer
                 - type: string
@@ -458,6 +452,13 @@ spec:
                   is complete.
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                 x-kubernetes-int-or-string: true
+              identities:
+                description: The identities whose data is there.
+                format: int32
+                type: integer
+              kubernetesNode:
+                description: Where the pod runs.
+                type: string
               size:
                 anyOf:
                 - type: integer
@@ -466,8 +467,8 @@ spec:
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                 x-kubernetes-int-or-string: true
             required:
+            - freeForData
             - identities
-            - room
             - size
             type: object
         required:

@@ -20,6 +20,6 @@ spec:
   managed:
     roles: [{name: smeshery, login: true, createrole: true}]
   postgresql:
-    # A fail-over must not lose signing records: without a standby, commits wait.
+    # A failover must not lose signing records: without a standby, commits wait.
     synchronous: {method: any, number: 1, dataDurability: required}
     parameters: {max_connections: "400", jit: "off", random_page_cost: "1.1", wal_compression: zstd, checkpoint_timeout: 30min}

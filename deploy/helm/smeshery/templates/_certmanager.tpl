@@ -1,5 +1,5 @@
 {{/*
-An authority of post-services with two certificates. It takes root, the name of the node's secret, and
+A CA of post-services with two certificates. It takes root, the name of the node's secret, and
 its ips and names. They last ten years, since a renewal has to be copied to other machines.
 */}}
 {{- define "smeshery.certManager" -}}

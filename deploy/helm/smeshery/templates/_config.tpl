@@ -86,7 +86,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- end }}
 {{- end }}
 
-{{/* The files in /secrets of the workload w: only its own logins. */}}
+{{/* The files in /secrets of the workload w: only its own credentials. */}}
 {{- define "smeshery.secrets" -}}
 {{- $v := .root.Values }}{{ $generated := print (include "smeshery.fullname" .root) "-credentials" }}
 {{- if eq $v.mode "split" }}
@@ -129,7 +129,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- end }}
 {{- end }}
 
-{{/* The files in /secrets of the operator, which has no login for Postgres or NATS. */}}
+{{/* The files in /secrets of the operator, which has no credentials for Postgres or NATS. */}}
 {{- define "smeshery.operatorSecrets" -}}
 {{- $generated := print (include "smeshery.fullname" .) "-credentials" }}{{ $own := .Values.operator.certificateSecret }}
 {{- include "smeshery.secretFile" (list $generated "key-transfer" "key-transfer") }}

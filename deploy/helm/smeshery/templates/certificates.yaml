@@ -8,7 +8,7 @@
 {{- range . }}
   {{- if regexMatch "^[0-9.]+$|:" . }}{{ $ips = append $ips . }}{{ else }}{{ $names = append $names . }}{{ end }}
 {{- end }}
-{{- /* A Secret from before cert-manager stays: post-services trust its authority. */}}
+{{- /* A Secret from before cert-manager stays: post-services trust its CA. */}}
 {{- if and ($.Capabilities.APIVersions.Has "cert-manager.io/v1") (or (not $old) (dig "metadata" "annotations" "cert-manager.io/certificate-name" "" $old)) }}
 {{- include "smeshery.certManager" (dict "root" $ "secret" $name "ips" $ips "names" $names) }}
 {{- else }}
@@ -21,7 +21,7 @@ metadata: {{- include "smeshery.metadata" (dict "root" $ "objectName" $name "kee
 {{- if $old }}
 data: {{ toJson $old.data }}
 {{- else }}
-{{- /* The authority's key is not stored. */}}
+{{- /* The CA's key is not stored. */}}
 {{- $ca := genCA "authority of post-services" 3650 }}
 {{- $node := genSignedCert "node" $ips $names 3650 $ca }}{{ $client := genSignedCert "post-service" nil nil 3650 $ca }}
 data:

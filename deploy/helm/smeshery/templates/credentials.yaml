@@ -1,5 +1,5 @@
 {{- if and (eq .Values.mode "split") .Values.generateCredentials }}
-{{- /* All logins are derived from a seed that no pod has, so that a release can add services. */}}
+{{- /* All credentials are derived from a seed that no pod has, so that a release can add services. */}}
 {{- $prefix := include "smeshery.fullname" . }}
 {{- $old := lookup "v1" "Secret" (include "smeshery.namespace" .) (print $prefix "-credentials") }}
 {{- $seed := dig "data" "seed" "" $old | b64dec | default (randAlphaNum 48) }}
@@ -22,7 +22,7 @@ data:
   {{ $service }}.nk: {{ print "nats/" $service "/" $seed | sha256sum | b64enc }}
   {{- end }}
   key-transfer: {{ print "key-transfer/" $seed | sha256sum | b64enc }}
-  {{- /* For the operator's connection to the private API. The authority's key is not stored. */}}
+  {{- /* For the operator's connection to the private API. The CA's key is not stored. */}}
   {{- if dig "data" "api-ca.crt" "" $old }}
   {{- pick $old.data "api-ca.crt" "api.crt" "api.key" "operator.crt" "operator.key" | toYaml | nindent 2 }}
   {{- else if and .Values.operator.enabled (not .Values.privateAPI.caSecret) }}
@@ -34,7 +34,7 @@ data:
   {{ $file }}: {{ b64enc $pem }}
   {{- end }}
   {{- end }}
-  {{- /* Each is its own authority: Helm's certificates permit both usages, so with a common one a GPU worker could be a client. */}}
+  {{- /* Each is its own CA: Helm's certificates permit both usages, so with a common one a GPU worker could be a client. */}}
   {{- range $name := list "gpu-worker" "gpu-client" }}
   {{- if dig "data" (print $name ".crt") "" $old }}
   {{- pick $old.data (print $name ".crt") (print $name ".key") | toYaml | nindent 2 }}

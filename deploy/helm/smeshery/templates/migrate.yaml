@@ -58,7 +58,7 @@ spec:
             - migrate
             - {{ print "--database=" (include "smeshery.database" .) | quote }}
             - --passfile=/secrets/services.pgpass
-            {{- /* No service has the login that may restore a checkpoint. */}}
+            {{- /* No service has the role that may restore a checkpoint. */}}
             {{- if $recovery }}
             - --config=/config/config.json
             {{- end }}

@@ -27,7 +27,7 @@ spec:
   matchConditions:
     - {name: operator, expression: "request.userInfo.username == 'system:serviceaccount:{{ $namespace }}:{{ include "smeshery.operatorAccount" . }}'"}
   validations:
-    - message: the operator's pods may mount only the configuration and the logins of workers, and claims of PoST data
+    - message: the operator's pods may mount only the configuration and the credentials of workers, and claims of PoST data
       expression: >-
         object.spec.?volumes.orValue([]).all(v, has(v.emptyDir) ||
         has(v.configMap) && v.configMap.name in {{ toJson $configMaps }} ||

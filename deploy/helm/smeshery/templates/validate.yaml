@@ -41,7 +41,7 @@
   {{- fail "operator.serviceAccount.name must differ from serviceAccount.name: only the operator may read the keys of its identities" }}
 {{- end }}
 {{- if regexMatch "@|password=|user=" (print $v.postgres.url $v.nats.url) }}
-  {{- fail "postgres.url and nats.url must have no user or password: each service has its own login" }}
+  {{- fail "postgres.url and nats.url must have no user or password: each service has its own credentials" }}
 {{- end }}
 {{- if ne (empty $v.postgres.url) (empty $v.postgres.ownerSecret) }}
   {{- fail "postgres.url and postgres.ownerSecret require each other" }}

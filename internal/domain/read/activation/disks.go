@@ -30,9 +30,9 @@ type Disk struct {
 	// its other copies. Capacity is the most bytes that all of them may have.
 	Identities                                uint32
 	Units, UnusedUnits, UnusedBytes, Capacity uint64
-	// SharesRoom is set if other disks are on its file system. Capacity is then that of the file system, and
+	// SharesSpace is set if other disks are on its file system. Capacity is then that of the file system, and
 	// SharedUnits are the units of those disks.
-	SharesRoom  bool
+	SharesSpace bool
 	SharedUnits uint64
 	// stored is the part of its own capacity that is written.
 	stored uint64
@@ -59,8 +59,8 @@ func (d *Disk) columns() store.Columns {
 	}
 }
 
-// Disks reads the disks with some names and those that share their room, sorted by place. With nil it reads all that
-// have data or a running worker.
+// Disks reads the disks with some names and those that share their free space, sorted by place. With nil it reads all
+// that have data or a running worker.
 func Disks(ctx context.Context, q store.Querier, names []string) ([]Disk, error) {
 	query := store.Query[Disk](ctx, q, statement("disks_in_use")+statement("disks"))
 	if names != nil {
@@ -77,7 +77,7 @@ func Disks(ctx context.Context, q store.Querier, names []string) ([]Disk, error)
 			cmp.Compare(b.Name, a.Name)) // the row of an empty place has no name, and comes last
 	})
 	disks := mergeEmptyPlaces(rows)
-	shareRoom(disks)
+	shareSpace(disks)
 	return disks, nil
 }
 
@@ -112,8 +112,8 @@ func DisksNow(ctx context.Context, q store.Querier) ([]Disk, time.Time, error) {
 	return disks, now, err
 }
 
-// Room returns the bytes that are left for new data. unit is the size of a unit.
-func (d *Disk) Room(unit uint64) uint64 {
+// FreeForData returns the bytes that are left for new data. unit is the size of a unit.
+func (d *Disk) FreeForData(unit uint64) uint64 {
 	units := d.Units + d.UnusedUnits + d.SharedUnits
 	if !d.Writable() || units > d.Capacity/unit {
 		return 0

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -80,9 +81,9 @@ type LastSteps struct {
 // LastStepsOf reads the last steps for each missed ATX, in their order.
 func LastStepsOf(ctx context.Context, q store.Querier, missed []MissedATX) ([]LastSteps, error) {
 	return store.Query[LastSteps](ctx, q, statement("last_steps"),
-		store.Column(missed, func(m *MissedATX) []byte { return m.Node[:] }),
-		store.Column(missed, func(m *MissedATX) int64 { return int64(m.Publish) }),
-		store.Column(missed, func(m *MissedATX) time.Time { return m.Closes })).
+		slicesx.Map(missed, func(m *MissedATX) []byte { return m.Node[:] }),
+		slicesx.Map(missed, func(m *MissedATX) int64 { return int64(m.Publish) }),
+		slicesx.Map(missed, func(m *MissedATX) time.Time { return m.Closes })).
 		IntoNamed((*LastSteps).columns).
 		All()
 }

@@ -22,8 +22,8 @@ type Demand struct {
 	Reserved     uint32
 }
 
-// Target returns the disk to which the labels are written; nil if no disk has room. all are the disks of all workers.
-// own are the disks of the worker that asks, which get the data that is new or leaves its machine.
+// Target returns the disk to which the labels are written; nil if no disk has free space. all are the disks of all
+// workers. own are the disks of the worker that asks, which get the data that is new or leaves its machine.
 func (n *Demand) Target(own, all []Disk, unitBytes uint64, now time.Time) *Disk {
 	if n.At.Disk == "" {
 		return n.Choose(own, unitBytes)
@@ -38,7 +38,7 @@ func (n *Demand) Target(own, all []Disk, unitBytes uint64, now time.Time) *Disk 
 		return destination
 	}
 	growth := n.Units - min(n.Units, n.Reserved)
-	if !home.hasRoomFor(growth, unitBytes) {
+	if !home.hasSpaceFor(growth, unitBytes) {
 		return nil
 	}
 	return home
@@ -63,7 +63,7 @@ func (n *Demand) targetOfMove(from *Disk, own, all []Disk, unitBytes uint64, now
 	return n.leastFilled(own, unitBytes, mayReceive)
 }
 
-// Choose returns the disk for new data; nil if no disk has room.
+// Choose returns the disk for new data; nil if no disk has free space.
 func (n *Demand) Choose(disks []Disk, unitBytes uint64) *Disk {
 	placement := n.Placement
 	if n.IsRecovery || n.MoveTo != "" {
@@ -76,12 +76,12 @@ func (n *Demand) Choose(disks []Disk, unitBytes uint64) *Disk {
 	})
 }
 
-// leastFilled returns the allowed disk with room that has the least data, because the time of a disk's proofs grows
-// with its data; nil if there is none.
+// leastFilled returns the allowed disk with free space that has the least data, because the time of a disk's proofs
+// grows with its data; nil if there is none.
 func (n *Demand) leastFilled(disks []Disk, unitBytes uint64, isAllowed func(*Disk) bool) (best *Disk) {
 	for i := range disks {
 		disk := &disks[i]
-		if !isAllowed(disk) || !disk.hasRoomFor(max(1, n.Units), unitBytes) {
+		if !isAllowed(disk) || !disk.hasSpaceFor(max(1, n.Units), unitBytes) {
 			continue
 		}
 		if best == nil || disk.Units < best.Units {
@@ -101,6 +101,6 @@ func longestPathAbove(disks []Disk, dir string) (length int) {
 	return length
 }
 
-func (d *Disk) hasRoomFor(units uint32, unitBytes uint64) bool {
-	return d.Room(unitBytes)/unitBytes >= uint64(units)
+func (d *Disk) hasSpaceFor(units uint32, unitBytes uint64) bool {
+	return d.FreeForData(unitBytes)/unitBytes >= uint64(units)
 }

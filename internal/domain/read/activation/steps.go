@@ -59,7 +59,7 @@ func (s Step) Silent() bool { return s == StepHalted || s == StepRetired }
 // post-services are started (spec 04 §6.6).
 func (s Step) Proving() bool { return s == StepInitialPost || s == StepProve || s == StepWaitData }
 
-// IdentityStep is the present step of an identity.
+// IdentityStep is the current step of an identity.
 type IdentityStep struct {
 	Node wire.NodeID
 	// Name is the name of the key file.

@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Summary is the present state of a layer.
+// Summary is the current state of a layer.
 type Summary struct {
 	Layer   wire.LayerID
 	Ballots int64

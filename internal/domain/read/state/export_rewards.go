@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -37,7 +38,7 @@ func ExportRewards(ctx context.Context, q store.Querier, f RewardFilter, send fu
 func ExportRewardsOf(
 	ctx context.Context, q store.Querier, ids []wire.NodeID, layers Range, send func([]wire.Reward) error,
 ) error {
-	rawIDs := store.Column(ids, func(id *wire.NodeID) []byte { return id[:] })
+	rawIDs := slicesx.Map(ids, func(id *wire.NodeID) []byte { return id[:] })
 	last := int64(layers.To)
 	for from := int64(layers.From); from <= last; from += exportedLayers {
 		to := min(from+exportedLayers-1, last)

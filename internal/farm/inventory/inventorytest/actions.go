@@ -10,15 +10,15 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// drawWritableDisk returns a disk on which an operator can make copies; -1 if the drawn one is none.
-func (s *sequence) drawWritableDisk() int {
+// randomWritableDisk returns a disk on which an operator can make copies; -1 if the chosen one is none.
+func (s *sequence) randomWritableDisk() int {
 	if disk := s.IntN(Disks); !s.hardware.Unplugged[disk] && !s.hardware.Full[disk] {
 		return disk
 	}
 	return -1
 }
 
-func (s *sequence) drawFolder() Folder {
+func (s *sequence) randomFolder() Folder {
 	all := s.Folders()
 	return all[s.IntN(len(all))]
 }
@@ -38,15 +38,15 @@ func (s *sequence) copyTo(f Folder, disk int) {
 }
 
 func (s *sequence) copy() {
-	if disk := s.drawWritableDisk(); disk >= 0 {
-		s.copyTo(s.drawFolder(), disk)
+	if disk := s.randomWritableDisk(); disk >= 0 {
+		s.copyTo(s.randomFolder(), disk)
 	}
 }
 
 // clone copies a disk with its secret.
 func (s *sequence) clone() {
-	from := s.drawFolder().Disk
-	to := s.drawWritableDisk()
+	from := s.randomFolder().Disk
+	to := s.randomWritableDisk()
 	if to < 0 || to == from {
 		return
 	}
@@ -61,7 +61,7 @@ func (s *sequence) clone() {
 }
 
 func (s *sequence) corrupt() {
-	f := s.drawFolder()
+	f := s.randomFolder()
 	k := s.IntN(int(f.Units * FilesPerUnit))
 	if f.Files[k] == Absent {
 		return

@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // plenty is more tasks and files than a farm can need.
@@ -57,7 +57,7 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 		s.Write(f, withoutRot)
 	}
 	s.settle()
-	// An action that is listed several times is drawn more often.
+	// An action that is listed several times is chosen more often.
 	actions := []func(){
 		s.copy, s.copy, s.clone, s.corrupt, s.corrupt, s.unplug, s.unplug, s.fill, s.kill, s.mend,
 		s.resize, s.resize, s.resize, s.setDefault, s.drain, s.drain, s.drain, s.move, s.move,
@@ -104,7 +104,7 @@ func (s *sequence) fail(format string, args ...any) {
 
 func (s *sequence) plans() (*inventory.Farm, []*inventory.Plan) {
 	farm, datasets := s.Status()
-	return farm, store.Column(datasets, farm.Decide)
+	return farm, slicesx.Map(datasets, farm.Decide)
 }
 
 // find returns the directory at a location, or the zero value.

@@ -1,4 +1,4 @@
-// Package bulk has what the loaders of checkpoints and snapshots share. They run with the login of the database's
+// Package bulk has what the loaders of checkpoints and snapshots share. They run with the credentials of the database's
 // owner, while no service does.
 //
 // Millions of rows are loaded into tables without indexes, because building an index from sorted keys is many times

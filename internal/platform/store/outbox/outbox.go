@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -30,8 +31,8 @@ func AddTx(ctx context.Context, tx pgx.Tx, messages ...contract.Outgoing) error 
 		return nil
 	}
 	return store.Exec(ctx, tx, statement("add"),
-		store.Column(messages, func(m *contract.Outgoing) string { return m.Subject }),
-		store.Column(messages, func(m *contract.Outgoing) []byte {
+		slicesx.Map(messages, func(m *contract.Outgoing) string { return m.Subject }),
+		slicesx.Map(messages, func(m *contract.Outgoing) []byte {
 			if m.Body == nil {
 				return []byte{}
 			}

@@ -53,7 +53,7 @@ func (l layout) dataElsewhere() bool {
 	return noLink == nil || mounted
 }
 
-// upgradePrograms returns the directories of the present version and of a newer one.
+// upgradePrograms returns the directories of the current version and of a newer one.
 func (s *Server) upgradePrograms(ctx context.Context) (from, to string, err error) {
 	major, err := s.layout.dataMajor()
 	dirs := installed()

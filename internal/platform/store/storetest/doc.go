@@ -20,6 +20,6 @@
 // with the isolation level REPEATABLE READ sees no move that is newer than its snapshot.
 //
 // Tests that stop Postgres, or measure it with production settings, use Server, which starts a
-// separate one. BaseBackup, Standby and Promote copy it, for tests of a fail-over. If PostgreSQL is
+// separate one. BaseBackup, Standby and Promote copy it, for tests of a failover. If PostgreSQL is
 // not installed, tests fail and report what to install.
 package storetest

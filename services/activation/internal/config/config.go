@@ -63,7 +63,7 @@ type Config struct {
 // StorageListener configures the listener for the storage workers of other machines. An empty Address is off.
 type StorageListener struct {
 	Address string
-	// Dir has the list of the workers, and the authority of their certificates.
+	// Dir has the list of the workers, and the CA of their certificates.
 	Dir string
 	// Settings are the network's settings, as a file for the workers.
 	Settings []byte

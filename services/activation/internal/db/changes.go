@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -89,12 +90,12 @@ func WriteTx(ctx context.Context, tx pgx.Tx, changes *Changes) (newlyMalicious [
 func queueMarriage(batch *pgx.Batch, change *atx.MarriageChange) {
 	if rows := change.Insert; len(rows) > 0 {
 		batch.Queue(statement("insert_marriages"), pgx.StrictNamedArgs{
-			"node_ids":     store.Column(rows, func(r *atx.Marriage) []byte { return r.NodeID[:] }),
-			"marriage_ids": store.Column(rows, func(r *atx.Marriage) int64 { return int64(r.ID) }),
-			"atxs":         store.Column(rows, func(r *atx.Marriage) []byte { return r.ATX[:] }),
-			"places":       store.Column(rows, func(r *atx.Marriage) int16 { return int16(r.Index) }),
-			"targets":      store.Column(rows, func(r *atx.Marriage) []byte { return r.Target[:] }),
-			"signatures":   store.Column(rows, func(r *atx.Marriage) []byte { return r.Signature[:] }),
+			"node_ids":     slicesx.Map(rows, func(r *atx.Marriage) []byte { return r.NodeID[:] }),
+			"marriage_ids": slicesx.Map(rows, func(r *atx.Marriage) int64 { return int64(r.ID) }),
+			"atxs":         slicesx.Map(rows, func(r *atx.Marriage) []byte { return r.ATX[:] }),
+			"places":       slicesx.Map(rows, func(r *atx.Marriage) int16 { return int16(r.Index) }),
+			"targets":      slicesx.Map(rows, func(r *atx.Marriage) []byte { return r.Target[:] }),
+			"signatures":   slicesx.Map(rows, func(r *atx.Marriage) []byte { return r.Signature[:] }),
 		})
 	}
 	if len(change.Join) > 0 {
@@ -104,9 +105,9 @@ func queueMarriage(batch *pgx.Batch, change *atx.MarriageChange) {
 
 func queueMalicious(b *pgx.Batch, rows []Malicious, newlyMalicious *[]wire.NodeID) {
 	b.Queue(statement("insert_malicious"),
-		store.Column(rows, func(m *Malicious) []byte { return m.Node[:] }),
-		store.Column(rows, func(m *Malicious) int64 { return m.Received }),
-		store.Column(rows, func(m *Malicious) []byte { return m.Proof }),
+		slicesx.Map(rows, func(m *Malicious) []byte { return m.Node[:] }),
+		slicesx.Map(rows, func(m *Malicious) int64 { return m.Received }),
+		slicesx.Map(rows, func(m *Malicious) []byte { return m.Proof }),
 	).Query(func(rows pgx.Rows) (err error) {
 		*newlyMalicious, err = pgx.AppendRows(*newlyMalicious, rows, pgx.RowTo[wire.NodeID])
 		return err
@@ -119,6 +120,6 @@ func MarkValidity(ctx context.Context, db store.Execer, marks []atx.Mark) error 
 		return nil
 	}
 	return store.Exec(ctx, db, statement("mark_validity"),
-		store.Column(marks, func(m *atx.Mark) []byte { return m.ID[:] }),
-		store.Column(marks, func(m *atx.Mark) int16 { return int16(m.Validity) }))
+		slicesx.Map(marks, func(m *atx.Mark) []byte { return m.ID[:] }),
+		slicesx.Map(marks, func(m *atx.Mark) int16 { return int16(m.Validity) }))
 }

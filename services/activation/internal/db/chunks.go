@@ -13,7 +13,7 @@ const (
 	// chunkSize is the number of ATXs in a chunk, which then has about 500 kB.
 	chunkSize = 4096
 	// packedEpochs is the number of the newest publish epochs that have chunks. A start reads the two before the
-	// present one, and an ATX may be published one epoch early.
+	// current one, and an ATX may be published one epoch early.
 	packedEpochs = 4
 )
 

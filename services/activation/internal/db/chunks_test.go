@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -33,7 +33,7 @@ func (h history) requireList(epoch wire.EpochID, rows []read.Indexed) {
 			require.LessOrEqual(h, len(page), size)
 			ids = append(ids, page...)
 		}
-		require.Equal(h, store.Column(rows, func(row *read.Indexed) wire.Hash32 { return wire.Hash32(row.ID) }), ids)
+		require.Equal(h, slicesx.Map(rows, func(row *read.Indexed) wire.Hash32 { return wire.Hash32(row.ID) }), ids)
 	}
 }
 

@@ -1,7 +1,7 @@
 package db
 
 import (
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -12,8 +12,8 @@ func (l *Loader) On(q []NodeATX, each func(NodeATX, wire.ATXID)) {
 	var key NodeATX
 	var id wire.ATXID
 	l.query("load_on", len(q), []any{&key.Node, &key.ATX, &id}, func() { each(key, id) },
-		store.Column(q, func(k *NodeATX) wire.NodeID { return k.Node }),
-		store.Column(q, func(k *NodeATX) []byte { return orNull(&k.ATX) }))
+		slicesx.Map(q, func(k *NodeATX) wire.NodeID { return k.Node }),
+		slicesx.Map(q, func(k *NodeATX) []byte { return orNull(&k.ATX) }))
 }
 
 // Merged reads the first ATX with a marriage ATX in an epoch.
@@ -21,8 +21,8 @@ func (l *Loader) Merged(q []ATXEpoch, each func(ATXEpoch, wire.ATXID)) {
 	var key ATXEpoch
 	var id wire.ATXID
 	l.query("load_merged", len(q), []any{&key.ATX, &key.Epoch, &id}, func() { each(key, id) },
-		store.Column(q, func(k *ATXEpoch) wire.ATXID { return k.ATX }),
-		store.Column(q, func(k *ATXEpoch) wire.EpochID { return k.Epoch }))
+		slicesx.Map(q, func(k *ATXEpoch) wire.ATXID { return k.ATX }),
+		slicesx.Map(q, func(k *ATXEpoch) wire.EpochID { return k.Epoch }))
 }
 
 // Malicious reads which identities have a malfeasance proof.

@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
-// Every login can take advisory locks, and can hold ROW EXCLUSIVE on any table by preparing a write.
+// Every role can take advisory locks, and can hold ROW EXCLUSIVE on any table by preparing a write.
 func TestLockTx_OnlyActivationCanHoldIt(t *testing.T) {
 	url := storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)

@@ -13,6 +13,7 @@ import (
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/blob"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -253,7 +254,7 @@ func TestListATXs_OrdersIDsWithEqualPrefix(t *testing.T) {
 		atxs = append(atxs, a)
 	}
 	require.NoError(t, CopyATXsTx(t.Context(), h.tx, atxs))
-	ids := store.Column(atxs, func(a *ATX) wire.ATXID { return a.Row.ID })
+	ids := slicesx.Map(atxs, func(a *ATX) wire.ATXID { return a.Row.ID })
 	for epoch := range slices.Chunk(ids, perEpoch) {
 		slices.SortFunc(epoch, func(a, b wire.ATXID) int { return bytes.Compare(a[:], b[:]) })
 	}
@@ -272,7 +273,7 @@ func TestListATXs_OrdersIDsWithEqualPrefix(t *testing.T) {
 				found, err := read.ListATXs(t.Context(), h.tx, f, nil, limit, offset)
 				require.NoError(t, err)
 				require.Equal(t, page(ids[passed:], offset),
-					store.Column(found, func(a *read.Listed) wire.ATXID { return a.ID }), "%d+%d", passed, offset)
+					slicesx.Map(found, func(a *read.Listed) wire.ATXID { return a.ID }), "%d+%d", passed, offset)
 			}
 		}
 		honest, err := read.HonestIDs(t.Context(), h.tx, 1, after, limit)

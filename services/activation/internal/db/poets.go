@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -32,7 +33,7 @@ func StorePoets(ctx context.Context, db store.Execer, rows []PoetProof) error {
 		return nil
 	}
 	// Claim first: if an eviction is faster, the proof is inserted again.
-	refs := store.Column(rows, func(p *PoetProof) wire.PoetProofRef { return p.Ref })
+	refs := slicesx.Map(rows, func(p *PoetProof) wire.PoetProofRef { return p.Ref })
 	if err := store.Exec(ctx, db, statement("claim_poets"), refs); err != nil {
 		return err
 	}
@@ -77,12 +78,12 @@ func queueClaim(batch *pgx.Batch, refs []wire.PoetProofRef) {
 
 func poetColumns(rows []PoetProof) pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{
-		"refs":        store.Column(rows, func(p *PoetProof) []byte { return p.Ref[:] }),
-		"leaves":      store.Column(rows, func(p *PoetProof) int64 { return int64(p.Leaves) }),
-		"statements":  store.Column(rows, func(p *PoetProof) []byte { return p.Statement[:] }),
-		"service_ids": store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.ServiceID) }),
-		"round_ids":   store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.RoundID) }),
-		"blobs":       store.Column(rows, func(p *PoetProof) []byte { return p.Bytes }),
+		"refs":        slicesx.Map(rows, func(p *PoetProof) []byte { return p.Ref[:] }),
+		"leaves":      slicesx.Map(rows, func(p *PoetProof) int64 { return int64(p.Leaves) }),
+		"statements":  slicesx.Map(rows, func(p *PoetProof) []byte { return p.Statement[:] }),
+		"service_ids": slicesx.Map(rows, func(p *PoetProof) []byte { return nonNil(p.ServiceID) }),
+		"round_ids":   slicesx.Map(rows, func(p *PoetProof) []byte { return nonNil(p.RoundID) }),
+		"blobs":       slicesx.Map(rows, func(p *PoetProof) []byte { return p.Bytes }),
 	}
 }
 

@@ -29,7 +29,7 @@ type Deps struct {
 	Registry prometheus.Registerer
 	Metrics  *metrics.Metrics
 	Now      func() time.Time
-	// HasCurrentATXs reports whether the node is synced, has the ATXs of the present epoch, and receives gossip.
+	// HasCurrentATXs reports whether the node is synced, has the ATXs of the current epoch, and receives gossip.
 	HasCurrentATXs func() bool
 	// HasEvidence is guard.Deps.HasEvidence.
 	HasEvidence func(signing.Reason) bool

@@ -51,7 +51,7 @@ type Deps struct {
 	Posts intake.CPU
 	// Synced reports whether identities take part in the network.
 	Synced func() bool
-	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the present epoch.
+	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the current epoch.
 	HasCurrentATXs func() bool
 	// ClockDoubted reports whether the peers contradict the clock, or have yet to confirm it.
 	ClockDoubted func() bool

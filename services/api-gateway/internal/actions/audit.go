@@ -21,7 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -144,7 +144,7 @@ func (s *Server) ListActions(ctx context.Context, r *pb.ListActionsRequest) (*pb
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	rows, err := activation.Actions(ctx, s.Node.DB, cmp.Or(r.Before, math.MaxInt64), PageSize)
-	return &pb.ListActionsResponse{Actions: store.Column(rows, func(a *activation.Action) *pb.Action {
+	return &pb.ListActionsResponse{Actions: slicesx.Map(rows, func(a *activation.Action) *pb.Action {
 		out := &pb.Action{
 			Id: a.ID, Time: timestamppb.New(a.At), Actor: a.Request.Actor, Description: a.Request.Description,
 		}

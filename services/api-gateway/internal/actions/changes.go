@@ -13,7 +13,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -91,7 +91,7 @@ func (s *Server) checkDeletionConfirmed(r *pb.SetUnitsRequest, changes []*pb.Siz
 }
 
 func idsOf(identities []*activation.IdentityStep) []wire.NodeID {
-	return store.Column(identities, func(s **activation.IdentityStep) wire.NodeID { return (*s).Node })
+	return slicesx.Map(identities, func(s **activation.IdentityStep) wire.NodeID { return (*s).Node })
 }
 
 // apply completes a change, and does it unless this is a dry run.

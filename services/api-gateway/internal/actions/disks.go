@@ -98,7 +98,7 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 	change := &pb.Change{NeedsConfirmation: true, Effects: []string{
 		fmt.Sprintf("%d identities of %d units are created, %s to %s. Back up their key files.",
 			count, r.Units, names[0], names[len(names)-1]),
-		fmt.Sprintf("%s are computed, and %s of room stay free.", humanize.IBytes(filled*unitBytes),
+		fmt.Sprintf("%s are computed, and %s stay free.", humanize.IBytes(filled*unitBytes),
 			humanize.IBytes((freeUnits-filled)*unitBytes)),
 	}}
 	return s.apply(ctx, change, r.DryRun, describeAddition(addition, names), s.addAll(addition, names, coinbase))
@@ -110,8 +110,8 @@ func countToFill(r *pb.FillDiskRequest, disk *activation.Disk, freeUnits uint64)
 	case !disk.Writable():
 		return 0, refused("%.512s is not available, is read-only, or is being drained", r.Disk)
 	case fitting == 0, uint64(r.Count) > fitting:
-		return 0, refused("%.512s has room for %d more units, and so for %d identities of %d units", r.Disk, freeUnits,
-			fitting, r.Units)
+		return 0, refused("%.512s has free space for %d more units, and so for %d identities of %d units",
+			r.Disk, freeUnits, fitting, r.Units)
 	case r.Count == 0 && fitting > maxFilled:
 		return 0, refused("%d identities fit, and one action creates at most %d; choose more units, or a count",
 			fitting, maxFilled)

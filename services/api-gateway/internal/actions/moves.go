@@ -59,7 +59,7 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 			return nil, err
 		}
 		out = &pb.DrainDiskResponse{
-			Copied: moves.Copied, Initialized: moves.Initialized, WithoutRoom: moves.WithoutRoom,
+			Copied: moves.Copied, Initialized: moves.Initialized, WithoutSpace: moves.WithoutSpace,
 			Obstacle: moves.Obstacle, Effects: moves.Effects(), NeedsConfirmation: moves.Initialized > 0,
 		}
 		description = "Drain " + subject + describeRoute(r.Destination, r.Rate)
@@ -172,20 +172,21 @@ func (s *Server) previewSuccessor(ctx context.Context, old *activation.Disk) ([]
 	}
 	return []activation.Disk{{
 		Name: "successor", Place: old.Place, Mounted: true, Listed: true, Seen: s.Node.Now(),
-		Status: result.Status, Capacity: result.Status.Room,
+		Status: result.Status, Capacity: result.Status.FreeForData,
 	}}, nil
 }
 
 // checkAllFit refuses a destination at which some identities would wait for ever. moves may be nil.
 func checkAllFit(moves *monitor.Moves, destination string) error {
-	if moves == nil || moves.WithoutRoom == 0 {
+	if moves == nil || moves.WithoutSpace == 0 {
 		return nil
 	}
 	if moves.FitsOnlyOnOwnDevice {
-		return refused("%.512q has room only on the same physical device; name a disk on another one", destination)
+		return refused("%.512q has free space only on the same physical device; name a disk on another one",
+			destination)
 	}
-	return refused("%.512q has room for only %d of the %d identities", destination, moves.Copied+moves.Initialized,
-		moves.Copied+moves.Initialized+moves.WithoutRoom)
+	return refused("%.512q has free space for only %d of the %d identities",
+		destination, moves.Copied+moves.Initialized, moves.Copied+moves.Initialized+moves.WithoutSpace)
 }
 
 // MoveIdentities implements ActionService.

@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
@@ -34,7 +34,7 @@ func (s *Server) SetSchedule(ctx context.Context, r *pb.SetScheduleRequest) (*pb
 	out := new(pb.SetScheduleResponse)
 	change := func(ctx context.Context) error {
 		reply, err := request(ctx, s.Node, contract.SetSchedule(), contract.SetScheduleRequest{
-			Nodes:    store.Column(identities, func(i **activation.IdentityStep) wire.NodeID { return (*i).Node }),
+			Nodes:    slicesx.Map(identities, func(i **activation.IdentityStep) wire.NodeID { return (*i).Node }),
 			Schedule: r.Schedule, DryRun: r.DryRun, AcceptLostEpoch: r.AcceptLostEpoch,
 		})
 		out.Changes = changesOf(snapshot.FarmView, reply.Changes)
@@ -79,8 +79,8 @@ var costs = map[schedule.Cost]pb.ScheduleCost{
 }
 
 func changesOf(v *monitor.FarmView, changes []contract.ScheduleChange) []*pb.ScheduleChange {
-	return store.Column(changes, func(c *contract.ScheduleChange) *pb.ScheduleChange {
-		names := store.Column(c.Nodes, func(id *wire.NodeID) string {
+	return slicesx.Map(changes, func(c *contract.ScheduleChange) *pb.ScheduleChange {
+		names := slicesx.Map(c.Nodes, func(id *wire.NodeID) string {
 			return cmp.Or(v.Identity(*id).GetName(), id.String())
 		})
 		slices.Sort(names)

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// usageWindow is how long, at least, the processor time of a client counts.
+// usageWindow is how long, at least, the CPU time of a client counts.
 const usageWindow = time.Minute
 
 // methodWeight is by how many times the usual duration of its method a call is delayed
@@ -25,7 +25,7 @@ const lightTurn = 10 * time.Millisecond
 const smallCall = 5 * lightTurn
 
 // scheduler gives fair turns to the calls that compute: the client that waits longest
-// since its last turn is next. A call is delayed by the recent processor time of its
+// since its last turn is next. A call is delayed by the recent CPU time of its
 // client and by the cost of its method, so that small calls do not wait for large ones. A
 // call that has had a turn does not queue behind new calls again.
 type scheduler struct {
@@ -42,7 +42,7 @@ type scheduler struct {
 	usualDuration map[string]time.Duration
 }
 
-// usage is the processor time of a client until its last turn.
+// usage is the CPU time of a client until its last turn.
 type usage struct {
 	time time.Duration
 	last time.Time
@@ -183,7 +183,7 @@ func (s *scheduler) next() (next kind, found bool) {
 }
 
 // virtualArrival is the time by which waiting calls are ordered: the call's arrival, with penalties for its client's
-// recent processor time and for the cost of its method. A new call has not arrived before its client's last turn.
+// recent CPU time and for the cost of its method. A new call has not arrived before its client's last turn.
 func (s *scheduler) virtualArrival(k kind, call *waiter) time.Time {
 	arrival := call.since
 	if lastTurn := s.recent[k.client].last; !k.hadTurn && lastTurn.After(arrival) {

@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
@@ -33,7 +33,7 @@ func (c *Console) readLayers(ctx context.Context, from, to wire.LayerID) ([]laye
 	if err := cmp.Or(e1, e2); err != nil {
 		return nil, err
 	}
-	rows := store.Column(summaries, func(s *consensus.Summary) layerRow { return layerRow{Summary: *s} })
+	rows := slicesx.Map(summaries, func(s *consensus.Summary) layerRow { return layerRow{Summary: *s} })
 	for i := range applied {
 		rows[applied[i].Layer-from].Applied = &applied[i]
 	}
@@ -41,7 +41,7 @@ func (c *Console) readLayers(ctx context.Context, from, to wire.LayerID) ([]laye
 	return rows, nil
 }
 
-// hasBegun reports whether the genesis has passed. Before it, the present layer is 0 too.
+// hasBegun reports whether the genesis has passed. Before it, the current layer is 0 too.
 func (c *Console) hasBegun() bool { return !c.Node.Now().Before(c.Node.Network.Genesis.Time) }
 
 func (c *Console) layers(ctx context.Context, r *request) (any, error) {
@@ -65,8 +65,8 @@ func (c *Console) layer(ctx context.Context, r *request) (any, error) {
 	if !c.hasBegun() {
 		return nil, notFound("Layer %d has not begun, because the genesis is in the future.", id)
 	}
-	if present := c.Node.CurrentLayer(); id > present {
-		return nil, notFound("Layer %d has not begun; the present one is %d.", id, present)
+	if current := c.Node.CurrentLayer(); id > current {
+		return nil, notFound("Layer %d has not begun; the current one is %d.", id, current)
 	}
 	rows, layerErr := c.readLayers(ctx, id, id)
 	blocks, blocksErr := state.BlocksBetween(ctx, c.Node.DB, id, id)

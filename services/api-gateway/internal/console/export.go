@@ -10,6 +10,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -42,7 +43,7 @@ func (s *sheet) write(rows [][]string) error {
 
 // cells formats a row, so that spreadsheets run no text as a formula.
 func cells(values ...any) []string {
-	return store.Column(values, func(v *any) string {
+	return slicesx.Map(values, func(v *any) string {
 		text := fmt.Sprint(*v)
 		if strings.IndexAny(text, "=+-@\t\r\n") == 0 {
 			return "'" + text
@@ -91,7 +92,7 @@ func exportIdentities(r *request, s *sheet) error {
 		"expected_smh", "next_expected_smh", "lost_smh",
 	}
 	epoch := r.snapshot.Status.Epoch
-	return s.write(store.Column(all, func(row **pb.Identity) []string {
+	return s.write(slicesx.Map(all, func(row **pb.Identity) []string {
 		i := *row
 		e := (*row).Eligibilities
 		return cells(i.Name, i.Id, i.State.String(), i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(),
@@ -121,7 +122,7 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 		return r.parseErr
 	}
 	return state.ExportRewards(r.Context(), c.Node.DB, f, func(page []wire.Reward) error {
-		return s.write(store.Column(page, func(paid *wire.Reward) []string { return c.Node.PaidReward(paid).Cells() }))
+		return s.write(slicesx.Map(page, func(paid *wire.Reward) []string { return c.Node.PaidReward(paid).Cells() }))
 	})
 }
 
@@ -143,7 +144,7 @@ func (c *Console) exportTransactions(r *request, s *sheet) error {
 		if err != nil {
 			return err
 		}
-		err = s.write(store.Column(rows, func(t *state.Transaction) []string {
+		err = s.write(slicesx.Map(rows, func(t *state.Transaction) []string {
 			const overtaken = false // the transaction was executed, so no other has used its nonce
 			v := c.describeTransaction(t, overtaken)
 			return cells(c.startOf(t.Result.Layer), t.Result.Layer, hexOf(t.ID), v.Kind, v.State, v.From, v.To,

@@ -93,7 +93,7 @@ func (f *frame) OutageTone() string {
 	return "bad"
 }
 
-// CountedEpoch returns the epoch of the eligibilities and the income. That is the present epoch, unless it has begun
+// CountedEpoch returns the epoch of the eligibilities and the income. That is the current epoch, unless it has begun
 // while Postgres was unavailable.
 func (f *frame) CountedEpoch() uint32 {
 	if read := f.Status.Rewards; len(read) > 0 {

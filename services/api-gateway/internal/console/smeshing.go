@@ -20,7 +20,7 @@ type overviewView struct {
 	Timeline *timeline
 	// Chart has epochs and their rewards in SMH, as JSON for uPlot.
 	Chart             string
-	Present, Previous uint64
+	Current, Previous uint64
 	Begun             bool
 	Conditions        []conditionCount
 }
@@ -39,8 +39,8 @@ func (c *Console) overview(_ context.Context, r *request) (any, error) {
 	for _, e := range r.snapshot.Status.Rewards {
 		series[0] = append(series[0], float64(e.Epoch))
 		series[1] = append(series[1], float64(e.Amount)/rewards.SMH)
-		v.Previous = v.Present
-		v.Present = e.Amount
+		v.Previous = v.Current
+		v.Current = e.Amount
 	}
 	chart, err := json.Marshal(series)
 	v.Chart = string(chart)

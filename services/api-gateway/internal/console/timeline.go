@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// timeline shows the present epoch with the start of the next. Positions are in percent.
+// timeline shows the current epoch with the start of the next. Positions are in percent.
 type timeline struct {
 	Lanes []lane
 	Now   float64
@@ -31,7 +31,7 @@ type lane struct {
 type span struct {
 	Label    string
 	X, Width float64
-	Present  bool
+	Current  bool
 }
 
 // timelineEvents is how many coming events are listed.
@@ -40,14 +40,14 @@ const timelineEvents = 4
 // newTimeline draws a lane for the epochs and three lanes for each schedule, and lists the next events.
 func newTimeline(n *network.Params, schedules []schedule.Schedule, now time.Time) *timeline {
 	calendar := atx.CalendarOf(n)
-	present := calendar.EpochAt(now)
+	current := calendar.EpochAt(now)
 	epochLength := calendar.EpochStart(1).Sub(calendar.EpochStart(0))
 	b := timelineBuilder{
 		now:    now,
-		left:   calendar.EpochStart(present).Add(-epochLength / 20),
+		left:   calendar.EpochStart(current).Add(-epochLength / 20),
 		length: epochLength,
-		first:  present - min(present, 2),
-		last:   present + 2,
+		first:  current - min(current, 2),
+		last:   current + 2,
 	}
 	b.Now = b.x(now)
 	b.addEpochs(calendar)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	v2 "github.com/smeshery/smeshery/services/api-gateway/internal/v2"
@@ -56,7 +57,7 @@ func (c *Console) readTransactions(
 			return err
 		}
 		overtaken, err := v2.Overtaken(ctx, q, rows)
-		out = listOf(uint32(p.Offset), store.Column(rows, func(t *state.Transaction) transactionView {
+		out = listOf(uint32(p.Offset), slicesx.Map(rows, func(t *state.Transaction) transactionView {
 			return c.describeTransaction(t, overtaken[t.ID])
 		}))
 		return err

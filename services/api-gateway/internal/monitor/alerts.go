@@ -7,7 +7,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // Alert is a problem of a status, with what is needed to notify an operator of it.
@@ -18,7 +18,7 @@ type Alert struct {
 	// Size is the number of identities, disks or processes that have the problem.
 	Size int
 	// Due is set for a cause that has lasted for its delay, or whose consequence has. MayBecomeDue is set for the other
-	// causes. Consequences and aftermath have neither.
+	// causes. Consequences and inhibited problems have neither.
 	Due, MayBecomeDue bool
 	// DueCritical counts the critical problems that are due, among the cause and its consequences.
 	DueCritical int
@@ -26,7 +26,7 @@ type Alert struct {
 
 // addProblems adds the problems and the notices to a status that has all else, and returns them as alerts.
 func (m *Monitor) addProblems(status *pb.Status, now time.Time) (alerts []Alert) {
-	trees, aftermath := m.aftermath.separate(now, m.farm, m.findProblems(status, now))
+	trees, inhibited := m.inhibition.separate(now, m.farm, m.findProblems(status, now))
 	var exported []problems.Finding
 	for i := range trees {
 		t := &trees[i]
@@ -47,17 +47,17 @@ func (m *Monitor) addProblems(status *pb.Status, now time.Time) (alerts []Alert)
 		alert.MayBecomeDue = !alert.Due
 		alerts = append(alerts, alert)
 		// The webhook must see that a problem which it has sent is still there, although below another one now.
-		alerts = append(alerts, store.Column(t.consequences, m.alertOf)...)
+		alerts = append(alerts, slicesx.Map(t.consequences, m.alertOf)...)
 		for _, p := range t.members() {
-			m.aftermath.remember(now, p, !isNotice)
+			m.inhibition.remember(now, p, !isNotice)
 		}
 	}
-	for _, t := range m.farm.fold(aftermath) {
+	for _, t := range m.farm.fold(inhibited) {
 		notice := m.describeTree(&t, status.Epoch)
 		notice.Critical = false
 		notice.Resolution = "Nothing needs to be done. The cause has ended, and this ends by itself."
 		status.Notices = append(status.Notices, notice)
-		alerts = append(alerts, store.Column(t.members(), m.alertOf)...)
+		alerts = append(alerts, slicesx.Map(t.members(), m.alertOf)...)
 	}
 	m.tracker.Export(exported)
 	slices.SortStableFunc(status.Problems, criticalFirst)
@@ -126,7 +126,7 @@ func (t *tree) forMetric() (exported []problems.Finding) {
 func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
 	own := m.ownProblems(status)
 	// The subject of the gateway's problems is only an example, so a change of it must not restart the delay.
-	timed := store.Column(own, func(p *problem) problems.Finding {
+	timed := slicesx.Map(own, func(p *problem) problems.Finding {
 		return problems.Finding{Problem: p.Problem, Place: problems.Place{Service: p.Service}}
 	})
 	m.tracker.Update(now, timed)

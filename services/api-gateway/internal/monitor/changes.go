@@ -41,7 +41,7 @@ func (m *Monitor) Datasets(
 func (v *FarmView) PlanUnits(
 	identities []*activation.IdentityStep, datasets []activation.Dataset, units uint32,
 ) ([]*pb.SizeChange, error) {
-	farm := v.rows.farmOf(slices.Clone(v.plannedDisks)) // a copy, because each growth reserves room
+	farm := v.rows.farmOf(slices.Clone(v.plannedDisks)) // a copy, because each growth reserves space
 	plans := make(map[wire.NodeID]*inventory.Plan)
 	for i := range datasets {
 		plans[datasets[i].Node] = farm.Decide(&datasets[i])
@@ -57,7 +57,7 @@ func (v *FarmView) PlanUnits(
 	return changes, nil
 }
 
-// planResize returns what a new size does to one identity, and reserves the room for it on the plan's disk.
+// planResize returns what a new size does to one identity, and reserves the free space for it on the plan's disk.
 func (v *FarmView) planResize(
 	farm *inventory.Farm, step *activation.IdentityStep, plan *inventory.Plan, units uint32,
 ) (*pb.SizeChange, error) {
@@ -81,29 +81,29 @@ func (v *FarmView) planResize(
 	// ATX.
 	change.AfterFirstAtx = plan.Observed.ATXUnits == 0 && change.From != change.To
 	change.Bytes, change.Deletable = plan.Resizing(units)
-	if refusal := v.reserveRoom(farm, plan, units); refusal != "" {
+	if refusal := v.reserveSpace(farm, plan, units); refusal != "" {
 		return nil, status.Errorf(codes.FailedPrecondition, "the disk %s of %s: %s", placeOf(disk), step.Name, refusal)
 	}
 	return change, nil
 }
 
-// reserveRoom counts a new size on the disk of a plan. If the data on that disk cannot be resized, it returns why.
-func (v *FarmView) reserveRoom(farm *inventory.Farm, plan *inventory.Plan, units uint32) (refusal string) {
+// reserveSpace counts a new size on the disk of a plan. If the data on that disk cannot be resized, it returns why.
+func (v *FarmView) reserveSpace(farm *inventory.Farm, plan *inventory.Plan, units uint32) (refusal string) {
 	if units == plan.Units && plan.Growing == 0 { // nothing changes on the disk
 		return ""
 	}
 	disk := plan.Home
 	reservedUnits := max(plan.Units, plan.Growing, plan.Observed.Options.Units)
 	moreUnits := uint64(saturatingSub(units, reservedUnits))
-	freeUnits := disk.Room(v.rows.unitBytes()) / v.rows.unitBytes()
+	freeUnits := disk.FreeForData(v.rows.unitBytes()) / v.rows.unitBytes()
 	switch {
 	case disk.Draining:
 		return "is being drained; wait until the identity has moved"
 	case disk.Status.ReadOnly:
 		return "is read-only, or has the data of another user"
 	case freeUnits < moreUnits:
-		diskError := v.rows.describeDisk(disk).Error // an unavailable disk has no room either
-		return cmp.Or(diskError, fmt.Sprintf("has room for %d more units, not %d", freeUnits, moreUnits))
+		diskError := v.rows.describeDisk(disk).Error // an unavailable disk has no free space either
+		return cmp.Or(diskError, fmt.Sprintf("has free space for %d more units, not %d", freeUnits, moreUnits))
 	}
 	activation.Reserve(farm.Disks, disk, moreUnits)
 	return ""

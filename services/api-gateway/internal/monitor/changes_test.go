@@ -65,7 +65,7 @@ func TestChanges_Growth(t *testing.T) {
 	})
 	t.Run("a dry run refuses more than the disk has", func(t *testing.T) {
 		_, err := resize(withData(), 9)
-		require.ErrorContains(t, err, "has room for 4 more units, not 5")
+		require.ErrorContains(t, err, "has free space for 4 more units, not 5")
 	})
 	t.Run("the identity keeps its size meanwhile", func(t *testing.T) {
 		f := growingTo(8)
@@ -75,13 +75,13 @@ func TestChanges_Growth(t *testing.T) {
 		require.EqualValues(t, 4, v.identities[0].Units)
 		require.Equal(t, f.labels(4), v.Work(0).LabelsToInitialize)
 	})
-	t.Run("a repeat needs no more room", func(t *testing.T) {
+	t.Run("a repeat needs no more free space", func(t *testing.T) {
 		_, err := resize(growingTo(8), 8)
 		require.NoError(t, err)
 	})
-	t.Run("a growth without room is a problem", func(t *testing.T) {
+	t.Run("a growth without free space is a problem", func(t *testing.T) {
 		v := newFarmView(growingTo(9))
-		require.Equal(t, "NoRoomForData", v.problems[0].Name)
+		require.Equal(t, "NoSpaceForData", v.problems[0].Name)
 		require.Zero(t, v.Work(0).LabelsToInitialize)
 	})
 	t.Run("fewer units wait for a confirmation", func(t *testing.T) {

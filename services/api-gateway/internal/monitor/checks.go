@@ -25,7 +25,7 @@ var causesWorstFirst = []*problems.Problem{
 	problems.CopyFailing,
 	problems.TaskFailing,
 	problems.TaskWithoutWorker,
-	problems.NoRoomForData,
+	problems.NoSpaceForData,
 	problems.ProofsLate,
 	problems.ATXMissed,
 	problems.IdleKeyMissing,

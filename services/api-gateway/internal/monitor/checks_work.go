@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// checkTasks adds at most one finding for each task: it fails, lacks room or a worker, is late, or is stalled.
+// checkTasks adds at most one finding for each task: it fails, lacks free space or a worker, is late, or is stalled.
 func (v *FarmView) checkTasks(all findings) {
 	late := make(map[int64]bool)
 	for _, task := range v.queue {
@@ -29,7 +29,7 @@ func (v *FarmView) checkTasks(all findings) {
 			all.add(v.whyItFails(task), found)
 		case v.unschedulable[task.ID]:
 			found.note = v.whyUnschedulable(task)
-			all.add(problems.NoRoomForData, found)
+			all.add(problems.NoSpaceForData, found)
 		case v.hasNoWorker(task):
 			found.note = cmp.Or(task.Error, "no worker or post-service takes its task")
 			found.duration = new(v.rows.now.Sub(task.Created))
@@ -82,7 +82,7 @@ func (v *FarmView) whyUnschedulable(task *activation.Task) string {
 	if fitsOnlyOnOwnDevice(v.demandOf(task), v.rows.farmOf(v.plannedDisks)) {
 		return sameDeviceHint
 	}
-	return fmt.Sprintf("no disk that it may use has room for %d units", task.Units)
+	return fmt.Sprintf("no disk that it may use has free space for %d units", task.Units)
 }
 
 // hasNoWorker reports whether a task has waited too long for a worker.

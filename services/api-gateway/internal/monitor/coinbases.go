@@ -24,13 +24,13 @@ func (e *earnings) perCoinbase(n *node.Node, configured []wire.Address) []*pb.Co
 			recent[coinbase] += amount
 		}
 	}
-	inPresentEpoch := e.paidIn(e.epoch).byCoinbase
+	inCurrentEpoch := e.paidIn(e.epoch).byCoinbase
 	var coinbases []*pb.Coinbase
 	for coinbase, amount := range recent {
 		coinbases = append(coinbases, &pb.Coinbase{
 			Address:       n.Text(coinbase),
 			RecentRewards: amount,
-			EpochRewards:  inPresentEpoch[coinbase],
+			EpochRewards:  inCurrentEpoch[coinbase],
 		})
 	}
 	slices.SortFunc(coinbases, func(a, b *pb.Coinbase) int {
@@ -39,7 +39,7 @@ func (e *earnings) perCoinbase(n *node.Node, configured []wire.Address) []*pb.Co
 	return coinbases
 }
 
-// Coinbases returns a page of the node's coinbases with their present balances.
+// Coinbases returns a page of the node's coinbases with their current balances.
 func (m *Monitor) Coinbases(ctx context.Context, s *Snapshot, offset uint32) (*pb.ListCoinbasesResponse, error) {
 	all := nodeCoinbaseFirst(s.rows.earnings.coinbases, s.Status.Coinbase)
 	page := &pb.ListCoinbasesResponse{Total: uint32(len(all))}

@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -31,7 +31,7 @@ const (
 // changes, which copies are unused or damaged, and how far each drain is.
 func (v *FarmView) addPlans() {
 	farm := v.rows.farmOf(v.rows.disks)
-	plans := store.Column(v.rows.datasets, farm.Decide)
+	plans := slicesx.Map(v.rows.datasets, farm.Decide)
 	for _, plan := range plans {
 		v.addChange(plan)
 		v.addCopies(plan)
@@ -51,7 +51,7 @@ func (v *FarmView) addChange(plan *inventory.Plan) {
 	storage.Change = plan.Change
 	storage.Unconfirmed = plan.Unconfirmed
 	if v.unschedulable[plan.OpenInit().ID] {
-		storage.Change += "; no disk that it may use has the room"
+		storage.Change += "; no disk that it may use has enough free space"
 	}
 }
 
@@ -102,7 +102,7 @@ func (v *FarmView) addDrains(farm *inventory.Farm, plans []*inventory.Plan) {
 	}
 }
 
-// bytesLeavingPerSecond returns the present speed of all moves off a disk.
+// bytesLeavingPerSecond returns the current speed of all moves off a disk.
 func (r *farmRows) bytesLeavingPerSecond(disk *activation.Disk) (speed float64) {
 	for _, task := range r.openTasks(contract.PostInit) {
 		if task.Disk == disk.Name && r.isRunning(task) {

@@ -6,13 +6,13 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // FreeUnits returns how many units of new data fit on a disk, beside all data that waits for it.
 func (v *FarmView) FreeUnits(disk *activation.Disk) uint64 {
 	planned := activation.DiskAt(v.plannedDisks, disk.Location())
-	free := planned.Room(v.rows.unitBytes()) / v.rows.unitBytes()
+	free := planned.FreeForData(v.rows.unitBytes()) / v.rows.unitBytes()
 	// A new identity has no task until the node is synced.
 	for _, identity := range v.identities {
 		storage := identity.GetStorage()
@@ -37,7 +37,7 @@ func (v *FarmView) PlanPrune(
 	disks []*activation.Disk, datasets []activation.Dataset,
 ) (found []Prunable, kept []string) {
 	farm := v.rows.farmOf(v.rows.disks)
-	for _, plan := range store.Column(datasets, farm.Decide) {
+	for _, plan := range slicesx.Map(datasets, farm.Decide) {
 		owner := plan.Observed.Node
 		for _, c := range plan.Copies {
 			if c == plan.Used || c.Bytes == 0 || !slices.Contains(disks, c.On) {
@@ -67,7 +67,7 @@ func (v *FarmView) IsInUse(disk *activation.Disk) bool {
 // MayHaveOnlyCopies reports whether a disk may have labels or keys that no other disk has.
 func (v *FarmView) MayHaveOnlyCopies(disk *activation.Disk, datasets []activation.Dataset) bool {
 	farm := v.rows.farmOf(v.rows.disks)
-	return disk.Name != "" && farm.Removal(disk, store.Column(datasets, farm.Decide)).Left > 0
+	return disk.Name != "" && farm.Removal(disk, slicesx.Map(datasets, farm.Decide)).Left > 0
 }
 
 // SuccessorOf returns the disk that is mounted in the place of another; nil if there is none.

@@ -7,7 +7,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // diskView is the message of a disk, with its row and with what follows from the other rows.
@@ -57,18 +57,18 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 		ReadOnly:      reported.ReadOnly,
 		Error:         reported.Error,
 		Warning:       cmp.Or(r.cloneWarning(row), reported.Warning),
-		Room:          row.Room(r.unitBytes()),
+		FreeForData:   row.FreeForData(r.unitBytes()),
 		Identities:    row.Identities,
 		Bytes:         row.Units * r.unitBytes(),
 		UnusedBytes:   row.UnusedBytes,
-		Drives:        store.Column(reported.Drives, describeDrive),
+		Drives:        slicesx.Map(reported.Drives, describeDrive),
 	}
 	switch {
 	case !row.Mounted && reported.Error == "":
 		disk.Error = "another disk is mounted in its place"
 	case !r.isWorkerUp(row.Seen):
 		disk.Error = "its storage worker is not running, or was started without it"
-		disk.Room = 0
+		disk.FreeForData = 0
 	}
 	return disk
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// onDisks returns the healthy identities between gaps, each on a disk of its own that has room for four more units.
+// onDisks returns the healthy identities between gaps, each on a disk of its own that has free space for four more
+// units.
 func onDisks() *farmRows {
 	f := healthy()
 	f.tasks, f.details, f.disks = nil, nil, nil
@@ -57,7 +58,7 @@ func TestDisks_ListTheirIdentities(t *testing.T) {
 	}
 }
 
-func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
+func TestDisks_DataWithoutFreeSpaceIsAProblemBeforeItsTurn(t *testing.T) {
 	f := onDisks()
 	add := func(disk string) *activation.Task {
 		id := wire.NodeID{byte(len(f.steps))}
@@ -79,7 +80,7 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 	add("")
 	v = newFarmView(f)
 	require.Len(t, v.problems, 1)
-	require.Equal(t, "NoRoomForData", v.problems[0].Name)
+	require.Equal(t, "NoSpaceForData", v.problems[0].Name)
 	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize, "GPU workers would wait in vain")
 
 	f.details = append(f.details, activation.LocalDetails{
@@ -87,7 +88,7 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 	})
 	require.Contains(t, newFarmView(f).problems[0].detail, `the placement "rakc1" names no`)
 	f.tasks[len(f.tasks)-1].IsRecovery = true
-	require.Contains(t, newFarmView(f).problems[0].detail, "has room for")
+	require.Contains(t, newFarmView(f).problems[0].detail, "has free space for")
 }
 
 func TestDisks_ARunningInitializationKeepsGPUWorkers(t *testing.T) {

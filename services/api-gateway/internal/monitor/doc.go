@@ -32,14 +32,14 @@
 // problems over the bus. A problem is due for an alert when it has lasted for its delay.
 //
 // The problems are then folded into trees: each stands below the problem that explains it (ADR 0097). A tree is only a
-// notice while a healthy node could have it too, and if it is the aftermath of a cause that has ended.
+// notice while a healthy node could have it too, and if it is a consequence of a cause that has ended.
 //
 // # Fields of the rows
 //
 //   - Of a step: Remote means that a post-service must bring the data, and Connected that it is there. Message is why
 //     the identity does not advance. Publish is the epoch of the ATX that it works on. Silent means halted or retired.
 //   - Of a task: Advanced is when its progress last changed, and Reserved are the units that count on its disk already.
-//   - Of a disk: its place is WORKER:DISK, and its room is the space that is free once all its data is complete. A
+//   - Of a disk: its place is WORKER:DISK, and its free space is what remains once all its data is complete. A
 //     clone is a second disk with the same name. A placement is an identity's option that restricts its disks.
 //   - Of a plan: Home is the disk with the data, Work the task that the data needs, and Growing a size that it grows
 //     to.

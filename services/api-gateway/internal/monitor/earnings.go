@@ -9,7 +9,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -26,7 +26,7 @@ const (
 
 // earnings is the part of a snapshot that changes with layers.
 type earnings struct {
-	// epoch is the present epoch, and weights has the weight of each identity in it.
+	// epoch is the current epoch, and weights has the weight of each identity in it.
 	epoch   wire.EpochID
 	weights map[wire.NodeID]uint64
 	// paidUntil is a layer up to which no further reward can come.
@@ -47,7 +47,7 @@ type epochRewards struct {
 	epoch      wire.EpochID
 	total      uint64
 	byCoinbase map[wire.Address]uint64
-	// byIdentity is filled only for the last and the present epoch, because the income needs no others.
+	// byIdentity is filled only for the last and the current epoch, because the income needs no others.
 	byIdentity map[wire.NodeID]uint64
 	// The sums may be reused until they expire, if the number of identities is still the same.
 	identities int
@@ -124,11 +124,11 @@ func (e *earnings) sumRewards(ctx context.Context, n *node.Node, epoch wire.Epoc
 		byCoinbase: make(map[wire.Address]uint64),
 		byIdentity: make(map[wire.NodeID]uint64),
 	}
-	isLastOrPresent := epoch+1 >= e.epoch
+	isLastOrCurrent := epoch+1 >= e.epoch
 	for _, row := range rows {
 		sums.total += row.Amount
 		sums.byCoinbase[row.Coinbase] += row.Amount
-		if isLastOrPresent {
+		if isLastOrCurrent {
 			sums.byIdentity[row.Node] += row.Amount
 		}
 	}
@@ -146,7 +146,7 @@ func (e *earnings) paidIn(epoch wire.EpochID) epochRewards {
 }
 
 func (e *earnings) perEpoch() []*pb.EpochRewards {
-	return store.Column(e.paid, func(sums *epochRewards) *pb.EpochRewards {
+	return slicesx.Map(e.paid, func(sums *epochRewards) *pb.EpochRewards {
 		return &pb.EpochRewards{Epoch: uint32(sums.epoch), Amount: sums.total}
 	})
 }

@@ -21,7 +21,7 @@ type epochEligibilities struct {
 	expires time.Time
 }
 
-// readEligibilities counts the eligibilities of the last and the present epoch, and finds the losses in recent layers.
+// readEligibilities counts the eligibilities of the last and the current epoch, and finds the losses in recent layers.
 // With short epochs, these layers reach into earlier epochs, which are then read too.
 func (e *earnings) readEligibilities(ctx context.Context, n *node.Node, now wire.LayerID, cached *earnings) error {
 	firstRecentLayer := saturatingSub(now, problems.RecentLayers)

@@ -10,7 +10,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -21,7 +21,7 @@ func (s Server) ExportRewards(r *pb.ExportRewardsRequest, stream grpc.ServerStre
 		return status.Error(codes.InvalidArgument, "expected either identities or a coinbase")
 	}
 	err := s.Monitor.exportRewards(stream.Context(), r, func(page []wire.Reward) error {
-		return stream.Send(&pb.PaidRewards{Rewards: store.Column(page, s.Monitor.node.PaidReward)})
+		return stream.Send(&pb.PaidRewards{Rewards: slicesx.Map(page, s.Monitor.node.PaidReward)})
 	})
 	return node.Failed(err)
 }
@@ -60,5 +60,5 @@ func (m *Monitor) earners(ctx context.Context, names []string) ([]wire.NodeID, e
 		return nil, err
 	}
 	found, err := snapshot.FindAll(names)
-	return store.Column(found, func(step **activation.IdentityStep) wire.NodeID { return (*step).Node }), err
+	return slicesx.Map(found, func(step **activation.IdentityStep) wire.NodeID { return (*step).Node }), err
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -46,5 +46,5 @@ func TestListPeers_DescribesTheOldestConnections(t *testing.T) {
 		{ID: "old", Connections: []contract.HostConnection{{Address: "a", Age: time.Hour}, {Address: "b"}}},
 	}})
 	require.Equal(t, []string{"/ip4/10.0.0.1/p2p/self"}, list.Addresses)
-	require.Equal(t, []string{"a", "c"}, store.Column(list.Peers, func(p **pb.Peer) string { return (*p).Address }))
+	require.Equal(t, []string{"a", "c"}, slicesx.Map(list.Peers, func(p **pb.Peer) string { return (*p).Address }))
 }

@@ -35,7 +35,7 @@ type FarmView struct {
 	queue    []*pb.Task
 	copies   []*pb.Copy
 	activity activity
-	// unschedulable has the ids of the PostInit tasks for which no disk has room.
+	// unschedulable has the ids of the PostInit tasks for which no disk has free space.
 	unschedulable map[int64]bool
 
 	// disks has the disks by the names that tasks use for them.

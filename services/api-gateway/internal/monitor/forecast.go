@@ -12,13 +12,13 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // forecastTasks sets the ETA of each task, and whether it is late. The tasks are in the order of rows.tasks. The proof
 // for an ATX follows the forecast of its disk. Any other task ends when it and the tasks that it waits for are done, at
-// their present speed.
+// their current speed.
 func (v *FarmView) forecastTasks(tasks []*pb.Task) {
 	rows := v.rows
 	proofEnds := v.forecastDisks()
@@ -89,7 +89,7 @@ func (v *FarmView) forecastDisks() map[int64]time.Time {
 		disk.Cores = uint32(device.CPU.Cores)
 		disk.HashesPerSecond = device.CPU.HashRate
 		disk.RemoteHashesPerSecond = device.CPU.RemoteHashRate
-		disk.Gaps = store.Column(device.Gaps, describeGap)
+		disk.Gaps = slicesx.Map(device.Gaps, describeGap)
 		for _, gap := range device.Gaps {
 			maps.Copy(proofEnds, gap.Ends)
 		}

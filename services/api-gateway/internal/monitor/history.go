@@ -13,7 +13,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -145,7 +145,7 @@ func (h *historyReader) readSteps(ctx context.Context) error {
 // readTasks reads the identity's newest tasks. An open task is taken from the snapshot, which has its forecast.
 func (h *historyReader) readTasks(ctx context.Context) error {
 	rows, err := activation.TasksOf(ctx, h.node.DB, h.id)
-	h.out.Tasks = store.Column(rows, func(row *activation.Task) *pb.Task {
+	h.out.Tasks = slicesx.Map(rows, func(row *activation.Task) *pb.Task {
 		i := slices.IndexFunc(h.farm.queue, func(queued *pb.Task) bool { return queued.Id == row.ID })
 		if i >= 0 && row.Ended == nil {
 			return h.farm.queue[i]
@@ -157,7 +157,7 @@ func (h *historyReader) readTasks(ctx context.Context) error {
 
 func (h *historyReader) readSignatures(ctx context.Context) error {
 	rows, err := activation.Signatures(ctx, h.node.DB, h.id)
-	h.out.Signatures = store.Column(rows, describeSignature)
+	h.out.Signatures = slicesx.Map(rows, describeSignature)
 	return err
 }
 
@@ -179,13 +179,13 @@ func describeSignature(row *activation.Signature) *pb.Signature {
 func (h *historyReader) readRewards(ctx context.Context) error {
 	filter := state.RewardFilter{Layers: state.Everything(), Node: h.id[:]}
 	rows, err := state.ListRewards(ctx, h.node.DB, filter, state.Page{Limit: historyRewards, Descending: true})
-	h.out.Rewards = store.Column(rows, func(r *wire.Reward) *pb.Reward { return describeReward(&h.node.Network, r) })
+	h.out.Rewards = slicesx.Map(rows, func(r *wire.Reward) *pb.Reward { return describeReward(&h.node.Network, r) })
 	return err
 }
 
 func (h *historyReader) readProofs(ctx context.Context) error {
 	rows, err := activation.CostsOf(ctx, h.node.DB, h.id)
-	h.out.Proofs = store.Column(rows, h.farm.describeProof)
+	h.out.Proofs = slicesx.Map(rows, h.farm.describeProof)
 	return err
 }
 

@@ -18,14 +18,14 @@ const firstPaidEpoch = 2
 
 var issuance = sync.OnceValue(rewards.NewSchedule)
 
-// income is what the identities earn and lose in the epochs around the present epoch (ADR 0061).
+// income is what the identities earn and lose in the epochs around the current epoch (ADR 0061).
 type income struct {
 	byIdentity map[wire.NodeID][]*pb.Income
 	total      []*pb.Income
 	poets      []*pb.PoetRound
 }
 
-// readIncome computes the income of the last, the present and the next epoch. It adds the epoch after those as soon as
+// readIncome computes the income of the last, the current and the next epoch. It adds the epoch after those as soon as
 // an identity has missed it, which one late proof can cause.
 //
 // farm must have been read before the call. Otherwise a step could be past an ATX that we have not read, and that ATX
@@ -37,7 +37,7 @@ func (e *earnings) readIncome(ctx context.Context, q store.Querier, farm *farmRo
 	if err := rows.readFrom(ctx, q, first); err != nil {
 		return err
 	}
-	e.setPresentWeights(rows.atxs)
+	e.setCurrentWeights(rows.atxs)
 	e.income = income{byIdentity: make(map[wire.NodeID][]*pb.Income, len(farm.steps)), poets: rows.describePoets()}
 	for target := first; target <= afterNext; target++ {
 		weights := rows.weightsIn(target)
@@ -57,7 +57,7 @@ func (e *earnings) readIncome(ctx context.Context, q store.Querier, farm *farmRo
 	return nil
 }
 
-func (e *earnings) setPresentWeights(atxs map[wire.NodeID][]activation.LocalATX) {
+func (e *earnings) setCurrentWeights(atxs map[wire.NodeID][]activation.LocalATX) {
 	for id, recent := range atxs {
 		for _, row := range recent {
 			if row.Target == e.epoch {
@@ -125,7 +125,7 @@ func (r *incomeRows) totalWeights(target wire.EpochID, local []identityWeight) (
 		if !w.published {
 			total += w.weight
 		}
-		if w.missedATX() { // the projection assumes that this identity repeats its present weight
+		if w.missedATX() { // the projection assumes that this identity repeats its current weight
 			projected -= float64(r.earned.weights[r.steps[i].Node])
 		}
 	}
@@ -134,15 +134,15 @@ func (r *incomeRows) totalWeights(target wire.EpochID, local []identityWeight) (
 }
 
 // projectedWeight estimates the network's weight in a future epoch, most of whose ATXs may be still to come. It assumes
-// that the network keeps its present size. It returns 0 for other epochs.
+// that the network keeps its current size. It returns 0 for other epochs.
 func (r *incomeRows) projectedWeight(target wire.EpochID) float64 {
-	present := r.networkWeight(r.earned.epoch)
-	if target <= r.earned.epoch || present.Units == 0 {
+	current := r.networkWeight(r.earned.epoch)
+	if target <= r.earned.epoch || current.Units == 0 {
 		return 0
 	}
 	known := r.networkWeight(target)
-	shareToCome := max(0, 1-known.Units/present.Units) // by units, because the ticks differ between epochs
-	return known.Weight + present.Weight*shareToCome
+	shareToCome := max(0, 1-known.Units/current.Units) // by units, because the ticks differ between epochs
+	return known.Weight + current.Weight*shareToCome
 }
 
 // splitWorth divides the worth of an identity's ATX evenly among its eligibilities. It adds the worth of the lost

@@ -155,7 +155,7 @@ func TestIncome_LossIsWhatTheNodeLacks(t *testing.T) {
 		"it also gets the lost layers":      {[]player{well, down}, 1, 0},
 		"it gets half":                      {[]player{well, {lostWeight: 1000}, foreign}, 1.0 / 2, 1.0 / 6},
 		"a large network gets all":          {[]player{well, {lostWeight: 1000}, mainnet}, 1e-6, 1e-6},
-		"absent strangers hide no loss":     {[]player{well, {lostWeight: 1000}, mainnet, absent}, 1e-6, 0.5e-6},
+		"absent identities hide no loss":    {[]player{well, {lostWeight: 1000}, mainnet, absent}, 1e-6, 0.5e-6},
 	} {
 		t.Run(name, func(t *testing.T) {
 			farm := play(c.players, playedLayers)
@@ -169,7 +169,7 @@ func TestIncome_LossIsWhatTheNodeLacks(t *testing.T) {
 	}
 }
 
-func drawPlayer(t *rapid.T) player {
+func randomPlayer(t *rapid.T) player {
 	weights := rapid.SampledFrom([]float64{0, 1000, 4000, 1e6})
 	p := player{
 		weight:     weights.Draw(t, "weight"),
@@ -186,7 +186,7 @@ func drawPlayer(t *rapid.T) player {
 
 func TestIncome_IsConsistent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		players := rapid.SliceOfN(rapid.Custom(drawPlayer), 1, 8).Draw(t, "players")
+		players := rapid.SliceOfN(rapid.Custom(randomPlayer), 1, 8).Draw(t, "players")
 		passed := rapid.IntRange(0, playedLayers).Draw(t, "passed layers")
 		farm := play(players, passed)
 

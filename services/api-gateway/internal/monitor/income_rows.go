@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// recentATXs is how many ATXs of each identity are read: for the last, the present and the next epoch, and one before.
+// recentATXs is how many ATXs of each identity are read: for the last, the current and the next epoch, and one before.
 const recentATXs = 4
 
 // incomeRows has everything from which the income is computed.

@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
@@ -208,7 +209,7 @@ func TestIncome_LossesByCause(t *testing.T) {
 	require.Equal(t, []string{
 		"http://b 1000 ticks for epoch 31, the best; the network's mean is 966",
 		"http://a 900 ticks for epoch 31, 10.0% fewer than the best; the network's mean is 966",
-	}, store.Column(status.Poets, func(p **pb.PoetRound) string { return (*p).Poet + " " + (*p).Text() }))
+	}, slicesx.Map(status.Poets, func(p **pb.PoetRound) string { return (*p).Poet + " " + (*p).Text() }))
 	m.current.Store(&Snapshot{Status: status})
 	require.Equal(t, 4*3, testutil.CollectAndCount(newIncomeMetrics(m), "smeshery_api_gateway_income_smh"))
 
@@ -224,7 +225,7 @@ func TestIncome_SmallChangesAreNotWatched(t *testing.T) {
 	require.True(t, differs(with(1000), with(980), time.Time{}))
 }
 
-// Half of the identities have missed the ATX for the present epoch.
+// Half of the identities have missed the ATX for the current epoch.
 func BenchmarkIncome(b *testing.B) {
 	s, names := seed(b, network.Mainnet()), make([]string, 10_000)
 	for i := range names {

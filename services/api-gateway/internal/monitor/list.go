@@ -14,7 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 const (
@@ -142,7 +142,7 @@ func (v *FarmView) sortedBy(order string) ([]*pb.Identity, error) {
 	if reverse {
 		slices.Reverse(positions)
 	}
-	out := store.Column(positions, func(i *int) *pb.Identity { return v.identities[*i] })
+	out := slicesx.Map(positions, func(i *int) *pb.Identity { return v.identities[*i] })
 	v.sorted.Store(order, out)
 	return out, nil
 }

@@ -10,7 +10,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -29,7 +29,7 @@ func (s Server) ListPeers(ctx context.Context, _ *pb.ListPeersRequest) (*pb.List
 }
 
 func describeHost(host *contract.HostReply) *pb.ListPeersResponse {
-	out := &pb.ListPeersResponse{Peers: store.Column(host.Peers, describePeer)}
+	out := &pb.ListPeersResponse{Peers: slicesx.Map(host.Peers, describePeer)}
 	for _, address := range host.Known {
 		out.Addresses = append(out.Addresses, address+"/p2p/"+host.ID)
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
-// addMachines gives each disk the income of its identities in the present epoch, and sums up the disks of each storage
+// addMachines gives each disk the income of its identities in the current epoch, and sums up the disks of each storage
 // worker.
 func (v *FarmView) addMachines() {
 	epoch := v.rows.earnings.epoch
@@ -26,7 +26,7 @@ func (v *FarmView) addMachines() {
 		machine.Disks++
 		machine.Identities += disk.Identities
 		machine.Bytes += disk.Bytes
-		machine.Room += disk.Room
+		machine.FreeForData += disk.FreeForData
 	}
 }
 
@@ -36,7 +36,7 @@ type diskKey struct {
 	place contract.Place
 }
 
-// incomesByDisk returns the incomes of the present epoch, by the disk that has the data of their identities.
+// incomesByDisk returns the incomes of the current epoch, by the disk that has the data of their identities.
 func (v *FarmView) incomesByDisk() map[diskKey][]*pb.Income {
 	incomes := make(map[diskKey][]*pb.Income)
 	for i := range v.rows.details {

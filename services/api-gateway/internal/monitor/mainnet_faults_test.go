@@ -145,7 +145,7 @@ var mainnetFaults = []struct {
 	{problems.PostDataWithoutKey, midRound, soon, func(f *farm) {
 		f.datasets = []activation.Dataset{{Node: wire.NodeID{31: 1}, Copies: []activation.Copy{f.copyOn(0)}}}
 	}},
-	{problems.NoRoomForData, midRound, soon, func(f *farm) { f.disks[0].Capacity, f.disks[1].Capacity = 0, 0 }},
+	{problems.NoSpaceForData, midRound, soon, func(f *farm) { f.disks[0].Capacity, f.disks[1].Capacity = 0, 0 }},
 	{problems.TaskFailing, gapOpens, soon, eachTask(contract.PostProve, fails)},
 	{problems.DataDiskFull, midRound, soon, eachTask(contract.PostInit, fails)},
 	{problems.CopyFailing, midRound, soon, func(f *farm) {

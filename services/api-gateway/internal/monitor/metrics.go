@@ -36,7 +36,7 @@ func newIncomeMetrics(m *Monitor) *incomeMetrics {
 	return &incomeMetrics{
 		monitor: m,
 		income: desc("income_smh",
-			"What the last, present, next and after_next epoch pay: expected, paid and lost.", "epoch", "part"),
+			"What the last, current, next and after_next epoch pay: expected, paid and lost.", "epoch", "part"),
 		lost:        desc("income_lost_smh", "What was lost of these epochs, by cause.", "epoch", "cause"),
 		poetTicks:   desc("poet_ticks", "The ticks of a PoET's last proof.", "poet"),
 		poetDeficit: desc("poet_deficit_ratio", "The share of the best ticks that a PoET's last proof lacks.", "poet"),
@@ -50,8 +50,8 @@ func (c *incomeMetrics) Describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
-// epochLabels names epochs by their distance from the present epoch.
-var epochLabels = map[int64]string{-1: "last", 0: "present", 1: "next", 2: "after_next"}
+// epochLabels names epochs by their distance from the current epoch.
+var epochLabels = map[int64]string{-1: "last", 0: "current", 1: "next", 2: "after_next"}
 
 // Collect implements prometheus.Collector.
 func (c *incomeMetrics) Collect(ch chan<- prometheus.Metric) {

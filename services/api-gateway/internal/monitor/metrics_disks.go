@@ -31,7 +31,9 @@ func newDiskMetrics(m *Monitor) *diskMetrics {
 		return failing
 	})
 	add("size_bytes", "The size of its file system.", func(d *pb.Disk) float64 { return float64(d.Size) })
-	add("room_bytes", "What is left on it for new data.", func(d *pb.Disk) float64 { return float64(d.Room) })
+	add("free_for_data_bytes", "What is left on it for new data.", func(d *pb.Disk) float64 {
+		return float64(d.FreeForData)
+	})
 	add("data_bytes", "The data of its identities.", func(d *pb.Disk) float64 { return float64(d.Bytes) })
 	add("unused_bytes", "Its copies that are not in use.", func(d *pb.Disk) float64 { return float64(d.UnusedBytes) })
 	add("identities", "The identities that use it.", func(d *pb.Disk) float64 { return float64(d.Identities) })
@@ -39,7 +41,7 @@ func newDiskMetrics(m *Monitor) *diskMetrics {
 	add("drain_left_bytes", "What a drain still has to move off it.", func(d *pb.Disk) float64 {
 		return float64(d.Drain.GetTotal() - d.Drain.GetDone())
 	})
-	add("income_smh", "What its identities expect in the present epoch.", func(d *pb.Disk) float64 {
+	add("income_smh", "What its identities expect in the current epoch.", func(d *pb.Disk) float64 {
 		return inSMH(d.Income.GetExpected())
 	})
 	return c

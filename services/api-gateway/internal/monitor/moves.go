@@ -14,21 +14,21 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // sameDeviceHint is for a drain whose data would fit only on other partitions or directories of its own device.
-const sameDeviceHint = "only other disks on the same physical device have room, and a drain leaves that device; " +
-	"add a disk, or drain with --keep-device"
+const sameDeviceHint = "only other disks on the same physical device have free space, and a drain leaves that " +
+	"device; add a disk, or drain with --keep-device"
 
 // Moves is the dry run of a drain or a move. It counts identities.
 type Moves struct {
-	Copied, Initialized, WithoutRoom uint32
+	Copied, Initialized, WithoutSpace uint32
 	// CopiedBytes and ComputedBytes are the labels of the first two groups.
 	CopiedBytes, ComputedBytes uint64
 	// Obstacle is what would keep a drained disk from being removed; empty if there is nothing.
 	Obstacle string
-	// FitsOnlyOnOwnDevice is set if some data has no room because a drain leaves its physical device.
+	// FitsOnlyOnOwnDevice is set if some data has no free space because a drain leaves its physical device.
 	FitsOnlyOnOwnDevice bool
 	// Duration is how long the slowest disk needs to supply its copies; 0 if that is not known.
 	Duration time.Duration
@@ -36,8 +36,8 @@ type Moves struct {
 
 // Effects describes the moves for people.
 func (m *Moves) Effects() []string {
-	effects := []string{fmt.Sprintf("Identities to copy: %d; to initialize again: %d; without room: %d.",
-		m.Copied, m.Initialized, m.WithoutRoom)}
+	effects := []string{fmt.Sprintf("Identities to copy: %d; to initialize again: %d; without free space: %d.",
+		m.Copied, m.Initialized, m.WithoutSpace)}
 	if m.CopiedBytes > 0 {
 		copying := humanize.IBytes(m.CopiedBytes) + " are copied"
 		if m.Duration >= time.Second {
@@ -71,7 +71,7 @@ func (v *FarmView) PlanDrain(
 		source.KeepsDevice = options.KeepDevice
 		sources = append(sources, source)
 	}
-	plans := store.Column(datasets, farm.Decide)
+	plans := slicesx.Map(datasets, farm.Decide)
 	leaving := slices.DeleteFunc(slices.Clone(plans), func(p *inventory.Plan) bool {
 		return !slices.Contains(sources, p.Home)
 	})
@@ -108,7 +108,7 @@ func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, rat
 		bytes := uint64(plan.Units) * farm.Unit
 		switch {
 		case !reserveTarget(farm, plan):
-			moves.WithoutRoom++
+			moves.WithoutSpace++
 			if fitsOnlyOnOwnDevice(plan.Demand(), farm) {
 				moves.FitsOnlyOnOwnDevice = true
 				moves.Obstacle = sameDeviceHint
@@ -145,7 +145,7 @@ func (v *FarmView) timeToRead(name string, bytes, rate uint64) time.Duration {
 func needsTask(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }
 
 // reserveTarget chooses a disk for a move that has none yet, and counts the data there. It returns false if no disk has
-// room.
+// free space.
 func reserveTarget(farm *inventory.Farm, plan *inventory.Plan) bool {
 	if !needsTask(plan) || plan.Work.Target.Disk != "" {
 		return true
@@ -158,7 +158,8 @@ func reserveTarget(farm *inventory.Farm, plan *inventory.Plan) bool {
 	return true
 }
 
-// fitsOnlyOnOwnDevice reports whether data that has found no room would find it if its drain kept the physical device.
+// fitsOnlyOnOwnDevice reports whether data that has found no free space would find it if its drain kept the physical
+// device.
 func fitsOnlyOnOwnDevice(demand *activation.Demand, farm *inventory.Farm) bool {
 	disks := slices.Clone(farm.Disks)
 	home := activation.DiskAt(disks, demand.At)

@@ -109,7 +109,7 @@ func (r *eligibilityRows) outcomeOf(identity *consensus.Schedule, layer wire.Lay
 	}
 	row := &r.layers[layer-r.network.FirstLayer(r.epoch)]
 	proposed := slices.Contains(identity.Ballots, int64(layer))
-	// A layer pays when it is applied. Until then a proposal may earn, and in the present layer one may still be made.
+	// A layer pays when it is applied. Until then a proposal may earn, and in the current layer one may still be made.
 	mayStillPay := row.Applied == nil && (proposed || layer == r.now)
 	layerEnd := r.network.Clock().Start(layer + 1)
 	maliciousByThen := identity.Malicious != nil && *identity.Malicious < layerEnd.UnixNano()

@@ -20,7 +20,7 @@ func (v *FarmView) CheckPlacement(text string) error {
 	return fmt.Errorf(`the placement %.80q names no storage worker or disk that "smeshery disk list" lists`, text)
 }
 
-// schedulableDisks returns a copy of the disks, in which a disk without a running worker has no room.
+// schedulableDisks returns a copy of the disks, in which a disk without a running worker has no free space.
 func (r *farmRows) schedulableDisks() []activation.Disk {
 	disks := slices.Clone(r.disks)
 	for i := range disks {
@@ -32,7 +32,8 @@ func (r *farmRows) schedulableDisks() []activation.Disk {
 }
 
 // simulatePlacement places all open PostInit tasks on a copy of the disks, as the queue would. So it finds the data
-// that has no room, months before its turn. It also counts the labels to compute, by which GPU workers are scaled.
+// that has no free space, months before its turn. It also counts the labels to compute, by which GPU workers are
+// scaled.
 func (v *FarmView) simulatePlacement() {
 	rows := v.rows
 	v.plannedDisks = rows.schedulableDisks()
@@ -45,7 +46,7 @@ func (v *FarmView) simulatePlacement() {
 		}
 		target := v.targetOf(task)
 		if target == nil {
-			v.unschedulable[task.ID] = anyWorkerUp // otherwise workers are missing, and not room
+			v.unschedulable[task.ID] = anyWorkerUp // otherwise workers are missing, and not free space
 			continue
 		}
 		activation.Reserve(v.plannedDisks, target, uint64(v.unitsToReserve(task, target)))
@@ -112,7 +113,7 @@ func (v *FarmView) waitsForItsDisk(task *activation.Task) bool {
 	return !v.disks[task.Disk].isUsable() || v.Identity(task.Node).GetStorage().GetError() != ""
 }
 
-// targetOf returns the planned disk to which a PostInit writes; nil if no disk has room.
+// targetOf returns the planned disk to which a PostInit writes; nil if no disk has free space.
 func (v *FarmView) targetOf(task *activation.Task) *activation.Disk {
 	return v.demandOf(task).Target(v.plannedDisks, v.plannedDisks, v.rows.unitBytes(), v.rows.now)
 }

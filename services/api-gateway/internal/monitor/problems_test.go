@@ -18,7 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/health"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -193,7 +193,7 @@ func TestProblems_OfTheNode(t *testing.T) {
 }
 
 func namesOf(all []*pb.Problem) []string {
-	return store.Column(all, func(p **pb.Problem) string { return (*p).Alert })
+	return slicesx.Map(all, func(p **pb.Problem) string { return (*p).Alert })
 }
 
 // exported returns the number of series in the metric of problems.
@@ -212,7 +212,7 @@ func TestProblems_NameTheEvidenceThatListeningIdentitiesWaitFor(t *testing.T) {
 		contract.EvidenceFound: {}, contract.EvidenceImpossible: {1}, contract.EvidenceAwaited: {2},
 	} {
 		h := nodeHealth{peers: contract.GossipReply{Synced: true, Peers: 1, Listed: true, Evidence: evidence}}
-		waiting := store.Column(h.checkEvidence(identities), func(p *problem) float64 { return p.Value })
+		waiting := slicesx.Map(h.checkEvidence(identities), func(p *problem) float64 { return p.Value })
 		require.ElementsMatch(t, expected, waiting)
 	}
 }

@@ -15,7 +15,7 @@ import (
 // scheduleOf returns the schedule that an identity follows now.
 func (r *farmRows) scheduleOf(id wire.NodeID) schedule.Schedule {
 	stored := r.scheduled[id]
-	return r.schedules.Present(&stored.State, stored.Pending)
+	return r.schedules.Current(&stored.State, stored.Pending)
 }
 
 // nextScheduleOf returns the schedule of an identity's next registration.
@@ -35,17 +35,17 @@ func (v *FarmView) addSchedules() {
 	v.identitiesBySchedule = make(map[string]uint32)
 	for i, identity := range v.identities {
 		step := &rows.steps[i]
-		present := rows.scheduleOf(step.Node)
-		identity.Schedule = present.Name
-		if next := rows.nextScheduleOf(step.Node); next.Name != present.Name {
+		current := rows.scheduleOf(step.Node)
+		identity.Schedule = current.Name
+		if next := rows.nextScheduleOf(step.Node); next.Name != current.Name {
 			identity.NextSchedule = next.Name
 		}
 		if identity.Options != nil {
 			identity.Options.Schedule = rows.scheduled[step.Node].Option
 		}
 		if isSmeshing(step.Step) {
-			v.countUse(present)
-			v.addStage(stage{present.Calendar(rows.network), present.Name, step.Step, step.Publish})
+			v.countUse(current)
+			v.addStage(stage{current.Calendar(rows.network), current.Name, step.Step, step.Publish})
 		}
 	}
 	if len(v.schedulesInUse) == 0 {

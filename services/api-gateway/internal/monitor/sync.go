@@ -43,7 +43,7 @@ func (h *nodeHealth) countATXs(ctx context.Context, q store.Querier) error {
 }
 
 // syncStep returns how far the sync is, without its speed. It returns nil if the node is synced, or if that is unknown.
-func (h *nodeHealth) syncStep(present wire.EpochID) *pb.Sync {
+func (h *nodeHealth) syncStep(current wire.EpochID) *pb.Sync {
 	switch {
 	case !h.gossipReplied() || h.peers.Synced:
 		return nil
@@ -53,20 +53,20 @@ func (h *nodeHealth) syncStep(present wire.EpochID) *pb.Sync {
 		done := min(h.layers.Processed, h.layers.Current)
 		return &pb.Sync{Step: stepLayers, Progress: &pb.Progress{Done: uint64(done), Total: uint64(h.layers.Current)}}
 	default:
-		progress := &pb.Progress{Done: uint64(h.atxs.all), Total: h.estimateATXs(present)}
+		progress := &pb.Progress{Done: uint64(h.atxs.all), Total: h.estimateATXs(current)}
 		return &pb.Sync{Step: stepATXs, Progress: progress}
 	}
 }
 
 // estimateATXs returns how many ATXs all past epochs have; 0 is unknown. Peers list the ATXs of one epoch at a time, so
 // we assume that each later epoch is as large as the listed epoch.
-func (h *nodeHealth) estimateATXs(present wire.EpochID) uint64 {
+func (h *nodeHealth) estimateATXs(current wire.EpochID) uint64 {
 	perEpoch := int64(h.peers.ListedATXs)
 	if perEpoch == 0 {
 		return 0
 	}
 	missingInListedEpoch := max(perEpoch-h.atxs.inListedEpoch, 0)
-	laterEpochs := max(int64(present)-int64(h.peers.ListedEpoch)-1, 0)
+	laterEpochs := max(int64(current)-int64(h.peers.ListedEpoch)-1, 0)
 	return uint64(h.atxs.all + missingInListedEpoch + perEpoch*laterEpochs)
 }
 
@@ -74,7 +74,7 @@ func (h *nodeHealth) estimateATXs(present wire.EpochID) uint64 {
 // size, the layers that are processed together take minutes.
 const speedWindow = 15 * time.Minute
 
-// syncSpeed is a moving average of the speed of the present step of a sync.
+// syncSpeed is a moving average of the speed of the current step of a sync.
 type syncSpeed struct {
 	step string
 	// The speed is measured since older, which newer replaces after speedWindow.

@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -62,7 +62,7 @@ func TestWatchIdentities_SendsOnlyChanges(t *testing.T) {
 	f.details[7].DataError, f.steps = "missing", f.steps[:9999]
 	next := update()
 	require.Len(t, next, 1)
-	names := store.Column(next[0].Identities, func(i **pb.Identity) string { return (*i).Name })
+	names := slicesx.Map(next[0].Identities, func(i **pb.Identity) string { return (*i).Name })
 	require.Equal(t, []string{"00000.key", "00007.key"}, names)
 	require.Equal(t, []string{all[9].Identities[999].Id}, next[0].Removed)
 

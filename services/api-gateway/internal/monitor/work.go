@@ -10,7 +10,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -42,7 +42,7 @@ func (v *FarmView) Work(offset uint32) *pb.Work {
 // followed by the running tasks.
 func (v *FarmView) addWork() {
 	rows := v.rows
-	tasks := store.Column(rows.tasks, v.describeTask)
+	tasks := slicesx.Map(rows.tasks, v.describeTask)
 	v.forecastTasks(tasks)
 	lateProofsByDisk := make(map[string]uint32)
 	for i, task := range tasks {
@@ -65,7 +65,7 @@ func (v *FarmView) addWork() {
 	slices.SortStableFunc(v.queue, func(a, b *pb.Task) int {
 		return cmp.Or(trueFirst(risksRewards(a), risksRewards(b)), trueFirst(a.State == running, b.State == running))
 	})
-	v.work.Workers = store.Column(rows.workers, v.describeWorker)
+	v.work.Workers = slicesx.Map(rows.workers, v.describeWorker)
 	v.work.K2Pow = rows.k2powWork()
 }
 

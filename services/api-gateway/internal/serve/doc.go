@@ -4,7 +4,7 @@
 //
 // The services are passed as Service values.
 //
-// Each call is charged to a budget (package budget), which limits the processor time and the memory of all calls. An
+// Each call is charged to a budget (package budget), which limits the CPU time and the memory of all calls. An
 // answer is an encoded response. It counts against the budget until the client has read it.
 //
 // Invariants:

@@ -91,7 +91,7 @@ func (s *globalService) GlobalStateStream(
 // accountChunk is how many accounts are read at a time.
 const accountChunk = 500
 
-// globalData sends the messages for an event: its rewards, the state hash of its layer, or the present state of its
+// globalData sends the messages for an event: its rewards, the state hash of its layer, or the current state of its
 // accounts.
 func (s *globalService) globalData(ctx context.Context, e live.Event, send func(*pb.GlobalStateData) error) error {
 	switch e := e.(type) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
@@ -148,7 +149,7 @@ func (s *meshService) meshTransactions(
 	size := 0
 	data := make([]*pb.AccountMeshData, 0, min(len(some), txChunk))
 	for chunk := range slices.Chunk(some, txChunk) {
-		ids := store.Column(chunk, func(t *state.PrincipalTransaction) wire.TransactionID { return t.ID })
+		ids := slicesx.Map(chunk, func(t *state.PrincipalTransaction) wire.TransactionID { return t.ID })
 		txs, err := s.transactions(ctx, ids)
 		if err != nil {
 			return nil, err

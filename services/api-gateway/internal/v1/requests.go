@@ -17,7 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -164,7 +164,7 @@ func (r Requests) Steps(ctx context.Context) ([]activation.IdentityStep, error) 
 // ConnectedPeers implements Network.
 func (r Requests) ConnectedPeers(ctx context.Context) ([]*pb.PeerInfo, error) {
 	host, err := r.host(ctx)
-	return store.Column(host.Peers, peerInfo), err
+	return slicesx.Map(host.Peers, peerInfo), err
 }
 
 // Info implements Network.

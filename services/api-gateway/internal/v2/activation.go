@@ -7,6 +7,7 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -31,7 +32,7 @@ func (s *activationService) List(ctx context.Context, r *pb.ActivationRequest) (
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	return &pb.ActivationList{Activations: store.Column(found, s.activationOf)}, nil
+	return &pb.ActivationList{Activations: slicesx.Map(found, s.activationOf)}, nil
 }
 
 func atxFilter(

@@ -6,6 +6,7 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -31,7 +32,7 @@ func (s *layerService) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerL
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	return &pb.LayerList{Layers: store.Column(found, layerOf)}, nil
+	return &pb.LayerList{Layers: slicesx.Map(found, layerOf)}, nil
 }
 
 func layerOf(l *consensus.Layer) *pb.Layer {

@@ -6,6 +6,7 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -31,7 +32,7 @@ func (s *rewardService) List(ctx context.Context, r *pb.RewardRequest) (*pb.Rewa
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	return &pb.RewardList{Rewards: store.Column(found, s.rewardOf)}, nil
+	return &pb.RewardList{Rewards: slicesx.Map(found, s.rewardOf)}, nil
 }
 
 // rewardFilter returns a filter by the fields that are not empty.

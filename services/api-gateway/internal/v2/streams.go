@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/live"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -50,7 +50,7 @@ func (s *activationService) Stream(
 			return nil, err
 		}
 		f.After = &found[len(found)-1]
-		return store.Column(found, s.activationOf), nil
+		return slicesx.Map(found, s.activationOf), nil
 	}
 	flow.messagesOf = func(_ context.Context, e live.Event) ([]*pb.Activation, error) {
 		return []*pb.Activation{s.activationOf(list(e.(live.Activation).ATX))}, nil
@@ -97,7 +97,7 @@ func (s *rewardService) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStre
 			return nil, err
 		}
 		f.After = &found[len(found)-1]
-		return store.Column(found, s.rewardOf), nil
+		return slicesx.Map(found, s.rewardOf), nil
 	}
 	flow.messagesOf = func(_ context.Context, e live.Event) (out []*pb.Reward, err error) {
 		for _, w := range e.(live.Rewards).Rewards {
@@ -175,7 +175,7 @@ func (s *layerService) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStream
 		}
 		next = uint64(found[len(found)-1].ID) + 1
 		end = next > uint64(to) || next > math.MaxUint32
-		return store.Column(found, layerOf), nil
+		return slicesx.Map(found, layerOf), nil
 	}
 	flow.messagesOf = func(ctx context.Context, e live.Event) ([]*pb.Layer, error) {
 		l := e.(live.Layer)

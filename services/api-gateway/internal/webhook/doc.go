@@ -1,7 +1,7 @@
 // Package webhook sends a node's problems to a URL, for operators without Alertmanager (ADR 0061).
 //
 // There is no queue. A ledger has the problems that the receiver knows, and a message is the difference between the
-// ledger and the present problems. So a receiver that was unavailable gets one message, and memory is bounded by the
+// ledger and the current problems. So a receiver that was unavailable gets one message, and memory is bounded by the
 // catalogue of problems.
 //
 // One gateway sends, and notifies the others of its ledger. Another gateway continues with that ledger when the

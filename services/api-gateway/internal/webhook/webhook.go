@@ -27,9 +27,9 @@ import (
 const (
 	// interval is the pause between two comparisons of the problems with the ledger.
 	interval = 5 * time.Second
-	// takeOverAfter is how long a gateway waits for a notification of another one before it sends. It is longer than
+	// failoverAfter is how long a gateway waits for a notification of another one before it sends. It is longer than
 	// an interval and a request together.
-	takeOverAfter = 30 * time.Second
+	failoverAfter = 30 * time.Second
 	// pingInterval is the pause between two calls of the dead man's switch.
 	pingInterval = time.Minute
 	// staleAfter is the age of a status from which on its gateway does nothing, so that another one sends.
@@ -130,12 +130,12 @@ func (s *Sender) Test(ctx context.Context, now *monitor.Snapshot) error {
 	return errors.Join(errs...)
 }
 
-// Run updates the ledger in each interval until ctx ends. It sends only if no other gateway has sent for takeOverAfter.
+// Run updates the ledger in each interval until ctx ends. It sends only if no other gateway has sent for failoverAfter.
 func (s *Sender) Run(ctx context.Context) {
 	if len(s.cfg.receivers()) == 0 {
 		return
 	}
-	s.sendAt = time.Now().Add(takeOverAfter)
+	s.sendAt = time.Now().Add(failoverAfter)
 	for actor.Sleep(ctx, interval) == nil {
 		other := s.other.Swap(nil)
 		if other != nil && s.yieldsTo(other) {
@@ -173,7 +173,7 @@ func (s *Sender) adoptLedger(state *contract.WebhookState) {
 	s.ledger = ledgerOf(now, state.Problems)
 	s.lastMessage = time.Unix(int64(state.LastMessage), 0)
 	s.sending = false
-	s.sendAt = now.Add(takeOverAfter)
+	s.sendAt = now.Add(failoverAfter)
 	s.failing.Reset()
 }
 

@@ -43,7 +43,7 @@ func Documents(ctx context.Context, q store.Querier) (map[string]Document, error
 // Insert stores a document with the ids of its active set, if it is one. It reports false if the document exists.
 func Insert(ctx context.Context, db *store.DB, d Document, set iter.Seq2[[]wire.ATXID, error]) (added bool, err error) {
 	err = store.InTx(ctx, db, func(tx pgx.Tx) error {
-		// Nodes keep what they have read, so a document must survive a fail-over.
+		// Nodes keep what they have read, so a document must survive a failover.
 		if err := store.RequireDurable(ctx, tx); err != nil {
 			return err
 		}

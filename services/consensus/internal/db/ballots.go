@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -30,11 +31,11 @@ func DecodeBallot(blob []byte) (Ballot, error) {
 // InsertBallots stores ballots and their digests; known ones do not change. It requires a transaction.
 func (q queries) InsertBallots(ctx context.Context, rows []Ballot) error {
 	inserted, err := store.Set[wire.BallotID](ctx, q, statement("insert_ballots"), pgx.StrictNamedArgs{
-		"layers": store.Column(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
-		"ids":    store.Column(rows, func(r *Ballot) []byte { return r.ID[:] }),
-		"atxs":   store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] }),
-		"first":  store.Column(rows, func(r *Ballot) bool { return r.Decoded.EpochData != nil }),
-		"blobs":  store.Column(rows, func(r *Ballot) []byte { return r.Blob }),
+		"layers": slicesx.Map(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
+		"ids":    slicesx.Map(rows, func(r *Ballot) []byte { return r.ID[:] }),
+		"atxs":   slicesx.Map(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] }),
+		"first":  slicesx.Map(rows, func(r *Ballot) bool { return r.Decoded.EpochData != nil }),
+		"blobs":  slicesx.Map(rows, func(r *Ballot) []byte { return r.Blob }),
 	})
 	if err != nil {
 		return err
@@ -69,8 +70,8 @@ func CopyBallotsTx(ctx context.Context, tx pgx.Tx, rows []Ballot) error {
 // BallotsOfSlots reads a stored ballot for each layer and ATX of the given ones, to find equivocations.
 func (q queries) BallotsOfSlots(ctx context.Context, rows []Ballot) ([]*wire.Ballot, error) {
 	return store.Query[*wire.Ballot](ctx, q, statement("ballots_of_slots"),
-		store.Column(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] })).All()
+		slicesx.Map(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
+		slicesx.Map(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] })).All()
 }
 
 // InsertEquivocation stores a proof, unless there is one against its identity.

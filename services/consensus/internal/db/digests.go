@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/tortoise"
@@ -41,8 +42,8 @@ func (q queries) insertDigests(ctx context.Context, rows []Ballot) error {
 		return err
 	}
 	return store.Exec(ctx, q, statement("insert_digests"),
-		store.Column(digests, func(d *Digest) int64 { return int64(d.Layer) }),
-		store.Column(digests, func(d *Digest) []byte { return d.Raw }))
+		slicesx.Map(digests, func(d *Digest) int64 { return int64(d.Layer) }),
+		slicesx.Map(digests, func(d *Digest) []byte { return d.Raw }))
 }
 
 // Digests reads the digests of a range of layers, ascending by layer and then by age.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -43,8 +44,8 @@ func (q queries) LastProcessed(ctx context.Context) (wire.LayerID, error) {
 // SetHashes stores the aggregated hashes with which the state applied layers.
 func (q queries) SetHashes(ctx context.Context, steps ...mesh.Step) error {
 	return store.Exec(ctx, q, statement("set_hashes"),
-		store.Column(steps, func(s *mesh.Step) int64 { return int64(s.Layer) }),
-		store.Column(steps, func(s *mesh.Step) []byte { return s.Opinion[:] }))
+		slicesx.Map(steps, func(s *mesh.Step) int64 { return int64(s.Layer) }),
+		slicesx.Map(steps, func(s *mesh.Step) []byte { return s.Opinion[:] }))
 }
 
 // LastFollowed is the highest layer that the state applied; 0 if there is none.
@@ -52,9 +53,9 @@ func (q queries) LastFollowed(ctx context.Context) (wire.LayerID, error) {
 	return store.Query[wire.LayerID](ctx, q, statement("last_followed")).One()
 }
 
-// Rewind makes a layer the last processed one, and deletes the unsigned rows after the present layer and its epoch.
-func (q queries) Rewind(ctx context.Context, processed, present wire.LayerID, epoch wire.EpochID) error {
-	return store.Exec(ctx, q, statement("rewind"), processed, present, epoch)
+// Rewind makes a layer the last processed one, and deletes the unsigned rows after the current layer and its epoch.
+func (q queries) Rewind(ctx context.Context, processed, current wire.LayerID, epoch wire.EpochID) error {
+	return store.Exec(ctx, q, statement("rewind"), processed, current, epoch)
 }
 
 // ClearHashes deletes the aggregated hashes of layers above one.
@@ -88,9 +89,9 @@ func (q queries) SetValidity(ctx context.Context, steps []mesh.Step) error {
 		return nil
 	}
 	return store.Exec(ctx, q, statement("set_validity"),
-		store.Column(decisions, func(v *Validity) []byte { return v.Block[:] }),
-		store.Column(decisions, func(v *Validity) int64 { return int64(v.Layer) }),
-		store.Column(decisions, func(v *Validity) bool { return v.Valid }))
+		slicesx.Map(decisions, func(v *Validity) []byte { return v.Block[:] }),
+		slicesx.Map(decisions, func(v *Validity) int64 { return int64(v.Layer) }),
+		slicesx.Map(decisions, func(v *Validity) bool { return v.Valid }))
 }
 
 // ValidityFrom reads decisions of layers from one on.

@@ -3,6 +3,7 @@ package db
 import (
 	"context"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -17,9 +18,9 @@ type Proposal struct {
 // InsertProposals stores proposals for peers; known ones do not change.
 func (q queries) InsertProposals(ctx context.Context, rows ...Proposal) error {
 	return store.Exec(ctx, q, statement("insert_proposals"),
-		store.Column(rows, func(r *Proposal) []byte { return r.ID[:] }),
-		store.Column(rows, func(r *Proposal) int64 { return int64(r.Layer) }),
-		store.Column(rows, func(r *Proposal) []byte { return r.Blob }))
+		slicesx.Map(rows, func(r *Proposal) []byte { return r.ID[:] }),
+		slicesx.Map(rows, func(r *Proposal) int64 { return int64(r.Layer) }),
+		slicesx.Map(rows, func(r *Proposal) []byte { return r.Blob }))
 }
 
 // Proposals reads the encoded proposals of a layer, ascending by id.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -29,8 +30,8 @@ func (q queries) LastBallots(
 	ctx context.Context, owners []Owner, from, to wire.LayerID,
 ) (map[wire.NodeID]wire.LayerID, error) {
 	return store.Map[wire.NodeID, wire.LayerID](ctx, q, statement("last_ballots"),
-		store.Column(owners, func(o *Owner) []byte { return o.Atx[:] }),
-		store.Column(owners, func(o *Owner) []byte { return o.Node[:] }), from, to)
+		slicesx.Map(owners, func(o *Owner) []byte { return o.Atx[:] }),
+		slicesx.Map(owners, func(o *Owner) []byte { return o.Node[:] }), from, to)
 }
 
 // PreparedSet is the active set that this node's first ballots of an epoch name.
@@ -78,10 +79,10 @@ func (s *Schedule) bytes() []byte {
 func (q queries) InsertSchedules(ctx context.Context, epoch wire.EpochID, rows []Schedule) error {
 	return store.Exec(ctx, q, statement("insert_schedules"), pgx.StrictNamedArgs{
 		"epoch":   epoch,
-		"nodes":   store.Column(rows, func(r *Schedule) []byte { return r.Node[:] }),
-		"atxs":    store.Column(rows, func(r *Schedule) []byte { return r.Atx[:] }),
-		"beacons": store.Column(rows, func(r *Schedule) []byte { return r.Beacon[:] }),
-		"proofs":  store.Column(rows, (*Schedule).bytes),
+		"nodes":   slicesx.Map(rows, func(r *Schedule) []byte { return r.Node[:] }),
+		"atxs":    slicesx.Map(rows, func(r *Schedule) []byte { return r.Atx[:] }),
+		"beacons": slicesx.Map(rows, func(r *Schedule) []byte { return r.Beacon[:] }),
+		"proofs":  slicesx.Map(rows, (*Schedule).bytes),
 	})
 }
 

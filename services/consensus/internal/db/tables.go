@@ -68,7 +68,7 @@ type LayerQueries interface {
 	SetProcessed(ctx context.Context, first, last wire.LayerID) error
 	LastProcessed(ctx context.Context) (wire.LayerID, error)
 	SetHashes(ctx context.Context, steps ...mesh.Step) error
-	Rewind(ctx context.Context, processed, present wire.LayerID, epoch wire.EpochID) error
+	Rewind(ctx context.Context, processed, current wire.LayerID, epoch wire.EpochID) error
 	ClearHashes(ctx context.Context, above wire.LayerID) error
 	AggregatedHash(ctx context.Context, layer wire.LayerID) (wire.Hash32, error)
 	LastFollowed(ctx context.Context) (wire.LayerID, error)

@@ -59,9 +59,9 @@ func (e *Engine) loadIfNear(ctx context.Context, epoch wire.EpochID) error {
 	}
 	layersAhead := max(e.params.Tortoise.WindowSize, e.params.LayersPerEpoch, minReach)
 	lastAllowed := (uint64(e.processed.Load()) + uint64(layersAhead)) / uint64(e.params.LayersPerEpoch)
-	present := uint64(e.params.Epoch(e.currentLayer()))
-	if lastAllowed+1 >= present { // the node is nearly synced, and ballots need their sets from here on
-		lastAllowed = max(lastAllowed, present+2) // an ATX may be published one epoch early (spec 04 §9)
+	current := uint64(e.params.Epoch(e.currentLayer()))
+	if lastAllowed+1 >= current { // the node is nearly synced, and ballots need their sets from here on
+		lastAllowed = max(lastAllowed, current+2) // an ATX may be published one epoch early (spec 04 §9)
 	}
 	if uint64(epoch) > lastAllowed {
 		return fmt.Errorf("epoch %d: %w", epoch, errTooFarAhead)

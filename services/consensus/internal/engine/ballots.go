@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/tortoise"
@@ -69,7 +69,7 @@ func (v *ballotValidation) result(err error) (validation.Result, error) {
 }
 
 func missingObjects[T ~[32]byte](hint wire.Hint, ids ...T) []validation.Missing {
-	return store.Column(ids, func(id *T) validation.Missing {
+	return slicesx.Map(ids, func(id *T) validation.Missing {
 		return validation.Missing{Hint: hint, Hash: wire.Hash32(*id)}
 	})
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 )
@@ -24,12 +24,12 @@ func (e *Engine) Agreed(proposals []hare.Accepted) {
 		id     wire.BallotID
 		weight uint64
 	}
-	all := store.Column(proposals, func(p *hare.Accepted) candidate {
+	all := slicesx.Map(proposals, func(p *hare.Accepted) candidate {
 		atx, _ := e.ATX(e.params.Epoch(p.Proposal.Layer), p.Proposal.AtxID)
 		return candidate{p.Proposal.Ballot.ID(), atx.Weight}
 	})
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.weight, a.weight) })
-	ids := store.Column(all, func(c *candidate) wire.BallotID { return c.id })
+	ids := slicesx.Map(all, func(c *candidate) wire.BallotID { return c.id })
 	// The heaviest ballot is the last choice, even if a new node cannot validate it.
 	lastResort := slices.Clone(ids[:min(len(ids), 1)])
 	e.mu.Lock()

@@ -221,11 +221,11 @@ func TestOracle_AnticipatingDecidesNothing(t *testing.T) {
 // Draws are made from a layer's start on, when only some of the ballots that decide its set may have arrived.
 func TestOracle_DrawsDecideNothing(t *testing.T) {
 	e := indexOnly(t, &generated{atxs: 2000})
-	stranger := eligibility.Seat{Layer: e.lastLayerOfTestEpoch(), Committee: 50, Node: wire.NodeID{31: 0xff}}
-	require.False(t, e.Oracle.Loses(stranger))
+	unknownIdentity := eligibility.Seat{Layer: e.lastLayerOfTestEpoch(), Committee: 50, Node: wire.NodeID{31: 0xff}}
+	require.False(t, e.Oracle.Loses(unknownIdentity))
 	require.False(t, e.Oracle.has(testEpoch))
-	require.NoError(t, e.Oracle.Known(stranger.Layer))
-	require.True(t, e.Oracle.Loses(stranger))
+	require.NoError(t, e.Oracle.Known(unknownIdentity.Layer))
+	require.True(t, e.Oracle.Loses(unknownIdentity))
 }
 
 func TestOracle_ReadsMoreSetsThanAreCachedOnce(t *testing.T) {

@@ -29,10 +29,10 @@ func (e *Engine) Rewind(ctx context.Context) error {
 		return err
 	}
 	to := max(min(lastWithBlock, status.Verified), e.genesis)
-	present := max(status.Current, e.genesis)
+	current := max(status.Current, e.genesis)
 	e.deps.Log.Warn("layers of the future rewound", "from", status.Processed, "to", to)
 	// The marks of processed layers are cleared last, so that the rewind is repeated after a crash.
 	return e.deps.DB.Write(ctx, func(tx db.Queries) error {
-		return tx.Rewind(ctx, to, present, e.params.Epoch(present))
+		return tx.Rewind(ctx, to, current, e.params.Epoch(current))
 	})
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
@@ -112,7 +112,7 @@ func (b *Builder) signAndPublish(ctx context.Context, layer wire.LayerID, due []
 func (b *Builder) reserve(ctx context.Context, layer wire.LayerID, due []*member) ([]*member, error) {
 	var fresh map[wire.NodeID]bool
 	err := b.deps.DB.Write(ctx, func(tx db.Queries) (err error) {
-		fresh, err = tx.MarkBuilt(ctx, layer, store.Column(due, func(m **member) wire.NodeID { return (*m).node }))
+		fresh, err = tx.MarkBuilt(ctx, layer, slicesx.Map(due, func(m **member) wire.NodeID { return (*m).node }))
 		return err
 	})
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -76,7 +76,7 @@ func (b *Builder) references(
 	ctx context.Context, id wire.EpochID, members []*member,
 ) (map[wire.ATXID]*wire.Ballot, error) {
 	from, to := b.layers(id)
-	found, err := b.deps.DB.References(ctx, store.Column(members, func(m **member) wire.ATXID { return (*m).atx }),
+	found, err := b.deps.DB.References(ctx, slicesx.Map(members, func(m **member) wire.ATXID { return (*m).atx }),
 		from, to)
 	if err != nil {
 		return nil, err
@@ -133,7 +133,7 @@ func (b *Builder) findReferences(ctx context.Context, e *epoch) error {
 // the members to the epoch. Members without proofs are retried in the next layer.
 func (b *Builder) schedule(ctx context.Context, e *epoch, members []*member) error {
 	stored, err := b.deps.DB.Schedules(ctx, e.id,
-		store.Column(members, func(m **member) wire.NodeID { return (*m).node }))
+		slicesx.Map(members, func(m **member) wire.NodeID { return (*m).node }))
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (b *Builder) schedule(ctx context.Context, e *epoch, members []*member) err
 	return nil
 }
 
-// matches reports whether a stored schedule was made for the member's present ATX, beacon and slots.
+// matches reports whether a stored schedule was made for the member's current ATX, beacon and slots.
 func (m *member) matches(s *db.Schedule) bool {
 	return s.Atx == m.atx && s.Beacon == m.beacon && uint32(len(s.Proofs)) == m.slots
 }
@@ -204,7 +204,7 @@ func (b *Builder) prove(ctx context.Context, e *epoch, members []*member) error 
 		}
 		rows = append(rows, db.Schedule{
 			Node: m.node, Atx: m.atx, Beacon: m.beacon,
-			Proofs: store.Column(proofs, func(r *contract.VRFResult) wire.VrfSignature { return r.Proof }),
+			Proofs: slicesx.Map(proofs, func(r *contract.VRFResult) wire.VrfSignature { return r.Proof }),
 		})
 		proved = append(proved, m)
 	}

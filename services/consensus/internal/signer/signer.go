@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -77,7 +77,7 @@ func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract
 			results[index] = reply.Results[i]
 		}
 	}
-	nodes := store.Column(items, func(item *contract.SignItem) wire.NodeID { return item.NodeID })
+	nodes := slicesx.Map(items, func(item *contract.SignItem) wire.NodeID { return item.NodeID })
 	size := func(i int) int { return len(items[i].Body) }
 	outcome := func(i int) *contract.SignOutcome { return &results[i].Outcome }
 	s.askHolders(ctx, nodes, inParts(size, send), outcome)
@@ -101,7 +101,7 @@ func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract
 			results[index] = reply.Results[i]
 		}
 	}
-	nodes := store.Column(items, func(item *contract.VRFItem) wire.NodeID { return item.NodeID })
+	nodes := slicesx.Map(items, func(item *contract.VRFItem) wire.NodeID { return item.NodeID })
 	size := func(i int) int { return len(items[i].Message) }
 	outcome := func(i int) *contract.SignOutcome { return &results[i].Outcome }
 	s.askHolders(ctx, nodes, inParts(size, send), outcome)

@@ -27,13 +27,13 @@ func Schema() store.Schema {
 type Epochs struct{ DB *store.DB }
 
 // Sources returns the recorded peers of each past epoch, and deletes the records of all other epochs.
-func (e Epochs) Sources(ctx context.Context, present wire.EpochID) (map[wire.EpochID][]peer.ID, error) {
+func (e Epochs) Sources(ctx context.Context, current wire.EpochID) (map[wire.EpochID][]peer.ID, error) {
 	type source struct {
 		Epoch wire.EpochID
 		Peer  []byte
 	}
 	sources := make(map[wire.EpochID][]peer.ID)
-	return sources, store.Query[source](ctx, e.DB, statement("synced_epochs"), present).Each(func(s source) {
+	return sources, store.Query[source](ctx, e.DB, statement("synced_epochs"), current).Each(func(s source) {
 		sources[s.Epoch] = append(sources[s.Epoch], peer.ID(s.Peer))
 	})
 }

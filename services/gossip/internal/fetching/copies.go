@@ -16,8 +16,8 @@ import (
 const (
 	// maxCopies is the number of different copies of an object that are validated, besides the copies from holders.
 	maxCopies = 3
-	// maxExcused is the number of excusable objects for which a peer is not banned. Each may cost a PoST proof.
-	maxExcused = 256
+	// maxTolerated is the number of tolerable objects for which a peer is not banned. Each may cost a PoST proof.
+	maxTolerated = 256
 	// maxEvictions is how often an active set is fetched again for one copy.
 	maxEvictions = 2
 	// dependencyWaitFactor is how many times longer than a request a copy may wait for its dependencies before another
@@ -159,8 +159,8 @@ func (f *Fetcher) judgeCopy(from *link, sent offence, result validation.Result) 
 	case lacksSet(result.Missing): // consensus has evicted the set, which does not make the copy invalid
 		return contract.FetchFailed
 	case result.Action == validation.Reject && f.blameIfFirst(from, sent):
-		excused := excusable(result.Rule) && from.excused.Add(1) <= maxExcused
-		if !excused {
+		tolerated := tolerable(result.Rule) && from.tolerated.Add(1) <= maxTolerated
+		if !tolerated {
 			f.Ban(from.id, result.Rule)
 		}
 	}
@@ -169,9 +169,9 @@ func (f *Fetcher) judgeCopy(from *link, sent offence, result validation.Result) 
 	return contract.FetchRejected
 }
 
-// excusable reports whether an honest peer can have accepted what breaks a rule, because it knew more, or less, or
+// tolerable reports whether an honest peer can have accepted what breaks a rule, because it knew more, or less, or
 // got it in another epoch.
-func excusable(rule string) bool {
+func tolerable(rule string) bool {
 	return rule == string(malfeasance.RuleUnknownIdentity) || rule == string(atx.RuleIndexOfMalicious) ||
 		rule == string(proposal.RuleSlotCount) || rule == string(proposal.RuleActiveSetWeight)
 }

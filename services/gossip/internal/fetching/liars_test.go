@@ -101,12 +101,12 @@ func TestFetch_BansPeerThatSpoilsCopies(t *testing.T) {
 	})
 }
 
-// A stranger gossips messages that depend on objects which do not exist, and is slow to say so.
-func TestComplete_StrangerBlocksNoOtherFetching(t *testing.T) {
+// An adversary gossips messages that depend on objects which do not exist, and is slow to say so.
+func TestComplete_ByzantinePeerBlocksNoOtherFetching(t *testing.T) {
 	for _, lie := range []string{"trickling", "silent", "sluggish", ""} {
 		inWorld(t, 0, func(t *testing.T, w *world) {
 			a := wire.Hash32{1}
-			stranger, honest := w.join(1, valid(), lie), w.join(2, valid(a), "")
+			adversary, honest := w.join(1, valid(), lie), w.join(2, valid(a), "")
 			messages, ctx := actor.NewGroup(t.Context())
 			defer messages.Stop()
 			for i := range 70 {
@@ -116,7 +116,7 @@ func TestComplete_StrangerBlocksNoOtherFetching(t *testing.T) {
 					binary.BigEndian.PutUint32(r.Missing[j].Hash[:], uint32(4*i+j))
 				}
 				messages.Spawn(func() {
-					_, _ = w.Complete(ctx, stranger.id.String(), contract.TopicATX,
+					_, _ = w.Complete(ctx, adversary.id.String(), contract.TopicATX,
 						func() (validation.Result, error) { return r, nil })
 				})
 				<-time.After(10 * time.Millisecond) // each has its own request
@@ -127,7 +127,7 @@ func TestComplete_StrangerBlocksNoOtherFetching(t *testing.T) {
 				require.Less(t, time.Since(start), 200*time.Millisecond, lie)
 				<-time.After(5 * time.Second)
 			}
-			w.requireBanned(stranger)
+			w.requireBanned(adversary)
 		})
 	}
 }

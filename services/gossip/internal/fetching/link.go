@@ -25,7 +25,7 @@ type link struct {
 
 	// descending has a lock for long chains of ballots (true), and one for the others, on which those may depend.
 	descending map[bool]chan struct{}
-	excused    atomic.Int64
+	tolerated  atomic.Int64
 
 	lanes  map[string]*lane
 	queues map[wire.Hint]*queue

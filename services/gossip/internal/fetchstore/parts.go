@@ -7,6 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/blob"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -65,5 +66,5 @@ func (r *request) Parts(hint wire.Hint, keys []wire.Hash32, offset, length int) 
 // keys returns the keys as the database has them. Requested hashes with other bytes after the key
 // match nothing, because the caller finds results by the whole hash.
 func (k kind) keys(hashes []wire.Hash32) [][]byte {
-	return store.Column(hashes, func(h *wire.Hash32) []byte { return h[:k.size] })
+	return slicesx.Map(hashes, func(h *wire.Hash32) []byte { return h[:k.size] })
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -64,7 +65,7 @@ func (r *request) AggregatedHashes(layers []wire.LayerID) (map[wire.LayerID]wire
 // Certificates implements fetch.Store.
 func (r *request) Certificates(layer wire.LayerID) ([]fetch.CertificateRow, error) {
 	rows, err := consensus.Certificates(r.ctx, r.db, layer)
-	return store.Column(rows, func(c *consensus.Certificate) fetch.CertificateRow {
+	return slicesx.Map(rows, func(c *consensus.Certificate) fetch.CertificateRow {
 		return fetch.CertificateRow(*c)
 	}), err
 }

@@ -35,8 +35,8 @@ func (s *Syncer) atxRound(do task) round { return s.newRound(s.atxWidth(), &s.at
 // peer as a source of each past epoch that it has delivered. listed is false if the last list was empty.
 func (s *Syncer) fetchListedATXs(ctx context.Context, claimed *claim, epochs []epoch) (listed bool, _ error) {
 	from := claimed.from
-	current := s.presentEpoch()
-	if s.deps.Clock().Doubted { // the present epoch would be recorded as a past one
+	current := s.currentEpoch()
+	if s.deps.Clock().Doubted { // the current epoch would be recorded as a past one
 		return false, errClock
 	}
 	for len(epochs) > 0 && !claimed.isDubious() {

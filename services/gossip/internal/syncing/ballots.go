@@ -9,7 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
@@ -74,7 +74,7 @@ func (s *Syncer) listBallots(ctx context.Context, from peer.ID, layers span) ([]
 				return context.Cause(untilError)
 			}
 			ids, err := s.deps.Peers.LayerBallots(ctx, from, layers.after+1+wire.LayerID(i))
-			lists[i] = store.Column(ids, func(id *wire.BallotID) wire.Hash32 { return wire.Pad32(*id) })
+			lists[i] = slicesx.Map(ids, func(id *wire.BallotID) wire.Hash32 { return wire.Pad32(*id) })
 			return err
 		})
 	}

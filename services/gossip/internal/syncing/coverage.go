@@ -33,7 +33,7 @@ func (s *Syncer) retract(outdated coverage) {
 	}
 }
 
-func (s *Syncer) presentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.current()) }
+func (s *Syncer) currentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.current()) }
 
 // lastSettledEpoch returns the epoch two before that of a layer, or at least epoch 0. No more of its ATXs are expected.
 func (s *Syncer) lastSettledEpoch(layer wire.LayerID) wire.EpochID {

@@ -44,7 +44,7 @@ func (s *Syncer) loadSources(ctx context.Context) error {
 	if _, err := s.witnessedEpochs(ctx); err != nil { // the first ones must be recorded before peers add layers
 		return err
 	}
-	recorded, err := s.deps.Epochs.Sources(ctx, s.presentEpoch())
+	recorded, err := s.deps.Epochs.Sources(ctx, s.currentEpoch())
 	if err != nil {
 		return err
 	}
@@ -192,7 +192,7 @@ func (s *Syncer) confirmEpochs(ctx context.Context) {
 }
 
 func (s *Syncer) confirmEpochsOnce(ctx context.Context) (failure error) {
-	end := s.presentEpoch()
+	end := s.currentEpoch()
 	for next := s.firstEpoch(); next < end; {
 		var err error
 		if next, err = s.runEpochsRound(ctx, next, end, catchup.Panel); err != nil {

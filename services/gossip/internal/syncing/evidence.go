@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
@@ -97,7 +97,7 @@ const (
 )
 
 // standingOf finds out whether a peer is a witness. A stale peer that returns to the network gets the ballots before
-// the ATXs of the present epoch, and it may get them from another replica of this node. So a peer that was no witness
+// the ATXs of the current epoch, and it may get them from another replica of this node. So a peer that was no witness
 // becomes one only after a layer. In that time it catches up, or the replica with the better peers takes over.
 func (s *Syncer) standingOf(ctx context.Context, from peer.ID) (standing, error) {
 	if err := s.checkNotReplica(ctx, from); err != nil {
@@ -133,7 +133,7 @@ func (s *Syncer) compareBallots(ctx context.Context, from peer.ID) (standing, er
 	if err != nil || !turnout.InNetwork() {
 		return standingUnknown, err
 	}
-	ids := store.Column(listed, func(hash *wire.Hash32) wire.BallotID { return wire.BallotID(hash[:]) })
+	ids := slicesx.Map(listed, func(hash *wire.Hash32) wire.BallotID { return wire.BallotID(hash[:]) })
 	if turnout.Of(ids).InNetwork() {
 		return standingWitness, nil
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
@@ -80,7 +80,7 @@ func (s *Syncer) fetchBlocks(ctx context.Context, last wire.LayerID, missing []w
 		return nil
 	}
 	request := contract.FetchRequest{
-		Hashes: store.Column(missing, func(id *wire.BlockID) wire.Hash32 { return wire.Pad32(*id) }),
+		Hashes: slicesx.Map(missing, func(id *wire.BlockID) wire.Hash32 { return wire.Pad32(*id) }),
 	}
 	if !slices.Contains(s.deps.Peers.Fetch(ctx, wire.HintBlock, request).Outcomes, contract.FetchStored) {
 		return ctx.Err()

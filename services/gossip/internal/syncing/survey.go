@@ -42,7 +42,7 @@ func (s *Syncer) followGaps(ctx context.Context) {
 			continue
 		}
 		if err := v.run(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Info("listing the present epoch failed; retrying", telemetry.KeyErr, err)
+			s.deps.Log.Info("listing the current epoch failed; retrying", telemetry.KeyErr, err)
 			pause = s.cfg.Interval
 		}
 	}
@@ -69,7 +69,7 @@ func (s *Syncer) dueSurvey() *surveyor {
 	}
 	now := time.Now()
 	return &surveyor{
-		Syncer: s, machine: survey.New(cfg, now, s.presentEpoch()), began: now, gapsBefore: s.gaps,
+		Syncer: s, machine: survey.New(cfg, now, s.currentEpoch()), began: now, gapsBefore: s.gaps,
 		expectsWitness: isListed && s.turnout.inNetwork, mailbox: make(chan survey.Message),
 	}
 }
@@ -114,7 +114,7 @@ func (v *surveyor) finish(ctx context.Context) error {
 func (v *surveyor) view() survey.View {
 	overdue, _ := v.deps.Peers.Backlog()
 	view := survey.View{
-		Now: time.Now(), Epoch: v.presentEpoch(), Connected: v.deps.Peers.Connected(),
+		Now: time.Now(), Epoch: v.currentEpoch(), Connected: v.deps.Peers.Connected(),
 		Busy: v.fetched.Swap(false) || overdue > 0,
 	}
 	v.mu.Lock()
@@ -170,7 +170,7 @@ func (v *surveyor) reportListed(ctx context.Context, report survey.ReportListed)
 		v.lacksWitness = v.expectsWitness && !report.ByWitness
 	})
 	if v.machine.State() != survey.Fruitless {
-		v.deps.Log.Info("present epoch listed", "peers", report.Finished, "unfinished", report.Unfinished,
+		v.deps.Log.Info("current epoch listed", "peers", report.Finished, "unfinished", report.Unfinished,
 			"witness", report.ByWitness, telemetry.KeyTook, time.Since(v.began))
 	}
 	return nil

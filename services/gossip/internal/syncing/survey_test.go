@@ -19,7 +19,7 @@ import (
 	"github.com/smeshery/smeshery/services/gossip/peertest"
 )
 
-// lostATXs are of the present epoch and the one before.
+// lostATXs are of the current epoch and the one before.
 var lostATXs = []wire.Hash32{hashOf(wire.HintATX, 9, 38), hashOf(wire.HintATX, 10, 38), hashOf(wire.HintATX, 10, 39)}
 
 // restored returns a node that is synced at once, with a database that calls all epochs complete, but lacks ATXs.

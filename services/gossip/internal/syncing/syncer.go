@@ -52,8 +52,8 @@ type Peers interface {
 
 // Epochs records the peers of which the node has all ATXs of an epoch; db.Epochs implements it.
 type Epochs interface {
-	// Sources first deletes the records from the present epoch on, which a wrong clock has left.
-	Sources(ctx context.Context, present wire.EpochID) (map[wire.EpochID][]peer.ID, error)
+	// Sources first deletes the records from the current epoch on, which a wrong clock has left.
+	Sources(ctx context.Context, current wire.EpochID) (map[wire.EpochID][]peer.ID, error)
 	Record(context.Context, wire.EpochID, peer.ID) error
 }
 

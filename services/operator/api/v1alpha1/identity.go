@@ -59,7 +59,7 @@ type IdentitySpec struct {
 	// Wait for the key's Secret, instead of generating a key if there is none.
 	ExistingKey bool `json:"existingKey,omitempty"`
 	// Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
-	// is any disk with room. Existing data is used wherever it is.
+	// is any disk with free space. Existing data is used wherever it is.
 	// +kubebuilder:validation:MaxLength=512
 	Placement string `json:"placement,omitempty"`
 	// Copy its data to another place. Removing this ends a move, and the data stays where it is by then.
@@ -105,7 +105,7 @@ type IdentityStatus struct {
 	CheckedSecret string `json:"checkedSecret,omitempty"`
 	// The share of the labels that are written.
 	Initialized string `json:"initialized,omitempty"`
-	// The present speed of the initialization.
+	// The current speed of the initialization.
 	LabelsPerSecond int64 `json:"labelsPerSecond,omitempty"`
 	// How long the initialization still takes at that speed.
 	ETA string `json:"eta,omitempty"`

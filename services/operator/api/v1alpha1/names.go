@@ -47,7 +47,7 @@ const Finalizer = "smeshery.io/retire"
 const (
 	// Ready is true while there is no problem; all resources have it.
 	Ready = "Ready"
-	// KeyImported is true if the node has an identity's key and its present spec.
+	// KeyImported is true if the node has an identity's key and its current spec.
 	KeyImported = "KeyImported"
 )
 

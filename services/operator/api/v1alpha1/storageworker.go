@@ -19,7 +19,7 @@ import (
 // +kubebuilder:printcolumn:name=Disks,type=string,JSONPath=.status.available
 // +kubebuilder:printcolumn:name=Identities,type=integer,JSONPath=.status.identities
 // +kubebuilder:printcolumn:name=Size,type=string,JSONPath=.status.size
-// +kubebuilder:printcolumn:name=Room,type=string,JSONPath=.status.room
+// +kubebuilder:printcolumn:name=Free,type=string,JSONPath=.status.freeForData
 // +kubebuilder:printcolumn:name=Kubernetes-Node,type=string,JSONPath=.status.kubernetesNode
 type StorageWorker struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -58,7 +58,7 @@ type StorageWorkerSpec struct {
 	Scheduling `json:",inline"`
 }
 
-// Disk is a file system with PoST data in any layout, or with room for it.
+// Disk is a file system with PoST data in any layout, or with free space for it.
 type Disk struct {
 	// For people, and for the placement of identities. The pod has the disk at /disks/NAME.
 	// +kubebuilder:validation:MaxLength=20
@@ -81,7 +81,7 @@ type Disk struct {
 
 // DrainOptions say where a drain moves identities, and how fast. A change applies to a running drain.
 type DrainOptions struct {
-	// The name of a StorageWorker or of a disk, or WORKER:DISK. The default is any disk with room.
+	// The name of a StorageWorker or of a disk, or WORKER:DISK. The default is any disk with free space.
 	// +kubebuilder:validation:MaxLength=512
 	Destination string `json:"destination,omitempty"`
 	Rate        Rate   `json:"rate,omitempty"`
@@ -123,7 +123,7 @@ type Space struct {
 	// The size of the file system.
 	Size resource.Quantity `json:"size"`
 	// What is left for new identities when the data of these is complete.
-	Room resource.Quantity `json:"room"`
+	FreeForData resource.Quantity `json:"freeForData"`
 }
 
 // DiskStatus is the state of a disk.

@@ -25,7 +25,7 @@ import (
 // actionTimeout bounds a call of the node. All calls are idempotent, so they are repeated after it.
 const actionTimeout = time.Minute
 
-// isImported reports whether the node accepted the present spec.
+// isImported reports whether the node accepted the current spec.
 func isImported(i *api.Identity) bool {
 	c := meta.FindStatusCondition(i.Status.Conditions, api.KeyImported)
 	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == i.Generation

@@ -51,7 +51,7 @@ type reconciler struct {
 	*cluster.Client
 	kind
 	node *node.Node
-	// certificates are files with the node's certificate, or with the authorities of its remote clients.
+	// certificates are files with the node's certificate, or with the CAs of its remote clients.
 	certificates []string
 }
 

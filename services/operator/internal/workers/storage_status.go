@@ -47,7 +47,7 @@ func (p *storagePass) describeDisks() (problem error) {
 	s := &p.worker.Status
 	*s = api.StorageWorkerStatus{Conditions: s.Conditions}
 	var available int
-	var size, room uint64
+	var size, free uint64
 	for _, d := range p.disks {
 		row := merged(p.reported[d.Name])
 		switch {
@@ -63,22 +63,24 @@ func (p *storagePass) describeDisks() (problem error) {
 			available++
 		}
 		size += row.Size
-		room += row.Room
+		free += row.FreeForData
 		s.Identities += int32(row.Identities)
 		s.Disks = append(s.Disks, api.DiskStatus{
 			Name: d.Name, Device: row.Device, ReadOnly: row.ReadOnly, Problem: row.Error,
 			Warning: cmp.Or(row.DrainObstacle, row.Warning), Drained: drained(row.Drain),
 			UnusedBytes: int64(row.UnusedBytes), Accepted: *p.accepted[d.Name],
-			Space: api.Space{Identities: int32(row.Identities), Size: rounded(row.Size), Room: rounded(row.Room)},
+			Space: api.Space{
+				Identities: int32(row.Identities), Size: rounded(row.Size), FreeForData: rounded(row.FreeForData),
+			},
 		})
 	}
 	s.Available = fmt.Sprintf("%d/%d", available, len(p.disks))
 	s.Size = rounded(size)
-	s.Room = rounded(room)
+	s.FreeForData = rounded(free)
 	return problem
 }
 
-// merged sums up the rows of one mount point: its present disk, and earlier ones that identities still need.
+// merged sums up the rows of one mount point: its current disk, and earlier ones that identities still need.
 func merged(rows []*pb.Disk) *pb.Disk {
 	out := new(pb.Disk)
 	hasWorkingDisk := slices.ContainsFunc(rows, func(d *pb.Disk) bool { return d.Error == "" })
@@ -90,7 +92,7 @@ func merged(rows []*pb.Disk) *pb.Disk {
 		}
 		if out.Size == 0 || d.Error == "" { // prefer the figures of the disk that works
 			out.Size = d.Size
-			out.Room = d.Room
+			out.FreeForData = d.FreeForData
 			out.Device = d.Device
 			out.ReadOnly = d.ReadOnly
 			out.Warning = d.Warning

@@ -30,7 +30,7 @@ func newRack(t *testing.T, claims ...client.Object) (*world, *api.StorageWorker)
 	w := newWorld(t, storageWorkers, s, claims...)
 	w.snapshot.Work.Disks = []*pb.Disk{
 		{StorageWorker: "rack", Name: "a", Size: 16 << 40, Identities: 15, ReadOnly: true},
-		{StorageWorker: "rack", Name: "b", Size: 16 << 40, Identities: 1, Room: 15<<40 + 1},
+		{StorageWorker: "rack", Name: "b", Size: 16 << 40, Identities: 1, FreeForData: 15<<40 + 1},
 		{StorageWorker: "other", Name: "a", Error: "dead"},
 	}
 	return w, s
@@ -58,7 +58,7 @@ func TestStorageWorker_ShowsItsDisks(t *testing.T) {
 	w.expectDisks("a", "b")
 	require.True(t, w.pods(roleStorage)[0].Spec.Containers[0].VolumeMounts[0].ReadOnly)
 	require.Equal(t, []any{"2/2", int32(16), "32Ti", "15Ti"},
-		[]any{s.Status.Available, s.Status.Identities, s.Status.Size.String(), s.Status.Room.String()})
+		[]any{s.Status.Available, s.Status.Identities, s.Status.Size.String(), s.Status.FreeForData.String()})
 
 	w.snapshot.Work.Disks[1].Error = "the disk cannot be read"
 	w.run("DiskUnavailable", roleStorage)

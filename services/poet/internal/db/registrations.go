@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -22,8 +23,8 @@ func Register(
 	err = store.RetryTx(ctx, db, func(tx pgx.Tx) error {
 		var open int
 		err := tx.QueryRow(ctx, statement("register"), round,
-			store.Column(list, func(r *poet.Registration) []byte { return r.NodeID[:] }),
-			store.Column(list, func(r *poet.Registration) []byte { return r.Challenge[:] }),
+			slicesx.Map(list, func(r *poet.Registration) []byte { return r.NodeID[:] }),
+			slicesx.Map(list, func(r *poet.Registration) []byte { return r.Challenge[:] }),
 			newcomers).Scan(&open, &fresh)
 		if err != nil {
 			return err
@@ -48,7 +49,7 @@ func Register(
 
 func readBack(ctx context.Context, tx pgx.Tx, round uint32, list []poet.Registration, accepted []bool) error {
 	stored, err := store.Map[[32]byte, [32]byte](ctx, tx, statement("challenges_of"),
-		round, store.Column(list, func(r *poet.Registration) []byte { return r.NodeID[:] }))
+		round, slicesx.Map(list, func(r *poet.Registration) []byte { return r.NodeID[:] }))
 	for i := range list {
 		challenge, ok := stored[list[i].NodeID]
 		accepted[i] = ok && challenge == list[i].Challenge

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -23,7 +23,7 @@ func (r *Registry) admit(
 		}
 		return nil, nil
 	}
-	withATX := r.cfg.WithATX(ctx, store.Column(batch, func(e **entry) wire.NodeID { return (*e).NodeID }))
+	withATX := r.cfg.WithATX(ctx, slicesx.Map(batch, func(e **entry) wire.NodeID { return (*e).NodeID }))
 	var required uint32
 	for _, e := range batch {
 		required = poet.ExtraBitsRequired(before+uint64(len(newcomers)), r.cfg.MaxMembers)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -116,7 +117,7 @@ func (r *Registry) write(ctx context.Context, batch []*entry) {
 		return
 	}
 	accepted, fresh, err := db.Register(ctx, r.db, round,
-		store.Column(admitted, func(e **entry) poet.Registration { return (*e).Registration }), newcomers)
+		slicesx.Map(admitted, func(e **entry) poet.Registration { return (*e).Registration }), newcomers)
 	if errors.Is(err, db.ErrClosed) {
 		err = r.openOrMarkClosed(ctx, round)
 	}

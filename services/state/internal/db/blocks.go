@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -31,10 +32,10 @@ func StoreBlocksTx(ctx context.Context, tx pgx.Tx, blocks ...Block) ([]Block, er
 		return nil, err
 	}
 	ids, err := store.Query[wire.BlockID](ctx, tx, statement("store_blocks"),
-		store.Column(blocks, func(b *Block) []byte { return b.ID[:] }),
-		store.Column(blocks, func(b *Block) int64 { return int64(b.Body.LayerIndex) }),
-		store.Column(blocks, func(b *Block) int64 { return int64(b.Body.TickHeight) }),
-		store.Column(blocks, func(b *Block) []byte { return b.Blob })).All()
+		slicesx.Map(blocks, func(b *Block) []byte { return b.ID[:] }),
+		slicesx.Map(blocks, func(b *Block) int64 { return int64(b.Body.LayerIndex) }),
+		slicesx.Map(blocks, func(b *Block) int64 { return int64(b.Body.TickHeight) }),
+		slicesx.Map(blocks, func(b *Block) []byte { return b.Blob })).All()
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -139,8 +140,8 @@ func SetHeadersTx(ctx context.Context, tx pgx.Tx, headers []Header) error {
 		return nil
 	}
 	return store.Exec(ctx, tx, statement("set_headers"),
-		store.Column(headers, func(h *Header) []byte { return h.ID[:] }),
-		store.Column(headers, func(h *Header) []byte { return codec.MustEncode(&h.Header) }),
-		store.Column(headers, func(h *Header) []byte { return h.Header.Principal[:] }),
-		store.Column(headers, func(h *Header) int64 { return int64(h.Header.Nonce) }))
+		slicesx.Map(headers, func(h *Header) []byte { return h.ID[:] }),
+		slicesx.Map(headers, func(h *Header) []byte { return codec.MustEncode(&h.Header) }),
+		slicesx.Map(headers, func(h *Header) []byte { return h.Header.Principal[:] }),
+		slicesx.Map(headers, func(h *Header) int64 { return int64(h.Header.Nonce) }))
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -82,11 +83,11 @@ func (l *Layer) StateRoot() wire.Hash32 {
 // WriteLayersTx writes the markers of consecutive layers and sets their Seq.
 func WriteLayersTx(ctx context.Context, tx pgx.Tx, layers []Layer) error {
 	seqs, err := store.Map[wire.LayerID, int64](ctx, tx, statement("write_layers"), pgx.StrictNamedArgs{
-		"layers":      store.Column(layers, func(l *Layer) int64 { return int64(l.ID) }),
-		"blocks":      store.Column(layers, func(l *Layer) []byte { return l.Block[:] }),
-		"roots":       store.Column(layers, func(l *Layer) *wire.Hash32 { return l.Root }),
-		"executed":    store.Column(layers, func(l *Layer) int64 { return int64(l.Executed) }),
-		"ineffective": store.Column(layers, func(l *Layer) int64 { return int64(l.Ineffective) }),
+		"layers":      slicesx.Map(layers, func(l *Layer) int64 { return int64(l.ID) }),
+		"blocks":      slicesx.Map(layers, func(l *Layer) []byte { return l.Block[:] }),
+		"roots":       slicesx.Map(layers, func(l *Layer) *wire.Hash32 { return l.Root }),
+		"executed":    slicesx.Map(layers, func(l *Layer) int64 { return int64(l.Executed) }),
+		"ineffective": slicesx.Map(layers, func(l *Layer) int64 { return int64(l.Ineffective) }),
 	})
 	for layer, seq := range seqs {
 		layers[layer-layers[0].ID].Seq = seq

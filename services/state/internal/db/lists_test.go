@@ -125,7 +125,7 @@ func (h *history) list() {
 	}
 }
 
-// page draws a part of a list of n rows; clients often request the next one.
+// page generates a part of a list of n rows; clients often request the next one.
 func (h *history) page(n int, descending bool) state.Page {
 	return state.Page{
 		Limit: rapid.Int64Range(1, 7).Draw(h.t, "limit"), Offset: rapid.Int64Range(0, int64(n)+2).Draw(h.t, "offset"),

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -16,8 +17,8 @@ func PendingOf(
 	ctx context.Context, q store.Querier, accounts []wire.Account, applied wire.LayerID,
 ) ([]mempool.Tx, error) {
 	return pending(ctx, q, statement("pending_of"),
-		store.Column(accounts, func(a *wire.Account) []byte { return a.Address[:] }),
-		store.Column(accounts, func(a *wire.Account) int64 { return int64(a.NextNonce) }),
+		slicesx.Map(accounts, func(a *wire.Account) []byte { return a.Address[:] }),
+		slicesx.Map(accounts, func(a *wire.Account) int64 { return int64(a.NextNonce) }),
 		applied)
 }
 

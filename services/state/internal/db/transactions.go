@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/mempool"
@@ -48,10 +49,10 @@ func StoreTransactionsTx(ctx context.Context, tx pgx.Tx, txs []Transaction) (map
 		}
 	}
 	return store.Set[wire.TransactionID](ctx, tx, statement("store_transactions"), pgx.StrictNamedArgs{
-		"ids":        store.Column(txs, func(t *Transaction) []byte { return t.ID[:] }),
-		"raw":        store.Column(txs, func(t *Transaction) []byte { return t.Raw }),
-		"received":   store.Column(txs, func(t *Transaction) int64 { return t.Received }),
-		"submitted":  store.Column(txs, func(t *Transaction) bool { return t.Submitted }),
+		"ids":        slicesx.Map(txs, func(t *Transaction) []byte { return t.ID[:] }),
+		"raw":        slicesx.Map(txs, func(t *Transaction) []byte { return t.Raw }),
+		"received":   slicesx.Map(txs, func(t *Transaction) int64 { return t.Received }),
+		"submitted":  slicesx.Map(txs, func(t *Transaction) bool { return t.Submitted }),
 		"headers":    headers,
 		"principals": principals,
 		"nonces":     nonces,

@@ -11,7 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
@@ -147,7 +147,7 @@ func (l *Ledger) accountsAfter(
 	if err := l.readAccounts(ctx, unchanged, accounts); err != nil {
 		return nil, err
 	}
-	return store.Column(addresses, func(address *wire.Address) wire.Account { return accounts[*address] }), nil
+	return slicesx.Map(addresses, func(address *wire.Address) wire.Account { return accounts[*address] }), nil
 }
 
 // event returns the message of an event. Its id is the layer's seq, which differs between

@@ -173,8 +173,8 @@ func newFixture(t testing.TB) *fixture {
 	return f
 }
 
-// draw returns a signed transaction of one of the wallets; some are invalid.
-func (f *fixture) draw(t *rapid.T) []byte {
+// randomTx returns a signed transaction of one of the wallets; some are invalid.
+func (f *fixture) randomTx(t *rapid.T) []byte {
 	from := rapid.IntRange(0, len(f.wallets)-1).Draw(t, "from")
 	payload := vm.Payload{
 		Nonce:    rapid.Uint64Range(0, 12).Draw(t, "nonce"),
@@ -195,12 +195,12 @@ func (f *fixture) draw(t *rapid.T) []byte {
 	return append(raw, signature[:]...)
 }
 
-// drawBlock stores and returns a block of new and old transactions.
-func (f *fixture) drawBlock(t *rapid.T, layer wire.LayerID) *wire.Block {
+// randomBlock stores and returns a block of new and old transactions.
+func (f *fixture) randomBlock(t *rapid.T, layer wire.LayerID) *wire.Block {
 	block := &wire.Block{InnerBlock: wire.InnerBlock{LayerIndex: layer}}
 	var rows []db.Transaction
 	for range rapid.IntRange(0, 8).Draw(t, "txs") {
-		raw := f.draw(t)
+		raw := f.randomTx(t)
 		id := wire.NewRawTx(raw).ID
 		if slices.Contains(block.TxIDs, id) {
 			continue
@@ -289,7 +289,7 @@ func TestLedger_MatchesModel(t *testing.T) {
 				var block *wire.Block
 				id := wire.BlockID{}
 				if rapid.IntRange(0, 4).Draw(t, "empty") > 0 {
-					block = f.drawBlock(t, layer)
+					block = f.randomBlock(t, layer)
 					id = block.ID()
 				}
 				crash = rapid.SampledFrom([]int{0, 0, 1, 2}).Draw(t, "crash")
@@ -347,7 +347,7 @@ func TestLedger_MatchesModel(t *testing.T) {
 					f.model.revert(f.model.tip() - 1)
 					return
 				}
-				block := f.drawBlock(t, f.model.tip()+1)
+				block := f.randomBlock(t, f.model.tip()+1)
 				_, err := other.Execute(ctx, block.LayerIndex, block.ID())
 				require.NoError(t, err)
 				_, err = f.model.apply(machine, block, f.raws)
@@ -363,7 +363,7 @@ func (f *fixture) executeMany(t *rapid.T, l *ledger.Ledger, crash *int) {
 	ids := make([]wire.BlockID, len(blocks))
 	for i := range blocks {
 		if rapid.IntRange(0, 9).Draw(t, "empty") < 7 {
-			blocks[i] = f.drawBlock(t, f.model.tip()+1+wire.LayerID(i))
+			blocks[i] = f.randomBlock(t, f.model.tip()+1+wire.LayerID(i))
 			ids[i] = blocks[i].ID()
 		}
 	}

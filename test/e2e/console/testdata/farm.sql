@@ -1,5 +1,5 @@
 -- Eight racks of mainnet in the cycle gap of epoch 30, with {rack} identities each, and at most 1,250. {layer} is the
--- present layer, {epochs} the length of their history, {rewards} the number of rewards of each before that epoch.
+-- current layer, {epochs} the length of their history, {rewards} the number of rewards of each before that epoch.
 -- Heartbeats are in the future, so that the rows stay valid for any length of a test.
 CREATE TEMP TABLE farm AS
 SELECT n, sha256(int4send(n)) AS id, format('rack%s-%s.key', n / 1250 + 1, to_char(n % 1250 + 1, 'FM0000')) AS name,
@@ -71,7 +71,7 @@ INSERT INTO activation.signing_records (node_id, state, reason, since, marks)
 SELECT id, 'active', 'guarded', 1, string_agg(substr(int2send(kind::smallint), 2) || int4send({layer} - 211 - n::int % 200) || int4send(0) || sha256(id || int4send(kind)), '' ORDER BY kind)
 FROM active, generate_series(2, 5) AS kind GROUP BY id;
 
--- An identity has one eligibility for every four units, and the first identity has its own in the present layer.
+-- An identity has one eligibility for every four units, and the first identity has its own in the current layer.
 -- The first eight bytes of a proof, in little endian, select its layer.
 CREATE TEMP TABLE slots AS SELECT id, sha256(id || int4send(29)) AS atx, ({layer} + n * 37 + k * 1009) % 4032 AS at
 FROM active, generate_series(0, units / 4 - 1) AS k;
@@ -89,7 +89,7 @@ FROM active, generate_series(0, {rewards} - 1) AS k,
 	LATERAL (SELECT 30 * 4032 - 1 - k * 960 - n * 37 % 960 AS layer) AS earlier,
 	LATERAL (SELECT units::bigint * (21000000 - k * 90000 + k * k * 7919 % 3000000) AS amount) AS paid
 ORDER BY layer;
--- In the present epoch, each past eligibility has earned the worth of its four units.
+-- In the current epoch, each past eligibility has earned the worth of its four units.
 INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
 SELECT id, 30 * 4032 + at, coinbase, 4 * 88000000, 4 * 88000000
 FROM slots JOIN active USING (id)

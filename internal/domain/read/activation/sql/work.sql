@@ -17,7 +17,7 @@ LEFT JOIN activation.tasks t ON t.kind = 'PostInit' AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.unavailable_reason <> ''
 
 -- name: disks_by_name
--- Continued by disks. It also selects the disks that share their room with these.
+-- Continued by disks. It also selects the disks that share their free space with these.
 WITH chosen AS (
 	SELECT *, true AS requested
 	FROM activation.disks

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/lease"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -68,14 +68,14 @@ func auditArgs(events []event) pgx.StrictNamedArgs {
 		return e.hash[:]
 	}
 	return pgx.StrictNamedArgs{
-		"audit_node_ids": store.Column(events, func(e *event) []byte { return e.id[:] }),
-		"audit_events":   store.Column(events, func(e *event) string { return e.name }),
-		"audit_kinds":    store.Column(events, func(e *event) int16 { return int16(e.slot.Kind) }),
-		"audit_majors":   store.Column(events, func(e *event) int64 { return int64(e.slot.Major) }),
-		"audit_minors":   store.Column(events, func(e *event) int64 { return int64(e.slot.Minor) }),
-		"audit_hashes":   store.Column(events, hashOrNull),
-		"audit_terms":    store.Column(events, func(e *event) int64 { return int64(e.term) }),
-		"audit_details":  store.Column(events, func(e *event) string { return e.detail }),
+		"audit_node_ids": slicesx.Map(events, func(e *event) []byte { return e.id[:] }),
+		"audit_events":   slicesx.Map(events, func(e *event) string { return e.name }),
+		"audit_kinds":    slicesx.Map(events, func(e *event) int16 { return int16(e.slot.Kind) }),
+		"audit_majors":   slicesx.Map(events, func(e *event) int64 { return int64(e.slot.Major) }),
+		"audit_minors":   slicesx.Map(events, func(e *event) int64 { return int64(e.slot.Minor) }),
+		"audit_hashes":   slicesx.Map(events, hashOrNull),
+		"audit_terms":    slicesx.Map(events, func(e *event) int64 { return int64(e.term) }),
+		"audit_details":  slicesx.Map(events, func(e *event) string { return e.detail }),
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 // maxSkew is how far the clock of a service that requests a signature may be ahead of the guard's.
 const maxSkew = 3 * time.Second
 
-// currentLayer returns the present layer, and its epoch.
+// currentLayer returns the current layer, and its epoch.
 func (g *Guard) currentLayer() (wire.LayerID, wire.EpochID) { return g.layerAt(g.deps.Now()) }
 
 func (g *Guard) layerAt(t time.Time) (wire.LayerID, wire.EpochID) {
@@ -38,7 +38,7 @@ func (g *Guard) awaitSlots(ctx context.Context, items []Item) error {
 	return nil
 }
 
-// refuseVotesUntilNow closes the present layer for this process: it may have been signed in records that are lost. No
+// refuseVotesUntilNow closes the current layer for this process: it may have been signed in records that are lost. No
 // later layer can have been, since nothing is signed ahead of the clock.
 func (g *Guard) refuseVotesUntilNow() {
 	layer, _ := g.currentLayer()

@@ -43,5 +43,5 @@
 //   - A slot's Major is its epoch or layer. A closed slot can no longer be signed. A link is an ATX's epoch and ID.
 //   - A claim is a request for a signature with its decision, and a sighting is a signature that came from the network.
 //   - The incarnation of Postgres changes whenever it may have lost rows. The stamp is a random name of the journal.
-//     Adopting the journal accepts its present place. A node is replicated if other processes may share its database.
+//     Adopting the journal accepts its current place. A node is replicated if other processes may share its database.
 package guard

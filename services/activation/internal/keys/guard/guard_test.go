@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -154,7 +155,7 @@ func filled(t *testing.B, size int) (*Guard, func(signing.Request)) {
 	require.NoError(t, g.Generated(t.Context(), g.All()...))
 	sign := func(r signing.Request) {
 		n.reach(g, r)
-		items := store.Column(all, func(k *signing.Key) Item { return Item{k.NodeID(), r} })
+		items := slicesx.Map(all, func(k *signing.Key) Item { return Item{k.NodeID(), r} })
 		vs, err := g.Sign(t.Context(), items)
 		require.NoError(t, err)
 		require.Equal(t, Signed, vs[0].Outcome)

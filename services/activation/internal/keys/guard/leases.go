@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -14,9 +15,9 @@ func (g *Guard) AuditLeases(ctx context.Context, db store.Execer, changes []leas
 		return nil
 	}
 	return store.Exec(ctx, db, statement("audit_leases"),
-		store.Column(changes, func(c *lease.Change) string { return string(c.Event) }),
-		store.Column(changes, func(c *lease.Change) int64 { return int64(c.Term) }),
-		store.Column(changes, func(c *lease.Change) string { return c.Name }))
+		slicesx.Map(changes, func(c *lease.Change) string { return string(c.Event) }),
+		slicesx.Map(changes, func(c *lease.Change) int64 { return int64(c.Term) }),
+		slicesx.Map(changes, func(c *lease.Change) string { return c.Name }))
 }
 
 // Terms returns the identities that may sign now, with the terms of their leases.

@@ -20,11 +20,11 @@ import (
 )
 
 var (
-	schedules = flag.Uint64("schedules", 200, "how many schedules the test of the model draws")
+	schedules = flag.Uint64("schedules", 200, "how many schedules the test of the model generates")
 	firstSeed = flag.Uint64("first-schedule", 0, "the seed of the first one")
 )
 
-// The schedules that no design can make safe, by their names in docs/concepts/signing.md. The model draws them,
+// The schedules that no design can make safe, by their names in docs/concepts/signing.md. The model generates them,
 // too, but does not take the step that would complete one.
 const (
 	unsafeClock    = "The clock goes back with both records"
@@ -330,8 +330,8 @@ func (w *world) movesOf(s *setback) int {
 	return w.moves
 }
 
-// draw returns one of the backups, or none: the copy is lost.
-func draw[T any](w *world, all []backup[T]) (backup[T], *setback) {
+// pick returns one of the backups, or none: the copy is lost.
+func pick[T any](w *world, all []backup[T]) (backup[T], *setback) {
 	if len(all) == 0 || w.chance(8) {
 		return backup[T]{}, new(setback)
 	}
@@ -339,10 +339,10 @@ func draw[T any](w *world, all []backup[T]) (backup[T], *setback) {
 	return b, &setback{snapshot: w.chance(2), moves: b.moves}
 }
 
-// restore sets copies back. Processes may run on, as in a fail-over, unless the volume of their keys is set back.
+// restore sets copies back. Processes may run on, as in a failover, unless the volume of their keys is set back.
 func (w *world) restore(m *machine, rows, journal bool) {
-	d, newRows := draw(w, m.dumps)
-	k, newJournal := draw(w, m.archives)
+	d, newRows := pick(w, m.dumps)
+	k, newJournal := pick(w, m.archives)
 	if !rows {
 		newRows = m.rows
 	}

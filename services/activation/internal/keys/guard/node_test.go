@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -112,7 +113,7 @@ func (n *node) reconcile(g *Guard, synced bool) {
 	require.NoError(n.t, g.Reconcile(n.t.Context(), synced))
 }
 
-// pass has a synced process see the present layer and the next ones.
+// pass has a synced process see the current layer and the next ones.
 func (n *node) pass(g *Guard, layers int) {
 	n.reconcile(g, true)
 	for range layers {
@@ -128,7 +129,7 @@ func (n *node) sign(g *Guard, requests ...signing.Request) (out []Outcome) {
 	require.NoError(n.t, err)
 	defer n.clock.layer.Store(n.clock.layer.Load())
 	n.reach(g, requests...)
-	results, err := g.Sign(n.t.Context(), store.Column(requests, func(r *signing.Request) Item { return Item{a, *r} }))
+	results, err := g.Sign(n.t.Context(), slicesx.Map(requests, func(r *signing.Request) Item { return Item{a, *r} }))
 	require.NoError(n.t, err)
 	return outcomes(results)
 }
@@ -150,7 +151,7 @@ func (n *node) replica() *node {
 }
 
 func outcomes(results []SignResult) []Outcome {
-	return store.Column(results, func(r *SignResult) Outcome { return r.Outcome })
+	return slicesx.Map(results, func(r *SignResult) Outcome { return r.Outcome })
 }
 
 // reason returns the signing.Reason of the first key, as other services read it.

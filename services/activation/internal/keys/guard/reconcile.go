@@ -14,7 +14,7 @@ import (
 
 // Reconcile repairs copies of records that differ, and has identities listen. Call it at the start, after Add, and
 // every few seconds. synced states that the peers agree with the clock, and that the node has all their ATXs,
-// including the present epoch.
+// including the current epoch.
 func (g *Guard) Reconcile(ctx context.Context, synced bool) error {
 	g.reconciling.Lock()
 	defer g.reconciling.Unlock()

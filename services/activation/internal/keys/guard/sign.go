@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -214,7 +215,7 @@ func (g *Guard) buildsOnLastATX(r *signing.Record, atx signing.Request, stored s
 func lockLeases(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (map[wire.NodeID]lease.Term, error) {
 	terms := make(map[wire.NodeID]lease.Term, len(ids))
 	byPosition, err := store.Map[int, lease.Term](ctx, tx, statement("lock_leases"),
-		store.Column(ids, func(id *wire.NodeID) string { return LeaseName(*id) }))
+		slicesx.Map(ids, func(id *wire.NodeID) string { return LeaseName(*id) }))
 	for at, term := range byPosition {
 		terms[ids[at-1]] = term
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -40,7 +41,7 @@ func (g *Guard) verify(ctx context.Context) error {
 			return err
 		},
 		decide: func(c *change) error {
-			servers := g.presentServers(c, database)
+			servers := g.currentServers(c, database)
 			g.distrustOldRecords(c, database.inPlace, servers)
 			if !c.journal.InPlace() || !g.hasVerified(c.incarnation) {
 				// The process has just started, or a copy was replaced, so the latest votes may be missing in both
@@ -61,7 +62,7 @@ type foundDatabase struct {
 	inPlace  bool
 }
 
-// adoptDatabase accepts the present place of the database, and returns what it was before.
+// adoptDatabase accepts the current place of the database, and returns what it was before.
 func (g *Guard) adoptDatabase(ctx context.Context, tx pgx.Tx) (found foundDatabase, err error) {
 	place, verifiedPlace, err := g.databasePlace(ctx, tx)
 	if err != nil {
@@ -75,8 +76,8 @@ func (g *Guard) adoptDatabase(ctx context.Context, tx pgx.Tx) (found foundDataba
 	return found, store.Exec(ctx, tx, statement("store_place"), place)
 }
 
-// presentServers returns the servers of this process. A command has no bus, and keeps the one in the journal.
-func (g *Guard) presentServers(c *change, database foundDatabase) journal.Servers {
+// currentServers returns the servers of this process. A command has no bus, and keeps the one in the journal.
+func (g *Guard) currentServers(c *change, database foundDatabase) journal.Servers {
 	servers := c.journal.Servers()
 	servers.Database = database.identity
 	if g.cfg.Bus != "" {
@@ -87,22 +88,22 @@ func (g *Guard) presentServers(c *change, database foundDatabase) journal.Server
 
 // serversToName returns the servers that the journal names from now on. A command cannot tell whether the bus has
 // changed with the database. So it leaves that comparison to the next start of the replica.
-func (g *Guard) serversToName(c *change, present journal.Servers) journal.Servers {
+func (g *Guard) serversToName(c *change, current journal.Servers) journal.Servers {
 	isCommand := g.cfg.replicated() && g.cfg.Bus == ""
 	named := c.journal.Servers()
 	belongsToReplica := c.journal.InPlace() && named.Bus != ""
 	if isCommand && belongsToReplica {
 		return named
 	}
-	return present
+	return current
 }
 
 // distrustOldRecords changes the state of the identities whose records may lack a signature.
-func (g *Guard) distrustOldRecords(c *change, databaseInPlace bool, present journal.Servers) {
+func (g *Guard) distrustOldRecords(c *change, databaseInPlace bool, current journal.Servers) {
 	replicated := g.cfg.replicated()
 	named := c.journal.Servers()
-	hasOtherDatabase := replicated && named.Database != "" && named.Database != present.Database
-	hasOtherBus := named.Bus != "" && named.Bus != present.Bus
+	hasOtherDatabase := replicated && named.Database != "" && named.Database != current.Database
+	hasOtherBus := named.Bus != "" && named.Bus != current.Bus
 	// The replicas that still use both old servers cannot notice this one, so it is a copy of their node.
 	hasLeftReplicas := hasOtherDatabase && hasOtherBus
 	// The volume of a replica may move between machines.
@@ -152,7 +153,7 @@ func (g *Guard) recordedIdentities(ctx context.Context) ([]wire.NodeID, error) {
 	if err != nil {
 		return nil, err
 	}
-	ids := store.Column(rows, func(s *summary) wire.NodeID { return s.id })
+	ids := slicesx.Map(rows, func(s *summary) wire.NodeID { return s.id })
 	err = g.journal.Update(ctx, func(tx *journal.Tx) error {
 		ids = slices.AppendSeq(ids, tx.Identities())
 		return nil

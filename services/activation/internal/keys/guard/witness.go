@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -32,7 +33,7 @@ func (g *Guard) Witness(ctx context.Context, seen ...Sighting) error {
 	if len(seen) == 0 {
 		return nil
 	}
-	ids := store.Column(seen, func(s *Sighting) wire.NodeID { return s.NodeID })
+	ids := slicesx.Map(seen, func(s *Sighting) wire.NodeID { return s.NodeID })
 	err := g.update(ctx, ids, operation{decide: func(c *change) error {
 		if cloneSuspected := g.addSightings(c, seen); cloneSuspected {
 			return errCloneSuspected

@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -159,9 +160,9 @@ func importTx(ctx context.Context, tx pgx.Tx, doc *records.Document) error {
 	}
 	if chain := doc.Chain; chain != nil {
 		batch.Queue(statement("import_chain"),
-			store.Column(chain.ATXs, func(a *records.ChainATX) wire.ATXID { return a.ID }),
-			store.Column(chain.ATXs, func(a *records.ChainATX) int64 { return a.Received }),
-			store.Column(chain.ATXs, func(a *records.ChainATX) []byte { return a.Blob }))
+			slicesx.Map(chain.ATXs, func(a *records.ChainATX) wire.ATXID { return a.ID }),
+			slicesx.Map(chain.ATXs, func(a *records.ChainATX) int64 { return a.Received }),
+			slicesx.Map(chain.ATXs, func(a *records.ChainATX) []byte { return a.Blob }))
 	}
 	if a := doc.LastATX; a != nil {
 		batch.Queue(statement("await_atx"), doc.Identity, a.ID, a.PublishEpoch)

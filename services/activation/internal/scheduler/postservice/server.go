@@ -33,7 +33,7 @@ type Config struct {
 	Plain string
 	// TLS is the host:port of the listener that requires client certificates; empty is none.
 	TLS string
-	// CertFile and KeyFile are the server's, CAFile is the authority of the clients' certificates.
+	// CertFile and KeyFile are the server's, CAFile is the CA of the clients' certificates.
 	// All are PEM.
 	CertFile, KeyFile, CAFile string
 	// PollInterval is the pause before a proof in progress is requested again; default 2 s.

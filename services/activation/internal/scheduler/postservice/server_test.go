@@ -523,7 +523,7 @@ func TestListener_MutualTLS(t *testing.T) {
 		c.CertFile, c.KeyFile = ca.Issue(t)
 	})
 	for _, creds := range []credentials.TransportCredentials{
-		insecure.NewCredentials(), (*certtest.Authority)(nil).Client(t, ca), foreign.Client(t, ca),
+		insecure.NewCredentials(), (*certtest.CA)(nil).Client(t, ca), foreign.Client(t, ca),
 	} {
 		stream, err := pb.NewPostServiceClient(dial(t, w.Addr("tls"), creds)).Register(t.Context())
 		if err == nil {

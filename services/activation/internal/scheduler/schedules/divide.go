@@ -115,13 +115,13 @@ func (d *divider) division(ids []*identity) forecast.Division {
 		in.Rate = forecast.AssumedReadRate * float64(len(ids))
 	}
 	for _, i := range ids {
-		present, fixed := d.Set.Chosen(&i.state)
+		current, fixed := d.Set.Chosen(&i.state)
 		if !fixed {
-			present, _ = d.Set.Settled(&i.state) // a new identity has none, and gets the index -1 (Unassigned)
+			current, _ = d.Set.Settled(&i.state) // a new identity has none, and gets the index -1 (Unassigned)
 		}
 		in.Identities = append(in.Identities, forecast.Identity{
 			Units: max(i.units, d.Network.Post.MinNumUnits), Fixed: fixed, Slowness: d.slowness[i.node],
-			Schedule: slices.IndexFunc(d.usable, func(s schedule.Schedule) bool { return s.Name == present.Name }),
+			Schedule: slices.IndexFunc(d.usable, func(s schedule.Schedule) bool { return s.Name == current.Name }),
 		})
 	}
 	return in
@@ -175,18 +175,18 @@ func overloadsGap(before, after forecast.Assignment) bool {
 	return false
 }
 
-// soonestSchedule returns the schedule on which an identity publishes first: its present one, or else the one whose
+// soonestSchedule returns the schedule on which an identity publishes first: its current one, or else the one whose
 // registration closes next.
-func (d *divider) soonestSchedule(i *identity, present int) int {
+func (d *divider) soonestSchedule(i *identity, current int) int {
 	const noPreviousATX = 0
 	publish := func(s int) wire.EpochID {
 		return i.state.Plan(d.usable[s].Calendar(d.Network), d.now, noPreviousATX).Publish
 	}
-	presentEpoch := publish(present)
-	best := present
+	currentEpoch := publish(current)
+	best := current
 	for s := range d.usable {
-		closesFirst := best == present || d.usable[s].PhaseShift < d.usable[best].PhaseShift
-		if publish(s) < presentEpoch && closesFirst {
+		closesFirst := best == current || d.usable[s].PhaseShift < d.usable[best].PhaseShift
+		if publish(s) < currentEpoch && closesFirst {
 			best = s
 		}
 	}

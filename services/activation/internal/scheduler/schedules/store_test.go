@@ -57,7 +57,7 @@ func (f *farm) disk(name byte, count int) (ids []wire.NodeID) {
 	return ids
 }
 
-// register gives identities challenges for the present epoch.
+// register gives identities challenges for the current epoch.
 func (f *farm) register(name string, ids []wire.NodeID) {
 	s, _ := f.Set.Named(name)
 	for _, id := range ids {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -18,7 +19,7 @@ import (
 )
 
 func epochsOf(atxs []storedATX) []wire.EpochID {
-	return store.Column(atxs, func(a *storedATX) wire.EpochID { return a.Publish })
+	return slicesx.Map(atxs, func(a *storedATX) wire.EpochID { return a.Publish })
 }
 
 func mustExec(t *testing.T, db *store.DB, sql string) {

@@ -100,8 +100,8 @@ func TestAttempt_StoredChallengeNeedsNoSync(t *testing.T) {
 	require.EqualValues(t, 1, w.atxs(t)[0].Publish)
 }
 
-// A synced node starts late in the window, without the lists of the present epoch. It registers, but signs no ATX.
-func TestAttempt_WaitsForTheListsOfThePresentEpoch(t *testing.T) {
+// A synced node starts late in the window, without the lists of the current epoch. It registers, but signs no ATX.
+func TestAttempt_WaitsForTheListsOfTheCurrentEpoch(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	w := p.start(t, newDB(t), nil, nil)
 	w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")

@@ -71,7 +71,7 @@ type Deps struct {
 	NotifyOutbox func()
 	// Synced reports whether the node is synced.
 	Synced func() bool
-	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the present epoch.
+	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the current epoch.
 	HasCurrentATXs func() bool
 	// AwaitsEvidence reports whether none of the peers that have listed those ATXs is in the network, although one
 	// could be.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -215,8 +216,8 @@ func (s *progressStore) savePoetProof(
 	ctx context.Context, publish wire.EpochID, chosen *poetProof, fetched []atx.FetchedProof,
 ) error {
 	tickSize := s.cfg.Network.TickSize
-	fetchedPoets := store.Column(fetched, func(p *atx.FetchedProof) string { return p.Poet })
-	fetchedTicks := store.Column(fetched, func(p *atx.FetchedProof) int64 { return int64(p.Leaves / tickSize) })
+	fetchedPoets := slicesx.Map(fetched, func(p *atx.FetchedProof) string { return p.Poet })
+	fetchedTicks := slicesx.Map(fetched, func(p *atx.FetchedProof) int64 { return int64(p.Leaves / tickSize) })
 	return s.fencedTx(ctx, "poet proof", func(tx pgx.Tx) error {
 		err := store.Exec(ctx, tx, statement("choose_proof"), pgx.StrictNamedArgs{
 			"node_id":       s.id,

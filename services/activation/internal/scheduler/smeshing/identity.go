@@ -7,7 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/lease"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
@@ -72,7 +72,7 @@ func (i *identity) registeredAt(c *challenge, registered []registration) []strin
 	if len(registered) > 0 && roundHasStarted {
 		return i.poetNames(registered)
 	}
-	return store.Column(registered, func(r *registration) string { return r.Poet })
+	return slicesx.Map(registered, func(r *registration) string { return r.Poet })
 }
 
 // setLastChallenge records in state that a challenge was built on the schedule that the identity follows.

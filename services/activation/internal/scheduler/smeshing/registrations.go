@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -49,9 +50,9 @@ func (s *progressStore) saveRegistration(ctx context.Context, publish wire.Epoch
 // still holds. It reports for each row whether its identity is held.
 func (s *Smesher) saveRegistrations(ctx context.Context, rows []registrationRow) (held []bool, err error) {
 	defer s.deps.NotifyOutbox()
-	ids := store.Column(rows, func(r *registrationRow) wire.NodeID { return r.owner.id })
-	leases := store.Column(rows, func(r *registrationRow) string { return r.owner.lease })
-	terms := store.Column(rows, func(r *registrationRow) lease.Term { return r.owner.term })
+	ids := slicesx.Map(rows, func(r *registrationRow) wire.NodeID { return r.owner.id })
+	leases := slicesx.Map(rows, func(r *registrationRow) string { return r.owner.lease })
+	terms := slicesx.Map(rows, func(r *registrationRow) lease.Term { return r.owner.term })
 	err = store.RetryTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
 		held = make([]bool, len(rows))
 		heldIndices, err := store.Query[int](ctx, tx, statement("lock_holders"), ids, leases, terms).All()
@@ -75,12 +76,12 @@ func (s *Smesher) saveRegistrations(ctx context.Context, rows []registrationRow)
 
 func insertRegistrations(ctx context.Context, tx pgx.Tx, rows ...registrationRow) error {
 	return store.Exec(ctx, tx, statement("save_registrations"), pgx.StrictNamedArgs{
-		"node_ids":   store.Column(rows, func(r *registrationRow) []byte { return r.owner.id[:] }),
-		"poets":      store.Column(rows, func(r *registrationRow) string { return r.Poet }),
-		"poet_keys":  store.Column(rows, func(r *registrationRow) []byte { return r.Key }),
-		"challenges": store.Column(rows, func(r *registrationRow) []byte { return r.Challenge[:] }),
-		"rounds":     store.Column(rows, func(r *registrationRow) string { return r.Round }),
-		"round_ends": store.Column(rows, func(r *registrationRow) int64 { return r.End.UnixNano() }),
+		"node_ids":   slicesx.Map(rows, func(r *registrationRow) []byte { return r.owner.id[:] }),
+		"poets":      slicesx.Map(rows, func(r *registrationRow) string { return r.Poet }),
+		"poet_keys":  slicesx.Map(rows, func(r *registrationRow) []byte { return r.Key }),
+		"challenges": slicesx.Map(rows, func(r *registrationRow) []byte { return r.Challenge[:] }),
+		"rounds":     slicesx.Map(rows, func(r *registrationRow) string { return r.Round }),
+		"round_ends": slicesx.Map(rows, func(r *registrationRow) int64 { return r.End.UnixNano() }),
 	})
 }
 

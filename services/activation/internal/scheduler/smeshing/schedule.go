@@ -149,7 +149,7 @@ func (w *worker) rebalance(ctx context.Context, maxAge time.Duration) {
 // imported from go-spacemesh, no schedule is recorded. It is then inferred from the registrations, and recorded.
 func (w *worker) followScheduleOfChallenge(ctx context.Context, progress *progress) (err error) {
 	state := progress.schedule
-	w.follow(w.cfg.Schedules.Present(&state, progress.challenge.Publish))
+	w.follow(w.cfg.Schedules.Current(&state, progress.challenge.Publish))
 	if isRecorded := state.Last.Publish == progress.challenge.Publish; isRecorded {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -91,15 +92,15 @@ func (r *reporter) writeStep(ctx context.Context, current currentStep, until tim
 // saveSteps stores the steps of many workers in one statement. The batcher requires a result for each.
 func (s *Smesher) saveSteps(ctx context.Context, rows []stepRow) ([]struct{}, error) {
 	err := store.Exec(ctx, s.deps.DB, statement("save_steps"), pgx.StrictNamedArgs{
-		"node_ids":       store.Column(rows, func(r *stepRow) []byte { return r.owner.id[:] }),
-		"names":          store.Column(rows, func(r *stepRow) string { return s.deps.Name(r.owner.id) }),
-		"steps":          store.Column(rows, func(r *stepRow) string { return string(r.step) }),
-		"publish_epochs": store.Column(rows, func(r *stepRow) int64 { return int64(r.publish) }),
-		"until":          store.Column(rows, func(r *stepRow) int64 { return r.until }),
-		"messages":       store.Column(rows, func(r *stepRow) string { return r.message }),
-		"remote":         store.Column(rows, func(r *stepRow) bool { return r.usesPostService }),
-		"leases":         store.Column(rows, func(r *stepRow) string { return r.owner.lease }),
-		"terms":          store.Column(rows, func(r *stepRow) int64 { return int64(r.owner.term) }),
+		"node_ids":       slicesx.Map(rows, func(r *stepRow) []byte { return r.owner.id[:] }),
+		"names":          slicesx.Map(rows, func(r *stepRow) string { return s.deps.Name(r.owner.id) }),
+		"steps":          slicesx.Map(rows, func(r *stepRow) string { return string(r.step) }),
+		"publish_epochs": slicesx.Map(rows, func(r *stepRow) int64 { return int64(r.publish) }),
+		"until":          slicesx.Map(rows, func(r *stepRow) int64 { return r.until }),
+		"messages":       slicesx.Map(rows, func(r *stepRow) string { return r.message }),
+		"remote":         slicesx.Map(rows, func(r *stepRow) bool { return r.usesPostService }),
+		"leases":         slicesx.Map(rows, func(r *stepRow) string { return r.owner.lease }),
+		"terms":          slicesx.Map(rows, func(r *stepRow) int64 { return int64(r.owner.term) }),
 	})
 	return make([]struct{}, len(rows)), err
 }
@@ -164,7 +165,7 @@ func (r *reporter) showRegistered(ctx context.Context, publish wire.EpochID) {
 
 // MarkStopped stores that identities wait for an operator.
 func (s *Smesher) MarkStopped(ctx context.Context, ids []wire.NodeID) error {
-	names := store.Column(ids, func(id *wire.NodeID) string { return s.deps.Name(*id) })
+	names := slicesx.Map(ids, func(id *wire.NodeID) string { return s.deps.Name(*id) })
 	return store.Exec(ctx, s.deps.DB, statement("mark_stopped"), ids, names, string(read.StepStopped))
 }
 

@@ -72,7 +72,7 @@ type site struct {
 	others []string
 	// verifier replaces the verification of PoST proofs, if set.
 	verifier intake.PostVerifier
-	// unlisted is set while the node lacks the lists of the present epoch.
+	// unlisted is set while the node lacks the lists of the current epoch.
 	unlisted atomic.Bool
 	// doubted is set while the peers contradict the clock.
 	doubted atomic.Bool

@@ -7,5 +7,5 @@
 //
 // Each replica of activation has a listener, and a worker may connect to any of them. They merge their lists of workers
 // through the table enrollments: before and after each change, at a notification, and before they refuse a certificate
-// that their authority has issued.
+// that their CA has issued.
 package storagelistener

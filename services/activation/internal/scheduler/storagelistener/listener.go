@@ -61,7 +61,7 @@ func (l *Listener) Open(ctx context.Context) error {
 }
 
 func (l *Listener) open(ctx context.Context) error {
-	key, err := l.authorityKey()
+	key, err := l.caKey()
 	if err != nil {
 		return err
 	}

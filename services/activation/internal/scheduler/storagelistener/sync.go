@@ -25,7 +25,7 @@ var statement = store.MustLoadStatements(sqlFiles).Named
 const (
 	// repairInterval is how often a replica merges the lists without a notification.
 	repairInterval = 15 * time.Second
-	// syncPause is the least time between two merges, which strangers can request.
+	// syncPause is the least time between two merges, which unknown clients can request.
 	syncPause   = 200 * time.Millisecond
 	syncTimeout = 5 * time.Second
 )
@@ -33,8 +33,8 @@ const (
 // listChanged notifies the replicas of a new entry.
 var listChanged = contract.NewRows(contract.ActivationService, contract.FeedEnrollments)
 
-// authorityKey returns the key that all replicas derive for their authority; nil if they share no secret.
-func (l *Listener) authorityKey() (crypto.Signer, error) {
+// caKey returns the key that all replicas derive for their CA; nil if they share no secret.
+func (l *Listener) caKey() (crypto.Signer, error) {
 	if l.secret == "" {
 		return nil, nil
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -118,7 +119,7 @@ func (q *Queue) takeMostUrgent(ctx context.Context, worker *requester) ([]contra
 	}
 	q.metrics.countTaken(taken...)
 	slices.SortFunc(taken, byDeadline)
-	return store.Column(taken, (*assignment).forWorker), nil
+	return slicesx.Map(taken, (*assignment).forWorker), nil
 }
 
 // assignment is the row of a task that goes to a worker.

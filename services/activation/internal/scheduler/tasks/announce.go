@@ -13,6 +13,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -150,7 +151,7 @@ func (r *reconciliation) forgetUnneeded(
 func (r *reconciliation) lockIdentitiesOf(
 	ctx context.Context, announced *contract.AnnounceRequest,
 ) ([]wire.NodeID, error) {
-	found := store.Column(announced.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
+	found := slicesx.Map(announced.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
 	found = slices.DeleteFunc(found, wire.IsZero) // these directories have no known owner
 	ids, err := store.Query[wire.NodeID](ctx, r, statement("identities_of_announcement"), announced.Place, found).All()
 	if err != nil {
@@ -181,10 +182,10 @@ func (r *reconciliation) storeScannedDisk(ctx context.Context, announced *contra
 		return err
 	}
 	return store.Exec(ctx, r, statement("store_scan"), pgx.StrictNamedArgs{
-		"disk":       announced.Disk,
-		"place":      announced.Place,
-		"room":       min(announced.Status.Room, math.MaxInt64),
-		"unit_bytes": r.queue.unitBytes(),
-		"pending":    announced.Pending,
+		"disk":          announced.Disk,
+		"place":         announced.Place,
+		"free_for_data": min(announced.Status.FreeForData, math.MaxInt64),
+		"unit_bytes":    r.queue.unitBytes(),
+		"pending":       announced.Pending,
 	})
 }

@@ -59,9 +59,9 @@ func (q *testQueue) stored(t *testing.T, n byte) (disk string, units uint32) {
 	return disk, units
 }
 
-func TestReconcile_GrowsAfterTheFirstATXWithinTheRoom(t *testing.T) {
+func TestReconcile_GrowsAfterTheFirstATXWithinTheFreeSpace(t *testing.T) {
 	q := queue(t, Config{WorkerTimeout: time.Hour})
-	q.mount(t, "w:a", contract.DiskStatus{Room: 3 * unit}, data(1), data(2), data(9))
+	q.mount(t, "w:a", contract.DiskStatus{FreeForData: 3 * unit}, data(1), data(2), data(9))
 	for _, n := range []byte{1, 2, 9} {
 		q.smeshes(t, n, 0, false)
 	}
@@ -69,7 +69,7 @@ func TestReconcile_GrowsAfterTheFirstATXWithinTheRoom(t *testing.T) {
 	q.publish(t, 1, 2, 9)
 	require.Empty(t, q.changes(t, 1, "w:a"))
 	first := q.changes(t, 3, "w:a")
-	require.Len(t, first, 1, "the disk has room for one")
+	require.Len(t, first, 1, "the disk has free space for one")
 	require.EqualValues(t, 3, first[0].initInput(t).Units)
 
 	_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
@@ -107,7 +107,7 @@ func TestReconcile_ShrinksOnlyWithAConfirmation(t *testing.T) {
 // growing returns a queue in which identity 1 grows from 2 to 9 units, and has the labels of 6.
 func growing(t *testing.T, own, byDefault uint32) *testQueue {
 	q, d := queue(t, Config{WorkerTimeout: time.Hour}), sized(1, 2)
-	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, d)
+	q.mount(t, "w:a", contract.DiskStatus{FreeForData: 9 * unit}, d)
 	q.smeshes(t, 1, own, false)
 	q.publish(t, 1)
 	require.Len(t, q.changes(t, byDefault, "w:a"), 1)
@@ -180,9 +180,9 @@ func TestReconcile_LargerCopyIsUsedAfterATrial(t *testing.T) {
 // draining returns a queue in which w:a, the disk that has proved last for identity 1, is drained.
 func draining(t *testing.T, nearRoom uint64) *testQueue {
 	q := queue(t, Config{WorkerTimeout: time.Hour})
-	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
-	q.mount(t, "w:b", contract.DiskStatus{Room: nearRoom}, data(2))
-	q.mount(t, "v:c", contract.DiskStatus{Room: 9 * unit})
+	q.mount(t, "w:a", contract.DiskStatus{FreeForData: 9 * unit}, data(1))
+	q.mount(t, "w:b", contract.DiskStatus{FreeForData: nearRoom}, data(2))
+	q.mount(t, "v:c", contract.DiskStatus{FreeForData: 9 * unit})
 	q.smeshes(t, 1, 0, false)
 	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker("w")})
 	require.NoError(t, err)
@@ -209,17 +209,17 @@ func TestDrain_CopiesWithinTheMachine(t *testing.T) {
 	require.NoError(t, q.Finish(t.Context(), done(proof, result)), "a proof is not interrupted")
 
 	q.mount(t, "w:b", contract.DiskStatus{}, data(1), data(2))
-	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
+	q.mount(t, "w:a", contract.DiskStatus{FreeForData: 9 * unit}, data(1))
 	disk, _ := q.stored(t, 1)
 	require.Equal(t, "w:b", disk, "the old copy is not used")
 	// After a restart, the drained disk may be announced first.
 	q.exec(t, "DELETE FROM workers; UPDATE disks SET worker = 'the last process'")
-	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
+	q.mount(t, "w:a", contract.DiskStatus{FreeForData: 9 * unit}, data(1))
 	disk, _ = q.stored(t, 1)
 	require.Equal(t, "w:b", disk)
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	q.submitInit(t, 3, contract.PostInitInput{Units: 1}, time.Time{})
-	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "the drained disk has no room")
+	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "the drained disk has no free space")
 }
 
 func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {

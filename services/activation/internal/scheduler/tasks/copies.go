@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -81,7 +82,7 @@ func (r *reconciliation) replaceCopies(ctx context.Context, announced *contract.
 		return err
 	}
 	update := newCopyUpdate(disk, stored)
-	reported := store.Column(announced.Copies, r.queue.rowOf)
+	reported := slicesx.Map(announced.Copies, r.queue.rowOf)
 	// Of equally good copies the oldest row is used, and that must not depend on the order of a scan.
 	slices.SortStableFunc(reported, func(a, b copyRow) int { return cmp.Compare(a.Dir, b.Dir) })
 	for _, row := range reported {

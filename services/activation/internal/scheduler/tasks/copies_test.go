@@ -23,7 +23,7 @@ func withCopies(t *testing.T, first contract.PostData, other ...contract.PostDat
 	q.publish(t, 1)
 	q.mount(t, "w:a", contract.DiskStatus{}, first)
 	require.NoError(t, q.Finish(t.Context(), done(q.proof(t, 0), proofOf(first, 1))))
-	q.mount(t, "v:b", contract.DiskStatus{Room: 99 * unit}, other...)
+	q.mount(t, "v:b", contract.DiskStatus{FreeForData: 99 * unit}, other...)
 	q.exec(t, "UPDATE copies SET sampled_at = clock.now(), verified_at = clock.now()")
 	return q
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -68,32 +68,32 @@ func (c *claim) initInput(t *testing.T) (in contract.PostInitInput) {
 	return in
 }
 
-func TestPlacement_FillsDisksEvenlyWithinTheirRoom(t *testing.T) {
+func TestPlacement_FillsDisksEvenlyWithinTheirFreeSpace(t *testing.T) {
 	q, all := queue(t, Config{}), []string{"w:a", "w:b", "w:c", "w:d"}
-	q.mount(t, "w:a", contract.DiskStatus{Room: 2*unit + 5}, data(9))
-	q.mount(t, "w:b", contract.DiskStatus{Room: 2 * unit})
-	q.mount(t, "w:c", contract.DiskStatus{Room: 99 * unit, ReadOnly: true})
-	q.mount(t, "w:d", contract.DiskStatus{Room: 99 * unit, Error: "dead"})
+	q.mount(t, "w:a", contract.DiskStatus{FreeForData: 2*unit + 5}, data(9))
+	q.mount(t, "w:b", contract.DiskStatus{FreeForData: 2 * unit})
+	q.mount(t, "w:c", contract.DiskStatus{FreeForData: 99 * unit, ReadOnly: true})
+	q.mount(t, "w:d", contract.DiskStatus{FreeForData: 99 * unit, Error: "dead"})
 	for n := range byte(6) {
 		q.submitInit(t, n, contract.PostInitInput{Units: 1}, time.Time{})
 	}
 	first := q.takeAll(t, contract.PostInit, 9, all...)
 	require.Equal(t, map[byte]string{0: "w:b", 1: "w:a", 2: "w:b", 3: "w:a"}, placesOf(first))
 
-	// Neither a scan that has found one of them, nor a result before the next scan, makes room.
+	// Neither a scan that has found one of them, nor a result before the next scan, makes free space.
 	begun := data(0)
 	begun.Complete = false
-	q.mount(t, "w:b", contract.DiskStatus{Room: unit}, begun)
+	q.mount(t, "w:b", contract.DiskStatus{FreeForData: unit}, begun)
 	require.NoError(t, q.Finish(t.Context(), done(first[1], new(data(1)))))
 	require.Empty(t, q.takeAll(t, contract.PostInit, 9, all...))
-	q.mount(t, "w:b", contract.DiskStatus{Room: 2 * unit}, begun)
+	q.mount(t, "w:b", contract.DiskStatus{FreeForData: 2 * unit}, begun)
 	require.Equal(t, map[byte]string{4: "w:b"}, placesOf(q.takeAll(t, contract.PostInit, 9, all...)))
 }
 
 func TestPlacement_FollowsOptionsAndDirectories(t *testing.T) {
 	q := queue(t, Config{})
 	for place, path := range map[string]string{"w:a": "/mnt", "w:b": "/mnt/b", "v:a": "/a"} {
-		q.mount(t, place, contract.DiskStatus{Path: path, Room: 99 * unit})
+		q.mount(t, place, contract.DiskStatus{Path: path, FreeForData: 99 * unit})
 	}
 	for n, placement := range []string{"v", "b", "w:a", "nowhere"} {
 		id := node(byte(n))
@@ -170,7 +170,7 @@ func TestReinitialize_UsesTheDirectoryThatTheDataHad(t *testing.T) {
 func TestRank_ReachableRegistrationFirst(t *testing.T) {
 	q := queue(t, Config{})
 	now := q.clock.Now()
-	q.mount(t, "w:a", contract.DiskStatus{Room: 999 * unit})
+	q.mount(t, "w:a", contract.DiskStatus{FreeForData: 999 * unit})
 	_, err := q.db.Exec(t.Context(), `INSERT INTO tasks
 		(kind, node_id, key, input, state, result, ended_at, done, measured_done, measured_at, advanced_at)
 		VALUES ('PostInit', sha256(''), '', '', 'completed', '',
@@ -183,8 +183,8 @@ func TestRank_ReachableRegistrationFirst(t *testing.T) {
 	q.submitInit(t, 4, contract.PostInitInput{Units: 2}, soon)
 	q.submitInit(t, 5, contract.PostInitInput{Units: 2}, soon)
 	all := q.takeAll(t, contract.PostInit, 9, "w:a")
-	require.Equal(t, []byte{4, 5, 2, 3, 1}, store.Column(all, func(c **claim) byte { return (*c).Node[0] }))
-	require.IsIncreasing(t, store.Column(all[:4], func(c **claim) uint64 { return (*c).initInput(t).Rank }))
+	require.Equal(t, []byte{4, 5, 2, 3, 1}, slicesx.Map(all, func(c **claim) byte { return (*c).Node[0] }))
+	require.IsIncreasing(t, slicesx.Map(all[:4], func(c **claim) uint64 { return (*c).initInput(t).Rank }))
 }
 
 func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
@@ -255,7 +255,7 @@ func TestDisks_ShowWhatIsMissing(t *testing.T) {
 	errorsOf := func() []string {
 		disks, err := read.Disks(t.Context(), q.db, nil)
 		require.NoError(t, err)
-		return store.Column(disks, func(d *read.Disk) string { return d.Place.String() + " " + d.Status.Error })
+		return slicesx.Map(disks, func(d *read.Disk) string { return d.Place.String() + " " + d.Status.Error })
 	}
 	q.mount(t, "w:/a", contract.DiskStatus{}, data(1))
 	q.mount(t, "w:b", contract.DiskStatus{})

@@ -24,7 +24,7 @@ const (
 // errRaceLost means that another worker took a task first, or that its plan changed after it was chosen.
 var errRaceLost = errors.New("the initialization is no longer free for this disk")
 
-// acquireInits assigns initializations to a worker one by one, because each takes room that the next cannot have.
+// acquireInits assigns initializations to a worker one by one, because each takes space that the next cannot have.
 func (q *Queue) acquireInits(ctx context.Context, worker *requester, limit int) ([]contract.Task, error) {
 	var tasks []contract.Task
 	racesLost := 0
@@ -102,7 +102,7 @@ type lockedInit struct {
 	IsLeaving         bool
 }
 
-// bindToDisk locks an initialization, targets it at its chosen disk, and reserves the room there.
+// bindToDisk locks an initialization, targets it at its chosen disk, and reserves the free space there.
 func (q *Queue) bindToDisk(ctx context.Context, tx pgx.Tx, chosen *initialization) error {
 	if err := store.Exec(ctx, tx, statement("lock_identity_of_task"), chosen.id); err != nil {
 		return err
@@ -116,7 +116,7 @@ func (q *Queue) bindToDisk(ctx context.Context, tx pgx.Tx, chosen *initializatio
 	if !free || !locked.mayWriteTo(to) {
 		return errRaceLost
 	}
-	if err := q.lockSharedRoom(ctx, tx, chosen.disk); err != nil {
+	if err := q.lockSharedSpace(ctx, tx, chosen.disk); err != nil {
 		return err
 	}
 	to.Dir = locked.dirOn(to)
@@ -134,10 +134,10 @@ func (q *Queue) bindToDisk(ctx context.Context, tx pgx.Tx, chosen *initializatio
 	return tx.SendBatch(ctx, &batch).Close()
 }
 
-// lockSharedRoom keeps the workers of one file system from taking the same room. The error is errRaceLost if the room
-// of the disk has shrunk since it was chosen.
-func (q *Queue) lockSharedRoom(ctx context.Context, tx pgx.Tx, chosen *read.Disk) error {
-	if !chosen.SharesRoom {
+// lockSharedSpace keeps the workers of one file system from taking the same free space. The error is errRaceLost if the
+// free space of the disk has shrunk since it was chosen.
+func (q *Queue) lockSharedSpace(ctx context.Context, tx pgx.Tx, chosen *read.Disk) error {
+	if !chosen.SharesSpace {
 		return nil
 	}
 	if err := store.Exec(ctx, tx, statement("lock_file_system"), chosen.Status.FileSystem); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -130,7 +131,7 @@ func (c *completion) storeDamage(ctx context.Context) error {
 	}
 	args := c.task.copyArgs()
 	args["failure"] = cmp.Or(sanitize(c.report.Text), "its sample has failed")
-	args["wrong"] = store.Column(damage.Wrong, func(index *uint64) int64 { return boundedCount(*index) })
+	args["wrong"] = slicesx.Map(damage.Wrong, func(index *uint64) int64 { return boundedCount(*index) })
 	return store.Exec(ctx, c.tx, statement("copy_failed_check"), args)
 }
 

@@ -8,13 +8,14 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // The most rows that the name of one storage worker can have. The status of the node reads many of them.
 const (
-	// maxDisksPerWorker allows for a replaced disk beside each present one.
+	// maxDisksPerWorker allows for a replaced disk beside each current one.
 	maxDisksPerWorker = 2 * contract.MaxDisks
 	// maxCopiesPerWorker is two for each proof that a worker can hold.
 	maxCopiesPerWorker = 16384
@@ -58,7 +59,7 @@ func (q *Queue) admit(ctx context.Context, r *contract.AnnounceRequest) (isCutSh
 			`remove old ones with "smeshery disk forget"`, used.Disks, used.AllDisks)
 	}
 
-	ids := store.Column(r.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
+	ids := slicesx.Map(r.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
 	known, err := store.Set[wire.NodeID](ctx, q.db, statement("known_identities"), ids)
 	if err != nil {
 		return false, fmt.Errorf("count the rows of a worker: %w", err)

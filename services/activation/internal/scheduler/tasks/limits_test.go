@@ -69,7 +69,7 @@ func TestLimits_DisksOfOneWorker(t *testing.T) {
 
 func TestRoom_BelongsToTheFileSystem(t *testing.T) {
 	q := queue(t, Config{})
-	shared := contract.DiskStatus{Room: 3 * unit, FileSystem: "one"}
+	shared := contract.DiskStatus{FreeForData: 3 * unit, FileSystem: "one"}
 	q.advance(t, 0, "w", "v")
 	q.mount(t, "w:a", shared)
 	q.mount(t, "v:b", shared)

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -50,7 +50,7 @@ func TestReap_RetainsEnoughWithMainnetsTimes(t *testing.T) {
 	q.pass(t, epoch)
 	incidents, err := read.Incidents(ctx, q.db, 0)
 	require.NoError(t, err)
-	require.Equal(t, []string{"rot"}, store.Column(incidents, func(i *read.Incident) string { return i.Text }))
+	require.Equal(t, []string{"rot"}, slicesx.Map(incidents, func(i *read.Incident) string { return i.Text }))
 	var proofs int
 	require.NoError(t, q.db.QueryRow(ctx, "SELECT count(*) FROM tasks WHERE kind = 'PostProve'").Scan(&proofs))
 	require.Zero(t, proofs)

@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
@@ -42,7 +42,7 @@ func TestReportWorker_KeepsOnlyLostWorkers(t *testing.T) {
 		rows, e2 := read.Workers(t.Context(), q.db)
 		require.NoError(t, errors.Join(e1, e2))
 		require.Equal(t, contract.TaskKinds(), rows[0].Idle)
-		return store.Column(rows, func(w *read.Worker) string { return strings.Split(w.Name, "-")[0] })
+		return slicesx.Map(rows, func(w *read.Worker) string { return strings.Split(w.Name, "-")[0] })
 	}
 	report(contract.WorkerReport{Name: "lost", Place: "a", Idle: contract.TaskKinds()})
 	report(contract.WorkerReport{Name: "crashed", Place: "b"})
@@ -61,7 +61,7 @@ func TestStepHistory_KeepsFailureAfterRetry(t *testing.T) {
 	require.NoError(t, err)
 	steps, err := read.StepHistory(t.Context(), q.db, id, 3, 3)
 	require.NoError(t, err)
-	require.Equal(t, []string{"registering refused", "proving "}, store.Column(steps, func(s *read.PastStep) string {
+	require.Equal(t, []string{"registering refused", "proving "}, slicesx.Map(steps, func(s *read.PastStep) string {
 		return string(s.Step) + " " + s.Failure
 	}))
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -67,7 +68,7 @@ func (q *Queue) AcquireRemote(ctx context.Context, worker string, nodes []wire.N
 		return nil, err
 	}
 	q.metrics.countTaken(taken...)
-	return store.Column(taken, (*assignment).forWorker), nil
+	return slicesx.Map(taken, (*assignment).forWorker), nil
 }
 
 // OpenProofs returns the open proofs of identities that have data both at a post-service and on a disk of the node.
@@ -76,7 +77,7 @@ func (q *Queue) AcquireRemote(ctx context.Context, worker string, nodes []wire.N
 func (q *Queue) OpenProofs(ctx context.Context, nodes []wire.NodeID) ([]contract.Task, error) {
 	open, err := store.Query[assignment](ctx, q.db, statement("open_proofs"), nodes).
 		IntoNamed((*assignment).columns).All()
-	return store.Column(open, (*assignment).forWorker), err
+	return slicesx.Map(open, (*assignment).forWorker), err
 }
 
 // FinishRemote ends a task of AcquireRemote or OpenProofs. The caller has verified the proof.

@@ -67,7 +67,7 @@ type Queue struct {
 	empty atomic.Bool
 }
 
-// Status is the present state of a task.
+// Status is the current state of a task.
 type Status struct {
 	ID     uint64
 	State  contract.TaskState

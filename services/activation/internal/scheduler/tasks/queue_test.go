@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -76,7 +77,7 @@ func data(n byte) contract.PostData {
 }
 
 func copiesOf(all ...contract.PostData) []contract.Copy {
-	return store.Column(all, func(d *contract.PostData) contract.Copy { return contract.Copy{Data: *d} })
+	return slicesx.Map(all, func(d *contract.PostData) contract.Copy { return contract.Copy{Data: *d} })
 }
 
 func invalidCopy(n byte, flaw string) contract.Copy {
@@ -97,7 +98,7 @@ type claim struct {
 
 func (q *testQueue) takeOne(t *testing.T, label, disk string, kinds ...contract.TaskKind) *claim {
 	t.Helper()
-	if disk != "" && slices.Contains(kinds, contract.PostInit) { // the disk has room, whatever was announced
+	if disk != "" && slices.Contains(kinds, contract.PostInit) { // the disk has free space, whatever was announced
 		_, err := q.db.Exec(t.Context(), `WITH known AS (UPDATE disks SET capacity = 1e9 WHERE name = $1 RETURNING name)
 			INSERT INTO disks (name, place, capacity) SELECT $1, $1 || ':', 1e9 WHERE NOT EXISTS (SELECT FROM known)`,
 			contract.DiskName(disk))
@@ -223,7 +224,7 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	require.NoError(t, err)
 	require.Nil(t, q.takeOne(t, "w", "", contract.PostInit))
 	back := func(task *claim, release bool) {
-		r := task.end(contract.TaskRetry, "no room")
+		r := task.end(contract.TaskRetry, "no free space")
 		r.Release = release
 		require.NoError(t, q.Finish(t.Context(), r))
 	}

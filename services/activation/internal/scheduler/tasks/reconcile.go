@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -116,7 +117,7 @@ func (r *reconciliation) decide(ctx context.Context, ids []wire.NodeID) ([]*inve
 		return nil, err
 	}
 	farm := &inventory.Farm{Disks: disks, Now: now, Unit: r.queue.unitBytes(), Epoch: r.queue.cfg.Epoch}
-	return store.Column(datasets, farm.Decide), nil
+	return slicesx.Map(datasets, farm.Decide), nil
 }
 
 // concernsWorkers reports whether a plan may give a worker a task, or take one away.

@@ -11,6 +11,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -58,9 +59,9 @@ func (q *Queue) Move(ctx context.Context, r contract.MoveRequest) error {
 
 // Prune stores or withdraws the confirmations to delete some copies.
 func (q *Queue) Prune(ctx context.Context, r contract.PruneRequest) error {
-	ids := store.Column(r.Deletions, func(d *contract.Deletion) wire.NodeID { return d.Node })
-	copies := store.Column(r.Deletions, func(d *contract.Deletion) int64 { return d.Copy })
-	bytes := store.Column(r.Deletions, func(d *contract.Deletion) int64 { return boundedCount(d.Bytes) })
+	ids := slicesx.Map(r.Deletions, func(d *contract.Deletion) wire.NodeID { return d.Node })
+	copies := slicesx.Map(r.Deletions, func(d *contract.Deletion) int64 { return d.Copy })
+	bytes := slicesx.Map(r.Deletions, func(d *contract.Deletion) int64 { return boundedCount(d.Bytes) })
 	return q.storeRequest(ctx, "deletions", ids, func(batch *pgx.Batch) {
 		batch.Queue(statement("confirm_deletions"), ids, copies, bytes)
 	})

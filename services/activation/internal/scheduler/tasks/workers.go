@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -23,10 +24,10 @@ func (q *Queue) Heartbeat(ctx context.Context, worker string, heartbeats []contr
 	}
 	return store.Query[uint64](ctx, q.db, statement("heartbeat"), pgx.StrictNamedArgs{
 		"worker":   worker,
-		"ids":      store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return int64(h.ID) }),
-		"attempts": store.Column(heartbeats, func(h *contract.Heartbeat) int32 { return int32(h.Attempt) }),
-		"done":     store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return boundedCount(h.Done) }),
-		"total":    store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return boundedCount(h.Total) }),
+		"ids":      slicesx.Map(heartbeats, func(h *contract.Heartbeat) int64 { return int64(h.ID) }),
+		"attempts": slicesx.Map(heartbeats, func(h *contract.Heartbeat) int32 { return int32(h.Attempt) }),
+		"done":     slicesx.Map(heartbeats, func(h *contract.Heartbeat) int64 { return boundedCount(h.Done) }),
+		"total":    slicesx.Map(heartbeats, func(h *contract.Heartbeat) int64 { return boundedCount(h.Total) }),
 	}).All()
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
@@ -144,7 +145,7 @@ func (moody) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostChe
 }
 
 func (moody) Nonces(claims []post.NonceClaim) ([]bool, error) {
-	return store.Column(claims, func(c *post.NonceClaim) bool { return nonceKey(c)[0]%8 != 0 }), nil
+	return slicesx.Map(claims, func(c *post.NonceClaim) bool { return nonceKey(c)[0]%8 != 0 }), nil
 }
 
 // twist makes an ATX collide with others: another coinbase for the same slot, or another epoch on

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -45,7 +46,7 @@ func (anything) Posts(_ context.Context, _ verifying.Priority, checks []atx.Post
 }
 
 func (anything) Nonces(claims []post.NonceClaim) ([]bool, error) {
-	return store.Column(claims, func(*post.NonceClaim) bool { return true }), nil
+	return slicesx.Map(claims, func(*post.NonceClaim) bool { return true }), nil
 }
 
 func newChain(identities int) *chain {

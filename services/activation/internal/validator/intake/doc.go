@@ -21,7 +21,7 @@
 // A Pipeline loads the next batches while one is written. Before such a batch is validated, it is loaded again if
 // the rows that were stored meanwhile concern it.
 //
-// What costs a stranger nothing is kept only within limits: a proof of malfeasance against a key without an ATX (an
+// What costs an adversary nothing is kept only within limits: a proof of malfeasance against a key without an ATX (an
 // accusation), and a PoET proof that no stored ATX has claimed.
 //
 // An internal error is the outcome's Err with an unknown action, or the error of Handle;

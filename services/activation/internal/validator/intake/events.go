@@ -9,7 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
@@ -54,7 +54,7 @@ func (in *Intake) eventsOf(
 		return a.Row.TargetEpoch() < current
 	})
 	for chunk := range slices.Chunk(recent, atxsInEvent) {
-		ids := store.Column(chunk, func(a *db.ATX) wire.ATXID { return a.Row.ID })
+		ids := slicesx.Map(chunk, func(a *db.ATX) wire.ATXID { return a.Row.ID })
 		if err := add(chunk[0].Row.Received, ids[0].String(), &events.ActivationStored{IDs: ids}); err != nil {
 			return nil, err
 		}

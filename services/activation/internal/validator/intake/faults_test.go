@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -22,7 +22,7 @@ type refusesNonce struct {
 }
 
 func (r refusesNonce) Nonces(claims []post.NonceClaim) ([]bool, error) {
-	return store.Column(claims, func(c *post.NonceClaim) bool { return c.NodeID != r.of }), nil
+	return slicesx.Map(claims, func(c *post.NonceClaim) bool { return c.NodeID != r.of }), nil
 }
 
 // An invalid proof has its batch decoded and validated again, without a second verification of signatures.
@@ -109,7 +109,7 @@ func TestHandle_ConflictWithAPrunedATXIsAccepted(t *testing.T) {
 type acceptsOneNonce refusesNonce
 
 func (r acceptsOneNonce) Nonces(claims []post.NonceClaim) ([]bool, error) {
-	return store.Column(claims, func(c *post.NonceClaim) bool { return c.NodeID == r.of }), nil
+	return slicesx.Map(claims, func(c *post.NonceClaim) bool { return c.NodeID == r.of }), nil
 }
 
 // The id of an ATX does not cover its signer.

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -61,7 +62,7 @@ func (scripted) Posts(_ context.Context, _ verifying.Priority, checks []atx.Post
 }
 
 func (scripted) Nonces(claims []post.NonceClaim) ([]bool, error) {
-	return store.Column(claims, func(c *post.NonceClaim) bool { return c.Nonce != 6060606 }), nil
+	return slicesx.Map(claims, func(c *post.NonceClaim) bool { return c.Nonce != 6060606 }), nil
 }
 
 // world is a node over Postgres with the state that a vector describes.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
@@ -66,7 +66,7 @@ func (in *Intake) loadUnlessFresh(ctx context.Context, preloaded *View, pending 
 		return in.load(ctx, in.db, pending)
 	}
 	ids := slices.Collect(maps.Keys(preloaded.rows.atxs))
-	nodes := store.Column(pending, func(e **entry) wire.NodeID { return (*e).msg.NodeID() })
+	nodes := slicesx.Map(pending, func(e **entry) wire.NodeID { return (*e).msg.NodeID() })
 	touched := false
 	loader := db.NewLoader()
 	loader.Touched(preloaded.heads, ids, nodes, func() { touched = true })

@@ -72,11 +72,11 @@ SET present = excluded.present, worker = excluded.worker, seen = clock.clock_tim
 		|| excluded.status
 
 -- name: store_scan
--- Marks that the disk's copies are listed. Its capacity is the room that the worker reports, plus the copies that the
--- worker has subtracted from that room.
+-- Marks that the disk's copies are listed. Its capacity is the free space that the worker reports, plus the copies that
+-- the worker has subtracted from that free space.
 UPDATE disks
 SET status = status || '{"listed": true}',
-	capacity = least(1e18, @room::bigint + @unit_bytes::bigint * (
+	capacity = least(1e18, @free_for_data::bigint + @unit_bytes::bigint * (
 		SELECT coalesce(sum(greatest(units, growing)), 0)
 		FROM copies
 		WHERE disk = @disk

@@ -22,7 +22,7 @@ WITH candidates AS (
 				AND trial.node_id = t.node_id
 				AND trial.state = 'failed'
 				AND trial.target_disk IS NOT NULL) END AS avoid,
-		-- A task that completes a replica needs no more room, because the replica counts with its full size.
+		-- A task that completes a replica needs no more free space, because the replica counts with its full size.
 		CASE WHEN t.target_dir NOT IN (data.dir, '') THEN t.units
 			ELSE coalesce(greatest(data.units, data.growing), 0) END AS reserved
 	FROM tasks AS t

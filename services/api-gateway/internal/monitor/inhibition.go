@@ -16,17 +16,17 @@ const (
 	minReportingLag = 90 * time.Second
 )
 
-// aftermath recognizes the consequences of causes that have ended. They need no action, so they are notices.
+// inhibition recognizes the consequences of causes that have ended. They need no action, so they are notices.
 //
-// A problem of the present is aftermath for recoveryTime. A problem that reports past events stays aftermath until it
+// A problem of the present is inhibited for recoveryTime. A problem that reports past events stays inhibited until it
 // reports a new event, and at most for its window.
-type aftermath struct {
+type inhibition struct {
 	reportingLag time.Duration
 	// causes has the recent problems by their keys.
 	causes map[string]recentCause
-	// excused has the events that causes which have ended account for, and when each could last have been caused.
-	excused map[event]time.Time
-	// values has the last value of each problem that has been aftermath.
+	// inhibited has the events that causes which have ended account for, and when each could last have been caused.
+	inhibited map[event]time.Time
+	// values has the last value of each problem that has been inhibited.
 	values map[*problems.Problem]float64
 }
 
@@ -43,44 +43,44 @@ type event struct {
 	loss    string
 }
 
-func newAftermath(layer time.Duration) aftermath {
-	return aftermath{
+func newInhibition(layer time.Duration) inhibition {
+	return inhibition{
 		reportingLag: max(minReportingLag, 2*layer), causes: make(map[string]recentCause),
-		excused: make(map[event]time.Time), values: make(map[*problems.Problem]float64),
+		inhibited: make(map[event]time.Time), values: make(map[*problems.Problem]float64),
 	}
 }
 
 // remember notes that a problem is present.
-func (a *aftermath) remember(now time.Time, p problem, isShown bool) {
+func (a *inhibition) remember(now time.Time, p problem, isShown bool) {
 	wasShown := isShown || a.causes[p.key()].wasShown
 	a.causes[p.key()] = recentCause{problem: p, seen: now, wasShown: wasShown}
 }
 
-// separate folds problems into trees, and takes out those that are aftermath. These explain nothing, so that no fault
+// separate folds problems into trees, and takes out those that are inhibited. These explain nothing, so that no fault
 // can hide below them.
-func (a *aftermath) separate(now time.Time, v *FarmView, all []problem) (trees []tree, aftermath []problem) {
+func (a *inhibition) separate(now time.Time, v *FarmView, all []problem) (trees []tree, inhibited []problem) {
 	maps.DeleteFunc(a.causes, func(_ string, c recentCause) bool { return now.Sub(c.seen).Abs() > a.reportingLag })
-	maps.DeleteFunc(a.excused, func(e event, at time.Time) bool { return now.Sub(at) > e.problem.Window })
+	maps.DeleteFunc(a.inhibited, func(e event, at time.Time) bool { return now.Sub(at) > e.problem.Window })
 	for {
 		trees = v.fold(all)
 		all = nil
-		found := len(aftermath)
+		found := len(inhibited)
 		for _, t := range trees {
 			if a.includes(now, v, &t.cause) {
-				aftermath = append(aftermath, t.cause)
+				inhibited = append(inhibited, t.cause)
 			} else {
 				all = append(all, t.cause)
 			}
 			all = append(all, t.consequences...)
 		}
-		if len(aftermath) == found {
-			return trees, aftermath
+		if len(inhibited) == found {
+			return trees, inhibited
 		}
 	}
 }
 
-// includes reports whether a problem that no present problem explains is aftermath.
-func (a *aftermath) includes(now time.Time, v *FarmView, p *problem) bool {
+// includes reports whether a problem that no current problem explains is inhibited.
+func (a *inhibition) includes(now time.Time, v *FarmView, p *problem) bool {
 	causes := a.causesFor(now, p)
 	explained, rest := v.divide(p, causes)
 	if isCoveredByOther(p, causes) {
@@ -92,15 +92,15 @@ func (a *aftermath) includes(now time.Time, v *FarmView, p *problem) bool {
 	hasRisen := len(p.findings) == 0 && p.Value > a.values[p.Problem]
 	a.values[p.Problem] = p.Value
 	if hasRisen {
-		delete(a.excused, event{problem: p.Problem})
+		delete(a.inhibited, event{problem: p.Problem})
 	}
-	// A cause can end for one identity after another, so each loss is excused on its own.
+	// A cause can end for one identity after another, so each loss is inhibited on its own.
 	if explained != nil {
 		for _, e := range explained.events() {
-			a.excused[e] = now
+			a.inhibited[e] = now
 		}
 	}
-	return !slices.ContainsFunc(p.events(), func(e event) bool { return a.excused[e].IsZero() })
+	return !slices.ContainsFunc(p.events(), func(e event) bool { return a.inhibited[e].IsZero() })
 }
 
 // events returns what a problem with a window reports.
@@ -119,16 +119,16 @@ func (p *problem) events() (all []event) {
 }
 
 // causesFor returns the recent problems whose consequence p may still be.
-func (a *aftermath) causesFor(now time.Time, p *problem) (causes []problem) {
+func (a *inhibition) causesFor(now time.Time, p *problem) (causes []problem) {
 	reportsEvents := p.Window > 0
 	isGraveLoss := reportsEvents && p.Severity == problems.Critical
 	for _, cause := range a.causes {
 		isRecent := reportsEvents || now.Sub(cause.seen) <= recoveryTime
 		// A short restart is no reason to keep quiet about a lost epoch.
-		mayExcuse := cause.wasShown || !isGraveLoss
-		// A loss that has only become older has no new excuse.
+		mayInhibit := cause.wasShown || !isGraveLoss
+		// A loss that has only become older is not inhibited again.
 		isSameLoss := cause.Problem == problems.ATXMissed && p.Problem == problems.ATXMissedEarlier
-		if isRecent && mayExcuse && !isSameLoss {
+		if isRecent && mayInhibit && !isSameLoss {
 			causes = append(causes, cause.problem)
 		}
 	}

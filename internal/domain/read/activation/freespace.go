@@ -2,8 +2,8 @@ package activation
 
 import "math"
 
-// shareRoom gives the disks that are directories of one file system the capacity of that file system.
-func shareRoom(disks []Disk) {
+// shareSpace gives the disks that are directories of one file system the capacity of that file system.
+func shareSpace(disks []Disk) {
 	byFileSystem := make(map[string][]*Disk)
 	for i := range disks {
 		if disk := &disks[i]; disk.Mounted && disk.Status.FileSystem != "" {
@@ -14,10 +14,10 @@ func shareRoom(disks []Disk) {
 		capacity := commonCapacity(sharing)
 		for _, disk := range sharing {
 			for _, other := range othersOf(disk, sharing) {
-				disk.SharesRoom = true
+				disk.SharesSpace = true
 				disk.SharedUnits += other.Units + other.UnusedUnits
 			}
-			if disk.SharesRoom {
+			if disk.SharesSpace {
 				disk.Capacity = capacity
 			}
 		}
@@ -53,12 +53,12 @@ func commonCapacity(sharing []*Disk) uint64 {
 	return least
 }
 
-// Reserve counts more units on one of the disks, and so on all that share its room.
+// Reserve counts more units on one of the disks, and so on all that share its free space.
 func Reserve(disks []Disk, target *Disk, units uint64) {
 	target.Units += units
 	for i := range disks {
 		other := &disks[i]
-		if other.SharesRoom && other.Name != target.Name && other.Status.FileSystem == target.Status.FileSystem {
+		if other.SharesSpace && other.Name != target.Name && other.Status.FileSystem == target.Status.FileSystem {
 			other.SharedUnits += units
 		}
 	}

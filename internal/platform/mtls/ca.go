@@ -14,34 +14,34 @@ import (
 	"time"
 )
 
-// Authority is a self-signed certificate with its key.
-type Authority struct {
+// CA is a self-signed certificate with its key.
+type CA struct {
 	Cert *x509.Certificate
 	Key  crypto.Signer
 }
 
-// NewAuthority generates an authority.
-func NewAuthority(name string, expires time.Time) (*Authority, error) {
+// NewCA generates a CA.
+func NewCA(name string, expires time.Time) (*CA, error) {
 	key, err := NewKey()
 	if err != nil {
 		return nil, err
 	}
-	return AuthorityWith(key, name, expires)
+	return NewCAWithKey(key, name, expires)
 }
 
-// AuthorityWith returns an authority with a given key.
-func AuthorityWith(key crypto.Signer, name string, expires time.Time) (_ *Authority, err error) {
+// NewCAWithKey returns a CA with a given key.
+func NewCAWithKey(key crypto.Signer, name string, expires time.Time) (_ *CA, err error) {
 	own := template(name, expires)
 	own.IsCA = true
 	own.BasicConstraintsValid = true
 	own.KeyUsage |= x509.KeyUsageCertSign
-	a := &Authority{Cert: own, Key: key}
+	a := &CA{Cert: own, Key: key}
 	a.Cert, err = a.Issue(own, key.Public())
 	return a, err
 }
 
 // Issue signs a certificate for a public key.
-func (a *Authority) Issue(template *x509.Certificate, key crypto.PublicKey) (*x509.Certificate, error) {
+func (a *CA) Issue(template *x509.Certificate, key crypto.PublicKey) (*x509.Certificate, error) {
 	signed, err := x509.CreateCertificate(rand.Reader, template, a.Cert, key, a.Key)
 	if err != nil {
 		return nil, fmt.Errorf("create certificate: %w", err)

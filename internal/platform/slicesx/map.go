@@ -1,0 +1,11 @@
+package slicesx
+
+// Map returns the result of f for each item. It passes pointers, so that large items are not copied. The result is
+// never nil, because a statement would get NULL in place of an empty array.
+func Map[T, V any](items []T, f func(*T) V) []V {
+	out := make([]V, len(items))
+	for i := range items {
+		out[i] = f(&items[i])
+	}
+	return out
+}
