@@ -37,7 +37,7 @@ var faultsOfHistory = []scenario{
 var faultsOfEvidence = []scenario{
 	{"a node is restored beside a stale peer", longEpoch, restoreWithStalePeer, "two ATXs"},
 	{"replicas are restored, and have only each other until the uplink comes", longEpoch, restoreReplicas, "two ATXs"},
-	{"the database moves, and one replica after the other", shortEpoch, moveReplicasInTurn, "has signed two"},
+	{"the database moves, and one replica after the other", longEpoch, moveReplicasInTurn, "has signed two"},
 }
 
 func TestKnownFaults(t *testing.T) {
@@ -111,6 +111,9 @@ func restoreReplicas(w *world) {
 func moveReplicasInTurn(w *world) {
 	c := w.newCluster()
 	c.awaitATXs(1)
+	// Both databases get the PoST proofs, so both machines have an ATX to sign when the next epoch begins. At another
+	// moment, the second machine may see a signature of the first one in time, and halt.
+	w.awaitMoment(w.period/2 + 2*layer)
 	c.moveOneMachine(c.nats)
 	w.requireNoProof(w.t)
 	require.Contains(w.t, c.logOf(1), "different databases")

@@ -79,8 +79,8 @@ func (c *cluster) moveDatabase() { c.replaceDatabase(c.database) }
 func (c *cluster) moveOneMachine(nats *harness.NATS) {
 	c.stopMachines()
 	moved := c.copyDatabase(c.database)
-	c.startMachines()
-	c.stopMachine(1)
+	c.startMachine(0, launch{database: c.database, nats: c.nats})
+	c.awaitLog(0, "services started")
 	c.startMachine(1, launch{database: moved, nats: nats})
 	c.w.awaitNextEpoch()
 	c.w.awaitNextEpoch()
