@@ -59,7 +59,8 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 		return clockProblem(offset)
 	}
 	processedFutureLayers := h.layers.Processed > max(h.layers.Current, params.EffectiveGenesis())
-	if processedFutureLayers && !h.peers.Synced {
+	peersConfirmThem := h.peers.Synced && !standalone // a standalone node is synced without any peer
+	if processedFutureLayers && !peersConfirmThem {
 		return layerProblem(problems.ClockBehindHistory, float64(h.layers.Processed-h.layers.Current))
 	}
 	if !h.gossipReplied() {

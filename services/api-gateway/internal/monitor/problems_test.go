@@ -192,6 +192,14 @@ func TestProblems_OfTheNode(t *testing.T) {
 	}
 }
 
+func TestProblems_NameTheClockOfAStandaloneNode(t *testing.T) {
+	h := nodeHealth{layers: node.Status{Current: 9000, Processed: 9240}, peers: contract.GossipReply{Synced: true}}
+	const standalone = true
+	found := h.checkSync(healthy().network, standalone, nil)
+	require.NotNil(t, found)
+	require.Equal(t, problems.ClockBehindHistory, found.Problem)
+}
+
 func namesOf(all []*pb.Problem) []string {
 	return slicesx.Map(all, func(p **pb.Problem) string { return (*p).Alert })
 }
