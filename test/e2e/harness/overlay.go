@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 )
 
 // Patch replaces a text that occurs once in a source file. File is relative to the root of the repository.
@@ -42,12 +44,12 @@ func Overlay(t *testing.T, patches []Patch) string {
 		require.Equal(t, 1, strings.Count(code, patch.Old),
 			"%s must contain %q once; update the patch, so that it removes the same protection", patch.File, patch.Old)
 		code = strings.Replace(code, patch.Old, patch.New, 1)
-		require.NoError(t, os.WriteFile(patched[original], []byte(code), 0o600))
+		require.NoError(t, atomicfile.Replace(patched[original], []byte(code), 0o600))
 	}
 	raw, err := json.Marshal(map[string]any{"Replace": patched})
 	require.NoError(t, err)
 	path := filepath.Join(t.TempDir(), "overlay.json")
-	require.NoError(t, os.WriteFile(path, raw, 0o600))
+	require.NoError(t, atomicfile.Replace(path, raw, 0o600))
 	return path
 }
 

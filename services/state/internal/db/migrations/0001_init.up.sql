@@ -7,7 +7,7 @@ CREATE TABLE genesis (
 	post_rules      text    NOT NULL DEFAULT '',
 	rules           text    NOT NULL DEFAULT ''
 );
-COMMENT ON TABLE genesis IS 'What the rows of this schema started from; one row, written once.';
+COMMENT ON TABLE genesis IS 'What the rows of this schema started from; one row.';
 COMMENT ON COLUMN genesis.restored IS 'The layer that a checkpoint was restored at; 0 where the state has its whole history.';
 COMMENT ON COLUMN genesis.post_rules IS 'The PoST parameters of the network.';
 COMMENT ON COLUMN genesis.rules IS 'The pinned and scheduled settings of the last start; empty if they are not known.';
@@ -23,7 +23,7 @@ CREATE TABLE layers (
 	executed      bigint NOT NULL DEFAULT 0,
 	ineffective   bigint NOT NULL DEFAULT 0
 );
-COMMENT ON TABLE layers IS 'The layers that the accounts hold, without gaps. The highest is how far the state is.';
+COMMENT ON TABLE layers IS 'The layers that the accounts hold, without gaps after the effective genesis. The highest is how far the state is.';
 COMMENT ON COLUMN layers.seq IS 'Tells this application of a layer from an earlier one that was reverted.';
 COMMENT ON COLUMN layers.state_root IS 'Null for the layer that the state started from.';
 
