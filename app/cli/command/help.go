@@ -28,6 +28,7 @@ func FlagsHelp(set *pflag.FlagSet) (list string) {
 		one.AddFlag(f)
 		short, rest, _ := strings.Cut(one.FlagUsages(), "--")
 		name, text, _ := strings.Cut(rest, "  ")
+		name = strings.TrimSuffix(name, "[=true|false]") // it would push the text of most switches to a second line
 		list += Entry(short+"--"+name, strings.TrimSuffix(text, " (default [])\n"))
 	})
 	return list
