@@ -70,18 +70,18 @@ TEST := $(THRIFTY) go tool gotestsum --format pkgname --format-hide-empty-pkg --
 # Many tests wait for servers, so more packages run at once than there are cores.
 TEST_JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 4)))
 WITH_SERVERS := ./app/... ./services/... ./internal/... ./client/...
-# The live network mostly waits for layers. The tests without servers use the time that it leaves.
-LIVE_AND_OTHERS := ./test/e2e/smoke ./pkg/... ./deploy/... ./tools/...
+WITHOUT_SERVERS := ./pkg/... ./deploy/... ./tools/... ./services/operator/...
 
+# The live network mostly waits for layers. The tests without servers use the time that it leaves.
 test: setup ## run the short tests, and one live network
 	@scripts/confine $(BUILD)/path
-	@$(THRIFTY) scripts/compile -test $(WITH_SERVERS) $(LIVE_AND_OTHERS) ./services/operator/...
+	@$(THRIFTY) scripts/compile -test $(WITH_SERVERS) ./test/e2e/smoke $(WITHOUT_SERVERS)
 	@$(TEST) -short -p $(TEST_JOBS) $(WITH_SERVERS)
-	@$(TEST) -short -p 3 $(LIVE_AND_OTHERS) ./services/operator/...
+	@$(TEST) -short -p 3 ./test/e2e/smoke $(WITHOUT_SERVERS)
 
-test-integration: setup ## run the short and the long tests of the main module, as go test ./... does
+test-integration: setup ## also run the long tests of those packages, which start whole nodes or run models
 	@scripts/confine $(BUILD)/path
-	@$(TEST) -p $(TEST_JOBS) ./...
+	@$(TEST) -p $(TEST_JOBS) $(WITH_SERVERS) $(WITHOUT_SERVERS)
 
 generate: ## rewrite the generated files
 	@scripts/setup protobuf-compiler libprotobuf-dev

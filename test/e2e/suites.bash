@@ -104,9 +104,9 @@ suite_upgrade() { ## earn with the last release, upgrade, and go back
 suite_extended() { ## the tests that need root, further programs or much memory, and 50 simulated networks
 	local packages
 	packages=$(grep -rlE --include='*_test.go' --exclude-dir=operator 'needs\.(Root|Programs|OpenCL|Suite)\(' \
-		./app ./cmd ./deploy ./internal ./pkg ./services | xargs dirname | sort -u)
+		./app ./deploy ./internal ./pkg ./services | xargs dirname | sort -u)
 	install_tools
-	go_test_packages -p 2 $packages ./test/bench/... ./test/interop ./test/e2e/harness
+	go_test_packages -p 2 $packages ./cmd/... ./test/bench/... ./test/interop ./test/e2e/harness
 	go_test_packages ./internal/testutil/simulation -seeds 50
 }
 
