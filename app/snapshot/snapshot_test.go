@@ -350,8 +350,8 @@ func TestExport_HasNothingLocal(t *testing.T) {
 	require.Equal(t, strings.Fields(`activation.atx_blobs activation.atx_epochs activation.atxs
 		activation.malfeasance_v2 activation.malicious activation.marriages activation.merged_posts
 		activation.poet_proofs consensus.activesets consensus.ballots consensus.beacons consensus.block_validity
-		consensus.certificates consensus.layers state.accounts state.blocks state.layers state.results state.rewards
-		state.transactions`), slices.Compact(tables))
+		consensus.certificates consensus.layers state.accounts state.blocks state.genesis state.layers state.results
+		state.rewards state.transactions`), slices.Compact(tables))
 }
 
 func TestImport_ResumesCompressedDownload(t *testing.T) {

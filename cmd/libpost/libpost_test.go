@@ -59,14 +59,14 @@ func compile(t *testing.T, source string, library ...string) string {
 	return program
 }
 
-func shared() []string {
+func sharedLibrary() []string {
 	return []string{"-L" + libraries, "-Wl,-rpath," + libraries, "-lpost", "-lpthread"}
 }
 
 func TestLibpost_Functions(t *testing.T) {
 	requireLibraries(t)
 	for name, library := range map[string][]string{
-		"shared": shared(), "static": {filepath.Join(libraries, "libpost.a"), "-lpthread", "-ldl", "-lm"},
+		"shared": sharedLibrary(), "static": {filepath.Join(libraries, "libpost.a"), "-lpthread", "-ldl", "-lm"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			program := compile(t, "calls.c", library...)
@@ -120,7 +120,7 @@ type proofCheck struct {
 
 func TestLibpost_ProofVectors(t *testing.T) {
 	requireLibraries(t)
-	command := exec.CommandContext(t.Context(), compile(t, "verify.c", shared()...))
+	command := exec.CommandContext(t.Context(), compile(t, "verify.c", sharedLibrary()...))
 	calls, err := command.StdinPipe()
 	require.NoError(t, err)
 	output, err := command.StdoutPipe()

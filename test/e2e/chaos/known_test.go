@@ -111,8 +111,8 @@ func restoreReplicas(w *world) {
 func moveReplicasInTurn(w *world) {
 	c := w.newCluster()
 	c.awaitATXs(1)
-	// Both databases get the PoST proofs, so both machines have an ATX to sign when the next epoch begins. At another
-	// moment, the second machine may see a signature of the first one in time, and halt.
+	// Both machines should run when the next epoch begins. If the second one misses an ATX of the first one, it sees
+	// that ATX in its sync, and halts before it signs.
 	w.awaitMoment(w.period/2 + 2*layer)
 	c.moveOneMachine(c.nats)
 	w.requireNoProof(w.t)
