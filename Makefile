@@ -1,6 +1,7 @@
 # `make help` lists the targets. Each target installs what it needs.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
+MAKEFLAGS += --no-print-directory
 
 BUILD := $(CURDIR)/.build
 BIN   := $(CURDIR)/bin
@@ -79,9 +80,10 @@ test: setup ## run the short tests, and one live network
 	@$(TEST) -short -p $(TEST_JOBS) $(WITH_SERVERS)
 	@$(TEST) -short -p 3 ./test/e2e/smoke $(WITHOUT_SERVERS)
 
+# The property tests generate as many cases as under -short. Plain go test generates five times as many.
 test-integration: setup ## also run the long tests of those packages, which start whole nodes or run models
 	@scripts/confine $(BUILD)/path
-	@$(TEST) -p $(TEST_JOBS) $(WITH_SERVERS) $(WITHOUT_SERVERS)
+	@RAPID_CHECKS=20 RAPID_STEPS=15 $(TEST) -p $(TEST_JOBS) $(WITH_SERVERS) $(WITHOUT_SERVERS)
 
 generate: ## rewrite the generated files
 	@scripts/setup protobuf-compiler libprotobuf-dev

@@ -15,7 +15,7 @@ import (
 
 // An external database replaces the private one, and belongs to one network, too.
 func TestReplay_ExternalDatabase(t *testing.T) {
-	needs.Time(t)
+	needs.Suite(t)
 	all := recordings(t)
 	url := storetest.URL(t)
 	out, err := exec.Command("smeshery", "node", "migrate", "--database", url).CombinedOutput()
@@ -37,7 +37,7 @@ var waitingLine = regexp.MustCompile(`waiting since \d+s: [a-z]+ .*: (internal|u
 
 // If an external database becomes unavailable, the replay reports that, waits, and resumes.
 func TestReplay_ExternalDatabaseUnavailable(t *testing.T) {
-	needs.Time(t)
+	needs.Suite(t)
 	dir, data := recordings(t)[0], t.TempDir()
 	server := storetest.Server(t, data, nil)
 	admin := server.URL(server.Database())

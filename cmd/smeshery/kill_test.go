@@ -40,7 +40,7 @@ var layerLine = regexp.MustCompile(`layer (\d+)/`)
 
 // A replay that is killed at several points resumes without loss.
 func TestReplay_ResumesAfterKill(t *testing.T) {
-	needs.Time(t)
+	needs.Suite(t)
 	dir := recordings(t)[0]
 	data := filepath.Join(t.TempDir(), "data")
 	points := map[string]func(*exec.Cmd, string) bool{
@@ -69,7 +69,7 @@ func TestReplay_ResumesAfterKill(t *testing.T) {
 
 // A private database that is killed is restarted, without loss.
 func TestReplay_DatabaseKilled(t *testing.T) {
-	needs.Time(t)
+	needs.Suite(t)
 	dir := recordings(t)[0]
 	data := filepath.Join(t.TempDir(), "data")
 	killed := false
@@ -100,7 +100,7 @@ func killDatabase(t *testing.T, data string) {
 
 // A second process on a data directory is refused; the first is not affected.
 func TestReplay_SecondProcessRefused(t *testing.T) {
-	needs.Time(t)
+	needs.Suite(t)
 	dir := recordings(t)[0]
 	data := filepath.Join(t.TempDir(), "data")
 	first, lines := follow(t, func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "poet_proofs") },
@@ -115,7 +115,7 @@ func TestReplay_SecondProcessRefused(t *testing.T) {
 
 // SIGINT stops a replay gracefully.
 func TestReplay_Interrupted(t *testing.T) {
-	needs.Time(t)
+	needs.Suite(t)
 	dir := recordings(t)[0]
 	data := filepath.Join(t.TempDir(), "data")
 	cmd, lines := follow(t, func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "poet_proofs") },

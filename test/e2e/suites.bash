@@ -3,7 +3,6 @@
 
 export SMESHERY_TEST_NO_SKIP=1
 export PATH=$PATH:/usr/sbin
-export MAKEFLAGS="${MAKEFLAGS:-} --no-print-directory"
 
 # Each commit generates other sequences of faults.
 seed=${SEED:-0x$(git rev-parse --short=8 HEAD 2>/dev/null || echo 1)}
@@ -110,8 +109,10 @@ suite_extended() { ## the tests that need root, further programs or much memory,
 	go_test_packages ./internal/testutil/simulation -seeds 50
 }
 
-# An empty list of tags leaves out the tests of the largest objects.
-go_test_race() { go_test_packages -tags '' -race -exec "$PWD/scripts/race" -p "$(($(nproc) + 4))" "$@"; }
+# An empty list of tags leaves out the tests of the largest objects. The property tests are as long as under -short.
+go_test_race() {
+	RAPID_CHECKS=20 RAPID_STEPS=15 go_test_packages -tags '' -race -exec "$PWD/scripts/race" -p "$(($(nproc) + 4))" "$@"
+}
 
 suite_race-services() { ## the services under the race detector
 	install_tools

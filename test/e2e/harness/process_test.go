@@ -38,7 +38,7 @@ func TestStart_ReportFailsTheTest(t *testing.T) {
 }
 
 func TestBuild_DetectsRacesIfTheTestsDo(t *testing.T) {
-	path, err := build(module+"/test", "./harness/testdata/racy")
+	path, err := build(module+"/test", "./e2e/harness/testdata/racy")
 	require.NoError(t, err)
 	var r recorder
 	t.Run("run", func(t *testing.T) {
