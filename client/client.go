@@ -27,7 +27,8 @@ type Config struct {
 
 // New returns a connection to a node, which the caller must close. It checks the files of the credentials, and fails
 // with [ErrToken] or [ErrCertificate]. The node is first contacted by a call, and again whenever the connection is
-// lost. The options override the defaults, such as the limit of 32 MiB for a reply, but not the credentials.
+// lost. The options override the defaults, such as the limit of 32 MiB for a reply, but not the credentials. With a
+// token, a dialer among the options is ignored.
 func New(cfg Config, options ...grpc.DialOption) (*grpc.ClientConn, error) {
 	defaults := []grpc.DialOption{
 		grpc.WithTransportCredentials(insecure.NewCredentials()),

@@ -48,7 +48,7 @@ func NewClient(address, dir string, log *slog.Logger) (*Client, error) {
 	return c, nil
 }
 
-// Join gets credentials for a token, and stores it in a worker's data directory.
+// Join gets credentials for a token, and stores them in a worker's data directory.
 func Join(ctx context.Context, address string, token enrollment.Token, dir string) (*enrollment.Credentials, error) {
 	key, err := enrollment.JoiningKey(dir)
 	if err != nil {

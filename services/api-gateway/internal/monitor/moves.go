@@ -28,7 +28,7 @@ type Moves struct {
 	CopiedBytes, ComputedBytes uint64
 	// Obstacle is what would keep a drained disk from being removed; empty if there is nothing.
 	Obstacle string
-	// FitsOnlyOnOwnDevice is set if some data has no free space because a drain leaves its physical device.
+	// FitsOnlyOnOwnDevice is set if some data fits on no disk because a drain leaves its physical device.
 	FitsOnlyOnOwnDevice bool
 	// Duration is how long the slowest disk needs to supply its copies; 0 if that is not known.
 	Duration time.Duration

@@ -32,7 +32,7 @@ func (r *farmRows) schedulableDisks() []activation.Disk {
 }
 
 // simulatePlacement places all open PostInit tasks on a copy of the disks, as the queue would. So it finds the data
-// that has no free space, months before its turn. It also counts the labels to compute, by which GPU workers are
+// that fits on no disk, months before its turn. It also counts the labels to compute, by which GPU workers are
 // scaled.
 func (v *FarmView) simulatePlacement() {
 	rows := v.rows

@@ -80,7 +80,7 @@ func TestPlacement_FillsDisksEvenlyWithinTheirFreeSpace(t *testing.T) {
 	first := q.takeAll(t, contract.PostInit, 9, all...)
 	require.Equal(t, map[byte]string{0: "w:b", 1: "w:a", 2: "w:b", 3: "w:a"}, placesOf(first))
 
-	// Neither a scan that has found one of them, nor a result before the next scan, makes free space.
+	// Neither a scan that has found one of them, nor a result before the next scan, frees any space.
 	begun := data(0)
 	begun.Complete = false
 	q.mount(t, "w:b", contract.DiskStatus{FreeForData: unit}, begun)
