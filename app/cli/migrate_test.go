@@ -52,7 +52,7 @@ func TestMigrate_RestoresACheckpointOnce(t *testing.T) {
 	require.EqualValues(t, 1, requests.Load())
 }
 
-// The accidents of whole nodes restore real dumps.
+// The chaos tests restore real dumps.
 func TestMigrate_AMistakeInARestoreLeavesNoDatabaseAndReplacesNone(t *testing.T) {
 	dir, dump := t.TempDir(), filepath.Join(t.TempDir(), "node.dump")
 	command := commandsOf(t, "--data-dir", dir)

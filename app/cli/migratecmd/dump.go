@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/database"
+	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )
 
@@ -30,7 +31,8 @@ func (f *flags) restoreDump(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer stop()
-	if err := migrateWhenStopped(ctx, out, url); err != nil { // it creates the roles, which a dump lacks
+	// This creates the roles, which a dump lacks.
+	if err := migrateWhenStopped(ctx, out, url, node.Schemas()); err != nil {
 		return err
 	}
 	if err := postgres.RestoreDump(ctx, dir, url, f.dump); err != nil {

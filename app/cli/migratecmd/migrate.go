@@ -109,7 +109,7 @@ func (f *flags) migrate(ctx context.Context, ui *terminal.UI) error {
 		return err
 	}
 	defer stop()
-	if err := migrateWhenStopped(ctx, ui.Stdout, url, node.Schemas()...); err != nil {
+	if err := migrateWhenStopped(ctx, ui.Stdout, url, node.Schemas()); err != nil {
 		return err
 	}
 	for _, s := range node.Schemas() {
@@ -130,7 +130,7 @@ func (f *flags) migrate(ctx context.Context, ui *terminal.UI) error {
 }
 
 // migrateWhenStopped migrates the database. If that must wait for services to stop, it prints their names meanwhile.
-func migrateWhenStopped(ctx context.Context, out io.Writer, url string, schemas ...store.Schema) error {
+func migrateWhenStopped(ctx context.Context, out io.Writer, url string, schemas []store.Schema) error {
 	printed := ""
 	for {
 		err := store.Migrate(ctx, url, schemas...)

@@ -32,7 +32,7 @@ func TestMigrate_WaitsUntilIncompatibleServicesHaveStopped(t *testing.T) {
 
 	files["0002_drop.up.sql"] = &fstest.MapFile{Data: []byte("-- compatible from: 0002\nDROP TABLE thing")}
 	out := &operator{service: service}
-	require.NoError(t, migrateWhenStopped(t.Context(), out, url, schema))
+	require.NoError(t, migrateWhenStopped(t.Context(), out, url, []store.Schema{schema}))
 	require.Contains(t, out.read, "waiting: "+store.ErrServicesRunning.Error())
 	require.NoError(t, store.Check(t.Context(), storetest.Open(t, url, schema.Name), schema))
 }
