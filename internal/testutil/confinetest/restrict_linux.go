@@ -23,13 +23,28 @@ func DenyWriteExecute(t *testing.T) {
 
 // Offsets in struct seccomp_data, on a little-endian processor.
 const (
-	callOffset          = 0
-	thirdArgumentOffset = 32
+	callOffset           = 0
+	thirdArgumentOffset  = 32
+	fourthArgumentOffset = 40
 )
 
 // DenyProtection installs a seccomp filter with which mprotect fails if it is asked for all these bits. With
 // PROT_EXEC and EPERM, that is the rule of MemoryDenyWriteExecute=yes on older kernels.
 func DenyProtection(t *testing.T, bits uint32, failure unix.Errno) {
+	t.Helper()
+	intercept(t, unix.SYS_MPROTECT, thirdArgumentOffset, bits, unix.SECCOMP_RET_ERRNO|uint32(failure))
+}
+
+// ForbidHugePages kills this process, or a child, when it maps huge pages. A cgroup that allows none kills it a moment
+// later, when it uses them, but only on a machine that has reserved some.
+func ForbidHugePages(t *testing.T) {
+	t.Helper()
+	Limit(t, unix.RLIMIT_CORE, 0)
+	intercept(t, unix.SYS_MMAP, fourthArgumentOffset, unix.MAP_HUGETLB, unix.SECCOMP_RET_KILL_PROCESS)
+}
+
+// intercept installs a seccomp filter for the system calls that have all these bits in one argument.
+func intercept(t *testing.T, call, argumentOffset, bits, action uint32) {
 	t.Helper()
 	const (
 		load    = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS
@@ -39,11 +54,11 @@ func DenyProtection(t *testing.T, bits uint32, failure unix.Errno) {
 	)
 	filter := []unix.SockFilter{
 		{Code: load, K: callOffset},
-		{Code: ifEqual, K: unix.SYS_MPROTECT, Jf: 4},
-		{Code: load, K: thirdArgumentOffset},
+		{Code: ifEqual, K: call, Jf: 4},
+		{Code: load, K: argumentOffset},
 		{Code: mask, K: bits},
 		{Code: ifEqual, K: bits, Jf: 1},
-		{Code: finish, K: unix.SECCOMP_RET_ERRNO | uint32(failure)},
+		{Code: finish, K: action},
 		{Code: finish, K: unix.SECCOMP_RET_ALLOW},
 	}
 	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}

@@ -50,6 +50,10 @@ func (c Config) withDefaults() (Config, error) {
 	return c, nil
 }
 
+// Memory is the bytes that a server with the defaults needs: shared_buffers, which fill as the database grows, and the
+// processes for a node's connections.
+const Memory = (256 + 128) << 20
+
 // defaults are for a machine that also runs the node.
 var defaults = map[string]string{
 	"listen_addresses":        "",
@@ -69,6 +73,9 @@ var defaults = map[string]string{
 
 	// systemd-logind deletes the other kinds when the user logs out, and all new connections then fail.
 	"dynamic_shared_memory_type": "mmap",
+
+	// Where a cgroup forbids the huge pages of the machine, Linux grants them, and kills the server when it uses one.
+	"huge_pages": "off",
 }
 
 // arguments returns the arguments of the server program, in a stable order.

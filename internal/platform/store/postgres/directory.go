@@ -46,36 +46,6 @@ func writeAt(f *os.File, s string) error {
 	return err
 }
 
-// initialize creates an empty database cluster in data.new/, which never has the only copy of anything.
-func (s *Server) initialize(ctx context.Context, bin string) error {
-	if err := s.removeFresh(ctx); err != nil {
-		return err
-	}
-	if err := s.runner.mkdir(s.layout.fresh); err != nil {
-		return err
-	}
-	cmd, closer, err := s.command(s.layout.fresh, func(dir string) []string {
-		argv := []string{
-			filepath.Join(bin, "initdb"), "-D", dir, "-U", superuser, "-A", "trust",
-			"-E", "UTF8", "--locale=C", "--data-checksums",
-		}
-		if s.cfg.Settings["fsync"] == "off" {
-			argv = append(argv, "--no-sync")
-		}
-		return argv
-	})
-	if err != nil {
-		return err
-	}
-	defer func() { _ = closer.Close() }()
-	ownGroup(cmd)
-	out, err := runCommand(ctx, cmd)
-	if err != nil {
-		return fmt.Errorf("initdb: %w: %s", err, strings.TrimSpace(out))
-	}
-	return nil
-}
-
 func (s *Server) removeFresh(ctx context.Context) error {
 	if err := stopOld(ctx, s.layout.fresh, s.log); err != nil { // a killed pg_upgrade leaves its server
 		return err

@@ -7,6 +7,7 @@
 //	data/     the database cluster, created by initdb on the first start
 //	data.new/ a cluster that is being created or converted
 //	data.old/ the cluster from before Upgrade
+//	initdb/   the input files of initdb, only while that runs
 //	run/      the Unix socket; there is no TCP port
 //	log       the output of the server, rotated by size (package logfile)
 //

@@ -154,9 +154,11 @@ func TestCheckLocks_RefusesOnlyWhatMayBeTheServer(t *testing.T) {
 func TestUpgrade_MarksTheOldDatabase(t *testing.T) {
 	needs.Time(t)
 	dir, bin := openDir(t), openDir(t)
+	program := "#!/bin/sh\necho 'postgres (PostgreSQL) 99.1'\necho share_path=" + bin + "\n"
 	for _, name := range []string{"/postgres", "/initdb"} {
-		require.NoError(t, os.WriteFile(bin+name, []byte("#!/bin/sh\necho 'postgres (PostgreSQL) 99.1'\n"), 0o755))
+		require.NoError(t, os.WriteFile(bin+name, []byte(program), 0o755))
 	}
+	require.NoError(t, os.WriteFile(bin+"/postgresql.conf.sample", nil, 0o644))
 	s := start(t, dir)
 	t.Setenv("PATH", os.Getenv("PATH")+":"+bin)
 	s.Stop(t.Context())

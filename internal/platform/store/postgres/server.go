@@ -43,12 +43,14 @@ type Server struct {
 
 // layout has the paths of the files in Config.Dir.
 type layout struct {
-	dir, data, fresh, old, run, lock, log, socket string
+	dir, data, fresh, old, run, lock, log, socket, templates string
 }
 
 func layoutOf(dir string) layout {
 	in := func(name string) string { return filepath.Join(dir, name) }
-	return layout{dir, in("data"), in("data.new"), in("data.old"), in("run"), in("lock"), in("log"), in("socket")}
+	return layout{
+		dir, in("data"), in("data.new"), in("data.old"), in("run"), in("lock"), in("log"), in("socket"), in("initdb"),
+	}
 }
 
 // Start starts the server, creates the database if it does not exist, and returns when it accepts
