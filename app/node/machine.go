@@ -39,6 +39,9 @@ func CheckMachine(ctx context.Context, s *config.Config) (warnings []string, err
 		return nil, err
 	}
 	m := &machineCheck{cfg: &cfg}
+	if err := m.checkMemory(); err != nil { // the check of RandomX would name only its own share
+		return nil, err
+	}
 	err = errors.Join(m.checkRandomX(), m.checkPostgres(ctx), m.checkTemporaryFiles(), m.checkOpenFiles())
 	if err != nil {
 		return nil, err
@@ -89,10 +92,14 @@ func (m *machineCheck) checkRandomX() error {
 	return err
 }
 
+func (c *Config) startsPostgres() bool {
+	onlyWorker := slices.Equal(c.Targets, []string{contract.PostWorkerService})
+	return c.DatabaseURL == "" && !onlyWorker
+}
+
 // checkPostgres lets a first start refuse before it has created keys and a genesis.
 func (m *machineCheck) checkPostgres(ctx context.Context) error {
-	onlyWorker := slices.Equal(m.cfg.Targets, []string{contract.PostWorkerService})
-	if m.cfg.DatabaseURL != "" || onlyWorker {
+	if !m.cfg.startsPostgres() {
 		return nil
 	}
 	const newest = 0

@@ -48,6 +48,22 @@ func TestCheckMachine_RequiresRandomXOnlyForProofs(t *testing.T) {
 	})
 }
 
+func TestCheckMachine_CountsAllUsersOfMemory(t *testing.T) {
+	confinetest.Run(t, nil, func() {
+		const external = "--database=postgres://db/smeshery"
+		confinetest.LimitAddressSpace(t, 750<<20)
+		machineWarnings(t, external)
+		_, err := checkMachine(t)
+		require.ErrorIs(t, err, node.ErrMemory)
+		require.ErrorContains(t, err, "its own Postgres")
+
+		confinetest.LimitAddressSpace(t, 350<<20)
+		machineWarnings(t, external, "--target=state")
+		_, err = checkMachine(t, external)
+		require.ErrorIs(t, err, node.ErrMemory)
+	})
+}
+
 func TestCheckMachine_WarnsOfTheLightModeOnlyWhereItSlowsProofs(t *testing.T) {
 	confinetest.Run(t, nil, func() {
 		confinetest.LimitAddressSpace(t, 2<<30)

@@ -57,7 +57,7 @@ func TestNew_CompilesWithoutWritableCode(t *testing.T) {
 
 func TestNew_CompilesWithoutHugePages(t *testing.T) {
 	t.Parallel()
-	if page, err := unix.Mmap(-1, 0, lightMemory, unix.PROT_READ, hugeMapping); err == nil {
+	if page, err := unix.Mmap(-1, 0, LightMemory, unix.PROT_READ, hugeMapping); err == nil {
 		require.NoError(t, unix.Munmap(page))
 		t.Skip("this machine has huge pages")
 	}
@@ -92,7 +92,7 @@ func TestLazy_SolvesInLightModeUnderAnRlimit(t *testing.T) {
 func TestInspect_RefusesALimitBelowTheCache(t *testing.T) {
 	t.Parallel()
 	confinetest.Run(t, nil, func() {
-		confinetest.LimitAddressSpace(t, lightMemory-1<<20)
+		confinetest.LimitAddressSpace(t, LightMemory+1<<20)
 		_, err := network.Inspect()
 		require.ErrorIs(t, err, ErrMemory)
 		require.ErrorContains(t, err, "raise the memory limit")

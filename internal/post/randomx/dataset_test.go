@@ -7,7 +7,6 @@ import (
 	"runtime"
 	"sync/atomic"
 	"testing"
-	"testing/fstest"
 	"testing/synctest"
 	"time"
 
@@ -140,42 +139,6 @@ func TestLazy_SolvesWithoutMemoryForDataset(t *testing.T) {
 	_, err := l.Solve(t.Context(), post.PowTask{Difficulty: [32]byte{0xff}})
 	require.NoError(t, err)
 	require.Contains(t, log.String(), "1024 MiB are available")
-}
-
-func TestAvailableMemory_IsTheSmallestLimit(t *testing.T) {
-	root := fstest.MapFS{}
-	write := func(name, text string) { root[name] = &fstest.MapFile{Data: []byte(text)} }
-	require.Greater(t, availableMemory(root, true), int64(fastMemory))
-	write("proc/meminfo", "MemTotal: 99 kB\nMemAvailable:    8 kB\nHugePages_Free: 2\nHugepagesize: 4 kB\n")
-	require.EqualValues(t, 8<<10, availableMemory(root, false))
-	require.EqualValues(t, 16<<10, availableMemory(root, true))
-	write("proc/self/cgroup", "0::/pod/container\n")
-	write("sys/fs/cgroup/pod/container/memory.max", "max\n")
-	write("sys/fs/cgroup/pod/memory.max", "5000\n")
-	write("sys/fs/cgroup/pod/memory.stat", "anon 600\nfile 3000\nshmem 400\n")
-	require.EqualValues(t, 4000, availableMemory(root, false))
-}
-
-func TestAllowedMemory_FindsTheGroupOfCgroupV1(t *testing.T) {
-	root := fstest.MapFS{
-		"proc/self/cgroup":                 {Data: []byte("5:cpu:/other\n4:memory:/unit\n0::/\n")},
-		"sys/fs/cgroup/memory/memory.stat": {Data: []byte("hierarchical_memory_limit 9000\ntotal_rss 1000\n")},
-	}
-	require.EqualValues(t, 8000, allowedMemory(root), "in a container")
-	root["sys/fs/cgroup/memory/unit/memory.stat"] = &fstest.MapFile{
-		Data: []byte("hierarchical_memory_limit 500\ntotal_rss 100\n"),
-	}
-	require.EqualValues(t, 400, allowedMemory(root), "in a unit of systemd")
-}
-
-func TestHugePages_AreRationedInAPodThatRequestsNone(t *testing.T) {
-	root := fstest.MapFS{
-		"proc/self/cgroup": {Data: []byte("0::/pod/container\n")},
-		"sys/fs/cgroup/pod/container/hugetlb.2MB.max": {Data: []byte("max\n")},
-	}
-	require.False(t, hugePagesRationed(root))
-	root["sys/fs/cgroup/pod/hugetlb.2MB.max"] = &fstest.MapFile{Data: []byte("0\n")}
-	require.True(t, hugePagesRationed(root))
 }
 
 func BenchmarkDataset(b *testing.B) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"sync"
 	"sync/atomic"
 
@@ -76,7 +75,7 @@ func withoutFatal(flags Flags) Flags {
 	if probeExecutable() != nil {
 		flags &^= FlagJIT | FlagSecure
 	}
-	if hugePagesRationed(os.DirFS("/")) {
+	if hugePagesRationed() {
 		flags &^= FlagLargePages
 	}
 	return flags

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -29,9 +30,10 @@ func (c Config) Inspect() (warnings []string, err error) {
 	if _, err := loadOnce(); err != nil {
 		return nil, err
 	}
-	if allowed := allowedMemory(os.DirFS("/")); allowed < lightMemory {
-		return nil, fmt.Errorf("%w a cache of %d MiB: the limits of the process leave %d MiB; raise the memory "+
-			"limit of its container or its systemd unit, or ulimit -v", ErrMemory, lightMemory>>20, allowed>>20)
+	if allowed := hostos.AllowedMemory(os.DirFS("/")); allowed < LightMemory+heapReserve {
+		return nil, fmt.Errorf("%w a cache of %d MiB beside %d MiB for the program: the limits of the process leave "+
+			"%d MiB; raise the memory limit of its container or its systemd unit, or ulimit -v",
+			ErrMemory, LightMemory>>20, heapReserve>>20, allowed>>20)
 	}
 	if err := probeExecutable(); err != nil {
 		warnings = append(warnings, fmt.Sprintf(interpreterWarning, err))
@@ -44,8 +46,6 @@ func (c Config) Inspect() (warnings []string, err error) {
 
 // DatasetFits reports whether the memory for fast mode is available now.
 func (c Config) DatasetFits() bool { return c.availableMemory() >= fastMemory }
-
-func (c Config) availableMemory() int64 { return availableMemory(os.DirFS("/"), c.LargePages) }
 
 // usesDataset reports whether the dataset is built even without a backlog of hashes.
 func (c Config) usesDataset() bool { return c.Mode == Fast || c.Verifying == DatasetAlways }
