@@ -25,6 +25,9 @@
 // login can take, nor LOCK TABLE: every login can hold ROW EXCLUSIVE on any table by preparing
 // a write (ADR 0037).
 //
+// Connections. Each new connection reads the files of the URL and resolves its hosts again, tries each password that
+// may be the current one, and sets what our statements depend on (ADR 0107).
+//
 // Frozen parties. A replica that is frozen inside a transaction loses its sessions to the replica that it blocks
 // (TerminateFrozen). Disconnect leaves a server that is frozen. Neither limits the time of a statement (ADR 0069).
 //

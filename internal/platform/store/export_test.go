@@ -7,7 +7,7 @@ func (db *DB) ScrapePatiently() { db.Config().ConnConfig.Tracer.(*metrics).timeo
 
 // AgeFailure makes the last failed write older.
 func (db *DB) AgeFailure(by time.Duration) {
-	last := *db.failures.last.Load()
+	last := *db.connector.failures.last.Load()
 	last.at = last.at.Add(-by)
-	db.failures.last.Store(&last)
+	db.connector.failures.last.Store(&last)
 }

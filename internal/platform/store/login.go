@@ -17,9 +17,9 @@ import (
 var ErrSuperuser = errors.New("a service must not log in as a superuser or with CREATEROLE; " +
 	"leave the user out of the database URL and unset PGUSER, so that each service logs in as its own role")
 
-// checkLogin connects, and checks that the login is no superuser, and cannot create roles as the
+// checkPrivileges connects, and checks that the login is no superuser, and cannot create roles as the
 // one that migrates.
-func checkLogin(ctx context.Context, pool *pgxpool.Pool, role string, allowSuperuser bool) error {
+func checkPrivileges(ctx context.Context, pool *pgxpool.Pool, role string, allowSuperuser bool) error {
 	if role == "" || allowSuperuser {
 		return pool.Ping(ctx)
 	}
@@ -45,6 +45,25 @@ func hasUser(conn string) bool {
 	}
 	u, err := url.Parse(conn)
 	return err == nil && (u.User.Username() != "" || u.Query().Get("user") != "")
+}
+
+// parameter returns a parameter of a connection string, or "". In the form key=value, the value must have no space.
+func parameter(conn, name string) (value string) {
+	pairs := strings.Fields(conn)
+	if isURL(conn) {
+		_, query, _ := strings.Cut(conn, "?")
+		pairs = strings.Split(query, "&")
+	}
+	for _, pair := range pairs {
+		if given, found := strings.CutPrefix(pair, name+"="); found {
+			value = given
+		}
+	}
+	if !isURL(conn) {
+		return strings.Trim(value, "'")
+	}
+	value, _ = url.PathUnescape(value) // pgx returns the error
+	return value
 }
 
 // WithUser adds a user to a connection string, unless it has one.

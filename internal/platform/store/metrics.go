@@ -22,6 +22,14 @@ const (
 	serverTimeout = time.Second
 )
 
+// NewLoginRefused returns the gauge for the results of CheckLogin.
+func NewLoginRefused() prometheus.Gauge {
+	return prometheus.NewGauge(prometheus.GaugeOpts{
+		Name: "smeshery_process_database_login_refused",
+		Help: "1 while a password or a certificate keeps the process from opening new connections to Postgres.",
+	})
+}
+
 // metrics of a pool and of its server.
 type metrics struct {
 	pool    *pgxpool.Pool

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"crypto/rand"
@@ -11,7 +10,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgpassfile"
 )
 
 // SetPasswords sets the passwords of all roles of the schemas to those in
@@ -26,7 +25,7 @@ func SetPasswords(ctx context.Context, url, passfile string, schemas ...Schema) 
 	if err != nil {
 		return err
 	}
-	conn, err := pgx.Connect(ctx, url)
+	conn, err := Connect(ctx, url)
 	if err != nil {
 		return fmt.Errorf("set passwords: %w", err)
 	}
@@ -66,21 +65,17 @@ func readPasswords(path string, roles []string) (map[string]string, error) {
 // parsePasswords returns the password of each role in a file of libpq, whose lines are
 // HOST:PORT:DATABASE:ROLE:PASSWORD.
 func parsePasswords(path string, raw []byte) (map[string]string, error) {
-	const fieldsPerLine = 5
+	file, err := pgpassfile.ParsePassfile(bytes.NewReader(raw))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
 	found := make(map[string]string)
-	lines := bufio.NewScanner(bytes.NewReader(raw))
-	for n := 1; lines.Scan(); n++ {
-		fields := strings.Split(lines.Text(), ":")
-		if strings.HasPrefix(lines.Text(), "#") || len(fields) != fieldsPerLine {
-			continue
+	for _, line := range file.Entries {
+		if strings.ContainsAny(line.Password, `'\`) {
+			return nil, fmt.Errorf("%s: the password of %s must not contain quotes or backslashes", path, line.Username)
 		}
-		role := fields[3]
-		password := fields[4]
-		if strings.ContainsAny(password, `'\`) {
-			return nil, fmt.Errorf("%s:%d: a password of a service must not contain quotes or backslashes", path, n)
-		}
-		if _, ok := found[role]; !ok { // the first line counts, as in libpq
-			found[role] = password
+		if _, ok := found[line.Username]; !ok { // the first line counts, as in libpq
+			found[line.Username] = line.Password
 		}
 	}
 	return found, nil

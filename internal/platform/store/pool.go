@@ -7,13 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/smeshery/smeshery/internal/platform/dialer"
 )
 
 // Config configures a pool.
@@ -33,8 +31,10 @@ type Config struct {
 	Replicated bool
 	// Probe marks a pool that only waits for a migration, so that the migration does not wait for this pool in turn.
 	Probe bool
-	// MaxConns is the maximum size of the pool; 0 is 8.
+	// MaxConns is the maximum size of the pool, unless the URL has pool_max_conns; 0 is 8.
 	MaxConns int
+	// Admit is called with each new connection, which the pool uses only if the result is nil; optional.
+	Admit func(context.Context, Querier) error
 	// Registry is for metrics; optional.
 	Registry prometheus.Registerer
 	// Service is in the names of the metrics; the default is Schema.
@@ -44,9 +44,8 @@ type Config struct {
 // DB is a connection pool of one service.
 type DB struct {
 	*pgxpool.Pool
-	schema   string
-	failures *writeFailures
-	sockets  *sockets
+	schema    string
+	connector *connector
 }
 
 // Open opens a pool and checks that it can connect with its role. The error is ErrSuperuser if
@@ -60,20 +59,16 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	if role != "" {
 		url = WithUser(url, role)
 	}
-	pc, err := pgxpool.ParseConfig(url)
+	pc, err := cfg.parse(url)
 	if err != nil {
 		return nil, fmt.Errorf("database url: %w", err)
 	}
-	pc.MaxConns = int32(cmp.Or(cfg.MaxConns, 8))
-	pc.ConnConfig.ConnectTimeout = 5 * time.Second
-	sockets := newSockets()
-	pc.BeforeConnect = sockets.beforeConnect
+	connector := newConnector(url)
+	connector.name = cfg.applicationName(pc.ConnConfig.RuntimeParams["application_name"])
+	session := &session{settings: cfg.settings(role), admit: cfg.Admit}
+	pc.BeforeConnect = connector.beforeConnect
+	pc.AfterConnect = session.start
 	pc.ShouldPing = shouldPing
-	pc.AfterConnect = newSession(cfg.settings(role)).start
-	params := pc.ConnConfig.RuntimeParams
-	params["application_name"] = cfg.applicationName(params["application_name"])
-	failures := new(writeFailures)
-	failures.watch(&pc.ConnConfig.Config)
 	var measured *metrics
 	if cfg.Registry != nil {
 		measured = newMetrics(cmp.Or(cfg.Service, cfg.Schema))
@@ -83,7 +78,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open database: %w", err)
 	}
-	if err := checkLogin(ctx, pool, role, cfg.AllowSuperuser); err != nil {
+	if err := checkPrivileges(ctx, pool, role, cfg.AllowSuperuser); err != nil {
 		pool.Close()
 		return nil, fmt.Errorf("open database: %w", err)
 	}
@@ -95,28 +90,24 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 			return nil, fmt.Errorf("database metrics: %w", err)
 		}
 	}
-	return &DB{pool, cfg.Schema, failures, sockets}, nil
+	return &DB{pool, cfg.Schema, connector}, nil
 }
 
-// Connect opens one connection with the role of the login.
-func Connect(ctx context.Context, url string) (*pgx.Conn, error) {
-	cfg, err := pgx.ParseConfig(url)
+// parse returns the configuration of a pool, with the size that the URL asks for.
+func (cfg Config) parse(url string) (*pgxpool.Config, error) {
+	const defaultMaxConns = 8
+	pc, err := pgxpool.ParseConfig(url)
 	if err != nil {
 		return nil, err
 	}
-	cfg.DialFunc = dialer.New().DialContext
-	return connect(ctx, cfg)
-}
-
-func connect(ctx context.Context, cfg *pgx.ConnConfig) (*pgx.Conn, error) {
-	conn, err := pgx.ConnectConfig(ctx, cfg)
+	given, err := pgconn.ParseConfig(url) // pgxpool does not tell its default from a given value
 	if err != nil {
 		return nil, err
 	}
-	if err := newSession(nil).start(ctx, conn); err != nil {
-		return nil, errors.Join(err, conn.Close(ctx))
+	if given.RuntimeParams["pool_max_conns"] == "" {
+		pc.MaxConns = max(int32(cmp.Or(cfg.MaxConns, defaultMaxConns)), pc.MinConns, pc.MinIdleConns)
 	}
-	return conn, nil
+	return pc, nil
 }
 
 // role returns the role of the pool; empty for the role of the login.
@@ -134,7 +125,7 @@ func (cfg Config) role() (string, error) {
 
 // settings returns the Postgres settings of the pool's sessions.
 func (cfg Config) settings(role string) map[string]string {
-	settings := map[string]string{"timezone": "UTC"}
+	settings := make(map[string]string)
 	if cfg.ReadOnly {
 		settings["default_transaction_read_only"] = "on"
 	}

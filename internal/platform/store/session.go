@@ -20,30 +20,36 @@ var ErrPooler = errors.New("the connection pooler shares sessions among clients,
 // session configures new connections with a statement. Poolers refuse most settings as parameters of a login, and
 // target_session_attrs=read-write would refuse a login that is read-only.
 type session struct {
+	// settings are in addition to commonSettings.
 	settings map[string]string
+	// admit is Config.Admit.
+	admit func(context.Context, Querier) error
 	// checked is set once a pooler is known to be in session mode.
 	checked atomic.Bool
 }
 
-func newSession(settings map[string]string) *session { return &session{settings: settings} }
-
-// start registers the protocol's types on a new connection, applies the settings, and refuses a pooler that is not in
-// session mode. It has the server end connections to dead machines within half a minute, unless the URL has other
-// values. With the defaults, their locks would last for hours.
+// start prepares a connection that has just logged in.
 func (s *session) start(ctx context.Context, conn *pgx.Conn) error {
+	rememberPassword(conn.Config())
 	registerTypes(conn.TypeMap())
-	settings := map[string]string{
-		"tcp_keepalives_idle": "10", "tcp_keepalives_interval": "5",
-		"tcp_keepalives_count": "3", "tcp_user_timeout": "25000",
-	}
-	cfg := conn.Config()
-	maps.DeleteFunc(settings, func(name, _ string) bool { return cfg.RuntimeParams[name] != "" })
-	maps.Copy(settings, s.settings)
-	names := slices.Collect(maps.Keys(settings))
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second) // a pool connects without a deadline
 	defer cancel()
+	if err := s.configure(ctx, conn); err != nil || s.admit == nil {
+		return err
+	}
+	return s.admit(ctx, conn)
+}
+
+// configure applies the settings, and refuses a pooler that is not in session mode.
+func (s *session) configure(ctx context.Context, conn *pgx.Conn) error {
+	settings, err := commonSettings(ctx, conn)
+	if err != nil {
+		return err
+	}
+	maps.Copy(settings, s.settings)
+	names := slices.Collect(maps.Keys(settings))
 	var backend uint32
-	err := conn.QueryRow(ctx, statement("configure"), pgx.QueryExecModeExec, names,
+	err = conn.QueryRow(ctx, statement("configure"), pgx.QueryExecModeExec, names,
 		slicesx.Map(names, func(name *string) string { return settings[*name] })).Scan(&backend, nil)
 	if err != nil {
 		return err

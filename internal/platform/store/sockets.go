@@ -7,7 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/smeshery/smeshery/internal/platform/dialer"
@@ -37,14 +36,8 @@ func (s *sockets) next() (previous *generation) {
 
 // Disconnect closes all connections at once, which fails their statements. Later statements connect again.
 func (db *DB) Disconnect() {
-	db.sockets.next().end()
+	db.connector.sockets.next().end()
 	db.Reset()
-}
-
-func (s *sockets) beforeConnect(_ context.Context, cfg *pgx.ConnConfig) error {
-	cfg.DialFunc = s.current.Load().dial
-	preferLastHost(&cfg.Config)
-	return nil
 }
 
 // dial also opens the sockets with which pgx cancels statements. Each would occupy a place in the pool for 15 s.

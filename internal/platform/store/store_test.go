@@ -262,7 +262,7 @@ func TestRetryTx_ConcurrentWriters(t *testing.T) {
 
 func TestRequireDurable(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, alpha) // on a server where it is off
+	db := storetest.Open(t, storetest.URL(t, alpha)+"&synchronous_commit=off", alpha.Name)
 	require.NoError(t, store.InTx(t.Context(), db, func(tx pgx.Tx) error {
 		require.NoError(t, store.RequireDurable(t.Context(), tx))
 		var v string

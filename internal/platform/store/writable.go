@@ -34,7 +34,7 @@ func (r *writeFailures) watch(cfg *pgconn.Config) {
 
 // Writable returns an error if a write failed within the last minute because of the server.
 func (db *DB) Writable() error {
-	if r := db.failures.last.Load(); r != nil && time.Since(r.at) < failureTTL {
+	if r := db.connector.failures.last.Load(); r != nil && time.Since(r.at) < failureTTL {
 		return fmt.Errorf("postgres write failed %s ago: %w", time.Since(r.at).Round(time.Second), r.err)
 	}
 	return nil

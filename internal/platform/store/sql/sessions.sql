@@ -1,3 +1,6 @@
+-- name: settings
+SELECT name, setting, source FROM pg_settings WHERE name = ANY ($1::text[])
+
 -- name: configure
 SELECT pg_backend_pid(), count(set_config(name, value, false)) FROM unnest($1::text[], $2::text[]) AS s (name, value)
 

@@ -1,0 +1,72 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/jackc/pgpassfile"
+	"github.com/jackc/pgx/v5"
+)
+
+// lastPasswords has the password of the last successful login, by URL. It is for the whole process, because a service
+// that restarts opens a new pool.
+var lastPasswords sync.Map
+
+func rememberPassword(cfg *pgx.ConnConfig) { lastPasswords.Store(cfg.ConnString(), cfg.Password) }
+
+// choosePassword sets the password that the server accepts. A role has only one password, and the server and the files
+// of all machines cannot change at the same moment. So there are several candidates during a rotation.
+func choosePassword(ctx context.Context, cfg *pgx.ConnConfig) error {
+	for _, next := range otherPasswords(cfg) {
+		if err := tryLogin(ctx, cfg); !LoginRefused(err) {
+			return err
+		}
+		cfg.Password = next
+	}
+	return nil
+}
+
+// otherPasswords returns the candidates after the password that pgx has found: the other lines of the password file
+// for the same login, and then the password of the last login.
+func otherPasswords(cfg *pgx.ConnConfig) []string {
+	others := passwordsOfSameLogin(cfg)
+	if last, found := lastPasswords.Load(cfg.ConnString()); found {
+		others = append(others, last.(string))
+	}
+	isUseless := func(password string) bool { return password == "" || password == cfg.Password }
+	return slices.Compact(slices.DeleteFunc(others, isUseless))
+}
+
+// passwordsOfSameLogin returns the passwords of the lines that differ only in their password from the line that pgx has
+// used. A password for another server is never sent to this one.
+func passwordsOfSameLogin(cfg *pgx.ConnConfig) (passwords []string) {
+	file, err := pgpassfile.ReadPassfile(passfileOf(cfg.ConnString()))
+	if err != nil {
+		return nil // as for pgx, the file is optional
+	}
+	used := slices.IndexFunc(file.Entries, func(line *pgpassfile.Entry) bool {
+		isForUser := line.Username == cfg.User || line.Username == "*"
+		return isForUser && line.Password == cfg.Password
+	})
+	if used < 0 {
+		return nil
+	}
+	for _, line := range file.Entries {
+		login := *line
+		login.Password = cfg.Password
+		if login == *file.Entries[used] {
+			passwords = append(passwords, line.Password)
+		}
+	}
+	return passwords
+}
+
+// passfileOf returns the path of the password file, which pgx does not reveal.
+func passfileOf(conn string) string {
+	home, _ := os.UserHomeDir() // without it, there is no such file
+	return cmp.Or(parameter(conn, "passfile"), os.Getenv("PGPASSFILE"), filepath.Join(home, ".pgpass"))
+}
