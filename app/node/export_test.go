@@ -4,12 +4,16 @@ import (
 	"context"
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // Connect connects to the node's NATS server as a service.
 func (n *Node) Connect(service string) (*bus.Conn, error) {
 	return bus.Connect(n.cfg.bus(service, n.server), bus.Deps{})
 }
+
+// PoolOf returns the connections of a running service.
+func (n *Node) PoolOf(service string) *store.DB { return n.services()[service].db }
 
 // StartFragile starts a node each of whose services ends once with fail, when crash is closed.
 func StartFragile(ctx context.Context, cfg Config, crash <-chan struct{}, fail func() error) (*Node, error) {

@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
-var errCutOff = errors.New("postgres does not reply")
+var errCutOff = errors.New("postgres does not reply, or refuses the login")
 
 // services returns those that run.
 func (n *Node) services() map[string]running {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -22,7 +21,7 @@ const (
 // restart. It leaves other errors to the next step of the start, so that a wrong URL is reported at once.
 func (n *Node) awaitDatabase(ctx context.Context) error {
 	const cannotConnectNow = "57P03"
-	err := n.tryDatabase(ctx)
+	err := store.CheckLogin(ctx, n.url, store.ReaderRole)
 	if store.Code(err) != cannotConnectNow {
 		return nil
 	}
@@ -31,57 +30,9 @@ func (n *Node) awaitDatabase(ctx context.Context) error {
 		if actor.Sleep(ctx, pingInterval) != nil {
 			return fmt.Errorf("--database: %w: %w", context.Cause(ctx), err)
 		}
-		err = n.tryDatabase(ctx)
+		err = store.CheckLogin(ctx, n.url, store.ReaderRole)
 	}
 	return nil
-}
-
-// tryDatabase returns why the database accepts no connection, or nil.
-func (n *Node) tryDatabase(ctx context.Context) error {
-	db, err := store.Open(ctx, store.Config{URL: n.url, ReadOnly: true, Probe: true, MaxConns: 1})
-	if err != nil {
-		return err
-	}
-	db.Close()
-	return nil
-}
-
-// errReplaced is why services restart when the database may have lost commits.
-var errReplaced = errors.New("the database was replaced")
-
-// databaseWatch ends the services that have read from a database when that is replaced. What they have in memory may
-// be ahead of the rows: a cursor would skip new ATXs, and sync would not fetch the lost ones.
-type databaseWatch struct {
-	mu   sync.Mutex
-	last store.Position
-	// replaced is closed when the database next loses commits.
-	replaced chan struct{}
-}
-
-func (w *databaseWatch) next() <-chan struct{} {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.replaced == nil {
-		w.replaced = make(chan struct{})
-	}
-	return w.replaced
-}
-
-// check reports whether the database is another one than at the last check.
-func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced bool, err error) {
-	now, err := store.ReadPosition(ctx, db)
-	if err != nil {
-		return false, err
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	replaced = !now.Continues(w.last)
-	if replaced && w.replaced != nil {
-		close(w.replaced)
-		w.replaced = nil
-	}
-	w.last = now
-	return replaced, nil
 }
 
 // monitorDatabase logs once when Postgres becomes unavailable and when it is back, since services do not log every
@@ -94,14 +45,15 @@ func (n *Node) monitorDatabase(ctx context.Context) {
 	}
 	for range actor.Every(ctx, interval) {
 		ping, done := context.WithTimeout(ctx, pingTimeout)
-		replaced, err := n.watch.check(ping, n.reader)
+		err := n.watch.database().check(ping, n.reader)
 		done()
-		if replaced {
-			n.log.Warn("postgres was restored or failed over; restarting services")
+		if errors.Is(err, errReplaced) {
+			err = nil // the successor has replied
 		}
-		// One late ping is no outage, and neither is an error that the server has sent.
+		// One late ping is no outage, and neither is an error that the server has sent for a statement.
 		isSilent := err != nil && store.Code(err) == ""
-		n.setCutOff(isSilent && !failingSince.IsZero())
+		hasNoConnection := isSilent || store.LoginRefused(err)
+		n.setCutOff(hasNoConnection && !failingSince.IsZero())
 		switch {
 		case ctx.Err() != nil:
 			return

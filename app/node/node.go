@@ -88,7 +88,7 @@ type Node struct {
 	database *postgres.Supervised // nil with a DatabaseURL
 	server   *bus.Server
 	reader   *store.DB
-	watch    databaseWatch
+	watch    *databaseWatch
 	client   *bus.Conn
 	// cutOff is set while Postgres does not reply.
 	cutOff atomic.Bool
@@ -201,7 +201,8 @@ func (n *Node) startServices(ctx context.Context) error {
 		n.spawn(func() { n.database.Supervise(running, n.fail) })
 	}
 	if n.reader != nil {
-		if _, err := n.watch.check(ctx, n.reader); err != nil {
+		n.watch = newDatabaseWatch(n.leaveDatabase)
+		if err := n.watch.database().check(ctx, n.reader); err != nil {
 			return err
 		}
 		n.spawn(func() { n.monitorDatabase(running) })
@@ -209,6 +210,11 @@ func (n *Node) startServices(ctx context.Context) error {
 	if n.cfg.Settings != nil {
 		check := newSelfCheck(n, n.cfg.needSpace())
 		n.spawn(func() { n.supervisor.Supervise(running, "self-check", check.run) })
+		if n.reader != nil && n.cfg.DatabaseURL != "" {
+			refused := store.NewLoginRefused()
+			check.process.MustRegister(refused)
+			n.spawn(func() { n.monitorLogins(running, refused) })
+		}
 		if err := n.serveAdmin(ctx, running, check.process); err != nil {
 			return err
 		}

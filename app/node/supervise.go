@@ -59,11 +59,15 @@ func (n *Node) run(ctx context.Context, m module) error {
 	if n.cfg.Observe != nil {
 		deps.registry = n.cfg.Observe(registry)
 	}
+	serving, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
 	var replaced <-chan struct{}
 	var err error
 	if !m.noDatabase {
-		replaced = n.watch.next()
+		database := n.watch.database()
+		replaced = database.replaced
 		conns := n.poolConfig(m, deps.registry)
+		conns.Admit = database.admitFor(serving)
 		if deps.db, err = store.Open(ctx, conns); err != nil {
 			return err
 		}
@@ -78,8 +82,6 @@ func (n *Node) run(ctx context.Context, m module) error {
 		return err
 	}
 	defer deps.bus.Close()
-	serving, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
 	if err := followLogLevels(serving, deps); err != nil {
 		return err
 	}

@@ -54,7 +54,7 @@ func registerOthers(ctx context.Context, dir string, r prometheus.Registerer) (*
 	unable := telemetry.NewUnable()
 	unable.WithLabelValues(contract.ActivationService, "disk")
 	r.MustRegister(telemetry.NewProcessRegistry("version", "commit"), unable, mtls.Metrics(),
-		telemetry.DroppedLines(), new(telemetry.Repeats),
+		telemetry.DroppedLines(), new(telemetry.Repeats), store.NewLoginRefused(),
 		telemetry.NewDisks(map[string]string{"data": dir}), problems.NewTracker(problems.ProcessMetric))
 	certifier.New(certifier.Config{}, certifier.Deps{Registry: r})
 	dir = filepath.Join(dir, "certs")

@@ -4,17 +4,19 @@ import "time"
 
 var databaseProblems = []*Problem{
 	DatabaseDown,
+	DatabaseLoginRefused,
 	{
 		Name: "DatabaseConnectionsExhausted", For: 30 * time.Second, Severity: Critical,
 		Check: func(m Metrics) Values {
 			open := m.Value(metric("*_database_server_connections"))
 			return open.per(m.Value(metric("*_database_server_connections_limit"))).above(0.9)
 		},
-		CanCause:   []string{"DatabaseDown"},
-		Summary:    "Postgres has {percent} of its connections in use",
-		Meaning:    "Connections of services that restart or scale out will be refused.",
-		Diagnosis:  "`select application_name, state, count(*) from pg_stat_activity group by 1, 2`.",
-		Resolution: "Increase max_connections, reduce the pools, or terminate other clients.",
+		CanCause:  []string{"DatabaseDown"},
+		Summary:   "Postgres has {percent} of its connections in use",
+		Meaning:   "Connections of services that restart or scale out will be refused.",
+		Diagnosis: "`select application_name, state, count(*) from pg_stat_activity group by 1, 2`.",
+		Resolution: "Increase max_connections, lower `pool_max_conns` in the URL of `--database`, or terminate " +
+			"other clients.",
 	},
 	{
 		Name: "PoolExhausted", For: time.Minute, Severity: Warning,
@@ -22,11 +24,12 @@ var databaseProblems = []*Problem{
 			used := m.Value(metric("*_database_connections").where("state", "used"))
 			return m.Value(metric("*_database_connections_limit")).minus(used).below(1)
 		},
-		CanCause:   []string{"ApiSlow", "QueueOld", "ProposalsLate", "LeaseRenewalFailing"},
-		Summary:    "{service} uses all of its connections",
-		Meaning:    "Queries wait for connections, so duties are slow.",
-		Diagnosis:  "Dashboard Database: wait for a connection, duration of queries, oldest transaction.",
-		Resolution: "Find the slow queries; increase the pool if the server has connections left.",
+		CanCause:  []string{"ApiSlow", "QueueOld", "ProposalsLate", "LeaseRenewalFailing"},
+		Summary:   "{service} uses all of its connections",
+		Meaning:   "Queries wait for connections, so duties are slow.",
+		Diagnosis: "Dashboard Database: wait for a connection, duration of queries, oldest transaction.",
+		Resolution: "Find the slow queries. If the server has connections left, raise `pool_max_conns` in the URL " +
+			"of `--database`; its default is 8.",
 	},
 	{
 		Name: "LongTransaction", For: time.Minute, Severity: Warning,
@@ -114,8 +117,21 @@ var (
 		Logs:       []string{"postgres disconnected; services wait for it"},
 		Summary:    "Postgres cannot be reached",
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",
-		Diagnosis:  "The server's log; its disk (DiskLow); network and credentials.",
+		Diagnosis:  "The server's log; its disk (DiskLow); the network.",
 		Resolution: "Restore it. Services reconnect automatically, also to a database that was restored.",
 		Advice:     adviseOnDatabase,
+	}
+	DatabaseLoginRefused = &Problem{
+		Name: "DatabaseLoginRefused", For: 15 * time.Second, Severity: Critical,
+		Check:    exceeds(metric("process_database_login_refused"), 0),
+		CanCause: []string{"DatabaseDown"},
+		Logs:     []string{"postgres login failed"},
+		Summary:  "A password or a certificate for Postgres is not accepted",
+		Meaning: "A process cannot open new connections. Its open connections last for an hour at most, and then it " +
+			"stores and signs nothing.",
+		Diagnosis: "The error names the role or the certificate; the server's log; `pg_hba.conf`.",
+		Resolution: "Correct the password file or the certificates that `--database` names, or set the passwords of " +
+			"that file with `smeshery node migrate --passfile`. Changed files need no restart " +
+			"(docs/operations/rotation.md).",
 	}
 )

@@ -53,6 +53,7 @@ var steady = strings.Join([]string{
 	`consensus_bus_calls_total{subject="a",code="ok"} 9`, "consensus_outbox_oldest_seconds 1",
 	`gossip_stream_oldest_seconds{stream="EVENTS"} 2419200`, `gossip_stream_oldest_seconds{stream="GOSSIP_OUT"} 2`,
 	"gossip_clock_offset_seconds 0.3", `gossip_local_messages_total{topic="hare",outcome="published"} 9`,
+	"process_database_login_refused 0",
 	"state_database_up 1", "state_database_server_connections 60", "state_database_server_connections_limit 100",
 	`state_database_connections{state="used"} 3`, "state_database_connections_limit 8",
 	"state_database_oldest_transaction_seconds 20", `state_database_query_errors_total{class="23"} 4`,

@@ -138,6 +138,7 @@ var checks = [][4]string{
 	{`gossip_local_messages_total{topic="hare",outcome="expired"} %s`, "0", "1", "VoteExpired: Votes on hare"},
 	{"consensus_outbox_oldest_seconds 1; state_outbox_oldest_seconds %s", "30", "225",
 		"OutboxOld: A message has waited 3m45s in the outbox of state"},
+	{"process_database_login_refused %s", "0", "1", "DatabaseLoginRefused: A password or a certificate"},
 	{"state_database_up 1; poet_database_up %s", "1", "0", "DatabaseDown: Postgres cannot be reached"},
 	{"state_database_server_connections %s; state_database_server_connections_limit 100", "90", "95",
 		"DatabaseConnectionsExhausted: Postgres has 95% of"},

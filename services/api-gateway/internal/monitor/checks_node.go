@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
@@ -24,7 +25,7 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 		}
 		switch service.Name {
 		case Postgres:
-			found = append(found, newProblem(problems.DatabaseDown, contract.APIService, reasonOf(h.databaseErr)))
+			found = append(found, databaseProblem(h.databaseErr))
 		case nats:
 			found = append(found, newProblem(problems.NATSDown, contract.APIService, h.busErr.Error()))
 		case contract.GossipService:
@@ -38,6 +39,14 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 		}
 	}
 	return found
+}
+
+func databaseProblem(err error) problem {
+	cause := problems.DatabaseDown
+	if store.LoginRefused(err) {
+		cause = problems.DatabaseLoginRefused
+	}
+	return newProblem(cause, contract.APIService, reasonOf(err))
 }
 
 // checkSmeshing returns a problem if the node has PoST data, but does not smesh. A node without data may only be there

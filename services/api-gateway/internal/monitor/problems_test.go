@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
@@ -173,6 +174,8 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"NetworkSilent":      func(v *nodeHealth) { v.peers.Silent = true },
 		"LayersEmpty":        func(v *nodeHealth) { v.tip.emptyLayers = 2 },
 		"NoBlocks":           func(v *nodeHealth) { v.lastBlock -= 9 },
+
+		"DatabaseLoginRefused": func(v *nodeHealth) { v.databaseErr = &pgconn.PgError{Code: "28P01"} },
 	} {
 		t.Run(cmp.Or(name, "healthy"), func(t *testing.T) {
 			m := New(&node.Node{Network: *f.network, Schedules: f.schedules}, Process{})
