@@ -407,8 +407,10 @@ postgres:
   url: ""
   # The role that migrates; it must be allowed to create schemas and roles.
   owner: smeshery
-  # With url: a Secret with the owner's password, as a line of a password file in the key pgpass.
+  # A Secret with the owner's password, as a line of a password file in the key pgpass. It is required with url.
   ownerSecret: ""
+  # The server gets the first version of the services' passwords, and pods try all. To rotate, set [1, 2], and later [2].
+  passwordVersions: [1]
   # A Secret with the ca.crt of the server's certificate, which is then required and verified.
   caSecret: ""
   # The chart's own server. Its extraArgs are flags of postgres.

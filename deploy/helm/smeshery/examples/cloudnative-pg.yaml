@@ -1,5 +1,5 @@
 # Postgres for datacenter.yaml, with CloudNativePG 1.25 or later: kubectl apply -f cloudnative-pg.yaml
-# It creates the Service db-rw, and the Secrets db-app and db-ca.
+# It creates the Service db-rw, and the Secrets db-app and db-ca. The node follows the renewals of db-ca by itself.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata:
@@ -22,4 +22,4 @@ spec:
   postgresql:
     # A failover must not lose signing records: without a standby, commits wait.
     synchronous: {method: any, number: 1, dataDurability: required}
-    parameters: {max_connections: "400", jit: "off", random_page_cost: "1.1", wal_compression: zstd, checkpoint_timeout: 30min}
+    parameters: {max_connections: "400", huge_pages: "off", wal_compression: zstd, checkpoint_timeout: 30min}

@@ -4,8 +4,11 @@
 {{- $old := lookup "v1" "Secret" (include "smeshery.namespace" .) (print $prefix "-credentials") }}
 {{- $seed := dig "data" "seed" "" $old | b64dec | default (randAlphaNum 48) }}
 {{- $lines := dict }}
-{{- range list "reader" "activation" "bootstrap" "consensus" "gossip" "poet" "state" }}
-  {{- $_ := set $lines . (printf "*:*:*:smeshery_%s:%s\n" . (print "postgres/" . "/" $seed | sha256sum)) }}
+{{- range $role := list "reader" "activation" "bootstrap" "consensus" "gossip" "poet" "state" }}
+  {{- range $version := $.Values.postgres.passwordVersions }}
+    {{- $password := printf "postgres/%s/%d/%s" $role (int $version) $seed | sha256sum }}
+    {{- $_ := set $lines $role (printf "%s*:*:*:smeshery_%s:%s\n" (get $lines $role) $role $password) }}
+  {{- end }}
 {{- end }}
 apiVersion: v1
 kind: Secret

@@ -35,8 +35,11 @@ kind: StatefulSet
             - -euc
             - |
               if [[ ! -e $PGDATA ]]; then
-                rm -rf /data/new
-                initdb /data/new --username "$PGUSER" --pwfile <(cut -d: -f5 /secrets/pgpass) \
+                rm -rf /data/new /tmp/templates
+                # Linux kills a pod that uses huge pages without requesting them. This initdb has no flag for settings.
+                cp -rs "$(initdb --show 2>&1 | sed -n 's/^share_path=//p')" /tmp/templates
+                sed -i '$a huge_pages = off' /tmp/templates/postgresql.conf.sample
+                initdb /data/new -L /tmp/templates --username "$PGUSER" --pwfile <(cut -d: -f5 /secrets/pgpass) \
                   --auth-local trust --auth-host scram-sha-256 --encoding UTF8 --locale C --data-checksums
                 echo 'host all all all scram-sha-256' >>/data/new/pg_hba.conf
                 sync /data/new/pg_hba.conf

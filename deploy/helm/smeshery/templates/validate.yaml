@@ -43,8 +43,8 @@
 {{- if regexMatch "@|password=|user=" (print $v.postgres.url $v.nats.url) }}
   {{- fail "postgres.url and nats.url must have no user or password: each service has its own credentials" }}
 {{- end }}
-{{- if ne (empty $v.postgres.url) (empty $v.postgres.ownerSecret) }}
-  {{- fail "postgres.url and postgres.ownerSecret require each other" }}
+{{- if and $v.postgres.url (not $v.postgres.ownerSecret) }}
+  {{- fail "postgres.url requires postgres.ownerSecret" }}
 {{- end }}
 {{- if ne (empty $v.nats.url) (empty $v.nats.keySecret) }}
   {{- fail "nats.url and nats.keySecret require each other" }}
