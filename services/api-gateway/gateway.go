@@ -201,12 +201,12 @@ func (s *Service) setAuthentication(o *serve.Options) (err error) {
 	files := mtls.Files{CA: s.cfg.TLSCACert, Cert: s.cfg.TLSCert, Key: s.cfg.TLSKey}
 	switch {
 	case o.Name == serve.TLS:
-		o.TLS, err = files.Load()
+		o.TLS, err = files.LoadGRPC()
 	case o.Name != serve.Private:
 		// The public listener is open to everyone.
 	case s.cfg.PrivateAuth == AuthMTLS:
 		files.CA = cmp.Or(s.cfg.PrivateCA, files.CA)
-		o.TLS, err = files.Load()
+		o.TLS, err = files.LoadGRPC()
 	case s.cfg.PrivateAuth == AuthToken:
 		o.Token = &serve.Token{Value: s.cfg.Token, Missing: fmt.Sprintf(
 			"the private API needs the token of %s: send the metadata \"authorization: Bearer TOKEN\", "+

@@ -8,8 +8,8 @@ const (
 
 	certificateDiagnosis = "`openssl x509 -noout -enddate -in FILE`, also for its CA. A peer is a GPU worker, " +
 		"a post-service or a client of the API. Its old certificate is reported for a day after a renewal."
-	certificateResolution = "Replace the certificate and its key. After a change of the CA, restart both " +
-		"sides. Restart a peer, so that it connects with its new certificate. If a peer no longer connects, restart " +
+	certificateResolution = "Replace the files of the certificate and its key, or of the CA. New connections use " +
+		"them. Restart a peer, so that it connects with its new certificate. If a peer no longer connects, restart " +
 		"the process that reports it. `smeshery config generate gpu-certs` creates new certificates for GPU workers."
 )
 

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"sync/atomic"
+	"sync"
 )
 
 // Errors of Load. They wrap the error of the operating system or the parser.
@@ -23,52 +23,71 @@ type Files struct {
 	Cert, Key string
 }
 
-// Load returns the configuration of a server that requires client certificates of the CA. It reads
-// its own certificate for each connection, so that a renewal needs no restart.
+// Load returns the configuration of a server that requires client certificates of the CA. It reads the files again for
+// each connection, so that a renewal needs no restart.
 func (f Files) Load() (*tls.Config, error) {
-	c, err := f.read()
+	currentPair, err := lastValid(f.readPair)
 	if err != nil {
 		return nil, err
 	}
-	const rereadsCA = false // a server keeps the CA that it has read at its start
-	f.watch(rereadsCA)
-	var last atomic.Pointer[tls.Certificate]
-	last.Store(&c.Certificates[0])
-	c.Certificates = nil
-	c.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-		// It fails while only one of the files is replaced.
-		if pair, err := tls.LoadX509KeyPair(f.Cert, f.Key); err == nil {
-			last.Store(&pair)
-		}
-		return last.Load(), nil
+	currentCAs, err := lastValid(func() (*x509.CertPool, error) { return CertPool(f.CA) })
+	if err != nil {
+		return nil, err
 	}
-	return c, nil
+	f.Watch()
+	config := &tls.Config{
+		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS12, VerifyConnection: watchPeer,
+		SessionTicketsDisabled: true, // a resumed session would continue with the old certificates
+	}
+	config.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		current := config.Clone() // it has what the caller has changed, such as the protocols
+		current.Certificates = []tls.Certificate{currentPair()}
+		current.ClientCAs = currentCAs()
+		return current, nil
+	}
+	return config, nil
 }
 
-func (f Files) read() (*tls.Config, error) {
-	pair, err := tls.LoadX509KeyPair(f.Cert, f.Key)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrPair, err)
-	}
-	pool, err := CertPool(f.CA)
+// lastValid returns a function that calls read, and returns its last result without an error. Reading fails for a
+// moment during each renewal, such as while a certificate is replaced and its key is not. The first read must succeed.
+func lastValid[T any](read func() (T, error)) (func() T, error) {
+	last, err := read()
 	if err != nil {
 		return nil, err
 	}
-	return &tls.Config{
-		Certificates: []tls.Certificate{pair}, ClientCAs: pool, VerifyConnection: watchPeer,
-		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS12,
+	var mu sync.Mutex // it also keeps a flood of connections from opening a file for each of them
+	return func() T {
+		mu.Lock()
+		defer mu.Unlock()
+		if current, err := read(); err == nil {
+			last = current
+		}
+		return last
 	}, nil
 }
 
-// LoadClient returns the configuration of a client that requires a certificate of the CA for a name.
+func (f Files) readPair() (tls.Certificate, error) {
+	pair, err := tls.LoadX509KeyPair(f.Cert, f.Key)
+	if err != nil {
+		return pair, fmt.Errorf("%w: %w", ErrPair, err)
+	}
+	return pair, nil
+}
+
+// LoadClient returns the configuration of a client that requires a certificate of the CA for a name. Call it for each
+// connection, so that a renewal needs no restart.
 func (f Files) LoadClient(serverName string) (*tls.Config, error) {
-	c, err := f.read()
+	pair, err := f.readPair()
+	if err != nil {
+		return nil, err
+	}
+	roots, err := CertPool(f.CA)
 	if err != nil {
 		return nil, err
 	}
 	f.Watch()
 	return &tls.Config{
-		Certificates: c.Certificates, RootCAs: c.ClientCAs, ServerName: serverName, MinVersion: c.MinVersion,
+		Certificates: []tls.Certificate{pair}, RootCAs: roots, ServerName: serverName, MinVersion: tls.VersionTLS12,
 		VerifyConnection: watchPeer,
 	}, nil
 }

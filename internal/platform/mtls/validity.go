@@ -16,23 +16,31 @@ var ErrExpired = errors.New("certificate is expired, or not valid yet")
 // Limiting returns the certificate with which a file expires. In a chain that is the first one to expire. In a bundle
 // of CAs it is the last one, because a bundle may keep an old CA beside the new one.
 func Limiting(path string, bundle bool) (*x509.Certificate, error) {
+	all, err := readCertificates(path)
+	switch {
+	case err != nil:
+		return nil, err
+	case bundle:
+		return slices.MaxFunc(all, byExpiry), nil
+	}
+	return slices.MinFunc(all, byExpiry), nil
+}
+
+// readCertificates returns the certificates of a PEM file. It fails if there is none.
+func readCertificates(path string) (all []*x509.Certificate, _ error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
-	var all []*x509.Certificate
 	for block, rest := pem.Decode(raw); block != nil; block, rest = pem.Decode(rest) {
 		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
 			all = append(all, c)
 		}
 	}
-	switch {
-	case len(all) == 0:
+	if len(all) == 0 {
 		return nil, fmt.Errorf("no certificate in %s", path)
-	case bundle:
-		return slices.MaxFunc(all, byExpiry), nil
 	}
-	return slices.MinFunc(all, byExpiry), nil
+	return all, nil
 }
 
 func byExpiry(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }

@@ -34,9 +34,8 @@ type watchlist struct {
 }
 
 type watched struct {
-	cert *x509.Certificate
-	// reread is set for a file whose renewal needs no restart.
-	bundle, reread, peer bool
+	cert         *x509.Certificate
+	bundle, peer bool
 	// key is the file of the certificate's key, if it is known.
 	key string
 	// shown is when a peer has last shown cert. renewed expires later, and was shown under its name since.
@@ -46,10 +45,8 @@ type watched struct {
 
 // Watch adds the files of a client that reads them for each connection to Metrics. Any of them may be empty. Load
 // and LoadClient need no such call.
-func (f Files) Watch() { f.watch(true) }
-
-func (f Files) watch(rereadsCA bool) {
-	files := map[string]watched{f.Cert: {reread: true, key: f.Key}, f.CA: {bundle: true, reread: rereadsCA}}
+func (f Files) Watch() {
+	files := map[string]watched{f.Cert: {key: f.Key}, f.CA: {bundle: true}}
 	for path, w := range files {
 		if w.cert, _ = Limiting(path, w.bundle); w.cert != nil { // the connection reports the error
 			inUse.put(path, w)
@@ -97,7 +94,7 @@ func (l *watchlist) current(name string) *x509.Certificate {
 	if w.renewed != nil && time.Since(w.shown) >= peerMemory {
 		return w.renewed
 	}
-	if !w.reread {
+	if w.peer || w.cert == nil {
 		return w.cert
 	}
 	cert, err := diskwatch.Run(context.Background(), name, time.Second,

@@ -23,12 +23,13 @@ import (
 // node is the way to the node.
 type node struct {
 	target     string
-	creds      credentials.TransportCredentials
+	files      mtls.Files // empty without TLS
+	serverName string
 	reconnect  time.Duration
 	maxRetries int
 }
 
-// newNode parses the node's address, and loads the TLS files if the address has https or any file is configured.
+// newNode parses the node's address, and checks the TLS files if the address has https or any file is configured.
 func newNode(cfg *Config) (*node, error) {
 	address := cfg.Address
 	if !strings.Contains(address, "://") {
@@ -41,7 +42,8 @@ func newNode(cfg *Config) (*node, error) {
 		return nil, fmt.Errorf("address %q: expected http://HOST:PORT or https://HOST:PORT", cfg.Address)
 	}
 	n := &node{
-		target: net.JoinHostPort(at.Hostname(), cmp.Or(at.Port(), ports[at.Scheme])), creds: insecure.NewCredentials(),
+		target: net.JoinHostPort(at.Hostname(), cmp.Or(at.Port(), ports[at.Scheme])),
+		files:  cfg.TLS, serverName: cmp.Or(cfg.Domain, at.Hostname()),
 		reconnect: cfg.Reconnect, maxRetries: cfg.MaxRetries,
 	}
 	if cfg.TLS == (mtls.Files{}) && at.Scheme == "http" {
@@ -51,12 +53,22 @@ func newNode(cfg *Config) (*node, error) {
 	if !hasAllFiles {
 		return nil, errors.New("TLS requires all of --ca-cert, --cert and --key")
 	}
-	secure, err := cfg.TLS.LoadClient(cmp.Or(cfg.Domain, at.Hostname()))
+	if _, err := n.loadCredentials(); err != nil {
+		return nil, err
+	}
+	return n, nil
+}
+
+// loadCredentials is called for each connection, because the files may have been renewed.
+func (n *node) loadCredentials() (credentials.TransportCredentials, error) {
+	if n.files == (mtls.Files{}) {
+		return insecure.NewCredentials(), nil
+	}
+	secure, err := n.files.LoadClient(n.serverName)
 	if err != nil {
 		return nil, err
 	}
-	n.creds = credentials.NewTLS(secure)
-	return n, nil
+	return credentials.NewTLS(secure), nil
 }
 
 // serve connects an identity again and again, until ctx ends.
@@ -83,7 +95,11 @@ func (n *node) serve(ctx context.Context, id *identity) error {
 
 // register replies to the requests of one connection (spec 02 §14.4). Proofs outlive it.
 func (n *node) register(ctx context.Context, id *identity) (connected bool, err error) {
-	conn, err := grpc.NewClient("passthrough:///"+n.target, grpc.WithTransportCredentials(n.creds),
+	creds, err := n.loadCredentials()
+	if err != nil {
+		return false, err
+	}
+	conn, err := grpc.NewClient("passthrough:///"+n.target, grpc.WithTransportCredentials(creds),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Minute, Timeout: 20 * time.Second}),
 		grpc.WithReadBufferSize(1<<10), grpc.WithWriteBufferSize(1<<10)) // messages are small, identities many
 	if err != nil {

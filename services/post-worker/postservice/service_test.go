@@ -228,3 +228,20 @@ func TestService_NamesWhatIsWrong(t *testing.T) {
 		require.ErrorContains(t, err, message)
 	}
 }
+
+func TestService_ReconnectsWithRenewedFiles(t *testing.T) {
+	w := start(t, 1)
+	first := <-w.streams
+	ca := certtest.New(t)
+	cert, key := ca.Issue(t)
+	files := w.cfg.TLS // the node uses them too
+	for from, to := range map[string]string{ca.File: files.CA, cert: files.Cert, key: files.Key} {
+		require.NoError(t, os.Rename(from, to))
+	}
+	first.end()
+	select {
+	case <-w.streams:
+	case <-time.After(time.Minute):
+		t.Fatal("the service has not reconnected")
+	}
+}

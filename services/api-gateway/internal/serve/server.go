@@ -2,7 +2,6 @@ package serve
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -21,7 +20,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
-
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 )
 
@@ -53,7 +51,7 @@ type Options struct {
 	Name    string
 	Address string
 	Limits  Limits
-	TLS     *tls.Config
+	TLS     credentials.TransportCredentials
 	Token   *Token
 	Log     *slog.Logger
 	Metrics *Metrics
@@ -114,7 +112,7 @@ func parameters(o Options) []grpc.ServerOption {
 		grpc.KeepaliveParams(alive),
 	}
 	if o.TLS != nil {
-		out = append(out, grpc.Creds(credentials.NewTLS(o.TLS)))
+		out = append(out, grpc.Creds(o.TLS))
 	}
 	return out
 }

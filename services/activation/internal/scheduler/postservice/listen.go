@@ -37,11 +37,11 @@ func (s *Server) listen() error {
 	if s.cfg.TLS == "" {
 		return nil
 	}
-	secure, err := mtls.Files{CA: s.cfg.CAFile, Cert: s.cfg.CertFile, Key: s.cfg.KeyFile}.Load()
+	secure, err := mtls.Files{CA: s.cfg.CAFile, Cert: s.cfg.CertFile, Key: s.cfg.KeyFile}.LoadGRPC()
 	if err != nil {
 		return fmt.Errorf("tls post listener: %w", err)
 	}
-	return s.bind("tls", s.cfg.TLS, credentials.NewTLS(secure))
+	return s.bind("tls", s.cfg.TLS, secure)
 }
 
 // bind opens a listener, and prepares its gRPC server. secure is nil for a listener without TLS.
