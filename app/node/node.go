@@ -71,8 +71,6 @@ type Config struct {
 	// Observe, if set, stands between each service and its registry. The reference of metrics is made with it.
 	Observe func(prometheus.Registerer) prometheus.Registerer
 
-	// token is the token of the private API.
-	token string
 	// workerSettings are the network's settings, as storage workers get them.
 	workerSettings []byte
 }

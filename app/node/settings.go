@@ -70,7 +70,7 @@ func Configure(s *config.Config, log *slog.Logger) (Config, error) {
 		}
 	}
 	if s.Runs(contract.APIService) && cfg.needsToken() {
-		cfg.token, err = datadir.Token(cfg.DataDir, rand.Reader)
+		_, err = datadir.Token(cfg.DataDir, rand.Reader) // it creates the file, which the gateway reads
 	}
 	return cfg, err
 }

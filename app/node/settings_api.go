@@ -29,7 +29,6 @@ func (c *Config) api() apigateway.Config {
 		out.TLSServices = nil
 	}
 	if out.NeedsToken() {
-		out.Token = c.token
 		out.TokenFile = c.tokenFile()
 	}
 	return out

@@ -45,8 +45,8 @@ type Config struct {
 	// Socket is the path of a Unix socket for the commands of this process's user; empty is none.
 	// Nothing else may be in its directory.
 	Socket string
-	// Token is the secret that clients send with AuthToken. They read it from the file TokenFile.
-	Token, TokenFile string
+	// TokenFile has the secret that clients send with AuthToken.
+	TokenFile string
 	// ConnLimits limits the connections of each listener.
 	ConnLimits connlimit.Limits
 	// Data is how this node creates PoST data, for SmesherService.PostSetupStatus.

@@ -44,6 +44,8 @@ type visitor struct {
 	t testing.TB
 	*gateway
 	client *http.Client
+	// tokenFile has the operator's token.
+	tokenFile string
 }
 
 func visit(t testing.TB, g *gateway, c settings.Console) *visitor {
@@ -61,7 +63,7 @@ func visit(t testing.TB, g *gateway, c settings.Console) *visitor {
 		cfg.Standalone = cfg.Standalone || c.Auth == "forwarded"
 	}), &http.Client{
 		Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}}
+	}, c.OperatorTokenFile}
 }
 
 // send takes "METHOD PATH [FORM]", and names and values of headers.
@@ -124,6 +126,22 @@ func TestConsole_Sessions(t *testing.T) {
 	v.expect(403, "another site", "POST /actions/stop", "Sec-Fetch-Site", "same-site")
 	v.expect(403, "another site", "POST /actions/stop", "Origin", "http://127.0.0.1:1")
 	v.expect(200, `name="coinbase" value=""`, "GET /actions/coinbase?coinbase=thief")
+}
+
+func TestConsole_FollowsTheFileOfTheToken(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, settings.Console{Auth: "session"})
+	v.expect(303, "", "POST /login token="+operatorToken)
+	const renewed = operatorToken + "-renewed"
+	require.NoError(t, os.WriteFile(v.tokenFile, []byte(renewed), 0o600))
+	v.expect(401, "Sign in", "GET /")
+	v.expect(401, "Sign in", "POST /login token="+operatorToken)
+	v.expect(303, "", "POST /login token="+renewed)
+	v.expect(200, "Overview", "GET /")
+
+	require.NoError(t, os.WriteFile(v.tokenFile, nil, 0o600))
+	v.expect(401, "Sign in", "GET /")
+	v.expect(401, "Sign in", "POST /login token=")
 }
 
 func TestConsole_Proxy(t *testing.T) {
@@ -260,7 +278,7 @@ func FuzzConsole_Addresses(f *testing.F) {
 	}
 	v := visit(f, nil, settings.Console{Auth: "local"})
 	f.Fuzz(func(t *testing.T, path uint8, text string) {
-		resp, body := (&visitor{t, v.gateway, v.client}).send("GET " + paths[int(path)%len(paths)] +
+		resp, body := (&visitor{t, v.gateway, v.client, v.tokenFile}).send("GET " + paths[int(path)%len(paths)] +
 			url.QueryEscape(text[:min(len(text), 1000)]))
 		require.Less(t, resp.StatusCode, 500, body)
 		require.NotContains(t, body, "<injected")

@@ -66,7 +66,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	if err := errors.Join(cfg.Validate(), deps.setDefaults()); err != nil {
 		return nil, err
 	}
-	if cfg.NeedsToken() && cfg.Token == "" {
+	if cfg.NeedsToken() && cfg.TokenFile == "" {
 		return nil, errors.New("the private listener needs a token")
 	}
 	s := &Service{cfg: cfg, deps: deps, selected: make(map[string][]serve.Service)}
@@ -208,7 +208,7 @@ func (s *Service) setAuthentication(o *serve.Options) (err error) {
 		files.CA = cmp.Or(s.cfg.PrivateCA, files.CA)
 		o.TLS, err = files.LoadGRPC()
 	case s.cfg.PrivateAuth == AuthToken:
-		o.Token = &serve.Token{Value: s.cfg.Token, Missing: fmt.Sprintf(
+		o.Token = &serve.Token{File: s.cfg.TokenFile, Missing: fmt.Sprintf(
 			"the private API needs the token of %s: send the metadata \"authorization: Bearer TOKEN\", "+
 				"or start the node with --private-api-auth=none", s.cfg.TokenFile)}
 	default:

@@ -19,7 +19,7 @@ const (
 	AuthNone = "none"
 )
 
-// NeedsToken reports whether Token is required.
+// NeedsToken reports whether TokenFile is required.
 func (c *Config) NeedsToken() bool {
 	return c.PrivateListener != "" && len(c.PrivateServices) > 0 && c.PrivateAuth == AuthToken
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -31,7 +33,8 @@ func private(t *testing.T, change ...func(*apigateway.Config)) (conn *grpc.Clien
 	g = start(t, append([]func(*apigateway.Config){func(c *apigateway.Config) {
 		c.PrivateServices, c.PublicServices = c.PublicServices, []string{"node"}
 		c.PrivateListener, c.PrivateAuth = "127.0.0.1:0", apigateway.AuthToken
-		c.Token, c.TokenFile = "0123456789abcdef", "/data/private-api.token"
+		c.TokenFile = filepath.Join(t.TempDir(), "private-api.token")
+		require.NoError(t, os.WriteFile(c.TokenFile, []byte(operatorToken+"\n"), 0o600))
 	}}, change...)...)
 	return dial(t, g.service.Addr("private").String()), g
 }
@@ -86,25 +89,44 @@ func TestPrivate_NeedsTheToken(t *testing.T) {
 	for _, m := range all {
 		err := call(within(t), conn, m)
 		require.Equal(t, codes.Unauthenticated, status.Code(err), m.FullName())
-		require.ErrorContains(t, err, "/data/private-api.token")
+		require.ErrorContains(t, err, "/private-api.token")
 		require.ErrorContains(t, err, "--private-api-auth=none")
 	}
 	smesher := v1.NewSmesherServiceClient(conn)
 	for _, wrong := range [][]string{
-		{"Bearer 0123456789abcdeg"}, {"Bearer 0123456789abcde"}, {"Bearer "}, {"Bearer"}, {""},
-		{"0123456789abcdef"}, {"Basic 0123456789abcdef"},
-		{"Bearer x", "Bearer 0123456789abcdef"},
+		{"Bearer " + viewerToken}, {"Bearer " + operatorToken[:len(operatorToken)-1]}, {"Bearer "}, {"Bearer"}, {""},
+		{operatorToken}, {"Basic " + operatorToken},
+		{"Bearer x", "Bearer " + operatorToken},
 	} {
 		_, err := smesher.IsSmeshing(with(within(t), wrong...), &emptypb.Empty{})
 		require.Equal(t, codes.Unauthenticated, status.Code(err), wrong)
 	}
-	_, err := smesher.IsSmeshing(with(within(t), "Bearer 0123456789abcdef"), &emptypb.Empty{})
+	_, err := smesher.IsSmeshing(with(within(t), "Bearer "+operatorToken), &emptypb.Empty{})
 	require.NoError(t, err)
+}
+
+func TestPrivate_FollowsTheFileOfTheToken(t *testing.T) {
+	t.Parallel()
+	var file string
+	conn, _ := private(t, func(c *apigateway.Config) { file = c.TokenFile })
+	ask := func(token string) codes.Code {
+		_, err := v1.NewSmesherServiceClient(conn).IsSmeshing(with(within(t), "Bearer "+token), &emptypb.Empty{})
+		return status.Code(err)
+	}
+	require.Equal(t, codes.OK, ask(operatorToken))
+	const renewed = operatorToken + "-renewed"
+	require.NoError(t, os.WriteFile(file, []byte(renewed), 0o600))
+	require.Equal(t, codes.OK, ask(renewed))
+	require.Equal(t, codes.Unauthenticated, ask(operatorToken))
+
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
+	require.Equal(t, codes.Unauthenticated, ask(renewed))
+	require.Equal(t, codes.Unauthenticated, ask(""))
 }
 
 func TestPrivate_WithoutAToken(t *testing.T) {
 	t.Parallel()
-	conn, _ := private(t, func(c *apigateway.Config) { c.PrivateAuth, c.Token = apigateway.AuthNone, "" })
+	conn, _ := private(t, func(c *apigateway.Config) { c.PrivateAuth, c.TokenFile = apigateway.AuthNone, "" })
 	_, err := v1.NewSmesherServiceClient(conn).IsSmeshing(within(t), &emptypb.Empty{})
 	require.NoError(t, err)
 }
@@ -113,7 +135,7 @@ func TestPrivate_NeedsACertificate(t *testing.T) {
 	t.Parallel()
 	ca, operators := certtest.New(t), certtest.New(t)
 	_, g := private(t, func(c *apigateway.Config) {
-		c.PrivateAuth, c.Token = apigateway.AuthMTLS, ""
+		c.PrivateAuth, c.TokenFile = apigateway.AuthMTLS, ""
 		c.TLSCACert, c.PrivateCA = ca.File, operators.File
 		c.TLSCert, c.TLSKey = ca.Issue(t)
 	})

@@ -71,14 +71,14 @@ func TestNew_RejectsInvalidConfigurations(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := gatewaytest.Config()
-			cfg.Network, cfg.Token = g.Seed.Network(), "secret"
+			cfg.Network, cfg.TokenFile = g.Seed.Network(), "secret"
 			c.change(&cfg)
 			_, err := apigateway.New(cfg, g.deps(t))
 			require.ErrorContains(t, err, c.expected)
 		})
 	}
 	cfg := gatewaytest.Config()
-	cfg.Network, cfg.PublicListener, cfg.Token = g.Seed.Network(), g.service.Addr("public").String(), "secret"
+	cfg.Network, cfg.PublicListener, cfg.TokenFile = g.Seed.Network(), g.service.Addr("public").String(), "secret"
 	s, err := apigateway.New(cfg, g.deps(t))
 	require.NoError(t, err)
 	require.Error(t, s.Run(t.Context()), "the address is taken")

@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 )
 
 // Roles.
@@ -19,9 +21,6 @@ const (
 	viewer   = "viewer"
 	operator = "operator"
 )
-
-// minToken is the least length of a token, so that it cannot be guessed.
-const minToken = 32
 
 // user is the sender of a request. Without a role, nothing may be read.
 type user struct {
@@ -55,14 +54,8 @@ func newGate(cfg *Config) (g *gate, err error) {
 		if file == "" && role == viewer {
 			continue
 		}
-		raw, err := os.ReadFile(file)
-		if err != nil {
+		if g.tokens[role], err = serve.ReadToken(file); err != nil {
 			return nil, fmt.Errorf("console-%s-token-file: %w", role, err)
-		}
-		g.tokens[role] = strings.TrimSpace(string(raw))
-		if len(g.tokens[role]) < minToken {
-			return nil, fmt.Errorf("console-%s-token-file: %s must have at least %d characters; "+
-				"generate them with openssl rand -hex 32", role, file, minToken)
 		}
 	}
 	if g.tokens[viewer] == g.tokens[operator] {
@@ -70,6 +63,17 @@ func newGate(cfg *Config) (g *gate, err error) {
 	}
 	g.cookie = "smeshery-" + g.sign(operator, "cookie")[:8]
 	return g, nil
+}
+
+// currentGate reads the tokens for each request, so that new ones need no restart. While they are unusable, it returns
+// a gate that accepts no token and no session.
+func (c *Console) currentGate() *gate {
+	g, err := newGate(&c.Config)
+	if err != nil {
+		c.tokenWarnings.Do(func() { c.Log.Warn("reading the console's tokens failed", telemetry.KeyErr, err) })
+		return &gate{cfg: &c.Config}
+	}
+	return g
 }
 
 func (g *gate) sign(role, text string) string {
@@ -90,9 +94,9 @@ func (g *gate) roleOfToken(token string) string {
 
 func (c *Console) userOf(r *http.Request) user {
 	if c.Config.Auth == AuthProxy {
-		return c.gate.proxiedUser(r)
+		return c.currentGate().proxiedUser(r)
 	}
-	if s, ok := c.gate.sessionOf(r); ok && !c.endedSessions(r.Context()).Contains(s.id, s.role == operator, s.expires) {
+	if s, ok := c.sessionOf(r); ok && !c.endedSessions(r.Context()).Contains(s.id, s.role == operator, s.expires) {
 		return user{Name: s.role, Role: s.role, Session: true}
 	}
 	if c.Config.readsWithoutSession() {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 )
 
 // Only the exact cookie of a session gives a role, and only until it expires.
@@ -35,7 +36,7 @@ func FuzzGate_Session(f *testing.F) {
 func TestGate_RefusesWeakTokens(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "token")
 	for token, expected := range map[string]string{
-		"\n": "at least 32 characters", strings.Repeat("a", minToken): "has the operator's token",
+		"\n": "at least 32 characters", strings.Repeat("a", serve.MinToken): "has the operator's token",
 	} {
 		require.NoError(t, os.WriteFile(file, []byte(token), 0o600))
 		_, err := newGate(&Config{

@@ -42,7 +42,8 @@ func (c *Console) loginForm(w http.ResponseWriter, r *http.Request) {
 
 // login starts a session with the role of the submitted token, and redirects to the page that the user came from.
 func (c *Console) login(w http.ResponseWriter, r *http.Request) {
-	role := c.gate.roleOfToken(strings.TrimSpace(r.PostFormValue("token")))
+	g := c.currentGate()
+	role := g.roleOfToken(strings.TrimSpace(r.PostFormValue("token")))
 	next := r.PostFormValue("next")
 	if role == "" {
 		c.refused.WithLabelValues("token").Inc()
@@ -51,7 +52,7 @@ func (c *Console) login(w http.ResponseWriter, r *http.Request) {
 	}
 	c.Log.Info("console session started", "role", role, "address", r.RemoteAddr)
 	s := session{role: role, id: rand.Text(), expires: time.Now().Add(sessionTTL)}
-	c.gate.setCookie(w, r, c.gate.encode(s), sessionTTL)
+	g.setCookie(w, r, g.encode(s), sessionTTL)
 	if !localPath.MatchString(next) {
 		next = "/"
 	}
@@ -63,7 +64,7 @@ var localPath = regexp.MustCompile(`^/[a-z][\w./?&=%+*~-]*$`)
 
 // logout keeps the cookie if the session could not be ended, so that the user can try again.
 func (c *Console) logout(w http.ResponseWriter, r *http.Request) {
-	if s, ok := c.gate.sessionOf(r); ok {
+	if s, ok := c.sessionOf(r); ok {
 		if err := c.endSession(r.Context(), s); err != nil {
 			c.Log.Warn("ending a console session failed", "role", s.role, telemetry.KeyErr, err)
 			http.Error(w, "You are still signed in, because activation did not store the end of your session. "+
@@ -72,6 +73,6 @@ func (c *Console) logout(w http.ResponseWriter, r *http.Request) {
 		}
 		c.Log.Info("console session ended", "role", s.role, "address", r.RemoteAddr)
 	}
-	c.gate.setCookie(w, r, "", -time.Second)
+	c.currentGate().setCookie(w, r, "", -time.Second)
 	http.Redirect(w, r, "/", http.StatusSeeOther)
 }

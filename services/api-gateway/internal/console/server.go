@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -50,22 +51,23 @@ type Options struct {
 // Console is an open listener.
 type Console struct {
 	Options
-	gate      *gate
 	templates map[string]*template.Template
 	listener  *connlimit.Listener
 	ended     endedCopy
+	// tokenWarnings keeps requests from filling the log while the tokens are unusable.
+	tokenWarnings rate.Sometimes
 
 	streams, exports atomic.Int64
 	seconds          *prometheus.HistogramVec
 	refused          *prometheus.CounterVec
 }
 
-// Listen reads the tokens and opens the address; Run serves requests.
+// Listen checks the tokens and opens the address; Run serves requests.
 func Listen(ctx context.Context, o Options) (c *Console, err error) {
-	c = &Console{Options: o}
+	c = &Console{Options: o, tokenWarnings: rate.Sometimes{Interval: time.Minute}}
 	// Until we have read who has signed out, all sessions from before this start count as ended.
 	c.ended.last = activation.SessionsEndedThrough(time.Now().Add(sessionTTL))
-	if c.gate, err = newGate(&c.Config); err != nil {
+	if _, err := newGate(&c.Config); err != nil {
 		return nil, err
 	}
 	c.registerMetrics()
