@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/dialer"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/webhook"
 )
 
@@ -13,6 +14,7 @@ import (
 func (s *Service) addWebhook() *webhook.Sender {
 	sender := webhook.New(webhook.Config(s.cfg.Webhook), webhook.Deps{
 		Snapshot: s.monitor.Last, Now: s.deps.Now, Log: s.deps.Log, Registry: s.deps.Registry,
+		Transport: dialer.HTTP.Transport,
 		Notify: func(state contract.WebhookState) {
 			_ = bus.Notify(s.deps.Bus, contract.WebhookStates(), state) // without NATS, all gateways send
 		},

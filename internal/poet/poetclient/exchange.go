@@ -10,7 +10,6 @@ import (
 	"io"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/dialer"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -41,15 +40,12 @@ func statusOf(err error) int {
 }
 
 // newTransport returns the connections of one PoET and its certifier.
-func newTransport(requests int) *http.Transport {
-	t := http.DefaultTransport.(*http.Transport).Clone()
-	t.MaxIdleConnsPerHost = requests
-	t.MaxIdleConns = 2 * requests
-	t.MaxResponseHeaderBytes = maxHeader
-	// A download may take minutes, so a dead connection must end by itself.
-	t.DialContext = dialer.New().DialContext
-	t.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second, PingTimeout: 10 * time.Second}
-	return t
+func newTransport(requests int) *dialer.Transport {
+	return &dialer.Transport{Configure: func(t *http.Transport) {
+		t.MaxIdleConnsPerHost = requests
+		t.MaxIdleConns = 2 * requests
+		t.MaxResponseHeaderBytes = maxHeader
+	}}
 }
 
 // ErrRedirect means that a server redirected too often, or to another server.

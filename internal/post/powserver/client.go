@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/dialer"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -22,8 +23,6 @@ type Client struct {
 	URL string
 	// Backoff is the pause between requests for one task.
 	Backoff time.Duration
-	// HTTP is http.DefaultClient if nil.
-	HTTP *http.Client
 	// Unavailable, if set, is called with the first failed request for each task.
 	Unavailable func(error)
 }
@@ -63,11 +62,7 @@ func (c *Client) get(ctx context.Context, url string) (status int, text string, 
 	if err != nil {
 		return 0, "", err
 	}
-	client := c.HTTP
-	if client == nil {
-		client = http.DefaultClient
-	}
-	reply, err := client.Do(r)
+	reply, err := dialer.HTTP.Do(r)
 	if err != nil {
 		return 0, "", err
 	}

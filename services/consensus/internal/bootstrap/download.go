@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/dialer"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -87,7 +88,7 @@ func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.
 	if err != nil {
 		return nil, 0, err
 	}
-	reply, err := http.DefaultClient.Do(request)
+	reply, err := dialer.HTTP.Do(request)
 	if err != nil {
 		return nil, 0, err
 	}
