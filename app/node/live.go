@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	readactivation "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -118,7 +119,8 @@ func (n *Node) serveAdmin(ctx, running context.Context, checked prometheus.Gathe
 	if cfg.listener == "" {
 		return nil
 	}
-	l, err := new(net.ListenConfig).Listen(ctx, "tcp", cfg.listener)
+	limits := n.cfg.Settings.Smeshery.Limits
+	l, err := connlimit.Listen(ctx, cfg.listener, "admin", limits, connlimit.NewMetrics("smeshery_process", nil))
 	if err != nil {
 		return fmt.Errorf("cannot listen for metrics: %w", err)
 	}

@@ -22,8 +22,6 @@ import (
 var ErrOpenFiles = errors.New("the limit of open files is too low")
 
 const (
-	// ownFiles are the open files that a process reserves for its servers, its disks and its logs.
-	ownFiles = 256
 	// filesPerPeer allows for a second connection to each peer, or for an attempt to replace the peer.
 	filesPerPeer = 2
 
@@ -126,20 +124,21 @@ func (m *machineCheck) hasPeers() bool {
 
 func (m *machineCheck) checkOpenFiles() error {
 	limit := connlimit.MaxFiles()
-	if limit < ownFiles {
-		return fmt.Errorf("%w: it is %d, expected at least %d; %s", ErrOpenFiles, limit, ownFiles, filesRemedy)
+	if limit < connlimit.OwnFiles {
+		return fmt.Errorf("%w: it is %d, expected at least %d; %s",
+			ErrOpenFiles, limit, connlimit.OwnFiles, filesRemedy)
 	}
-	needed := ownFiles
-	if m.hasPeers() {
-		needed += filesPerPeer * m.cfg.Settings.P2P.HighPeers
+	forClients := connlimit.ClientFiles()
+	peers := (limit - connlimit.OwnFiles - forClients) / filesPerPeer
+	if m.hasPeers() && peers < m.cfg.Settings.P2P.HighPeers {
+		m.warnf("the process may open %d files, so more than %d peers can make its own work fail; %s, "+
+			"or lower --high-peers", limit, peers, filesRemedy)
 	}
 	hasListener := m.cfg.runsAny(contract.APIService, contract.PoetService, contract.BootstrapService)
-	if hasListener && !m.cfg.Settings.Main.Standalone { // a network of one node has few clients
-		needed += m.cfg.Settings.Smeshery.Limits.Connections
-	}
-	if limit < needed {
-		m.warnf("the process may open %d files, but with all its peers and clients it needs %d, so many connections "+
-			"can make its own work fail; %s, or lower --connections and --high-peers", limit, needed, filesRemedy)
+	expectsClients := hasListener && !m.cfg.Settings.Main.Standalone
+	if expectsClients && forClients < m.cfg.Settings.Smeshery.Limits.Connections {
+		m.warnf("the process may open %d files, so it keeps only %d connections of clients; %s, "+
+			"or lower --connections", limit, forClients, filesRemedy)
 	}
 	return nil
 }

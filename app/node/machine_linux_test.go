@@ -85,7 +85,8 @@ func TestCheckMachine_ComparesOpenFilesWithTheSettings(t *testing.T) {
 	confinetest.Run(t, nil, func() {
 		confinetest.Limit(t, unix.RLIMIT_NOFILE, 1024)
 		require.Contains(t, machineWarnings(t), "may open 1024 files")
-		require.NotContains(t, machineWarnings(t, "--connections=500"), "may open")
+		require.Contains(t, machineWarnings(t, "--connections=385"), "only 384 connections")
+		require.NotContains(t, machineWarnings(t, "--connections=384"), "may open")
 		require.Contains(t, machineWarnings(t, "--target=gossip", "--high-peers=500"), "may open")
 		require.NotContains(t, machineWarnings(t, "--target=state"), "may open")
 

@@ -223,7 +223,7 @@ func (s *Service) setAuthentication(o *serve.Options) (err error) {
 func (s *Service) openSocket(ctx context.Context, open map[string]runner, calls *budget.Budget) {
 	server, err := serve.ListenSocket(ctx, serve.Options{
 		Name: serve.Socket, Address: s.cfg.Socket, Limits: s.cfg.limits(serve.Private),
-		Log: s.deps.Log, Metrics: s.metrics, Budget: calls,
+		Log: s.deps.Log, Metrics: s.metrics, Budget: calls, ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
 	}, s.selected[serve.Socket])
 	if err != nil {
 		s.deps.Log.Warn("API socket not opened; commands need --api", telemetry.KeyErr, err)

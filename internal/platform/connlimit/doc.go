@@ -10,6 +10,8 @@
 //     priority is closed: first those that never completed a request, then idle ones, then
 //     active ones; among these, one of the address with the most connections, and of those
 //     the one without progress for the longest time.
+//   - All listeners of a process together keep to ClientFiles, apart from a few connections that each listener can
+//     always have. So clients cannot use up the files that the process needs for its own work.
 //   - A connection without any data costs only a file descriptor and a goroutine. The server
 //     allocates buffers later.
 //   - Requests that are not complete in time are cancelled. The memory for incomplete requests

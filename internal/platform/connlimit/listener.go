@@ -59,19 +59,24 @@ func Listen(ctx context.Context, address, name string, limits Limits, metrics *M
 
 // ListenWith is Listen with further options.
 func ListenWith(ctx context.Context, address, name string, limits Options, metrics *Metrics) (*Listener, error) {
-	lacksLimit := limits.Connections <= 0 || limits.PerAddress <= 0 || limits.Request <= 0
-	if lacksLimit {
-		return nil, errors.New("the limits of connections must be positive")
-	}
-	limits.FirstRequest = cmp.Or(limits.FirstRequest, time.Minute)
-	limits.Incomplete = cmp.Or(limits.Incomplete, 64<<20)
 	// Servers have their own keepalives. This saves four system calls for each connection.
 	config := net.ListenConfig{KeepAlive: -1, Control: deferAccept}
 	raw, err := config.Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
-	waiting := min(2*limits.Connections, MaxFiles()/4)
+	return Wrap(raw, name, limits, metrics)
+}
+
+// Wrap is ListenWith for an open listener, such as a Unix socket. If it fails, it closes that listener.
+func Wrap(raw net.Listener, name string, limits Options, metrics *Metrics) (*Listener, error) {
+	lacksLimit := limits.Connections <= 0 || limits.PerAddress <= 0 || limits.Request <= 0
+	if lacksLimit {
+		return nil, errors.Join(errors.New("the limits of connections must be positive"), raw.Close())
+	}
+	limits.FirstRequest = cmp.Or(limits.FirstRequest, time.Minute)
+	limits.Incomplete = cmp.Or(limits.Incomplete, 64<<20)
+	waiting := 2 * limits.Connections
 	l := &Listener{
 		Listener: raw, name: name, limits: limits,
 		metrics: metrics, acceptRate: rate.NewLimiter(acceptedPerSecond, acceptedBurst),
@@ -86,6 +91,8 @@ func ListenWith(ctx context.Context, address, name string, limits Options, metri
 
 // run accepts until the listener is closed.
 func (l *Listener) run() error {
+	processFiles.join(l)
+	defer processFiles.leave(l)
 	for {
 		raw, err := l.Listener.Accept()
 		if err == nil {
@@ -97,7 +104,9 @@ func (l *Listener) run() error {
 		if errors.Is(err, net.ErrClosed) || !temporary {
 			return err
 		}
-		l.freeDescriptor()
+		if c := l.leastUseful(); c != nil { // the process has no files left
+			c.evict(reasonFiles)
+		}
 		pause(5*time.Millisecond, l.closed)
 	}
 }
@@ -120,24 +129,12 @@ func (l *Listener) admit(raw net.Conn) {
 		victim.evict(reason)
 	}
 	c.first.Reset(l.limits.FirstRequest)
+	processFiles.enforce()
 	actor.Detach(func() error { c.await(); return nil }, func(panicked error) {
 		if panicked != nil {
 			l.end(panicked) // the server fails, and its supervisor restarts it
 		}
 	})
-}
-
-// freeDescriptor closes a connection because the process has no file descriptors left.
-func (l *Listener) freeDescriptor() {
-	l.mu.Lock()
-	c := l.waiting.worst(nil)
-	if c == nil {
-		c = l.served.worst(nil)
-	}
-	l.mu.Unlock()
-	if c != nil {
-		c.evict(reasonFull)
-	}
 }
 
 // end makes Accept return err.

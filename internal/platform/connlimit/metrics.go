@@ -9,6 +9,7 @@ import (
 // Reasons for closing a connection, as labels.
 const (
 	reasonFull       = "full"          // too many connections
+	reasonFiles      = "open_files"    // too many connections of all listeners for the limit of open files
 	reasonAddress    = "address_full"  // too many connections of its address
 	reasonSilent     = "no_request"    // no complete request in time
 	reasonIncomplete = "half_sent"     // too many bytes of incomplete requests

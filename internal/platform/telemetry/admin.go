@@ -113,10 +113,18 @@ func (a Admin) awaitGracefulShutdown(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// limitedListener is a listener of package connlimit, which must know which connections have requests.
+type limitedListener interface {
+	HTTP(*http.Server) *http.Server
+}
+
 // Serve serves on a listener until ctx ends, and closes it. Running requests have two seconds
 // to complete.
 func (a Admin) Serve(ctx context.Context, l net.Listener) error {
 	server := &http.Server{Handler: a.Handler(), ReadHeaderTimeout: 5 * time.Second}
+	if limited, ok := l.(limitedListener); ok {
+		server = limited.HTTP(server)
+	}
 	if err := actor.ServeHTTP(ctx, server, l, 2*time.Second); err != nil {
 		return fmt.Errorf("admin server: %w", err)
 	}
