@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -43,6 +44,9 @@ func (c *checker) listeners() {
 		if text != "" && !listenable(text) {
 			c.add(path, "%q, expected an address such as 127.0.0.1:9092", text)
 		}
+	}
+	if _, err := connlimit.ParseProxies(s.Limits.TrustedProxies); err != nil {
+		c.add("smeshery.trusted-proxies", "%v", err)
 	}
 }
 

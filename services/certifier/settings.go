@@ -23,6 +23,8 @@ import (
 type Settings struct {
 	// Listen is the address of the server.
 	Listen string `mapstructure:"listen"`
+	// TrustedProxies are the networks of reverse proxies, which name their clients in X-Forwarded-For.
+	TrustedProxies []string `mapstructure:"trusted_proxies"`
 	// SigningKey is the seed of the certifier's key, in base64.
 	SigningKey string `mapstructure:"signing_key"`
 	Post       struct {

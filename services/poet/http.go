@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/netip"
 	"strconv"
 	"time"
 
@@ -110,8 +109,7 @@ func (s *Service) handler(r *registry.Registry) http.Handler {
 		}
 		ctx, cancel := context.WithTimeout(req.Context(), requestTimeout)
 		defer cancel()
-		from, _ := netip.ParseAddrPort(req.RemoteAddr)
-		response := s.handle(ctx, r, net.TCPAddrFromAddrPort(from), rest.Request{
+		response := s.handle(ctx, r, connlimit.Client(req), rest.Request{
 			Method: req.Method, Path: req.URL.Path, Body: body,
 		})
 		w.Header().Set("Content-Type", "application/json")

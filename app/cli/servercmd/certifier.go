@@ -74,6 +74,7 @@ func serveCertifier(ctx context.Context, ui *terminal.UI, settings *certifier.Se
 	}
 	registry := telemetry.NewRegistry()
 	limits := config.Defaults().Smeshery.Limits
+	limits.TrustedProxies = settings.TrustedProxies
 	listener, err := connlimit.Listen(ctx, settings.Listen, "http", limits, connlimit.NewMetrics("certifier", registry))
 	if err != nil {
 		return err

@@ -15,6 +15,8 @@ type conn struct {
 	since  time.Time
 	first  *time.Timer // closes the connection if there is no complete request
 	closed chan struct{}
+	// ofProxy exempts the connection from the limits of one address, which all clients of a proxy would share.
+	ofProxy bool
 
 	// slots has the connection at index slot, and from counts the connections of its address. slots is nil
 	// after Close. Listener.mu protects them.
@@ -121,8 +123,16 @@ func (c *conn) release() {
 	held := c.held.Swap(0)
 	c.l.incomplete.Add(-held)
 	if held > 0 {
-		c.l.abandonedBytes.charge(c.remote, int(held))
+		c.charge(c.l.abandonedBytes, int(held))
 	}
+}
+
+// charge counts n for the address of the connection, and returns how long to delay it.
+func (c *conn) charge(rates *Rates, n int) time.Duration {
+	if c.ofProxy {
+		return 0
+	}
+	return rates.charge(c.remote, n)
 }
 
 // evict closes a connection because of a limit.

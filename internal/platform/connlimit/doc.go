@@ -12,6 +12,8 @@
 //     the one without progress for the longest time.
 //   - All listeners of a process together keep to ClientFiles, apart from a few connections that each listener can
 //     always have. So clients cannot use up the files that the process needs for its own work.
+//   - Behind a trusted proxy, Client and the peer of a gRPC call have the address that the proxy names. The headers of
+//     all other senders are ignored.
 //   - A connection without any data costs only a file descriptor and a goroutine. The server
 //     allocates buffers later.
 //   - Requests that are not complete in time are cancelled. The memory for incomplete requests

@@ -101,7 +101,7 @@ func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
 	pause = spend(f.streams, now, f.cost.streams)
 	// An address that has abandoned many incomplete requests must wait when it opens further ones.
 	if newlyOpen > 0 {
-		pause = max(pause, f.c.l.abandonedBytes.charge(f.c.remote, 0))
+		pause = max(pause, f.c.charge(f.c.l.abandonedBytes, 0))
 	}
 	return max(pause, f.chargeAddress(now)), held, true
 }
@@ -155,7 +155,7 @@ func (f *frames) chargeAddress(now time.Time) time.Duration {
 	if cost <= 0 {
 		return 0
 	}
-	return f.c.l.floods.charge(f.c.remote, cost)
+	return f.c.charge(f.c.l.floods, cost)
 }
 
 // header is the header of a frame.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/tap"
 )
@@ -29,7 +30,7 @@ func (l *Listener) GRPC(accept ...tap.ServerInHandle) []grpc.ServerOption {
 					return ctx, err
 				}
 			}
-			return l.begin(ctx), nil
+			return l.begin(ctx, info.Header), nil
 		}),
 		grpc.ChainUnaryInterceptor(
 			func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, h grpc.UnaryHandler) (any, error) {
@@ -65,8 +66,9 @@ func requestOf(ctx context.Context) *request {
 	return r
 }
 
-// begin starts the timeout for the first message of a call.
-func (l *Listener) begin(ctx context.Context) context.Context {
+// begin starts the timeout for the first message of a call. Behind a trusted proxy, it makes the proxy's client the
+// peer of the call.
+func (l *Listener) begin(ctx context.Context, header metadata.MD) context.Context {
 	p, ok := peer.FromContext(ctx)
 	if !ok {
 		return ctx
@@ -76,6 +78,11 @@ func (l *Listener) begin(ctx context.Context) context.Context {
 		return ctx
 	}
 	r := &request{conn: found.(*conn)}
+	if r.conn.ofProxy {
+		forwarded := *p
+		forwarded.Addr = l.proxies.client(p.Addr, header.Get(forwardedFor))
+		ctx = peer.NewContext(ctx, &forwarded)
+	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	r.timer = time.AfterFunc(l.limits.Request, func() { cancel(errIncomplete) })
 	context.AfterFunc(ctx, r.end)

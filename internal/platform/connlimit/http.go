@@ -40,8 +40,11 @@ func (l *Listener) HTTP(server *http.Server) *http.Server {
 	return server
 }
 
-// Client returns the address from which a request came.
+// Client returns the address from which a request came, also through trusted proxies.
 func Client(r *http.Request) net.Addr {
+	if c, ok := r.Context().Value(connKey{}).(*conn); ok {
+		return c.l.proxies.client(c.remote, r.Header.Values(forwardedFor))
+	}
 	from, _ := netip.ParseAddrPort(r.RemoteAddr) // all clients without an IP address count as one
 	return net.TCPAddrFromAddrPort(from)
 }

@@ -10,6 +10,8 @@ type Limits struct {
 	PerAddress int `mapstructure:"connections-per-address"`
 	// Request is the timeout for receiving a request.
 	Request time.Duration `mapstructure:"request-timeout"`
+	// TrustedProxies are the networks of reverse proxies, which name their clients in X-Forwarded-For.
+	TrustedProxies []string `mapstructure:"trusted-proxies"`
 }
 
 // Options are Limits, and what depends on the protocol of a listener.

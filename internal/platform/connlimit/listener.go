@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"net"
 	"slices"
@@ -21,6 +22,7 @@ type Listener struct {
 	net.Listener
 	name    string
 	limits  Options
+	proxies Proxies
 	metrics *Metrics
 	// http2 is set for a gRPC server.
 	http2 atomic.Bool
@@ -74,11 +76,15 @@ func Wrap(raw net.Listener, name string, limits Options, metrics *Metrics) (*Lis
 	if lacksLimit {
 		return nil, errors.Join(errors.New("the limits of connections must be positive"), raw.Close())
 	}
+	proxies, err := ParseProxies(limits.TrustedProxies)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("trusted proxies: %w", err), raw.Close())
+	}
 	limits.FirstRequest = cmp.Or(limits.FirstRequest, time.Minute)
 	limits.Incomplete = cmp.Or(limits.Incomplete, 64<<20)
 	waiting := 2 * limits.Connections
 	l := &Listener{
-		Listener: raw, name: name, limits: limits,
+		Listener: raw, name: name, limits: limits, proxies: proxies,
 		metrics: metrics, acceptRate: rate.NewLimiter(acceptedPerSecond, acceptedBurst),
 		floods: NewRates(floodPerSecond, floodBurst), abandonedBytes: NewRates(leftPerSecond, leftBurst),
 		closed:  make(chan struct{}),
@@ -114,6 +120,7 @@ func (l *Listener) run() error {
 // admit adds a new connection to waiting.
 func (l *Listener) admit(raw net.Conn) {
 	c := &conn{Conn: raw, l: l, remote: raw.RemoteAddr(), since: time.Now(), closed: make(chan struct{})}
+	c.ofProxy = l.proxies.containsAddr(c.remote)
 	// The timer gets its real duration below, so that it cannot fire before the connection is registered.
 	c.first = time.AfterFunc(math.MaxInt64, func() {
 		if !c.completed.Load() {

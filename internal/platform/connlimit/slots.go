@@ -51,7 +51,7 @@ func (p *slots) add(c *conn) (victim *conn, reason string) {
 		p.from[address] = from
 	}
 	switch {
-	case from.connections >= p.perAddress:
+	case from.connections >= p.perAddress && !c.ofProxy:
 		victim = cmp.Or(p.worst(from), c)
 		reason = reasonAddress
 	case len(p.all) >= p.most:

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 )
@@ -36,7 +37,7 @@ func (u user) Operator() bool { return u.Role == operator }
 // and a new token ends all sessions. Only sessions that were ended are stored.
 type gate struct {
 	cfg     *Config
-	proxies []netip.Prefix
+	proxies connlimit.Proxies
 	tokens  map[string]string // by role
 	// cookie differs between nodes, because the ports of a host share their cookies.
 	cookie string
@@ -108,8 +109,7 @@ func (c *Console) userOf(r *http.Request) user {
 // proxiedUser returns the user whom a trusted proxy names in its header. For any other request it returns the zero
 // user.
 func (g *gate) proxiedUser(r *http.Request) user {
-	from := remoteAddr(r)
-	if !slices.ContainsFunc(g.proxies, func(trusted netip.Prefix) bool { return trusted.Contains(from) }) {
+	if !g.proxies.Contains(remoteAddr(r)) {
 		return user{}
 	}
 	names := r.Header.Values(g.cfg.UserHeader)

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/netip"
 	"net/url"
 
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 )
 
 // How users authenticate.
@@ -77,15 +77,12 @@ func (c *Config) Bind(listen func(address string) error) error {
 	return nil
 }
 
-func (c *Config) proxies() (out []netip.Prefix, err error) {
-	for _, text := range c.Proxies {
-		p, err := netip.ParsePrefix(text)
-		if err != nil {
-			return nil, fmt.Errorf("console-proxies: %q, expected a network such as 10.0.0.0/8", text)
-		}
-		out = append(out, p)
+func (c *Config) proxies() (connlimit.Proxies, error) {
+	proxies, err := connlimit.ParseProxies(c.Proxies)
+	if err != nil {
+		return nil, fmt.Errorf("console-proxies: %w", err)
 	}
-	return out, nil
+	return proxies, nil
 }
 
 // isLoopback reports whether host[:port] names this machine. It resolves no name: others control
