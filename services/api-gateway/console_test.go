@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -76,6 +77,7 @@ func (v *visitor) send(line string, headers ...string) (*http.Response, string) 
 	for h := range slices.Chunk(headers, 2) {
 		r.Header.Add(h[0], h[1])
 	}
+	r.Header.Set("Connection", cmp.Or(r.Header.Get("Connection"), "keep-alive")) // as a browser does
 	r.Host = r.Header.Get("Host")
 	resp, err := v.client.Do(r)
 	require.NoError(v.t, err)
@@ -171,6 +173,24 @@ func TestConsole_Local(t *testing.T) {
 	taken := v.service.Addr(apigateway.Console).String()
 	visit(t, v.gateway, settings.Console{Auth: "local", Listener: taken}).expect(200,
 		"Overview", "GET /")
+}
+
+func TestConsole_LocalNeedsASessionBehindAProxy(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, settings.Console{Auth: "local"})
+	reply, err := v.client.Get("http://" + v.service.Addr(apigateway.Console).String())
+	require.NoError(t, err)
+	require.NoError(t, reply.Body.Close())
+	require.Equal(t, runtime.GOOS == "linux", reply.StatusCode == http.StatusOK, "a program of the node's user")
+
+	nginx := []string{"Connection", "close"}
+	for _, line := range []string{"GET /identities", "GET /identities.csv"} {
+		reply, body := v.send(line, nginx...)
+		require.Equal(t, http.StatusUnauthorized, reply.StatusCode)
+		require.NotContains(t, body, v.tokenFile)
+	}
+	v.expect(303, "", "POST /login token="+viewerToken, nginx...)
+	v.expect(200, "Identities", "GET /identities", nginx...)
 }
 
 func TestConsole_Forwarded(t *testing.T) {

@@ -100,7 +100,7 @@ func (c *Console) userOf(r *http.Request) user {
 	if s, ok := c.sessionOf(r); ok && !c.endedSessions(r.Context()).Contains(s.id, s.role == operator, s.expires) {
 		return user{Name: s.role, Role: s.role, Session: true}
 	}
-	if c.Config.readsWithoutSession() {
+	if c.Config.admitsAsViewer(r) {
 		return user{Role: viewer}
 	}
 	return user{}

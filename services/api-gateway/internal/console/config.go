@@ -12,7 +12,7 @@ import (
 
 // How users authenticate.
 const (
-	// AuthLocal lets the users of this machine read; actions need a session with the operator's token.
+	// AuthLocal lets the users of this machine read. Actions, and requests through a proxy, need a session.
 	AuthLocal = "local"
 	// AuthForwarded is AuthLocal for a container, whose host forwards a loopback port to a listener that has another
 	// address. The node cannot check who else reaches that listener, so only a standalone network may use it.
@@ -32,7 +32,7 @@ type Config struct {
 	Standalone bool
 }
 
-// readsWithoutSession reports whether every request for localhost has the role of a viewer.
+// readsWithoutSession reports whether requests for localhost can have the role of a viewer.
 func (c *Config) readsWithoutSession() bool { return c.Auth == AuthLocal || c.Auth == AuthForwarded }
 
 // NeedsToken reports whether OperatorTokenFile is required.

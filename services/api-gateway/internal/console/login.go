@@ -30,7 +30,7 @@ func (c *Console) authenticated(next func(http.ResponseWriter, *request)) http.H
 }
 
 func (c *Console) showLogin(w http.ResponseWriter, r *http.Request, code int, v loginView) {
-	if c.Config.readsWithoutSession() {
+	if c.Config.admitsAsViewer(r) {
 		v.File = c.Config.OperatorTokenFile
 	}
 	c.write(w, &frame{template: "login", code: code, Title: "Sign in", URL: r.URL, Data: v})
