@@ -11,9 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/connectivity"
+	"google.golang.org/grpc/credentials"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/client"
+	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
@@ -88,6 +90,30 @@ func TestTLS_VerifiesTheNode(t *testing.T) {
 	require.ErrorContains(t, call(t, connect(t, cfg)), "unknown authority")
 }
 
+func TestNew_ReachesANodeBehindTLS(t *testing.T) {
+	ca := certtest.New(t)
+	ofProxy, err := credentials.NewServerTLSFromFile(ca.Issue(t))
+	require.NoError(t, err)
+	node := newNode()
+	node.serve("tcp", grpc.Creds(ofProxy))
+	defer node.Stop()
+	call := func(address, caFile string) error {
+		conn, err := client.New(client.Config{Address: address, TLS: client.TLS{CAFile: caFile}})
+		if err != nil {
+			return err
+		}
+		defer conn.Close()
+		_, err = pb.NewNodeServiceClient(conn).GetStatus(t.Context(), &pb.GetStatusRequest{})
+		return err
+	}
+	require.NoError(t, call(node.Address, ca.File))
+	require.NoError(t, call("https://"+node.Address+"/", ca.File))
+	require.ErrorContains(t, call("https://"+node.Address, ""), "x509", "the system does not know the CA")
+	for _, address := range []string{"https://", "ftp://localhost", "https://localhost/api", "https://ada@localhost"} {
+		require.ErrorIs(t, call(address, ""), client.ErrAddress, address)
+	}
+}
+
 func TestNew_RefusesUnusableFiles(t *testing.T) {
 	node := startNodeWithTLS()
 	defer node.Stop()
@@ -96,10 +122,10 @@ func TestNew_RefusesUnusableFiles(t *testing.T) {
 	require.ErrorIs(t, err, fs.ErrNotExist)
 
 	for name, spoil := range map[string]func(*client.TLS){
-		"no CA":       func(c *client.TLS) { c.CAFile = "" },
+		"no CA":       func(c *client.TLS) { c.CAFile = node.file("missing") },
 		"a key as CA": func(c *client.TLS) { c.CAFile = c.KeyFile },
 		"another key": func(c *client.TLS) { c.KeyFile = node.file("server/tls.key") },
-		"only a name": func(c *client.TLS) { *c = client.TLS{ServerName: c.ServerName} },
+		"only a key":  func(c *client.TLS) { c.CertFile = "" },
 	} {
 		cfg := tlsConfig(node)
 		spoil(&cfg.TLS)

@@ -16,20 +16,18 @@ import (
 // ErrCertificate means that a file of [TLS] is unreadable or invalid. It wraps the cause.
 var ErrCertificate = errors.New("invalid certificate or key")
 
-// TLS has the credentials for mutual TLS. All three files are required, in the PEM format.
+// TLS has the credentials for TLS, as files in the PEM format.
 type TLS struct {
-	// CAFile has the certificate authorities that may have issued the node's certificate.
+	// CAFile has the certificate authorities that may have issued the node's certificate. The default is the
+	// system's authorities, which Go reads only once.
 	CAFile string
-	// CertFile and KeyFile identify the client.
+	// CertFile and KeyFile identify the client to a listener that requires mutual TLS.
 	CertFile, KeyFile string
 	// ServerName is the name for which the node's certificate must be valid. The default is the host of the address.
 	ServerName string
 }
 
 func (t TLS) options() ([]grpc.DialOption, error) {
-	if t == (TLS{}) {
-		return nil, nil
-	}
 	first, err := t.load()
 	if err != nil {
 		return nil, err
@@ -39,9 +37,25 @@ func (t TLS) options() ([]grpc.DialOption, error) {
 }
 
 func (t TLS) load() (credentials.TransportCredentials, error) {
-	pair, err := tls.LoadX509KeyPair(t.CertFile, t.KeyFile)
+	roots, err := t.loadRoots()
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrCertificate, err)
+		return nil, err
+	}
+	config := &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
+	if t.CertFile != "" || t.KeyFile != "" {
+		pair, err := tls.LoadX509KeyPair(t.CertFile, t.KeyFile)
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", ErrCertificate, err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return credentials.NewTLS(config), nil
+}
+
+// loadRoots returns nil for the system's authorities.
+func (t TLS) loadRoots() (*x509.CertPool, error) {
+	if t.CAFile == "" {
+		return nil, nil
 	}
 	bundle, err := os.ReadFile(t.CAFile)
 	if err != nil {
@@ -51,8 +65,7 @@ func (t TLS) load() (credentials.TransportCredentials, error) {
 	if !roots.AppendCertsFromPEM(bundle) {
 		return nil, fmt.Errorf("%w: no CA in %s", ErrCertificate, t.CAFile)
 	}
-	config := &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: roots, MinVersion: tls.VersionTLS12}
-	return credentials.NewTLS(config), nil
+	return roots, nil
 }
 
 // reloadingTLS reads its files for each handshake. The callbacks of tls.Config could renew the client's certificate,

@@ -31,13 +31,13 @@ type Client struct {
 	HRP     string
 }
 
-// Dial connects to a node's public API at host:port, and reads the parameters of its network.
-func Dial(ctx context.Context, target string) (*Client, error) {
-	conn, err := client.New(client.Config{Address: target})
+// Dial connects to a node's public API, and reads the parameters of its network.
+func Dial(ctx context.Context, cfg client.Config) (*Client, error) {
+	conn, err := client.New(cfg)
 	if err != nil {
-		return nil, fmt.Errorf("--api %s: %w", target, err)
+		return nil, fmt.Errorf("--api %s: %w", cfg.Address, err)
 	}
-	return New(ctx, conn, "--api "+target)
+	return New(ctx, conn, "--api "+cfg.Address)
 }
 
 // New is Dial for a connection, which it then owns. Errors call the node by its place.
@@ -50,7 +50,8 @@ func New(ctx context.Context, conn *grpc.ClientConn, place string) (*Client, err
 		_ = conn.Close()
 		switch status.Code(err) {
 		case codes.Unavailable:
-			return nil, fmt.Errorf("no node is running at %s, or it is not ready: %w", place, unwrapStatus(err))
+			return nil, fmt.Errorf("no node is running at %s, or it is not ready: %w; "+
+				"an API behind TLS needs --api https://HOST:PORT", place, unwrapStatus(err))
 		case codes.Unimplemented:
 			return nil, fmt.Errorf("the node at %s serves no wallets there; name its public API with --api", place)
 		default:

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/app/cli/coins"
+	"github.com/smeshery/smeshery/client"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -138,7 +139,7 @@ func serve(t *testing.T, key signing.WalletKey, balance uint64) (*chain, *coins.
 	pb.RegisterTransactionServiceServer(server, list{c})
 	go func() { _ = server.Serve(l) }()
 	t.Cleanup(server.Stop)
-	client, err := coins.Dial(t.Context(), l.Addr().String())
+	client, err := coins.Dial(t.Context(), client.Config{Address: l.Addr().String()})
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
 	return c, client
@@ -267,7 +268,7 @@ func TestClient_SpawnThenSend(t *testing.T) {
 func TestDial_NodeUnavailable(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	_, err := coins.Dial(ctx, "127.0.0.1:1")
+	_, err := coins.Dial(ctx, client.Config{Address: "127.0.0.1:1"})
 	require.ErrorContains(t, err, "no node is running at --api 127.0.0.1:1")
 }
 

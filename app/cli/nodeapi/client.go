@@ -33,6 +33,9 @@ const nodeTimeout = 6 * time.Minute
 // ErrNoNode is the error of a data directory whose node does not answer.
 var ErrNoNode = errors.New("no node is running")
 
+// ErrTLSWithoutAPI is the error for the flags of TLSFlags without an address.
+var ErrTLSWithoutAPI = command.Usagef("--ca-cert, --cert and --key need --api")
+
 // Client has the flags with which a command reaches a node's smeshery.v1.
 type Client struct {
 	*terminal.UI
@@ -48,11 +51,15 @@ type Client struct {
 func NewClient(ui *terminal.UI, set *pflag.FlagSet, dir *string) *Client {
 	n := &Client{UI: ui, set: set, Dir: dir}
 	set.StringVar(&n.API, "api", "", "`address` of the node's private API; default is the socket in --data-dir")
-	set.StringVar(&n.files.CAFile, "ca-cert", "",
-		"`file` with the CA of the node's certificate, for mTLS at --api")
-	set.StringVar(&n.files.CertFile, "cert", "", "`file` with the operator's certificate")
-	set.StringVar(&n.files.KeyFile, "key", "", "`file` with its key")
+	TLSFlags(set, &n.files)
 	return n
+}
+
+// TLSFlags adds the flags for TLS at --api.
+func TLSFlags(set *pflag.FlagSet, files *client.TLS) {
+	set.StringVar(&files.CAFile, "ca-cert", "", "`file` with the CA of the node's certificate, for TLS at --api")
+	set.StringVar(&files.CertFile, "cert", "", "`file` with your certificate, for mTLS")
+	set.StringVar(&files.KeyFile, "key", "", "`file` with its key")
 }
 
 // ClientOf returns a client for the parsed flags of a command. It reports false if the command cannot name a node.
@@ -139,7 +146,7 @@ func (n *Client) connect(ctx context.Context) (*grpc.ClientConn, error) {
 	hasCertificate := n.files != client.TLS{}
 	if n.API == "" {
 		if hasCertificate {
-			return nil, command.Usagef("--ca-cert, --cert and --key need --api")
+			return nil, ErrTLSWithoutAPI
 		}
 		return DialSocket(ctx, n.set, n.Dir)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/liveview"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/client"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -21,7 +22,9 @@ import (
 const callTimeout = 30 * time.Second
 
 func (f *walletFlags) withAPI() *walletFlags {
-	f.api = f.set.String("api", "", "`address` of a node's public API; default is the socket in --data-dir")
+	f.api = f.set.String("api", "",
+		"`address` of a node's public API, with https:// for TLS; default is the socket in --data-dir")
+	nodeapi.TLSFlags(f.set, &f.tls)
 	f.json = command.JSONFlag(f.set)
 	return f
 }
@@ -42,7 +45,10 @@ func (f *walletFlags) withTransaction() *walletFlags {
 // dial connects to --api, or to the node of the data directory.
 func (f *walletFlags) dial(ctx context.Context) (*coins.Client, error) {
 	if *f.api != "" {
-		return coins.Dial(ctx, *f.api)
+		return coins.Dial(ctx, client.Config{Address: *f.api, TLS: f.tls})
+	}
+	if f.tls != (client.TLS{}) {
+		return nil, nodeapi.ErrTLSWithoutAPI
 	}
 	conn, err := nodeapi.DialSocket(ctx, f.set, f.dir)
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/client"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wallet"
 )
@@ -36,6 +37,7 @@ type walletFlags struct {
 	set                 *pflag.FlagSet
 	file, dir, password *string
 	hrp, api            *string
+	tls                 client.TLS
 	account             *uint
 	private, yes        *bool
 	parent              *bool
