@@ -20,11 +20,12 @@ import (
 
 // report describes the worker to the queue, and fetches the requests of operators. When ctx ends, a last report says
 // that it has stopped.
-func (s *Service) report(ctx context.Context, lanes []*lane, server contract.LabelServer, requests *configurer) {
-	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames(), LabelServer: server}
+func (s *Service) report(ctx context.Context, lanes []*lane, server func() contract.LabelServer, requests *configurer) {
+	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames()}
 	for !r.Stopped {
 		r.Stopped = ctx.Err() != nil
 		r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
+		r.LabelServer = server()
 		r.Refusal = s.refusal()
 		mayProve := slices.Contains(s.cfg.Kinds, contract.PostProve) && len(s.disks.list()) > 0
 		r.Delegates = s.cfg.delegates() && mayProve

@@ -42,7 +42,8 @@ func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
 	group.Spawn(func() { w.runLane(ctx, ctx, full) })
 	require.Eventually(t, func() bool { return free.idle.Load() && !full.idle.Load() }, time.Minute, time.Millisecond)
 	group.Stop()
-	w.report(ctx, []*lane{free, full}, contract.LabelServer{}, newConfigurer(w.Service, group, nil))
+	noServer := func() contract.LabelServer { return contract.LabelServer{} }
+	w.report(ctx, []*lane{free, full}, noServer, newConfigurer(w.Service, group, nil))
 	last := <-reports
 	for !last.Stopped {
 		last = <-reports

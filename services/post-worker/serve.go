@@ -25,23 +25,25 @@ var (
 	errManyRequests = errors.New("too many copies were requested")
 )
 
-// serveLabels opens the listener for other workers, which runs in a group. It returns what they need to connect.
-func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (contract.LabelServer, error) {
-	described := contract.LabelServer{Key: s.key.Fingerprint}
+// serveLabels opens the listener for other workers, which runs in a group. It returns a function for what they need to
+// connect, because the addresses of a machine change.
+func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (func() contract.LabelServer, error) {
 	if s.cfg.CopyListener == "" || !s.cfg.mayHaveDisks() {
-		return described, nil
+		return func() contract.LabelServer { return contract.LabelServer{Key: s.key.Fingerprint} }, nil
 	}
 	server, err := transfer.Listen(ctx, s.cfg.CopyListener, s.key, s.openForReader, s.deps.Log)
 	if err != nil {
-		return described, fmt.Errorf("--copy-listener: %w", err)
+		return nil, fmt.Errorf("--copy-listener: %w", err)
 	}
 	in.Go(func() error { return server.Run(ctx) })
-	addresses := s.cfg.CopyAddresses
-	if len(addresses) == 0 {
-		addresses = server.Addresses()
-	}
-	described.Addresses = addresses[:min(len(addresses), contract.MaxLabelAddresses)]
-	return described, nil
+	return func() contract.LabelServer {
+		addresses := s.cfg.CopyAddresses
+		if len(addresses) == 0 {
+			addresses = server.Addresses()
+		}
+		addresses = addresses[:min(len(addresses), contract.MaxLabelAddresses)]
+		return contract.LabelServer{Key: s.key.Fingerprint, Addresses: addresses}
+	}, nil
 }
 
 // openForReader implements transfer.Opener.
