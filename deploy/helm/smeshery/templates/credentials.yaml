@@ -24,7 +24,8 @@ data:
   {{- end }}
   {{ $service }}.nk: {{ print "nats/" $service "/" $seed | sha256sum | b64enc }}
   {{- end }}
-  key-transfer: {{ print "key-transfer/" $seed | sha256sum | b64enc }}
+  {{- /* An upgrade must not undo a rotation. */}}
+  key-transfer: {{ dig "data" "key-transfer" "" $old | default (print "key-transfer/" $seed | sha256sum | b64enc) }}
   {{- /* For the operator's connection to the private API. The CA's key is not stored. */}}
   {{- if dig "data" "api-ca.crt" "" $old }}
   {{- pick $old.data "api-ca.crt" "api.crt" "api.key" "operator.crt" "operator.key" | toYaml | nindent 2 }}
