@@ -33,7 +33,7 @@ func TestSign_InternalErrorFailsTheRequest(t *testing.T) {
 		NodeID: keys[0].NodeID(), Domain: uint8(signing.Ballot),
 		Body: codec.MustEncode(&wire.BallotMetadata{Layer: 1}),
 	}}}
-	storetest.Full("activation.audit").During(t, storetest.Open(t, w.url, ""), func() {
+	storetest.Full("activation.signing_records").During(t, storetest.Open(t, w.url, ""), func() {
 		_, err := bus.Request(t.Context(), w.consensus, contract.Sign(w.cfg.Replica), request)
 		require.ErrorIs(t, err, bus.Internal)
 	})

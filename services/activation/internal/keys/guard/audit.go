@@ -27,6 +27,20 @@ type event struct {
 	term         lease.Term
 }
 
+// auditedKinds are the signatures that lead to an ATX, of which an identity has a few in an epoch. All others are
+// votes, of which it can have several in each layer.
+var auditedKinds = []signing.SlotKind{signing.SlotPoet, signing.SlotATX, signing.SlotMarriage}
+
+// audit adds the decided claims to the events, except for the votes that were signed.
+func (c *change) audit(claims []claim) {
+	for i := range claims {
+		claim := &claims[i]
+		if claim.outcome != Signed || slices.Contains(auditedKinds, claim.slot.Kind) {
+			c.events = append(c.events, claim.event)
+		}
+	}
+}
+
 // staleCopy returns which copy lacked slots that the other one had; empty if none did.
 func (e *entry) staleCopy() string {
 	if e.row.SameMarks(&e.file) {

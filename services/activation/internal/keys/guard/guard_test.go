@@ -87,10 +87,11 @@ func TestSign_NothingNewInTheLayerOfAStart(t *testing.T) {
 	require.Equal(t, []Outcome{Signed}, n.sign(g, hare(9, 0, 1)), "the older process loses nothing")
 }
 
-func TestAudit_HasSignaturesAndRefusals(t *testing.T) {
+func TestAudit_HasRefusalsAndATXsButNoSignedVotes(t *testing.T) {
 	t.Parallel()
 	n, g := generated(t)
 	n.clock.layer.Store(1)
+	require.Equal(t, []Outcome{Signed, Signed}, n.sign(g, atx(1, 1), hare(1, 0, 1)))
 	_, err := g.Sign(t.Context(), []Item{{a, ballot(1, 1)}, {a, ballot(1, 2)}, {wire.NodeID{9}, ballot(1, 1)}})
 	require.NoError(t, err)
 	require.NoError(t,

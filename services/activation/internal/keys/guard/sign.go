@@ -171,8 +171,8 @@ func (g *Guard) decideClaims(ctx context.Context, claims []claim) error {
 					outcome, reason := g.permit(c.record(claim.id), claim, lastATXs[claim.id])
 					claim.decide(outcome, reason)
 				}
-				c.events = append(c.events, claim.event)
 			}
+			c.audit(claims)
 			return nil
 		},
 	})
