@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -140,17 +142,46 @@ func (u *Updater) Poll(ctx context.Context) error {
 		epochs = append(epochs[1:], oldest)
 	}
 	for _, epoch := range epochs {
-		errs = append(errs, u.runJob(fmt.Sprint("epoch ", epoch), func() error { return u.update(ctx, epoch) }))
+		errs = append(errs, u.runJob(jobOf(epoch), func() error { return u.update(ctx, epoch) }))
 	}
-	errs = append(errs, u.runJob("ATXs", func() error { u.fetchMissingATXs(ctx); return nil }))
+	errs = append(errs, u.runJob(atxJob, func() error { u.fetchMissingATXs(ctx); return nil }))
 	// A clock that may be wrong must not delete documents.
 	if doubted || oldest == u.prunedBefore {
 		return errors.Join(errs...)
 	}
 	if err = u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteDocuments(ctx, oldest) }); err == nil {
 		u.prunedBefore = oldest
+		u.forgetAllBut(epochs)
 	}
 	return errors.Join(append(errs, err)...)
+}
+
+// atxJob is the name of the job that fetches ATXs.
+const atxJob = "ATXs"
+
+// jobOf returns the name of the job that downloads the documents about an epoch.
+func jobOf(epoch wire.EpochID) string { return fmt.Sprint("epoch ", epoch) }
+
+// forgetAllBut frees the memory for the epochs that are no longer required.
+func (u *Updater) forgetAllBut(required []wire.EpochID) {
+	jobs := []string{atxJob}
+	var documents []string
+	for _, epoch := range required {
+		jobs = append(jobs, jobOf(epoch))
+		documents = append(documents, bootstrap.Name(epoch, bootstrap.BeaconAndActiveSet),
+			bootstrap.Name(epoch, bootstrap.BeaconOnly), bootstrap.Name(epoch, bootstrap.ActiveSetOnly))
+	}
+	keepOnly(u.jobs, jobs)
+	keepOnly(u.results, jobs)
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	keepOnly(u.applied, documents)
+	keepOnly(u.failures, documents)
+	keepOnly(u.beacons, required)
+}
+
+func keepOnly[K comparable, V any](m map[K]V, keys []K) {
+	maps.DeleteFunc(m, func(key K, _ V) bool { return !slices.Contains(keys, key) })
 }
 
 // runJob starts work, unless an earlier poll has started it and its result was not returned yet. A later poll returns

@@ -118,6 +118,20 @@ func TestUpdater_AppliesDocuments(t *testing.T) {
 	require.Empty(t, w.fetched)
 }
 
+func TestUpdater_ForgetsOldEpochs(t *testing.T) {
+	w := newWorld(t)
+	u := w.updater()
+	entries := make(map[int]int)
+	for epoch := 2; epoch <= 10; epoch++ {
+		w.documents[fmt.Sprintf("epoch-%d-update-bs", epoch)] = document(epoch, "01020304", "ff")
+		w.clock.Advance(w.params.LayerDuration * time.Duration(w.params.LayersPerEpoch))
+		require.NoError(t, u.Poll(t.Context()))
+		entries[epoch] = len(u.results) + len(u.applied) + len(u.beacons)
+	}
+	require.Len(t, w.beacons, 9)
+	require.Equal(t, entries[5], entries[10])
+}
+
 func TestUpdater_RetriesOnlyWhatItLacks(t *testing.T) {
 	w := newWorld(t)
 	w.documents["epoch-2-update-bs"] = document(2, "01020304", "0a", "0b", "0c")
