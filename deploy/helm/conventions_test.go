@@ -202,6 +202,19 @@ func TestChart_AccountsAndObjectsOfTheUser(t *testing.T) {
 	require.Contains(t, m, "ServiceMonitor/n-metrics")
 }
 
+// The alert DatabaseVolumeLow finds the volumes of Postgres by this label.
+func TestChart_NamesItsPostgresForPrometheus(t *testing.T) {
+	const external = ",postgres.ownerSecret=db-app,postgres.url=postgres://"
+	for values, label := range map[string]string{
+		"":                               "default/n-postgres",
+		external + "db-rw:5432/smeshery": "default/db",
+		external + "db-rw.databases.svc/smeshery": "databases/db",
+	} {
+		m := render(t, "smeshery", "--set mode=split,serviceMonitor.enabled=true"+values)
+		require.Contains(t, fmt.Sprint(m["ServiceMonitor/n-metrics"]), "replacement:"+label+" ")
+	}
+}
+
 func TestChart_MergesCommonValuesWithItsOwn(t *testing.T) {
 	m := render(t, "smeshery",
 		installations["conventions"]+" --set containerSecurityContext.readOnlyRootFilesystem=false")

@@ -104,6 +104,19 @@ var external = []struct {
 		},
 	},
 	{
+		freeDatabaseShare() + " < 0.1",
+		problems.Problem{
+			Name: "DatabaseVolumeLow", For: 5 * time.Minute, Severity: problems.Critical,
+			Summary: "{{ $value | humanizePercentage }} of a volume of the Postgres {{ $labels.postgres }} is free",
+			Meaning: "Less than a tenth is free on a volume of the chart's Postgres, or of the node's cluster of " +
+				"CloudNativePG. When that volume is full, Postgres stops, and the node signs nothing.",
+			Diagnosis: "`" + VolumeAvailable + "` by `persistentvolumeclaim`; dashboard Database: tables by service. " +
+				"A standby that is down, or an archive that fails, makes Postgres keep its WAL.",
+			Resolution: "Enlarge the PersistentVolumeClaim. With CloudNativePG, raise the size in the resource " +
+				"Cluster instead. docs/data.md says which tables grow.",
+		},
+	},
+	{
 		nodesPerLabel() + " > 1",
 		problems.Problem{
 			Name: "NodesShareLabel", For: 10 * time.Minute, Severity: problems.Warning,

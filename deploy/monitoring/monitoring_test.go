@@ -59,6 +59,8 @@ func everyMetric(t *testing.T) []inventory.Metric {
 func TestMetrics_Exist(t *testing.T) {
 	// The operator is another module, which tests its metric. The other two are Prometheus's own.
 	known := map[string]bool{monitoring.OperatorResources: true, "up": true, "ALERTS": true}
+	known[monitoring.VolumeAvailable] = true
+	known[monitoring.VolumeCapacity] = true
 	for _, m := range everyMetric(t) {
 		known[m.Name] = true
 	}

@@ -6,7 +6,9 @@ tests:
   - name: a healthy epoch with an upgrade is silent
     interval: 10m
     input_series:
-      - {series: 'smeshery_build_info', values: '1x2020'}
+      - {series: 'smeshery_build_info{postgres="farm/db"}', values: '1x2020'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="farm",persistentvolumeclaim="db-1"}', values: '50x2020'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="farm",persistentvolumeclaim="db-1"}', values: '100x2020'}
       - {series: 'smeshery_build_info{network_service="poet-main",instance="a"}', values: '1x999 stale'}
       - {series: 'smeshery_build_info{network_service="poet-main",instance="b"}', values: '_x1000 1x1020'}
       - {series: 'smeshery_api_gateway_status_age_seconds', values: '70x2020'}
@@ -22,7 +24,9 @@ tests:
   - name: faults at the start of the gap, and an operator and a node that have been missing since the last one
     interval: 5m
     input_series:
-      - {series: 'smeshery_build_info', values: '1x2750'}
+      - {series: 'smeshery_build_info{postgres="farm/db"}', values: '1x2750'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="farm",persistentvolumeclaim="db-1"}', values: '50x2735 9x14'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="farm",persistentvolumeclaim="db-1"}', values: '100x2750'}
       - {series: 'smeshery_build_info{network_service="poet-main"}', values: '1x2735 stale'}
       - {series: 'smeshery_api_gateway_status_age_seconds', values: '5x2735 stale'}
       - {series: 'smeshery_api_gateway_problem{problem="DiskUnavailable",severity="critical"}', values: '_x2736 1x14'}
@@ -46,6 +50,7 @@ tests:
           - {labels: '{alertname="NodeMissing"}', value: 1}
           - {labels: '{alertname="GatewayMissing"}', value: 1}
           - {labels: '{alertname="ProcessDown"}', value: 1}
+          - {labels: '{alertname="DatabaseVolumeLow"}', value: 1}
           - {labels: '{alertname="NodesShareLabel"}', value: 1}
           - {labels: '{alertname="NetworkServiceMissing"}', value: 1}
           - {labels: '{alertname="ProcessRestarting"}', value: 1}

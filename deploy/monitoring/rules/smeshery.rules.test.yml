@@ -165,3 +165,32 @@ tests:
       - expr: count by (alertname, reason) (ALERTS{alertname=~"OperatorMissing|ResourcesNotReady", alertstate="firing"})
         eval_time: 23m
         exp_samples: [{labels: '{alertname="OperatorMissing"}', value: 1}]
+
+  - name: only the volumes of a node's own Postgres are watched
+    interval: 1m
+    input_series:
+      - {series: 'smeshery_build_info{network="chart",postgres="a/node-1-postgres"}', values: '1 stale'}
+      - {series: 'smeshery_build_info{network="standby",postgres="b/db"}', values: '1x10'}
+      - {series: 'smeshery_build_info{network="wal",postgres="c/db"}', values: '1x10'}
+      - {series: 'smeshery_build_info{network="healthy",postgres="d/db"}', values: '1x10'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="a",persistentvolumeclaim="data-node-1-postgres-0"}', values: '9x10'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="a",persistentvolumeclaim="data-node-1-postgres-0"}', values: '100x10'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="b",persistentvolumeclaim="db-1"}', values: '50x10'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="b",persistentvolumeclaim="db-1"}', values: '100x10'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="b",persistentvolumeclaim="db-12"}', values: '9x10'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="b",persistentvolumeclaim="db-12"}', values: '100x10'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="c",persistentvolumeclaim="db-1-wal"}', values: '0x10'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="c",persistentvolumeclaim="db-1-wal"}', values: '100x10'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="d",persistentvolumeclaim="db-1"}', values: '11x10'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="d",persistentvolumeclaim="db-1"}', values: '100x10'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="d",persistentvolumeclaim="other-db-1"}', values: '0x10'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="d",persistentvolumeclaim="other-db-1"}', values: '100x10'}
+      - {series: 'kubelet_volume_stats_available_bytes{namespace="d",persistentvolumeclaim="labels"}', values: '0x10'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="d",persistentvolumeclaim="labels"}', values: '100x10'}
+    promql_expr_test:
+      - expr: count by (network) (ALERTS{alertname="DatabaseVolumeLow", alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{network="chart"}', value: 1}
+          - {labels: '{network="standby"}', value: 1}
+          - {labels: '{network="wal"}', value: 1}

@@ -25,4 +25,15 @@ spec:
         - {action: replace, targetLabel: network_service, sourceLabels: [__meta_kubernetes_service_label_smeshery_io_network_service]}
         {{- /* A bootnode is another node. */}}
         - {action: replace, targetLabel: network, sourceLabels: [network_service], regex: (bootnode-.+), replacement: "{{ $node }}-$1"}
+      {{- if eq .Values.mode "split" }}
+      {{- /* For the alert DatabaseVolumeLow. The host of CloudNativePG is CLUSTER-rw, or begins with CLUSTER-rw.NAMESPACE. */}}
+      {{- $host := regexFind "//[^:/,?]+" .Values.postgres.url | trimPrefix "//" | default (print (include "smeshery.fullname" .) "-postgres") }}
+      {{- $parts := append (splitList "." $host) $namespace }}
+      metricRelabelings:
+        - action: replace
+          sourceLabels: [__name__, network]
+          regex: {{ print "smeshery_build_info;" $node | quote }}
+          targetLabel: postgres
+          replacement: {{ print (index $parts 1) "/" (first $parts | trimSuffix "-rw") | quote }}
+      {{- end }}
 {{- end }}
