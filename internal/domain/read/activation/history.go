@@ -106,7 +106,7 @@ type Action struct {
 	Result  *contract.AuditRequest
 }
 
-// EndedActions counts the actions that have ended.
+// EndedActions returns a number that grows whenever an action ends.
 func EndedActions(ctx context.Context, q store.Querier) (int64, error) {
 	return store.Query[int64](ctx, q, statement("ended_actions")).One()
 }

@@ -118,6 +118,7 @@ func (f *ATXFilter) page(ctx context.Context, q store.Querier, limit, offset int
 		"last_epoch":  f.last(),
 		"page_size":   limit,
 		"skipped":     from.offset,
+		"max_bigint":  int64(math.MaxInt64),
 	}
 	var sql string
 	switch {
@@ -129,10 +130,8 @@ func (f *ATXFilter) page(ctx context.Context, q store.Querier, limit, offset int
 	case f.Coinbase != nil:
 		sql = statement("list_coinbase_atxs")
 		args["coinbase"] = f.Coinbase
-		args["max_bigint"] = int64(math.MaxInt64)
 	default:
 		sql = statement("list_atxs")
-		args["max_bigint"] = int64(math.MaxInt64)
 	}
 	return store.Query[Listed](ctx, q, sql, pgx.QueryExecModeCacheDescribe, args).All()
 }
@@ -156,6 +155,9 @@ func (f *ATXFilter) namesATXs() bool { return f.IDs != nil || f.Nodes != nil }
 
 // CountATXs returns the number of ATXs published in an epoch, or of all if it is nil.
 func CountATXs(ctx context.Context, q store.Querier, publish *wire.EpochID) (int64, error) {
+	if publish == nil {
+		return store.Query[int64](ctx, q, statement("count_all_atxs")).One()
+	}
 	return store.Query[int64](ctx, q, statement("count_atxs"), publish).One()
 }
 

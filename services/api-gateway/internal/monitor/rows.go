@@ -24,7 +24,7 @@ type farmRows struct {
 	standalone bool
 	now        time.Time
 	earnings   *earnings
-	// endedActions is how many actions of operators these rows reflect.
+	// endedActions identifies the actions of operators that these rows reflect.
 	endedActions int64
 
 	// steps has an entry for each identity, sorted by name.

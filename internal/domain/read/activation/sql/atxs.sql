@@ -16,10 +16,10 @@ FROM activation.atxs
 WHERE id = ANY ($1::bytea[])
 
 -- name: count_atxs
--- The condition has no OR, with which Postgres would plan the statement again for each list that a peer asks for.
-SELECT coalesce(sum(atxs), 0)::bigint
-FROM activation.atx_epochs
-WHERE publish_epoch = coalesce($1::bigint, publish_epoch)
+SELECT coalesce(sum(atxs), 0)::bigint FROM activation.atx_epochs WHERE publish_epoch = $1::bigint
+
+-- name: count_all_atxs
+SELECT coalesce((SELECT atxs FROM activation.atx_total), 0)
 
 -- name: epoch_atxs
 -- With publish_epoch = $1, the planner could scan the whole feed.
@@ -56,17 +56,29 @@ WHERE publish_epoch + 0 = $3
 ORDER BY publish_epoch, seq
 
 -- name: highest_atx
-SELECT a.id, a.node_id, a.publish_epoch, a.coinbase, a.weight, a.base_height, a.tick_count, a.effective_units
-FROM activation.atx_epochs AS e
-CROSS JOIN LATERAL (
-	SELECT *
-	FROM activation.atxs AS a
-	WHERE a.publish_epoch = e.publish_epoch
-		AND NOT EXISTS (SELECT FROM activation.malicious AS m WHERE m.node_id = a.node_id)
-	ORDER BY activation.height_key(base_height, tick_count) DESC
-	LIMIT 1
-) AS a
-ORDER BY activation.height_key(a.base_height, a.tick_count) DESC, a.id
+-- The highest ATX of an epoch may be malicious. So the first honest ATX that is found is only a lower bound, and all
+-- epochs that reach it are compared. The array keeps the planner from expecting that many do.
+WITH best_of_epochs AS NOT MATERIALIZED (
+	SELECT e.publish_epoch AS epoch, e.highest, a.*
+	FROM activation.atx_epochs AS e
+	CROSS JOIN LATERAL (
+		SELECT *, activation.height_key(base_height, tick_count) AS height
+		FROM activation.atxs AS a
+		WHERE a.publish_epoch = e.publish_epoch
+			AND NOT EXISTS (SELECT FROM activation.malicious AS m WHERE m.node_id = a.node_id)
+		ORDER BY height DESC
+		LIMIT 1
+	) AS a
+), high_epochs AS (
+	SELECT publish_epoch
+	FROM activation.atx_epochs
+	WHERE highest >= (SELECT height FROM best_of_epochs ORDER BY highest DESC LIMIT 1)
+	ORDER BY highest
+)
+SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
+FROM best_of_epochs
+WHERE epoch = ANY (ARRAY(TABLE high_epochs))
+ORDER BY height DESC, id
 LIMIT 1
 
 -- name: honest_ids
@@ -84,12 +96,18 @@ ORDER BY id
 LIMIT $3
 
 -- name: last_atx
--- The last ATX of some epochs.
-SELECT coalesce((
-	SELECT hashtextextended(id::text, seq)
-	FROM activation.atxs
-	WHERE seq = (SELECT max(last_seq) FROM activation.atx_epochs WHERE publish_epoch BETWEEN $1::bigint AND $2::bigint)
-), 0)
+-- A hash of the last ATX of some epochs. For 100 epochs or more, the last of all ATXs takes its place.
+WITH epochs AS (
+	SELECT last_seq
+	FROM activation.atx_epochs
+	WHERE publish_epoch BETWEEN $1::bigint AND $2::bigint
+	ORDER BY publish_epoch
+	LIMIT 100
+), last AS (
+	SELECT CASE WHEN count(*) < 100 THEN max(last_seq) ELSE (SELECT max(seq) FROM activation.atxs) END AS seq
+	FROM epochs
+)
+SELECT coalesce((SELECT hashtextextended(id::text, seq) FROM activation.atxs WHERE seq = (SELECT seq FROM last)), 0)
 
 -- name: last_atx_seq
 SELECT coalesce(max(seq), 0) FROM activation.atxs
@@ -151,8 +169,18 @@ WITH named AS MATERIALIZED (
 	FROM activation.atxs
 	WHERE id = ANY (@ids::bytea[]) AND (@node_ids::bytea[] IS NULL OR node_id = ANY (@node_ids))
 	UNION ALL
-	SELECT a.* FROM (SELECT DISTINCT unnest(@node_ids) AS node) AS n, activation.atxs_of(n.node) AS a
-	WHERE @ids IS NULL AND a.publish_epoch BETWEEN @first_epoch::bigint AND @last_epoch::bigint
+	SELECT a.* FROM (SELECT DISTINCT unnest(@node_ids) AS node) AS n
+	CROSS JOIN LATERAL (
+		-- No identity can have more ATXs on the page than these.
+		SELECT *
+		FROM activation.atxs_of(n.node)
+		WHERE publish_epoch BETWEEN @first_epoch::bigint AND @last_epoch::bigint
+			AND (publish_epoch, id) > (@first_epoch, @after_id::bytea)
+			AND (@coinbase::bytea IS NULL OR coinbase = @coinbase)
+		ORDER BY publish_epoch
+		FETCH FIRST (least(@page_size::bigint::numeric + @skipped::bigint, @max_bigint::bigint)::bigint) ROWS WITH TIES
+	) AS a
+	WHERE @ids IS NULL
 )
 SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
 FROM named
@@ -181,9 +209,10 @@ FROM activation.poet_proofs
 WHERE ref = ANY ($1::bytea[])
 
 -- name: pruned
-SELECT EXISTS (SELECT FROM activation.atx_epochs WHERE publish_epoch >= $1::bigint AND pruned_seq > 0)
+SELECT coalesce(max(publish_epoch) >= $1::bigint, false) FROM activation.atx_epochs WHERE pruned_seq > 0
 
 -- name: with_atx
+-- With EXISTS, the planner could read all ATXs in a network with few identities.
 SELECT n.node_id
 FROM unnest($1::bytea[]) AS n (node_id)
-WHERE EXISTS (SELECT FROM activation.atxs_of(n.node_id))
+WHERE (SELECT max(publish_epoch) FROM activation.atxs_of(n.node_id)) IS NOT NULL

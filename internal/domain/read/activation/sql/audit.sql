@@ -6,7 +6,9 @@ ORDER BY a.id DESC
 LIMIT $2
 
 -- name: ended_actions
-SELECT count(*) FROM activation.audit WHERE event = 'action_result'
+-- The highest id alone would miss a result that is committed after a later one.
+SELECT coalesce(sum(id), 0)::bigint
+FROM (SELECT id FROM activation.audit WHERE event = 'action_result' ORDER BY id DESC LIMIT 100) AS last
 
 -- name: incidents
 -- The windows are for how long an incident is a problem. A failed check stays until another one replaces it,

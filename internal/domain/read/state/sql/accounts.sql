@@ -5,13 +5,14 @@ WHERE layer BETWEEN $1::bigint AND $2::bigint
 ORDER BY layer, address
 
 -- name: accounts_at
+-- With an equality on the address, the planner could search all versions by their layer.
 SELECT a.address, a.layer, a.balance, a.next_nonce, a.template, a.state
 FROM unnest($1::bytea[]) AS k (address)
 CROSS JOIN LATERAL (
 	SELECT address, layer, balance, next_nonce, template, state
 	FROM state.accounts
-	WHERE address = k.address AND layer <= $2::bigint
-	ORDER BY layer DESC
+	WHERE address >= k.address AND (address, layer) <= (k.address, $2::bigint)
+	ORDER BY address DESC, layer DESC
 	LIMIT 1
 ) AS a
 
@@ -27,7 +28,10 @@ WITH RECURSIVE k (address) AS (
 SELECT a.address, a.layer, a.balance, a.next_nonce, a.template, a.state
 FROM k
 CROSS JOIN LATERAL (
-	SELECT * FROM state.accounts WHERE address = k.address AND layer <= $1::bigint ORDER BY layer DESC LIMIT 1
+	SELECT * FROM state.accounts
+	WHERE address >= k.address AND (address, layer) <= (k.address, $1::bigint)
+	ORDER BY address DESC, layer DESC
+	LIMIT 1
 ) AS a
 LIMIT $2
 

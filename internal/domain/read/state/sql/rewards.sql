@@ -7,19 +7,20 @@ FROM (SELECT) AS one
 LEFT JOIN (
 	SELECT layer, rewards FROM state.reward_counts
 	WHERE coinbase = coalesce($1::bytea, '') AND layer <= $2::bigint
-	ORDER BY step DESC
+	ORDER BY layer DESC
 	LIMIT 1
 ) AS known ON true
 
 -- name: reward_count_below
+-- The condition on the step follows from the other one, and lets the index skip all further counts.
 SELECT layer, rewards FROM state.reward_counts
-WHERE coinbase = coalesce($1::bytea, '') AND rewards <= $2::bigint
+WHERE coinbase = coalesce($1::bytea, '') AND rewards <= $2::bigint AND step <= $2 / 4096
 ORDER BY step DESC
 LIMIT 1
 
 -- name: reward_count_above
 SELECT layer, rewards FROM state.reward_counts
-WHERE coinbase = coalesce($1::bytea, '') AND rewards >= $2
+WHERE coinbase = coalesce($1::bytea, '') AND rewards >= $2::bigint AND step >= $2 / 4096
 ORDER BY step
 LIMIT 1
 

@@ -103,18 +103,37 @@ CREATE TABLE atx_epochs (
 	pruned_seq    bigint NOT NULL DEFAULT 0,
 	-- The sums of weight and effective_units.
 	weight        numeric NOT NULL DEFAULT 0,
-	units         numeric NOT NULL DEFAULT 0
+	units         numeric NOT NULL DEFAULT 0,
+	-- The greatest height_key, also of malicious identities.
+	highest       bigint NOT NULL DEFAULT height_key(0, 0),
+	-- It is a column, because an index that names last_seq would get an entry for each batch of ATXs.
+	has_bodies    boolean NOT NULL GENERATED ALWAYS AS (pruned_seq < last_seq) STORED
 );
 COMMENT ON TABLE atx_epochs IS 'How many ATXs each publish epoch has, their weight, and its last place in the feed. Maintained by a trigger on atxs.';
+CREATE INDEX atx_epochs_by_height ON atx_epochs (highest);
+CREATE INDEX atx_epochs_pruned ON atx_epochs (publish_epoch) WHERE pruned_seq > 0;
+CREATE INDEX atx_epochs_with_bodies ON atx_epochs (publish_epoch) WHERE has_bodies;
+
+CREATE TABLE atx_total (
+	one  boolean PRIMARY KEY DEFAULT true CHECK (one),
+	atxs bigint NOT NULL
+);
+COMMENT ON TABLE atx_total IS 'The number of all ATXs. Maintained by a trigger on atxs.';
 
 CREATE FUNCTION count_atxs() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
+	INSERT INTO atx_total AS total (atxs)
+	SELECT count(*) FROM added
+	ON CONFLICT (one) DO UPDATE SET atxs = total.atxs + excluded.atxs;
+
 	INSERT INTO atx_epochs AS e
-	SELECT publish_epoch, count(*), max(seq), 0, sum(weight), sum(effective_units)
+	SELECT publish_epoch, count(*), max(seq), 0, sum(weight), sum(effective_units),
+		max(height_key(base_height, tick_count))
 	FROM added GROUP BY publish_epoch ORDER BY publish_epoch
 	ON CONFLICT (publish_epoch) DO UPDATE
 	SET atxs = e.atxs + excluded.atxs, last_seq = greatest(e.last_seq, excluded.last_seq),
-		weight = e.weight + excluded.weight, units = e.units + excluded.units;
+		weight = e.weight + excluded.weight, units = e.units + excluded.units,
+		highest = greatest(e.highest, excluded.highest);
 	RETURN NULL;
 END
 $$;
@@ -210,7 +229,7 @@ CREATE TABLE malfeasance_v2 (
 COMMENT ON TABLE malfeasance_v2 IS 'What was found of the second generation, of which nothing is told to others.';
 
 CREATE TABLE audit (
-	id      bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	id      bigint GENERATED ALWAYS AS IDENTITY,
 	at      timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
 	node_id bytea,
 	event   text NOT NULL CHECK (event <> ''),
@@ -219,12 +238,11 @@ CREATE TABLE audit (
 	minor   bigint,
 	hash    bytea,
 	term    bigint,
-	detail  text NOT NULL DEFAULT ''
+	detail  text NOT NULL DEFAULT '',
+	-- With an index on id alone, the planner could search all rows for the last ones of an event.
+	PRIMARY KEY (event, id)
 );
-COMMENT ON TABLE audit IS 'Every signature and refusal, every change of a lease; kept.';
-
--- Signatures, which are nearly all rows, do not pay for this index.
-CREATE INDEX audit_rare ON audit (event, id) WHERE event IN ('refused', 'action');
+COMMENT ON TABLE audit IS 'Refusals, the signatures that lead to ATXs, changes of signing states and leases, and actions. Rows are never deleted.';
 CREATE INDEX audit_results ON audit (major) WHERE event = 'action_result';
 
 -- The progress of local identities. Each table up to certificates is a step from which a restart, or another

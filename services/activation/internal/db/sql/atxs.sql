@@ -44,9 +44,10 @@ CROSS JOIN LATERAL (
 ) AS a
 
 -- name: load_known
+-- With EXISTS, the planner could read all ATXs in a network with few identities.
 SELECT n.node_id
 FROM unnest($1::bytea[]) AS n (node_id)
-WHERE EXISTS (SELECT FROM atxs_of(n.node_id))
+WHERE (SELECT max(publish_epoch) FROM atxs_of(n.node_id)) IS NOT NULL
 
 -- name: load_last
 SELECT q.node_id, q.epoch, p.publish_epoch, p.atx

@@ -10,6 +10,7 @@ WITH deleted AS (
 DELETE FROM merged_posts p USING deleted d WHERE p.atx = d.id AND p.seq = d.seq
 
 -- name: count_again
+WITH total AS (UPDATE atx_total SET atxs = (SELECT count(*) FROM atxs))
 UPDATE atx_epochs e SET atxs = n.atxs, last_seq = n.last_seq, weight = n.weight, units = n.units
 FROM (
 	SELECT publish_epoch, count(*) AS atxs, max(seq) AS last_seq, sum(weight) AS weight, sum(effective_units) AS units

@@ -9,7 +9,7 @@ WITH newest AS (
 	FROM atx_epochs AS e, newest, LATERAL (
 		SELECT seq FROM atxs WHERE publish_epoch >= newest.epoch - 1 ORDER BY publish_epoch, seq LIMIT 1
 	) AS late
-	WHERE publish_epoch < newest.epoch - @kept_epochs::bigint AND pruned_seq < last_seq AND late.seq > (
+	WHERE publish_epoch < newest.epoch - @kept_epochs::bigint AND has_bodies AND late.seq > (
 		SELECT seq FROM atxs AS a
 		WHERE (a.publish_epoch, a.seq) > (e.publish_epoch, e.pruned_seq)
 		ORDER BY a.publish_epoch, a.seq

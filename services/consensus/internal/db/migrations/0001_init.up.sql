@@ -72,6 +72,7 @@ CREATE TABLE certificates (
 	PRIMARY KEY (layer, block)
 );
 COMMENT ON TABLE certificates IS 'Outputs of hare, and certificates for them.';
+CREATE INDEX certificates_to_prune ON certificates (layer) WHERE blob IS NOT NULL;
 
 CREATE TABLE beacons (
 	epoch  bigint PRIMARY KEY,

@@ -27,3 +27,4 @@ CREATE TABLE reward_counts (
 	PRIMARY KEY (coinbase, step)
 );
 COMMENT ON TABLE reward_counts IS 'How many rewards a coinbase has up to and including a layer; the empty coinbase counts all. A count replaces an earlier one of the same step. Readers start at the nearest row, and count or skip the rest.';
+CREATE INDEX reward_counts_by_layer ON reward_counts (coinbase, layer);

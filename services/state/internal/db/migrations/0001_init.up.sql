@@ -26,6 +26,8 @@ CREATE TABLE layers (
 COMMENT ON TABLE layers IS 'The layers that the accounts hold, without gaps after the effective genesis. The highest is how far the state is.';
 COMMENT ON COLUMN layers.seq IS 'Tells this application of a layer from an earlier one that was reverted.';
 COMMENT ON COLUMN layers.state_root IS 'Null for the layer that the state started from.';
+-- After a long pause, any number of empty layers follow the last block.
+CREATE INDEX layers_with_block ON layers (layer) WHERE applied_block <> decode(repeat('00', 20), 'hex');
 
 CREATE TABLE blocks (
 	id     bytea  PRIMARY KEY CHECK (octet_length(id) = 20),

@@ -1,5 +1,5 @@
 -- name: behind
-SELECT EXISTS (SELECT FROM layers WHERE layer > (SELECT layer FROM listed))
+SELECT coalesce((SELECT max(layer) FROM layers) > (SELECT layer FROM listed), false)
 
 -- name: list_accounts
 INSERT INTO newest AS n (address, layer)
@@ -55,17 +55,22 @@ SELECT coalesce(max(layer), -1) FROM (SELECT layer FROM layers WHERE layer > $1 
 UPDATE listed SET layer = least(layer, $1)
 
 -- name: revert_newest
+-- With an equality on the address, the planner could search all versions by their layer.
 WITH gone AS (DELETE FROM newest WHERE layer > $1::bigint RETURNING address)
 INSERT INTO newest (address, layer)
 SELECT address, layer
 FROM gone
 CROSS JOIN LATERAL (
-	SELECT a.layer FROM accounts a WHERE a.address = gone.address AND a.layer <= $1 ORDER BY a.layer DESC LIMIT 1
+	SELECT a.layer
+	FROM accounts a
+	WHERE a.address >= gone.address AND (a.address, a.layer) <= (gone.address, $1)
+	ORDER BY a.address DESC, a.layer DESC
+	LIMIT 1
 ) AS left_over
 
 -- name: revert_reward_counts
 DELETE FROM reward_counts
-WHERE layer > $1::bigint AND coinbase IN (SELECT coinbase FROM rewards WHERE layer > $1 UNION SELECT '')
+WHERE layer > $1::bigint AND coinbase = ANY (ARRAY(SELECT coinbase FROM rewards WHERE layer > $1 UNION SELECT ''))
 
 -- name: revert_touches
 DELETE FROM touches t

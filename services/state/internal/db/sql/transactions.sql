@@ -25,16 +25,23 @@ LEFT JOIN LATERAL (
 
 -- name: pending_of
 -- Nonces are unsigned. Flipping the sign bit with # makes bigint order them rightly.
+-- The planner takes a third of an account's transactions for pending. Without the order and OFFSET 0, it would read
+-- all transactions and results for an account that has many.
 SELECT t.id, t.header, t.received, coalesce(n.layer, 0) AS layer, n.block
 FROM unnest($1::bytea[], $2::bigint[]) AS k (principal, nonce)
-JOIN transactions t ON t.principal = k.principal AND t.header IS NOT NULL
-	AND (t.nonce # '-9223372036854775808'::bigint) >= (k.nonce # '-9223372036854775808'::bigint)
+CROSS JOIN LATERAL (
+	SELECT id, header, received
+	FROM transactions
+	WHERE principal = k.principal AND header IS NOT NULL
+		AND (nonce # '-9223372036854775808'::bigint) >= (k.nonce # '-9223372036854775808'::bigint)
+	ORDER BY nonce # '-9223372036854775808'::bigint
+) AS t
 LEFT JOIN LATERAL (
 	SELECT layer, block FROM block_transactions b
 	WHERE b.id = t.id AND b.layer > $3
 	ORDER BY layer LIMIT 1
 ) AS n ON true
-WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = t.id)
+WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = t.id OFFSET 0)
 
 -- name: reverted_without_header
 SELECT r.id, r.header

@@ -11,7 +11,7 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
 	)), last.atx, last.publish_epoch
 FROM (SELECT) AS one
 LEFT JOIN LATERAL (
-	SELECT id AS atx, publish_epoch FROM atxs_of($1)
+	(SELECT id AS atx, publish_epoch FROM atxs_of($1) ORDER BY publish_epoch DESC LIMIT 1)
 	UNION ALL
 	SELECT atx, publish_epoch FROM awaited_atxs WHERE node_id = $1
 	ORDER BY publish_epoch DESC
