@@ -135,7 +135,9 @@ func TestTables_OneWriter(t *testing.T) {
 		}
 	}
 	for path, text := range sqlFiles(t) {
-		check(path, text)
+		if !strings.Contains(path, "/testdata/") { // tests may write any table
+			check(path, text)
+		}
 	}
 	for _, f := range sources(t) {
 		if f.isTest() || f.dir() == "internal/testutil/lint" {
