@@ -72,6 +72,14 @@ suite_system() { ## kill, pause and restore a standalone node, and take its serv
 	go_test ./test/e2e/system
 }
 
+suite_soak() { ## run 200 short epochs in half an hour, and report the growth of the heap and of each table
+	local profiles=$PWD/.build/soak
+	scripts/setup
+	rm -rf "$profiles"
+	mkdir -p "$profiles"
+	go_test_verbose -timeout 0 -artifacts -outputdir "$profiles" ./test/e2e/soak
+}
+
 suite_multinode() { ## a testnet, the sync beside peers that lie, and a node under attack
 	install_tools
 	go_test ./test/e2e/multinode

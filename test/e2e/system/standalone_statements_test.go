@@ -2,18 +2,15 @@ package system
 
 import (
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/test/e2e/harness"
@@ -32,7 +29,7 @@ func TestStandalone_SendsFewStatements(t *testing.T) {
 	at := slices.Index(s.Args, "--config")
 	s.Args = slices.Delete(s.Args, at, at+2)
 	s.Start()
-	logged := logStatements(t, filepath.Join(s.Dir, "postgres"))
+	logged := logStatements(t, s)
 	s.Reach(23)
 	s.AwaitOutput("layer 25:")
 	before, began := logged(), time.Now()
@@ -46,20 +43,15 @@ func TestStandalone_SendsFewStatements(t *testing.T) {
 	require.LessOrEqual(t, sent, maxStatements)
 }
 
-// logStatements has the private server in a directory log all statements, and returns a function that counts them.
-func logStatements(t *testing.T, dir string) func() int {
-	pid, err := os.ReadFile(filepath.Join(dir, "data", "postmaster.pid"))
-	require.NoError(t, err)
-	socket := strings.Split(string(pid), "\n")[4]
-	conn, err := store.Connect(t.Context(), "postgres:///smeshery?user=smeshery&host="+url.QueryEscape(socket))
-	require.NoError(t, err)
-	defer conn.Close(t.Context())
+// logStatements has the private server of a node log all statements, and returns a function that counts them.
+func logStatements(t *testing.T, s *harness.Node) func() int {
+	conn := s.Database()
 	for _, sql := range []string{"ALTER SYSTEM SET log_statement = 'all'", "SELECT pg_reload_conf()"} {
 		_, err := conn.Exec(t.Context(), sql)
 		require.NoError(t, err)
 	}
 	return func() int {
-		log, err := os.ReadFile(filepath.Join(dir, "log"))
+		log, err := os.ReadFile(filepath.Join(s.Dir, "postgres", "log"))
 		require.NoError(t, err)
 		return len(regexp.MustCompile(`LOG:  (statement:|execute )`).FindAllIndex(log, -1))
 	}

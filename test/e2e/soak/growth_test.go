@@ -1,0 +1,86 @@
+package soak
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+const (
+	heap       = "go_memstats_heap_alloc_bytes"
+	goroutines = "go_goroutines"
+	openFiles  = "process_open_fds"
+
+	profileInterval = 10 // epochs
+)
+
+// allowedGrowth is by how much a metric may grow from the third quarter of the soak to the fourth. One goroutine or
+// file for each epoch is more than that, and so are 60 kB.
+var allowedGrowth = map[string]float64{heap: 3e6, goroutines: 25, openFiles: 25}
+
+// sample has the values of metrics in one epoch.
+type sample map[string]float64
+
+func (s *soak) sample(epoch int) sample {
+	// The request collects the garbage, so the heap is read first after it.
+	profile := s.get(s.node.Metrics + "/debug/pprof/heap?gc=1")
+	values := make(sample)
+	for _, metric := range []string{heap, goroutines, openFiles} {
+		values[metric] = s.node.Metric(metric)
+	}
+	if epoch == 1 || epoch%profileInterval == 0 {
+		file := filepath.Join(s.t.ArtifactDir(), fmt.Sprintf("heap-%03d.pprof", epoch))
+		require.NoError(s.t, os.WriteFile(file, profile, 0o600))
+		s.t.Logf("epoch %3d: heap %.1f MB, %.0f goroutines, %.0f files; %d ATXs, %d blocks, %d transactions",
+			epoch, values[heap]/1e6, values[goroutines], values[openFiles],
+			s.count("activation.atxs"), s.count("state.blocks"), s.count("state.results"))
+	}
+	return values
+}
+
+// checkGrowth compares the lowest values of the quarters, because work in progress only adds to a sample.
+func checkGrowth(t *testing.T, samples []sample) {
+	for metric, allowed := range allowedGrowth {
+		lowest := slices.Repeat([]float64{math.Inf(1)}, 4)
+		for i, values := range samples {
+			quarter := i * 4 / len(samples)
+			lowest[quarter] = min(lowest[quarter], values[metric])
+		}
+		t.Logf("lowest %s in each quarter: %.0f", metric, lowest)
+		assert.LessOrEqual(t, lowest[3]-lowest[2], allowed, "%s keeps growing", metric)
+	}
+}
+
+// tableSize includes the indexes.
+type tableSize struct{ rows, bytes int }
+
+func (s *soak) tables() map[string]tableSize {
+	bytesByTable, err := store.Map[string, int](s.t.Context(), s.db,
+		"SELECT schemaname || '.' || relname, pg_total_relation_size(relid) FROM pg_stat_user_tables")
+	require.NoError(s.t, err)
+	sizes := make(map[string]tableSize)
+	for table, bytes := range bytesByTable {
+		sizes[table] = tableSize{s.count(table), bytes}
+	}
+	return sizes
+}
+
+func reportTables(t *testing.T, before, after map[string]tableSize, epochsBetween int) {
+	perEpoch := func(growth int) float64 { return float64(growth) / float64(epochsBetween) }
+	t.Logf("the tables at the end, and their growth in the last %d epochs:", epochsBetween)
+	t.Logf("%-32s %8s %8s %12s %12s", "table", "rows", "kB", "rows/epoch", "bytes/epoch")
+	for _, table := range slices.Sorted(maps.Keys(after)) {
+		old, size := before[table], after[table]
+		t.Logf("%-32s %8d %8d %12.1f %12.0f", table, size.rows, size.bytes/1000,
+			perEpoch(size.rows-old.rows), perEpoch(size.bytes-old.bytes))
+	}
+}
