@@ -8,7 +8,7 @@
 //	                                      poll ─────────────┘
 //
 // Delivery is at least once: a relay that crashes after publishing publishes again. The
-// row's id is the NATS message id, so that the stream drops duplicates within its window;
+// row's id and checksum are the NATS message id, so that the stream drops duplicates within its window;
 // handlers must be idempotent beyond it. Nothing is published inside a transaction.
 //
 // Lanes: gossip messages of a layer, other gossip messages, and events for users are

@@ -3,8 +3,9 @@ package outbox
 import (
 	"context"
 	"errors"
+	"fmt"
+	"hash/crc32"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -76,6 +77,12 @@ type row struct {
 	body    []byte
 }
 
+// messageID includes a checksum, because a database that was restored or has failed over uses its last ids again. The
+// stream would drop the new messages as duplicates.
+func (r row) messageID(schema string) string {
+	return fmt.Sprintf("%s.%d.%08x", schema, r.id, crc32.ChecksumIEEE(r.body))
+}
+
 func (l *lane) read(ctx context.Context, after int64) ([]row, error) {
 	return store.Query[row](ctx, l.db, statement("unsent"), after, l.subjects, l.batch, l.others).
 		Into(func(r *row) []any { return []any{&r.id, &r.subject, &r.body} }).All()
@@ -85,7 +92,7 @@ func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
 	messages := make([]bus.StreamMessage, len(rows))
 	for i, m := range rows {
 		messages[i] = bus.StreamMessage{
-			ID:       l.db.Schema() + "." + strconv.FormatInt(m.id, 10),
+			ID:       m.messageID(l.db.Schema()),
 			Outgoing: contract.Outgoing{Subject: m.subject, Body: m.body},
 		}
 	}

@@ -84,10 +84,22 @@ func TestRelay_PublishesInOrderOnce(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 25, n)
 	require.Equal(t, want, s.bodies)
-	require.Equal(t, "activation.1", s.ids[0])
+	require.Equal(t, "activation.1.f4dbdf21", s.ids[0])
 	n, err = r.Flush(t.Context())
 	require.NoError(t, err)
 	require.Zero(t, n)
+}
+
+func TestRelay_RestoredDatabaseRepeatsNoMessageID(t *testing.T) {
+	t.Parallel()
+	s := &stream{}
+	for _, body := range []string{"before the restore", "after the restore"} {
+		db := storetest.DB(t, schema)
+		add(t, db, body)
+		_, err := relay(t, db, s, time.Hour).Flush(t.Context())
+		require.NoError(t, err)
+	}
+	require.NotEqual(t, s.ids[0], s.ids[1])
 }
 
 func TestRelay_CountsPendingRows(t *testing.T) {
