@@ -20,6 +20,7 @@ import (
 	"github.com/multiformats/go-multiaddr"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -50,6 +51,8 @@ type Host struct {
 	bandwidth *fairRate // of all responses
 	// replicas has the ids of this node's other replicas. It is nil until they are set, and replaced for each change.
 	replicas atomic.Pointer[[]libpeer.ID]
+	// listenerClosed is notified when libp2p has closed a listener.
+	listenerClosed actor.Signal
 	// pubsub is nil unless Run runs.
 	pubsub atomic.Pointer[pubsubs]
 }
@@ -128,6 +131,9 @@ func (h *Host) listen() error {
 	if h.libp2p, err = newHost(h.gate, h.cfg.AcceptQueue, addresses, options...); err != nil {
 		return err
 	}
+	h.libp2p.Network().Notify(&network.NotifyBundle{
+		ListenCloseF: func(network.Network, multiaddr.Multiaddr) { h.listenerClosed.Notify() },
+	})
 	for _, p := range h.direct {
 		h.libp2p.ConnManager().Protect(p.ID, "direct")
 	}

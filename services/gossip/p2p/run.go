@@ -57,8 +57,8 @@ func startError(ctx context.Context, err error) error {
 	return fmt.Errorf("p2p: %w", err)
 }
 
-// runBackgroundTasks does what the host does by itself, and the given task, until ctx ends or the clock is found
-// wrong.
+// runBackgroundTasks does what the host does by itself, and the given task, until ctx ends, a listener fails, or the
+// clock is found wrong.
 func (h *Host) runBackgroundTasks(ctx context.Context, task func(context.Context)) error {
 	tasks, ctx := actor.NewGroup(ctx)
 	start := func(task func(context.Context)) {
@@ -81,7 +81,18 @@ func (h *Host) runBackgroundTasks(ctx context.Context, task func(context.Context
 	if !h.cfg.Time.Disable {
 		tasks.Go(func() error { return h.checkTime(ctx) })
 	}
+	tasks.Go(func() error { return h.watchListeners(ctx) })
 	return tasks.Wait()
+}
+
+var errListenerClosed = errors.New("p2p: a listener has failed, so peers cannot connect")
+
+// watchListeners fails when libp2p closes a listener, which it does after an error, and never opens it again.
+func (h *Host) watchListeners(ctx context.Context) error {
+	if closed := h.listenerClosed.Sleep(ctx, actor.Never) == nil; closed {
+		return errListenerClosed
+	}
+	return nil
 }
 
 // every calls a function after each interval until ctx ends.
