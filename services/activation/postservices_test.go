@@ -55,7 +55,7 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 	})
 	published := make(chan events.Body, 9)
 	go func() {
-		_ = bus.Follow(t.Context(), w.supervisor, contract.AllEvents(), 0,
+		_ = bus.Follow(t.Context(), w.supervisor, contract.AllEvents(), bus.Position{},
 			func(_ context.Context, d bus.Delivery[contract.Event]) error {
 				if body, err := events.Decode(d.Message); err != nil ||
 					d.Message.Kind == new(events.PostServiceUnknown).Kind() {

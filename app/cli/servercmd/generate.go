@@ -85,22 +85,16 @@ func writeGPUCerts(workerDir, clientDir string) error {
 
 func natsAccounts(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "nats-accounts DIR", Short: "create the services' credentials for a NATS server",
+		Use: "nats-accounts DIR [NEW_DIR]", Short: "create the services' credentials for a NATS server",
 		Long: "Creates missing keys of services in DIR, and prints the authorization block for the\n" +
 			"configuration of a NATS server, with the permissions of each service. Services read\n" +
 			"their keys with --nats-credentials DIR; each needs only its own file. Print the block\n" +
-			"again after an upgrade: a release may use more subjects.",
+			"again after an upgrade: a release may use more subjects. With NEW_DIR, the block admits\n" +
+			"the keys of both directories, for a rotation.",
 	}
 	asJSON := command.JSONFlag(c.Flags())
-	return command.WithArgs(c, 1, 1, func(_ context.Context, args []string) error {
-		keys, err := bus.ReadKeys(args[0])
-		if err != nil {
-			return err
-		}
-		if err := keys.Write(args[0]); err != nil {
-			return err
-		}
-		block, err := keys.Authorization()
+	return command.WithArgs(c, 1, 2, func(_ context.Context, args []string) error {
+		block, err := authorize(args)
 		if err != nil {
 			return err
 		}
@@ -110,4 +104,20 @@ func natsAccounts(ui *terminal.UI) *cobra.Command {
 		fmt.Fprint(ui.Stdout, block)
 		return nil
 	})
+}
+
+// authorize creates the missing keys in directories, and returns the authorization block for all their keys.
+func authorize(dirs []string) (string, error) {
+	var sets []bus.Keys
+	for _, dir := range dirs {
+		keys, err := bus.ReadKeys(dir)
+		if err != nil {
+			return "", err
+		}
+		if err := keys.Write(dir); err != nil {
+			return "", err
+		}
+		sets = append(sets, keys)
+	}
+	return sets[0].Authorization(sets[1:]...)
 }

@@ -2,6 +2,8 @@ package servercmd
 
 import (
 	"context"
+	"os/signal"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -14,9 +16,16 @@ import (
 func NATSServer(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "nats-server FILE", Short: "run the built-in NATS server",
-		Long: "Runs the NATS server that is part of this program, with a configuration file of nats-server.",
+		Long: "Runs the NATS server that is part of this program, with a configuration file of nats-server.\n" +
+			"The server applies changes of that file, of its certificates and of its keys within a second.",
 	}
+	var server bus.Program
+	c.Flags().StringVar(&server.Keys, "keys", "",
+		"`directory` with the keys of the services, in place of accounts in FILE; "+
+			"a replaced key is valid for ten more minutes")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
-		return bus.RunServer(ctx, args[0])
+		signal.Ignore(syscall.SIGHUP) // people send it to reload a NATS server, and it would end this one
+		server.File = args[0]
+		return server.Run(ctx)
 	})
 }

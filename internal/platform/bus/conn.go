@@ -1,12 +1,12 @@
 package bus
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,8 +17,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/mtls"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // Config has the client's identity and the address of the server.
@@ -32,7 +30,7 @@ type Config struct {
 	// URL is one or more comma-separated nats:// or tls:// addresses.
 	URL string
 	// Credentials is a directory with key files from Keys.Write, or a NATS .creds file;
-	// optional.
+	// optional. It is read for each connection.
 	Credentials string
 	// RootCAs, CertFile and KeyFile are PEM files; optional. With any of them TLS is
 	// required. They are read for each connection.
@@ -42,19 +40,13 @@ type Config struct {
 	// Timeout is for requests whose context has no deadline; 0 is 10 s.
 	Timeout time.Duration
 	// Startup is how long after Connect other services may still be starting. In that time, a request that has no
-	// responders waits for one until its deadline, unless its subject has had one.
+	// responders waits for one until its deadline, unless its subject has had one. With a Startup, a request also
+	// waits a moment for an owner that reconnects.
 	Startup time.Duration
 	// Ping is the interval of pings; after three without a reply the client reconnects. 0 is
 	// 2 s, or a minute with an embedded server.
 	Ping time.Duration
 }
-
-// Client and server detect dead connections with pings. With the defaults of NATS that would
-// take minutes, during which messages are lost.
-const (
-	pingInterval = 2 * time.Second
-	maxPings     = 2 // outstanding
-)
 
 // Deps has the dependencies of a connection. Both are optional.
 type Deps struct {
@@ -82,6 +74,14 @@ type Conn struct {
 	repeats sync.Map
 	// ensured is set once EnsureStreams has succeeded on this connection.
 	ensured atomic.Bool
+	// streamsInDoubt is notified when the server may have lost its streams.
+	streamsInDoubt actor.Signal
+	// denied is notified when the server has denied a subscription, and closed when the client has ended.
+	denied, closed actor.Signal
+	// disconnects are called when the connection is lost.
+	disconnects callbacks
+	// repairs restore the subscriptions and streams at an external server.
+	repairs *actor.Group
 	work    actor.Deadlines
 
 	mu   sync.Mutex
@@ -99,11 +99,7 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 		return c, nil
 	}
 	c.link = natsTransport{c}
-	login, err := cfg.login()
-	if err != nil {
-		return nil, fmt.Errorf("connect to nats: %w", err)
-	}
-	nc, err := nats.Connect(cfg.URL, append(c.options(cfg), login...)...)
+	nc, err := cfg.dial(c.options(cfg)...)
 	if err != nil {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
@@ -118,7 +114,19 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 		nc.Close()
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
+	c.startRepairs()
 	return c, nil
+}
+
+func (c *Conn) startRepairs() {
+	repairs, ctx := actor.NewGroup(context.Background())
+	c.repairs = repairs
+	if c.server != nil {
+		return // an embedded server has fixed accounts, and restores its own streams
+	}
+	supervisor := actor.Supervisor{Log: c.log}
+	repairs.Spawn(func() { supervisor.Supervise(ctx, "resubscribe", c.resubscribe) })
+	repairs.Spawn(func() { supervisor.Supervise(ctx, "restore streams", c.restoreStreams) })
 }
 
 // newConn returns a connection without a transport.
@@ -136,7 +144,7 @@ func newConn(cfg Config, deps Deps) (*Conn, error) {
 		subs:    make(map[*Subscription]struct{}),
 
 		replicas: max(1, cfg.Replicas),
-		startup:  startup{until: time.Now().Add(cfg.Startup)},
+		startup:  startup{until: time.Now().Add(cfg.Startup), rejoin: min(cfg.Startup, maxRejoin)},
 	}
 	if c.timeout <= 0 {
 		c.timeout = 10 * time.Second
@@ -153,69 +161,14 @@ func newConn(cfg Config, deps Deps) (*Conn, error) {
 	return c, nil
 }
 
-// Unreachable reports whether Connect failed because no server runs, or its name is not known yet;
-// or EnsureStreams because a cluster has no leader.
+// Unreachable reports whether an error passes when NATS is repaired: no server runs, its name is not known yet, it
+// refuses the credentials or has dropped the connection, or a cluster has no leader.
 func Unreachable(err error) bool {
-	op, ok := errors.AsType[*net.OpError](err)
-	return ok && op.Op == "dial" || errors.Is(err, nats.ErrNoServers) || errors.Is(err, errNoLeader)
-}
-
-func (c *Conn) options(cfg Config) []nats.Option {
-	if cfg.Server != nil { // there is no other server to turn to
-		cfg.Ping = cmp.Or(cfg.Ping, time.Minute)
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
+		return true
 	}
-	opts := []nats.Option{
-		nats.Name(cfg.Service),
-		nats.CustomInboxPrefix(contract.InboxOf(cfg.Service)),
-		nats.MaxReconnects(-1),
-		nats.ReconnectWait(250 * time.Millisecond),
-		nats.PingInterval(cmp.Or(cfg.Ping, pingInterval)),
-		nats.MaxPingsOutstanding(maxPings),
-		nats.ErrorHandler(func(_ *nats.Conn, sub *nats.Subscription, err error) {
-			subject := ""
-			if sub != nil {
-				subject = sub.Subject
-			}
-			if errors.Is(err, nats.ErrPermissionViolation) {
-				c.metrics.denied.Inc()
-			}
-			c.log.Warn("nats error", telemetry.KeySubject, subject, telemetry.KeyErr, err)
-		}),
-		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) {
-			if err != nil {
-				c.log.Warn("nats disconnected; reconnecting", telemetry.KeyErr, err)
-			}
-		}),
-		nats.ReconnectHandler(c.onReconnect),
-	}
-	// The metrics report when these certificates expire.
-	mtls.Files{CA: cfg.RootCAs, Cert: cfg.CertFile}.Watch()
-	if cfg.RootCAs != "" {
-		opts = append(opts, nats.RootCAs(cfg.RootCAs))
-	}
-	if cfg.CertFile != "" {
-		opts = append(opts, nats.ClientCert(cfg.CertFile, cfg.KeyFile))
-	}
-	return opts
-}
-
-// onReconnect restores what the server may have lost while the connection was down.
-func (c *Conn) onReconnect(nc *nats.Conn) {
-	c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
-	c.repeatLostNotifications()
-	if c.ensured.Load() {
-		actor.Detach(c.restoreStreams, func(err error) {
-			if err != nil {
-				c.log.Warn("restoring streams failed", telemetry.KeyErr, err)
-			}
-		})
-	}
-}
-
-func (c *Conn) repeatLostNotifications() {
-	for _, repeat := range c.repeats.Range {
-		repeat.(func())()
-	}
+	causes := []error{nats.ErrNoServers, nats.ErrAuthorization, nats.ErrConnectionClosed, errNoLeader}
+	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
 // Service returns the name of the connection's service.
@@ -280,6 +233,7 @@ func (c *Conn) Close() {
 func (c natsTransport) close() {
 	_ = c.nc.FlushTimeout(time.Second)
 	c.nc.Close()
+	c.repairs.Stop()
 }
 
 func (c *Conn) subscriptions() []*Subscription {

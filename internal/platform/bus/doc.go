@@ -21,7 +21,7 @@
 // Delivery. Requests on the path of a layer are repeated each second until they have a reply
 // (urgent.go). Others are delivered at most once; callers may retry them after a timeout. So all
 // handlers are idempotent. Stream messages (stream.go) are delivered at least once: the
-// outbox publishes them with the row's id as message id, and consumers acknowledge them after
+// outbox publishes them with a message id for each row, and consumers acknowledge them after
 // their commit.
 //
 // Size. NATS carries 1 MiB. A larger request or reply stays with its sender, and the receiver reads it in
@@ -32,7 +32,10 @@
 // Memory carries the same messages without NATS, for the simulation. A Proxy does that for a storage worker.
 //
 // Failure: without a server, requests return Unavailable, and the connection reconnects
-// without a limit of attempts. A panic of a handler is counted and returned as Internal.
+// without a limit of attempts, also if the server refuses it (reconnect.go). Each attempt reads the credentials again
+// (login.go). Lost streams and consumers are created again, and a follower resumes only where it can verify its
+// position (follow.go). If the client gives up all the same, Conn.Closed reports that, and the service must restart.
+// A panic of a handler is counted and returned as Internal.
 //
 // Terms: a link is the transport of a connection. An account lists the subjects that a service may use.
 // An interest is a subscription as the transport knows it, and a mailbox (box) is its queue. The budget of a request is

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/nats-io/nkeys"
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -26,11 +27,7 @@ func (c *Conn) Oldest(subject string) time.Duration { return c.metrics.queues()[
 
 // Raw returns a NATS connection with a service's key, without the checks of Conn.
 func Raw(cfg Config) (*nats.Conn, error) {
-	login, err := cfg.login()
-	if err != nil {
-		return nil, err
-	}
-	return nats.Connect(cfg.URL, append(login, nats.CustomInboxPrefix(contract.InboxOf(cfg.Service)))...)
+	return cfg.dial(nats.CustomInboxPrefix(contract.InboxOf(cfg.Service)))
 }
 
 // Unacknowledged returns the number of published messages that the client still awaits.
@@ -63,3 +60,9 @@ func (k slowKey) Sign(nonce []byte) ([]byte, error) {
 
 // Survives lets a test script the replies during an election.
 var Survives = consumerSurvives
+
+// Client returns the connection's client of NATS.
+func (c *Conn) Client() *nats.Conn { return c.nc }
+
+// JetStream returns the connection's client of JetStream.
+func (c *Conn) JetStream() jetstream.JetStream { return c.js }

@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,36 +15,18 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
-// Span is the range of sequence numbers that a stream stores, both included. Last is 0 if
-// nothing was ever stored; First is Last + 1 if all messages were deleted.
-type Span struct{ First, Last uint64 }
+// followTimeouts is for how many timeouts of a request a follower tries to resume.
+const followTimeouts = 3
 
-// SpanOf returns the current span of the topic's stream, for all subjects of that.
-func SpanOf[M any](ctx context.Context, c *Conn, t contract.Topic[M]) (Span, error) {
-	if err := c.checkMayRead(t.Stream()); err != nil {
-		return Span{}, err
-	}
-	ctx, cancel := c.deadline(ctx)
-	defer cancel()
-	stream, err := c.js.Stream(ctx, t.Stream())
-	if err != nil {
-		return Span{}, fmt.Errorf("span of %s: %w", t.Subject(), err)
-	}
-	state := stream.CachedInfo().State
-	return Span{First: state.FirstSeq, Last: state.LastSeq}, nil
-}
+var errDeliveryLost = errors.New("a message of the consumer was lost on its way")
 
-// checkMayRead returns an error unless this service may read the stream.
-func (c *Conn) checkMayRead(stream string) error {
-	return c.account.Publishes(contract.ConsumerRequests(stream)[1])
-}
-
-// Follow calls h for the messages of a topic, in order and starting with a sequence number,
-// until ctx ends (nil) or h fails. Each follower receives all messages. The server stores no
-// cursor: the caller provides it. Messages that the stream has deleted, or that do not decode,
-// are skipped. It resumes after NATS was unavailable.
+// Follow calls h for the messages of a topic, in order and from a position on, until ctx ends (nil) or h fails. Each
+// follower receives all messages, except for those that do not decode. The server stores no cursor.
+//
+// After an outage of NATS, Follow resumes only if the stream continues what it has read. Otherwise it returns
+// ErrPositionLost. If the outage lasts for half a minute, it returns Unavailable.
 func Follow[M any](
-	ctx context.Context, c *Conn, t contract.Topic[M], from uint64, h func(context.Context, Delivery[M]) error,
+	ctx context.Context, c *Conn, t contract.Topic[M], from Position, h func(context.Context, Delivery[M]) error,
 ) error {
 	if t.Stream() == "" {
 		return fmt.Errorf("follow %s: the topic has no stream", t.Subject())
@@ -51,17 +34,24 @@ func Follow[M any](
 	if err := c.checkMayRead(t.Stream()); err != nil {
 		return err
 	}
+	f := &follower[M]{conn: c, topic: t, handle: h, position: from}
 	for {
-		err := follow(ctx, c, t, &from, h)
+		err := f.follow(ctx)
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // cancelled
 		}
-		var stop *handlerError
-		if errors.As(err, &stop) {
+		if stop, ok := errors.AsType[*handlerError](err); ok {
 			return stop.err
 		}
-		c.log.Log(ctx, lossLevel(err), "follower failed; resuming",
-			telemetry.KeySubject, t.Subject(), "from", from, telemetry.KeyErr, err)
+		switch {
+		case errors.Is(err, ErrPositionLost):
+			return fmt.Errorf("follow %s: %w", t.Subject(), err)
+		case f.failingSince.IsZero():
+			f.failingSince = time.Now()
+			c.log.Info("follower failed; resuming", telemetry.KeySubject, t.Subject(), telemetry.KeyErr, err)
+		case time.Since(f.failingSince) > followTimeouts*c.timeout:
+			return fmt.Errorf("follow %s: %w: %w", t.Subject(), Unavailable, err)
+		}
 		_ = actor.Sleep(ctx, followRetry)
 	}
 }
@@ -92,27 +82,33 @@ type handlerError struct{ err error }
 
 func (e *handlerError) Error() string { return e.err.Error() }
 
-func follow[M any](
-	ctx context.Context, c *Conn, t contract.Topic[M], from *uint64, h func(context.Context, Delivery[M]) error,
-) error {
-	consumer, err := c.js.OrderedConsumer(ctx, t.Stream(), jetstream.OrderedConsumerConfig{
-		FilterSubjects: []string{t.Subject()},
-		DeliverPolicy:  jetstream.DeliverByStartSequencePolicy,
-		OptStartSeq:    max(1, *from),
-	})
-	if err != nil {
-		return err
-	}
-	messages, err := consumer.Messages(jetstream.PullMaxMessages(256), c.heartbeat())
+// follower is the state of Follow. It uses no ordered consumer of the library, because that resumes unnoticed at its
+// sequence number, in whichever stream has the name by then.
+type follower[M any] struct {
+	conn     *Conn
+	topic    contract.Topic[M]
+	handle   func(context.Context, Delivery[M]) error
+	position Position
+	// lastStored is when the stream stored the message before the position; zero until a message was read.
+	lastStored time.Time
+	// failingSince is zero while the follower has a consumer.
+	failingSince time.Time
+}
+
+// follow creates a consumer, and reads it until that fails.
+func (f *follower[M]) follow(ctx context.Context) error {
+	connected, disconnect := context.WithCancel(ctx)
+	defer disconnect()
+	defer f.conn.disconnects.add(disconnect)()
+	defer f.conn.server.afterRestart(disconnect)()
+	messages, err := f.open(connected)
 	if err != nil {
 		return err
 	}
 	defer messages.Stop()
-	// Next blocks, so it is stopped when the embedded server restarts its streams, or when ctx ends.
-	defer c.server.afterRestart(messages.Stop)()
-	defer context.AfterFunc(ctx, messages.Stop)()
-	for {
-		m, err := messages.Next()
+	f.failingSince = time.Time{}
+	for expected := uint64(1); ; expected++ {
+		m, err := messages.Next(jetstream.NextContext(connected))
 		if err != nil {
 			return err
 		}
@@ -120,23 +116,91 @@ func follow[M any](
 		if err != nil {
 			return err
 		}
-		d := Delivery[M]{
-			Subject: m.Subject(), Sequence: meta.Sequence.Stream, Attempt: 1, InProgress: func() error { return nil },
+		if meta.Sequence.Consumer != expected {
+			return errDeliveryLost
 		}
-		if err = read(ctx, c, t, m, &d.Message); err != nil && !errors.Is(err, ErrPoison) {
+		if err := f.receive(ctx, m, meta); err != nil {
 			return err
 		}
-		*from = d.Sequence + 1
-		if err != nil {
-			c.log.Error("stream message skipped", telemetry.KeySubject, m.Subject(), "sequence", d.Sequence,
-				telemetry.KeyErr, err)
-			c.metrics.handled(t.Subject(), BadRequest, 0)
-			continue
-		}
-		started := time.Now()
-		if err := actor.Safely(func() error { return h(ctx, d) }); err != nil {
-			return &handlerError{err}
-		}
-		c.metrics.handled(t.Subject(), "ok", time.Since(started))
 	}
+}
+
+// open creates a consumer that begins with the last message that was read, or else at the position.
+func (f *follower[M]) open(ctx context.Context) (jetstream.MessagesContext, error) {
+	if err := f.conn.Ready(); err != nil {
+		return nil, err
+	}
+	start := max(1, f.position.Next)
+	if !f.lastStored.IsZero() {
+		start--
+	}
+	consumer, err := f.conn.js.CreateConsumer(ctx, f.topic.Stream(), jetstream.ConsumerConfig{
+		FilterSubject:     f.topic.Subject(),
+		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
+		OptStartSeq:       start,
+		AckPolicy:         jetstream.AckNonePolicy,
+		InactiveThreshold: time.Minute,
+		MemoryStorage:     true,
+		Replicas:          1,
+	})
+	if err != nil {
+		return nil, err
+	}
+	// A consumer ends with its stream, so a check after its creation holds for all its messages.
+	if err := f.checkPosition(ctx); err != nil {
+		return nil, err
+	}
+	return consumer.Messages(jetstream.PullMaxMessages(256), f.conn.heartbeat())
+}
+
+func (f *follower[M]) checkPosition(ctx context.Context) error {
+	span, err := SpanOf(ctx, f.conn, f.topic)
+	if err != nil {
+		return err
+	}
+	f.position.Generation = cmp.Or(f.position.Generation, span.Generation)
+	return span.check(f.position)
+}
+
+// receive checks that a message continues what was read, and delivers it if it is new.
+func (f *follower[M]) receive(ctx context.Context, m jetstream.Msg, meta *jetstream.MsgMetadata) error {
+	sequence := meta.Sequence.Stream
+	wasRead := sequence < f.position.Next
+	switch {
+	case wasRead && meta.Timestamp.Equal(f.lastStored):
+		return nil
+	case wasRead: // after a power cut or a restore, a stream uses its last sequence numbers again
+		return fmt.Errorf("%w: message %d was replaced", ErrPositionLost, sequence)
+	case sequence > f.position.Next: // the stream may have deleted old messages before a slow handler got to them
+		if err := f.checkPosition(ctx); err != nil {
+			return err
+		}
+	}
+	if err := f.deliver(ctx, m, sequence); err != nil {
+		return err
+	}
+	f.position.Next = sequence + 1
+	f.lastStored = meta.Timestamp
+	return nil
+}
+
+func (f *follower[M]) deliver(ctx context.Context, m jetstream.Msg, sequence uint64) error {
+	c := f.conn
+	d := Delivery[M]{Subject: m.Subject(), Sequence: sequence, Attempt: 1, InProgress: func() error { return nil }}
+	err := read(ctx, c, f.topic, m, &d.Message)
+	if errors.Is(err, ErrPoison) {
+		c.log.Error("stream message skipped", telemetry.KeySubject, m.Subject(), "sequence", sequence,
+			telemetry.KeyErr, err)
+		c.metrics.handled(f.topic.Subject(), BadRequest, 0)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	started := time.Now()
+	if err := actor.Safely(func() error { return f.handle(ctx, d) }); err != nil {
+		return &handlerError{err}
+	}
+	c.metrics.handled(f.topic.Subject(), "ok", time.Since(started))
+	return nil
 }

@@ -33,7 +33,7 @@ func TestFollow_FromSequence(t *testing.T) {
 	}
 	span, err = bus.SpanOf(t.Context(), reader, contract.AllEvents())
 	require.NoError(t, err)
-	require.Equal(t, bus.Span{First: 1, Last: 600}, span)
+	require.Equal(t, bus.Span{Generation: span.Generation, First: 1, Last: 600}, span)
 
 	for _, from := range []uint64{0, 1, 299, 600, 601} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -41,7 +41,7 @@ func TestFollow_FromSequence(t *testing.T) {
 		if from == 601 { // comes while it is waited for
 			require.NoError(t, errors.Join(owner.Publish(t.Context(), []bus.StreamMessage{event(t, 601)})...))
 		}
-		err := bus.Follow(ctx, reader, contract.AllEvents(), from,
+		err := bus.Follow(ctx, reader, contract.AllEvents(), bus.Position{Next: from},
 			func(_ context.Context, d bus.Delivery[contract.Event]) error {
 				require.Equal(t, next, d.Sequence)
 				require.Equal(t, fmt.Sprint(next), d.Message.ID)
@@ -64,10 +64,10 @@ func TestFollow_HandlerError(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	enough := errors.New("enough")
-	err := bus.Follow(ctx, reader, contract.AllEvents(), 0,
+	err := bus.Follow(ctx, reader, contract.AllEvents(), bus.Position{},
 		func(context.Context, bus.Delivery[contract.Event]) error { return enough })
 	require.ErrorIs(t, err, enough)
 
-	require.Error(t, bus.Follow(ctx, reader, contract.LayerTick(), 0,
+	require.Error(t, bus.Follow(ctx, reader, contract.LayerTick(), bus.Position{},
 		func(context.Context, bus.Delivery[contract.Tick]) error { return nil }))
 }

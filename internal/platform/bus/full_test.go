@@ -3,6 +3,8 @@ package bus_test
 import (
 	"context"
 	"errors"
+	"os"
+	"strconv"
 	"testing"
 	"time"
 
@@ -92,4 +94,19 @@ func TestConn_RestoresStreamsOfARestartedServer(t *testing.T) {
 	runProgram(t, p)
 	require.Eventually(t, func() bool { return put("after") == nil }, 20*time.Second, 10*time.Millisecond)
 	require.Equal(t, "after", <-proposals)
+}
+
+func TestServer_DirectoryDeleted(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+	dir := t.TempDir()
+	s, err := bus.StartServer(bus.ServerConfig{StoreDir: dir})
+	require.NoError(t, err)
+	t.Cleanup(s.Stop)
+	owner := connect(t, s, contract.ActivationService)
+	require.NoError(t, os.RemoveAll(dir))
+	for i := range 40 { // more than the open file takes
+		messages := []bus.StreamMessage{stored(t, strconv.Itoa(i), string(make([]byte, 256<<10)))}
+		await(t, "the stream stores", func() bool { return owner.Publish(t.Context(), messages)[0] == nil })
+	}
 }

@@ -5,12 +5,13 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -43,7 +44,18 @@ func ReadKeys(dir string) (Keys, error) {
 	if err != nil {
 		return nil, err
 	}
-	for service := range keys {
+	existing, err := readExistingKeys(dir)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(keys, existing)
+	return keys, nil
+}
+
+func readExistingKeys(dir string) (Keys, error) {
+	keys := make(Keys)
+	for _, a := range contract.Accounts() {
+		service := a.Service
 		pair, err := readKey(keyFile(dir, service))
 		if errors.Is(err, os.ErrNotExist) {
 			continue
@@ -98,27 +110,38 @@ func (k Keys) users() ([]*natsd.NkeyUser, error) {
 		if err != nil {
 			return nil, fmt.Errorf("key of %s: %w", a.Service, err)
 		}
-		users = append(users, &natsd.NkeyUser{Nkey: public, Permissions: &natsd.Permissions{
-			Publish:   &natsd.SubjectPermission{Allow: a.Publish},
-			Subscribe: &natsd.SubjectPermission{Allow: a.Subscribe},
-		}})
+		users = append(users, userOf(a, public))
 	}
 	return users, nil
 }
 
+func userOf(a contract.Account, publicKey string) *natsd.NkeyUser {
+	return &natsd.NkeyUser{Nkey: publicKey, Permissions: &natsd.Permissions{
+		Publish:   &natsd.SubjectPermission{Allow: a.Publish},
+		Subscribe: &natsd.SubjectPermission{Allow: a.Subscribe},
+	}}
+}
+
 // Authorization returns the authorization block for the configuration of a NATS server: each
-// service has the permissions of its contract.Account.
-func (k Keys) Authorization() (string, error) {
+// service has the permissions of its contract.Account. During a rotation, the block also admits other keys.
+func (k Keys) Authorization(others ...Keys) (string, error) {
 	var b strings.Builder
 	b.WriteString("authorization {\n  users = [\n")
 	for _, a := range contract.Accounts() {
-		public, err := k[a.Service].PublicKey()
-		if err != nil {
-			return "", fmt.Errorf("key of %s: %w", a.Service, err)
+		var publicKeys []string
+		for _, keys := range append([]Keys{k}, others...) {
+			public, err := keys[a.Service].PublicKey()
+			if err != nil {
+				return "", fmt.Errorf("key of %s: %w", a.Service, err)
+			}
+			publicKeys = append(publicKeys, public)
 		}
-		fmt.Fprintf(&b, "    # %s\n    { nkey: %s, permissions: {\n", a.Service, public)
-		fmt.Fprintf(&b, "      publish: { allow: [%s] }\n", quoted(a.Publish))
-		fmt.Fprintf(&b, "      subscribe: { allow: [%s] }\n    } }\n", quoted(a.Subscribe))
+		slices.Sort(publicKeys)
+		for _, public := range slices.Compact(publicKeys) { // the server refuses a key that is listed twice
+			fmt.Fprintf(&b, "    # %s\n    { nkey: %s, permissions: {\n", a.Service, public)
+			fmt.Fprintf(&b, "      publish: { allow: [%s] }\n", quoted(a.Publish))
+			fmt.Fprintf(&b, "      subscribe: { allow: [%s] }\n    } }\n", quoted(a.Subscribe))
+		}
 	}
 	b.WriteString("  ]\n}\n")
 	return b.String(), nil
@@ -130,27 +153,4 @@ func quoted(subjects []string) string {
 		out[i] = fmt.Sprintf("%q", s)
 	}
 	return strings.Join(out, ", ")
-}
-
-// login returns the options for the server and the credentials.
-func (cfg Config) login() ([]nats.Option, error) {
-	switch {
-	case cfg.Server != nil:
-		pair := cfg.Server.keys[cfg.Service]
-		public, err := pair.PublicKey()
-		return []nats.Option{
-			nats.InProcessServer(cfg.Server.ns), nats.Nkey(public, pair.Sign), nats.Timeout(embeddedLogin),
-		}, err
-	case cfg.Credentials == "":
-		return nil, nil
-	}
-	if st, err := os.Stat(cfg.Credentials); err == nil && !st.IsDir() {
-		return []nats.Option{nats.UserCredentials(cfg.Credentials)}, nil
-	}
-	pair, err := readKey(keyFile(cfg.Credentials, cfg.Service))
-	if err != nil {
-		return nil, err
-	}
-	public, err := pair.PublicKey()
-	return []nats.Option{nats.Nkey(public, pair.Sign)}, err
 }

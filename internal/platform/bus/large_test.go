@@ -177,7 +177,7 @@ func TestStream_MessageAboveMaxPayload(t *testing.T) {
 	defer cancel()
 	var got []byte
 	done := errors.New("done")
-	require.ErrorIs(t, bus.Follow(ctx, connect(t, s, contract.APIService), contract.AllEvents(), 1,
+	require.ErrorIs(t, bus.Follow(ctx, connect(t, s, contract.APIService), contract.AllEvents(), bus.Position{},
 		func(_ context.Context, d bus.Delivery[contract.Event]) error { got = d.Message.Data; return done }), done)
 	require.True(t, bytes.Equal(body, got))
 	got = nil

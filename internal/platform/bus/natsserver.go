@@ -16,6 +16,7 @@ type natsServer interface {
 	ReadyForConnections(timeout time.Duration) bool
 	InProcessConn() (net.Conn, error)
 	Healthz(*natsd.HealthzOptions) *natsd.HealthStatus
+	ReloadOptions(*natsd.Options) error
 	Shutdown()
 	WaitForShutdown()
 

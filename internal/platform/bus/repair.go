@@ -27,9 +27,10 @@ const (
 // rejects all writes after the first failure. Clients stay connected; their consumers resume.
 func (s *Server) repair(ctx context.Context) error {
 	backoff := actor.Backoff{Initial: repairInterval, Max: repairMax}
+	var err error // of the last restart, which may have left JetStream running without its streams
 	for restarts := 0; actor.Sleep(ctx, backoff.Longest(restarts+1)) == nil; {
 		cause := s.writeError()
-		if cause == "" {
+		if cause == "" && err == nil {
 			restarts = 0
 			_ = s.refused.Sleep(ctx, repairMax) // the loop checks ctx
 			continue
@@ -37,12 +38,10 @@ func (s *Server) repair(ctx context.Context) error {
 		if !writable(s.storeDir) {
 			continue
 		}
-		err := s.restartStreams()
+		err = s.restartStreams()
 		s.log.Warn("streams restarted after a failed write", "cause", cause, telemetry.KeyErr, err)
 		// The restart has invalidated the running consumers and followers. Once stopped, they subscribe again.
-		for _, stop := range s.readers.Range {
-			stop.(func())()
-		}
+		s.readers.call()
 		restarts++
 	}
 	return nil
@@ -53,8 +52,7 @@ func (s *Server) afterRestart(stop func()) (cancel func()) {
 	if s == nil {
 		return func() {}
 	}
-	s.readers.Store(&stop, stop)
-	return func() { s.readers.Delete(&stop) }
+	return s.readers.add(stop)
 }
 
 // writeError returns why JetStream cannot write; empty if it can.
@@ -79,6 +77,7 @@ func (s *Server) restartStreams() error {
 
 // writable reports whether repairSpace can be written to a directory.
 func writable(dir string) bool {
+	_ = os.Mkdir(dir, 0o700) // it may have been deleted
 	f, err := os.CreateTemp(dir, "room-")
 	if err != nil {
 		return false

@@ -1,7 +1,6 @@
 package bus
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,7 +38,7 @@ type Server struct {
 	// refused is notified of each message that a stream has not stored.
 	refused actor.Signal
 	// readers has the functions that end the readers of streams.
-	readers sync.Map
+	readers callbacks
 }
 
 // embeddedLogin limits a login at an embedded server. With the 2 s of NATS, a node on an overloaded machine would
@@ -115,33 +114,6 @@ func (s *Server) start(ctx context.Context) error {
 		return err
 	}
 	s.tasks.Spawn(func() { actor.Supervisor{Log: s.log}.Supervise(ctx, "repair", s.repair) })
-	return nil
-}
-
-// RunServer runs a server for other processes, with a configuration file of nats-server, until ctx
-// ends. It logs as the file says, and ends the process if it cannot listen or store.
-func RunServer(ctx context.Context, file string) error {
-	opts, err := natsd.ProcessConfigFile(file)
-	if err != nil {
-		return fmt.Errorf("configure nats: %w", err)
-	}
-	opts.NoSigs = true
-	opts.MaxSubs = cmp.Or(opts.MaxSubs, maxSubscriptions)
-	ns, err := natsd.NewServer(opts)
-	if err != nil {
-		return fmt.Errorf("start nats: %w", err)
-	}
-	ns.ConfigureLogger()
-	ns.Start()
-	defer context.AfterFunc(ctx, ns.Shutdown)()
-	limits, limiting := actor.NewGroup(ctx)
-	defer limits.Stop()
-	for _, user := range opts.Nkeys {
-		if isWorker(user.Permissions) {
-			limits.Spawn(func() { limitWorkers(limiting, ns, user.Nkey) })
-		}
-	}
-	ns.WaitForShutdown()
 	return nil
 }
 

@@ -8,6 +8,9 @@ import (
 // startupPoll is the pause before a request is repeated whose owner may be starting.
 const startupPoll = 50 * time.Millisecond
 
+// maxRejoin is the time that the owner of a subject gets for a reconnect, as after the rotation of its key.
+const maxRejoin = 300 * time.Millisecond
+
 // errStarting is no failed call in the metrics: it would show as a problem for minutes after a healthy start.
 var errStarting error = &Error{Unavailable, "no responders yet; the service may be starting"}
 
@@ -16,16 +19,26 @@ type startup struct {
 	until time.Time
 	// served has the subjects that have replied in that time. If one of them has no responders, it has failed.
 	served sync.Map
+	// rejoin is how long a subject is awaited that has just lost its responders.
+	rejoin time.Duration
+	// missingSince has the subjects without responders, each with the time at which that was first noticed.
+	missingSince sync.Map
 }
 
 func (s *startup) replied(subject string) {
-	if s.awaits(subject) {
+	s.missingSince.Delete(subject)
+	if s.mayBeStarting(subject) {
 		s.served.Store(subject, true)
 	}
 }
 
-// awaits reports whether the owner of a subject may still be starting.
+// awaits reports whether the owner of a subject without responders may be starting or reconnecting.
 func (s *startup) awaits(subject string) bool {
+	since, _ := s.missingSince.LoadOrStore(subject, time.Now())
+	return time.Since(since.(time.Time)) < s.rejoin || s.mayBeStarting(subject)
+}
+
+func (s *startup) mayBeStarting(subject string) bool {
 	if !time.Now().Before(s.until) {
 		return false
 	}

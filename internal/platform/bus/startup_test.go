@@ -36,8 +36,10 @@ func TestRequest_WaitsForAServiceThatStarts(t *testing.T) {
 	require.NoError(t, <-waited)
 
 	sub.Drain(t.Context())
+	left := time.Now()
 	require.EqualError(t, request(time.Hour), "request "+subject.Subject()+": unavailable: no responders",
 		"a service that has replied is not starting")
+	require.Greater(t, time.Since(left), 250*time.Millisecond, "but it may be reconnecting")
 	series, err := testutil.GatherAndCount(registry, "smeshery_gossip_bus_calls_total")
 	require.NoError(t, err)
 	require.GreaterOrEqual(t, series, 2, "that is counted")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -43,17 +44,36 @@ func (c *Conn) createStreams(ctx context.Context) error {
 	return nil
 }
 
-// restoreStreams creates lost streams again after the server restarted. If JetStream is not
-// ready within the timeout, Publish does it.
-func (c *Conn) restoreStreams() (err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
-	defer cancel()
-	for !c.nc.IsClosed() {
-		if err = c.createStreams(ctx); err == nil || actor.Sleep(ctx, followRetry) != nil {
-			return err
+// streamsInterval is the time between two checks for lost streams. A cluster can lose one without a reconnect.
+const streamsInterval = 5 * time.Second
+
+// restoreStreams creates lost streams again once EnsureStreams has succeeded, until ctx ends.
+func (c *Conn) restoreStreams(ctx context.Context) error {
+	failures := rate.Sometimes{Interval: time.Minute}
+	for range c.streamsInDoubt.Every(ctx, streamsInterval) {
+		for c.ensured.Load() && c.nc.IsConnected() {
+			err := c.createLostStreams(ctx)
+			if err == nil || actor.Sleep(ctx, followRetry) != nil {
+				break
+			}
+			failures.Do(func() { c.log.Warn("restoring streams failed", telemetry.KeyErr, err) })
 		}
 	}
 	return nil
+}
+
+func (c *Conn) createLostStreams(ctx context.Context) error {
+	var errs []error
+	for _, cfg := range contract.Streams(c.replicas) {
+		_, err := c.js.Stream(ctx, cfg.Name)
+		if errors.Is(err, jetstream.ErrStreamNotFound) {
+			_, err = c.js.CreateStream(ctx, cfg)
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("stream %s: %w", cfg.Name, err))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // StreamMessage is a message for a stream.
@@ -69,19 +89,11 @@ type StreamMessage struct {
 func (c *Conn) Publish(ctx context.Context, messages []StreamMessage) []error {
 	ctx, cancel := c.deadline(ctx)
 	defer cancel()
-	errs := c.store(ctx, messages, copyInterval)
-	if !c.ensured.Load() || !errors.Is(errors.Join(errs...), Unavailable) {
-		return errs
-	}
-	if err := c.createStreams(ctx); err != nil {
-		c.log.Warn("creating lost streams failed", telemetry.KeyErr, err)
-		return errs
-	}
-	return c.storeAgain(ctx, messages, errs, Unavailable, copyInterval)
+	return c.store(ctx, messages, copyInterval)
 }
 
 // store repeats the messages that are not acknowledged in time, with twice the time: the stream's leader may be
-// frozen. The stream drops duplicates.
+// frozen, or the connection was lost. The stream drops duplicates.
 func (c *Conn) store(ctx context.Context, messages []StreamMessage, timeout time.Duration) []error {
 	attempt, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -92,17 +104,15 @@ func (c *Conn) store(ctx context.Context, messages []StreamMessage, timeout time
 	if c.server != nil && cmp.Or(errs...) != nil {
 		c.server.refused.Notify()
 	}
-	return c.storeAgain(ctx, messages, errs, DeadlineExceeded, 2*timeout)
+	return c.storeAgain(ctx, messages, errs, min(2*timeout, time.Minute))
 }
 
-// storeAgain stores the messages whose errors have a code, and replaces those errors.
-func (c *Conn) storeAgain(
-	ctx context.Context, messages []StreamMessage, errs []error, code Code, timeout time.Duration,
-) []error {
+// storeAgain stores the messages that were not acknowledged, and replaces their errors.
+func (c *Conn) storeAgain(ctx context.Context, messages []StreamMessage, errs []error, timeout time.Duration) []error {
 	var again []StreamMessage
 	var at []int
 	for i, err := range errs {
-		if errors.Is(err, code) {
+		if errors.Is(err, DeadlineExceeded) {
 			again = append(again, messages[i])
 			at = append(at, i)
 		}
@@ -146,7 +156,7 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 		if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) {
 			return &Error{Unavailable, "no stream has the subject"}
 		}
-		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) {
+		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) || errors.Is(err, nats.ErrDisconnected) {
 			return &Error{DeadlineExceeded, err.Error()}
 		}
 		return err

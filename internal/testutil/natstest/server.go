@@ -43,8 +43,8 @@ func New(t testing.TB, dir string) *Server {
 	return s
 }
 
-// Configure adds a line to the configuration, for the next start. It replaces an earlier line with
-// the same key.
+// Configure adds a line to the configuration, which a running server reloads within a second. It replaces an
+// earlier line with the same key.
 func (s *Server) Configure(t testing.TB, format string, args ...any) {
 	t.Helper()
 	f, err := os.OpenFile(s.File, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
@@ -60,7 +60,8 @@ func (s *Server) Configure(t testing.TB, format string, args ...any) {
 func (s *Server) Run(t testing.TB) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() { assert.NoError(t, bus.RunServer(ctx, s.File)) })
+	program := &bus.Program{File: s.File}
+	running.Go(func() { assert.NoError(t, program.Run(ctx)) })
 	stop = func() { cancel(); running.Wait() }
 	t.Cleanup(stop)
 	return stop

@@ -15,8 +15,8 @@
 //   - Emit never blocks. A subscription whose reader is slow overflows, and its stream
 //     ends; others are not affected.
 //   - Rows are read only for kinds that have subscriptions.
-//   - While Postgres is unavailable the hub waits, and JetStream stores the events: they
-//     are delayed, not lost.
+//   - A subscription gets every event, or ends with an error. A short outage of Postgres or NATS only delays
+//     events. After a long outage, or when NATS has lost events, subscriptions end with ErrInterrupted.
 //   - A subscription and its copy of the ring are made under one lock, so that no event
 //     between them is missing or repeated.
 //

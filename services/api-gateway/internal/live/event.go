@@ -46,7 +46,11 @@ type Accounts struct{ Addresses []wire.Address }
 type Rewards struct{ Rewards []wire.Reward }
 
 // Results has the results of the transactions that a layer executed.
-type Results struct{ Results []state.Result }
+type Results struct {
+	Results []state.Result
+	// Again is set if the layer was executed before, and then reverted. It may have other results now.
+	Again bool
+}
 
 // Layer is a layer with its new status.
 type Layer struct {

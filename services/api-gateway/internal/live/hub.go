@@ -39,6 +39,8 @@ type Hub struct {
 	log   *slog.Logger
 	ready atomic.Bool
 	seen  atomic.Uint64
+	// executed belongs to the goroutine that follows the events.
+	executed executedLayers
 
 	mu   sync.Mutex
 	subs [kinds]map[*Subscription]struct{}
@@ -114,6 +116,28 @@ func (h *Hub) Emit(e Event) {
 	for s := range h.subs[e.Kind()] {
 		s.push(e)
 	}
+}
+
+// interrupt ends the subscriptions that depend on the stream of events.
+func (h *Hub) interrupt() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for kind := range kinds {
+		if kind == KindErrors { // they come from the log of this process
+			continue
+		}
+		for s := range h.subs[kind] {
+			s.interrupt()
+		}
+	}
+}
+
+// forget drops what the hub has learned from the stream of events, before it replays that.
+func (h *Hub) forget() {
+	h.executed = executedLayers{}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.ring = nil
 }
 
 // hasSubscribers reports whether any of the kinds has a subscription.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
@@ -15,73 +14,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// maxHistory is how many past events are searched for the ring.
-const maxHistory = 20_000
-
-// retryDelay is the pause before an operation is retried.
-const retryDelay = time.Second
-
 // Run follows the events until ctx ends.
 func (h *Hub) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
-	group.Go(func() error { return h.follow(ctx) })
+	group.Spawn(func() { h.follow(ctx) })
 	group.Go(func() error { return h.listen(ctx) })
 	<-ctx.Done()
 	h.Shutdown()
 	return group.Wait()
-}
-
-// readyLimit is how long catching up may delay readiness. This release may be unable to
-// read the last of the old events.
-const readyLimit = 15 * time.Second
-
-// follow replays at most maxHistory stored events, and then handles new events until ctx ends. The hub becomes ready
-// when the replay has ended, or after readyLimit.
-func (h *Hub) follow(ctx context.Context) error {
-	var stored bus.Span
-	succeeded := h.retry(ctx, "reading the stream of events failed; retrying", func() (err error) {
-		stored, err = bus.SpanOf(ctx, h.deps.Bus, contract.AllEvents())
-		return err
-	})
-	if !succeeded { // ctx has ended
-		return nil
-	}
-	from := stored.First
-	if stored.Last > maxHistory {
-		from = max(from, stored.Last-maxHistory+1)
-	}
-	nothingToReplay := stored.Last == 0 || from > stored.Last
-	h.ready.Store(nothingToReplay)
-	readyAnyway := time.AfterFunc(readyLimit, func() { h.ready.Store(true) })
-	defer readyAnyway.Stop()
-
-	return bus.Follow(ctx, h.deps.Bus, contract.AllEvents(), from,
-		func(ctx context.Context, d bus.Delivery[contract.Event]) error {
-			replayed := d.Sequence <= stored.Last
-			h.retry(ctx, "event not processed; retrying", func() error { return h.Handle(ctx, d, replayed) })
-			h.seen.Store(d.Sequence)
-			if d.Sequence >= stored.Last {
-				h.ready.Store(true)
-			}
-			return nil
-		})
-}
-
-// retry repeats f until it succeeds; it returns false if ctx ended first. message is
-// logged after each failure.
-func (h *Hub) retry(ctx context.Context, message string, f func() error) bool {
-	for {
-		err := f()
-		if err == nil {
-			return true
-		}
-		if ctx.Err() == nil {
-			h.log.Warn(message, "err", err)
-		}
-		if actor.Sleep(ctx, retryDelay) != nil {
-			return false
-		}
-	}
 }
 
 // listen emits a status event for each tick of the layer clock.
@@ -97,12 +37,15 @@ func (h *Hub) listen(ctx context.Context) error {
 	return nil
 }
 
-// Handle emits an event to its subscriptions. A replayed event, which is from before the start, becomes only user
+// handle emits an event to its subscriptions. A replayed event, which is from before the start, becomes only user
 // events. An error means that rows could not be read, and the caller should try again.
-func (h *Hub) Handle(ctx context.Context, d bus.Delivery[contract.Event], replayed bool) error {
+func (h *Hub) handle(ctx context.Context, d bus.Delivery[contract.Event], replayed bool) error {
 	body, err := events.Decode(d.Message)
 	if err != nil {
 		h.log.Error("unreadable event skipped", "sequence", d.Sequence, "err", err)
+		if !replayed {
+			h.interrupt()
+		}
 		return nil
 	}
 	if body == nil {
@@ -116,6 +59,9 @@ func (h *Hub) Handle(ctx context.Context, d bus.Delivery[contract.Event], replay
 		if err := h.emitRows(ctx, body); err != nil {
 			return err
 		}
+	}
+	if executed, ok := body.(*events.LayerExecuted); ok {
+		h.executed.add(executed.Layer)
 	}
 	for _, e := range userEvents {
 		h.Emit(User{Sequence: d.Sequence, Event: e})
@@ -185,6 +131,9 @@ func (h *Hub) emitTransactions(ctx context.Context, e *events.Transactions) erro
 // emitExecuted emits the rewards, the results and the changed accounts of a layer, as far as they have subscriptions,
 // and then a change of the status.
 func (h *Hub) emitExecuted(ctx context.Context, layer wire.LayerID) error {
+	if h.executed.hasGapBefore(layer) {
+		h.interrupt()
+	}
 	var out []Event
 	if h.hasSubscribers(KindRewards) {
 		rewards, err := state.RewardsBetween(ctx, h.deps.DB, layer, layer)
@@ -198,7 +147,7 @@ func (h *Hub) emitExecuted(ctx context.Context, layer wire.LayerID) error {
 		if err != nil {
 			return err
 		}
-		out = append(out, Results{results})
+		out = append(out, Results{Results: results, Again: layer <= h.executed.highest})
 	}
 	if h.hasSubscribers(KindAccounts) {
 		versions, err := state.AccountVersions(ctx, h.deps.DB, layer, layer)

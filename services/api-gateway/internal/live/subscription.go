@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 // Buffer sizes by kind of subscriber, in items (spec 09 §7.1).
@@ -20,6 +21,9 @@ type Overflow struct{ Kind Kind }
 
 func (e *Overflow) Error() string { return fmt.Sprintf("buffer of kind %d overflowed", e.Kind) }
 
+// ErrInterrupted ends a subscription that may miss events. It is Unavailable, so that the client opens a new stream.
+var ErrInterrupted = fmt.Errorf("%w: the stream may miss events; open it again", bus.Unavailable)
+
 // Subscription is the queue of events for a stream. One goroutine reads it.
 type Subscription struct {
 	hub   *Hub
@@ -31,7 +35,8 @@ type Subscription struct {
 	queue       []Event
 	head        int
 	queuedItems [kinds]int
-	overflow    *Overflow
+	// err is why no more events are queued: an Overflow or ErrInterrupted.
+	err error
 }
 
 // Close ends the subscription. It may be called more than once.
@@ -45,13 +50,13 @@ func (s *Subscription) push(e Event) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.overflow != nil {
+	if s.err != nil {
 		return
 	}
 	kind := e.Kind()
 	items := e.Items()
 	if s.queuedItems[kind] > 0 && s.queuedItems[kind]+items > s.limit[kind] {
-		s.overflow = &Overflow{kind}
+		s.err = &Overflow{kind}
 		s.queue = nil
 		s.head = 0
 	} else {
@@ -61,15 +66,22 @@ func (s *Subscription) push(e Event) {
 	s.ready.Notify()
 }
 
+// interrupt ends the subscription after the events that it has queued.
+func (s *Subscription) interrupt() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.err == nil {
+		s.err = ErrInterrupted
+	}
+	s.ready.Notify()
+}
+
 // Poll removes and returns the next event, if there is one.
 func (s *Subscription) Poll() (Event, bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.overflow != nil {
-		return nil, false, s.overflow
-	}
 	if s.head == len(s.queue) {
-		return nil, false, nil
+		return nil, false, s.err
 	}
 	e := s.queue[s.head]
 	s.queue[s.head] = nil
@@ -88,7 +100,7 @@ func (s *Subscription) Poll() (Event, bool, error) {
 	return e, true, nil
 }
 
-// Next waits for an event and removes it. The error is an Overflow, or the error of ctx.
+// Next waits for an event and removes it. The error is an Overflow, ErrInterrupted, or the error of ctx.
 func (s *Subscription) Next(ctx context.Context) (Event, error) {
 	for {
 		if e, ok, err := s.Poll(); ok || err != nil {

@@ -3,6 +3,7 @@ package v1
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"strconv"
 	"time"
@@ -91,6 +92,9 @@ const (
 	FromSequence = "smeshery-from-sequence"
 	// LastSequence is a key of the response's header.
 	LastSequence = "smeshery-last-sequence"
+	// Generation is a key of the response's header, and optionally of the request. Its value changes when NATS has lost
+	// the stream, whose sequences then begin again.
+	Generation = "smeshery-generation"
 	// SequenceField is the number of the field that carries an event's sequence.
 	SequenceField = 1000
 )
@@ -128,11 +132,16 @@ func (s *adminService) replay(from uint64, stream grpc.ServerStreamingServer[pb.
 	if err != nil {
 		return status.Error(codes.Unavailable, err.Error())
 	}
-	if err := stream.SendHeader(metadata.Pairs(LastSequence, strconv.FormatUint(span.Last, 10))); err != nil {
+	position := bus.Position{Generation: span.Generation, Next: from}
+	if values := metadata.ValueFromIncomingContext(stream.Context(), Generation); len(values) > 0 {
+		position.Generation = values[len(values)-1]
+	}
+	header := metadata.Pairs(LastSequence, strconv.FormatUint(span.Last, 10), Generation, span.Generation)
+	if err := stream.SendHeader(header); err != nil {
 		return err
 	}
 	translate := UserEvents(s.Node.DB)
-	return bus.Follow(stream.Context(), s.Node.Bus, contract.AllEvents(), from,
+	err = bus.Follow(stream.Context(), s.Node.Bus, contract.AllEvents(), position,
 		func(ctx context.Context, d bus.Delivery[contract.Event]) error {
 			body, err := events.Decode(d.Message)
 			if err != nil || body == nil {
@@ -144,6 +153,10 @@ func (s *adminService) replay(from uint64, stream grpc.ServerStreamingServer[pb.
 			}
 			return each(userEvents, func(e *pb.Event) error { return stream.Send(withSequence(e, d.Sequence)) })
 		})
+	if errors.Is(err, bus.ErrPositionLost) {
+		return status.Errorf(codes.OutOfRange, "%v; begin again with sequence 0", err)
+	}
+	return node.Failed(err)
 }
 
 // withSequence adds the sequence to an event, in a field that ordinary clients skip.

@@ -10,10 +10,11 @@
 //
 // AdminService.EventsStream can be replayed, unlike in go-spacemesh: a client that sends
 // the metadata key "smeshery-from-sequence" gets every user event from that sequence on,
-// as far back as the stream of events goes (7 days), and then live ones. Each event then
+// or with 0 all that are stored (28 days), and then live ones. Each event then
 // has its sequence in field 1000, a varint that ordinary clients ignore; sequence + 1 is
 // where to resume. The header "smeshery-last-sequence" is the last sequence at the time
-// of the subscription.
+// of the subscription. A client that resumes also sends back the header "smeshery-generation". If the stream of events
+// no longer has the client's position, the call ends as OutOfRange.
 //
 // Methods that version 1.63 of the API removed still return Unimplemented, with the texts
 // that old clients expect (spec 09 §10.3).

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/services/api-gateway/internal/live"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
 // overflows has the texts with which most streams of slow clients end (spec 09 §7.1).
@@ -36,7 +37,7 @@ type feed[E live.Event] struct {
 	overflow string
 }
 
-// follow calls send with each event until the client leaves or is too slow, and closes the subscription.
+// follow calls send with each event until the client leaves or the subscription ends, and closes that.
 func (f feed[E]) follow(stream grpc.ServerStream, send func(E) error) error {
 	defer f.Close()
 	if err := f.begin(stream); err != nil {
@@ -66,10 +67,13 @@ func (f feed[E]) begin(stream grpc.ServerStream) error {
 	return f.sendPast()
 }
 
-// finalStatus returns the gRPC error for a client that was too slow, and nil for a client that has left.
+// finalStatus returns the gRPC error for a subscription that has ended, and nil for a client that has left.
 func (f feed[E]) finalStatus(err error) error {
 	if full, ok := errors.AsType[*live.Overflow](err); ok {
 		return status.Error(codes.Canceled, cmp.Or(f.overflow, overflows[full.Kind], "buffer is full"))
+	}
+	if errors.Is(err, live.ErrInterrupted) {
+		return node.Failed(err)
 	}
 	return nil
 }

@@ -222,7 +222,7 @@ func (s *transactionService) resultsAfter(
 	return page, len(page) == resultPage, err
 }
 
-// newResults sends the results of an event that are newer than the past ones.
+// newResults sends the results of an event that are newer than the past ones, or replace them after a revert.
 func (s *transactionService) newResults(
 	ctx context.Context, e live.Results, f *resultFilter, last wire.LayerID, send func(*pb.TransactionResult) error,
 ) error {
@@ -230,7 +230,8 @@ func (s *transactionService) newResults(
 	byID := make(map[wire.TransactionID]*state.Result)
 	for i := range e.Results {
 		r := &e.Results[i]
-		if r.Result.Layer > last && f.match(r.ID, &r.Result) {
+		isNew := e.Again || r.Result.Layer > last
+		if isNew && f.match(r.ID, &r.Result) {
 			ids = append(ids, r.ID)
 			byID[r.ID] = r
 		}

@@ -1,0 +1,152 @@
+package bus
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	natsd "github.com/nats-io/nats-server/v2/server"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+)
+
+// reloadInterval is how often a Program reads its files.
+const reloadInterval = time.Second
+
+var errNoAccounts = errors.New("the configuration has no keys of services any more")
+
+// Program is a NATS server for other processes.
+type Program struct {
+	// File is a configuration file of nats-server.
+	File string
+	// Keys is a directory with key files of services, each of which gets its account; optional.
+	Keys string
+
+	admitted admittedKeys
+}
+
+// Run runs the server until ctx ends. It applies changes of its files, certificates and keys by itself. It logs as the
+// file says, and ends the process if it cannot listen or store.
+func (p *Program) Run(ctx context.Context) error {
+	options, err := p.read()
+	if err != nil {
+		return fmt.Errorf("configure nats: %w", err)
+	}
+	current := revisionOf(options)
+	ns, err := natsd.NewServer(options)
+	if err != nil {
+		return fmt.Errorf("start nats: %w", err)
+	}
+	ns.ConfigureLogger()
+	ns.Start()
+	tasks, running := actor.NewGroup(ctx)
+	defer tasks.Stop()
+	tasks.Spawn(func() {
+		defer ns.Shutdown()
+		for running.Err() == nil {
+			current = p.runRevision(running, ns, current)
+		}
+	})
+	ns.WaitForShutdown()
+	return nil
+}
+
+func (p *Program) read() (*natsd.Options, error) {
+	options, err := natsd.ProcessConfigFile(p.File)
+	if err != nil {
+		return nil, err
+	}
+	options.NoSigs = true
+	options.MaxSubs = cmp.Or(options.MaxSubs, maxSubscriptions)
+	if p.Keys == "" {
+		return options, nil
+	}
+	users, err := p.admitted.read(p.Keys, time.Now())
+	if err != nil {
+		return nil, err
+	}
+	options.Nkeys = append(options.Nkeys, users...)
+	return options, nil
+}
+
+// runRevision limits the workers of a revision until ctx ends, or until it has applied the next one, which it returns.
+func (p *Program) runRevision(ctx context.Context, ns natsServer, current revision) revision {
+	limits, ctx := actor.NewGroup(ctx)
+	defer limits.Stop()
+	for _, key := range current.workerKeys {
+		limits.Spawn(func() { limitWorkers(ctx, ns, key) })
+	}
+	logged := ""
+	for actor.Sleep(ctx, reloadInterval) == nil {
+		next, err := p.reload(ns, current)
+		switch {
+		case err == nil && !next.equal(current):
+			return next
+		case err == nil:
+			logged = ""
+		case err.Error() != logged:
+			logged = err.Error()
+			ns.Errorf("Reloading the configuration failed; the previous configuration stays: %v", err)
+		}
+	}
+	return current
+}
+
+// reload reads the files, and applies them if they have changed.
+func (p *Program) reload(ns natsServer, current revision) (revision, error) {
+	options, err := p.read()
+	if err != nil {
+		return current, err
+	}
+	next := revisionOf(options)
+	if next.equal(current) {
+		return current, nil
+	}
+	// A shell empties a file before a command writes it, and a server without accounts would admit everybody.
+	if len(next.keys) == 0 && len(current.keys) > 0 {
+		return current, errNoAccounts
+	}
+	return next, ns.ReloadOptions(options)
+}
+
+// revision identifies the content of a server's files. The options cannot be compared, because the server changes them.
+type revision struct {
+	// digest covers the configuration file and the files that it includes.
+	digest string
+	// keys are public, and sorted.
+	keys, workerKeys []string
+	certificates     []string
+	authorities      []*x509.CertPool
+}
+
+func revisionOf(options *natsd.Options) revision {
+	r := revision{digest: options.ConfigDigest()}
+	for _, user := range options.Nkeys {
+		r.keys = append(r.keys, user.Nkey)
+		if isWorker(user.Permissions) {
+			r.workerKeys = append(r.workerKeys, user.Nkey)
+		}
+	}
+	slices.Sort(r.keys)
+	for _, listener := range []*tls.Config{options.TLSConfig, options.Cluster.TLSConfig} {
+		if listener == nil {
+			continue
+		}
+		r.authorities = append(r.authorities, listener.ClientCAs)
+		for _, chain := range listener.Certificates {
+			r.certificates = append(r.certificates, string(slices.Concat(chain.Certificate...)))
+		}
+	}
+	return r
+}
+
+func (r revision) equal(other revision) bool {
+	sameTLS := slices.Equal(r.certificates, other.certificates) &&
+		slices.EqualFunc(r.authorities, other.authorities, (*x509.CertPool).Equal)
+	return sameTLS && r.digest == other.digest && slices.Equal(r.keys, other.keys)
+}
