@@ -22,7 +22,8 @@
 // new connections and a new metrics registry. A private Postgres that exits is restarted on
 // the same socket. After a failover or a restore of the database, all services that use it
 // restart, because their memory may be ahead of its rows. A service does not run beside replicas that use another
-// database. Work that hangs fails /healthz, and is not answered to systemd's watchdog.
+// database. A service whose client of NATS has given up restarts.
+// Work that hangs fails /healthz, and is not answered to systemd's watchdog.
 //
 // Errors that a restart cannot fix (a schema of another release, a service other
 // than poet and post-worker that fails before it was ever ready) stop the node: Failed is

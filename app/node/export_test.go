@@ -68,3 +68,6 @@ func (n *Node) Restarted() bool {
 	}
 	return n.Err() == nil
 }
+
+// CloseBus closes the connection of a service, as a client of NATS does when it gives up.
+func (n *Node) CloseBus(service string) { n.services()[service].bus.Close() }

@@ -46,8 +46,8 @@ func (n *Node) writable(r running) error {
 // hung returns which work of a service has hung for so long that it will probably never end. At mainnet's size, honest
 // work can take minutes. Work that waits for a server does not count.
 func (n *Node) hung(r running) error {
-	hasServers := !n.cutOff.Load() && r.bus.Ready() == nil
-	if !hasServers {
+	isReconnecting := r.bus.Ready() != nil && r.bus.Err() == nil
+	if n.cutOff.Load() || isReconnecting {
 		return nil
 	}
 	const hungLayers, minHung = 3, time.Minute

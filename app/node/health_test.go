@@ -62,6 +62,8 @@ func TestWatchdog_IsNotFedWhileWorkHangs(t *testing.T) {
 	n.cutOff.Store(true)
 	require.NoError(t, n.alive(), "a restart does not bring Postgres back")
 	n.cutOff.Store(false)
+	state.bus.Close()
+	require.Error(t, n.alive(), "a client of NATS that has given up is no outage")
 
 	feeding, ctx := actor.NewGroup(t.Context())
 	defer feeding.Stop()

@@ -134,11 +134,7 @@ func (n *Node) serveAdmin(ctx, running context.Context, checked prometheus.Gathe
 	for _, m := range n.modules {
 		admin.Ready[m.name] = func() error { return n.ready(m.name) }
 	}
-	n.spawn(func() {
-		if err := admin.Serve(running, l); err != nil {
-			n.log.Error("admin server failed", "err", err)
-		}
-	})
+	n.spawn(func() { n.supervisor.SuperviseListener(running, "admin server", l, admin.Serve) })
 	return nil
 }
 

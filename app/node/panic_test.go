@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
@@ -40,4 +41,12 @@ func fragile(t *testing.T, fail func() error) (n *node.Node, crash chan struct{}
 	require.NoError(t, err)
 	t.Cleanup(func() { n.Stop(context.WithoutCancel(t.Context())) })
 	return n, crash
+}
+
+func TestNode_RestartsServicesWhoseClientOfNATSHasGivenUp(t *testing.T) {
+	n, _ := fragile(t, nil)
+	for _, service := range []string{contract.ActivationService, contract.StateService, contract.ConsensusService} {
+		n.CloseBus(service)
+	}
+	require.Eventually(t, n.Restarted, time.Minute, 10*time.Millisecond)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/services/consensus"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
@@ -23,6 +24,9 @@ const pollReady = 5 * time.Millisecond
 
 // frozenAfter is the silence after which a replica loses the locks that another one waits for.
 const frozenAfter = 4 * time.Second
+
+// stopLimit is the time in which a service should stop.
+const stopLimit = time.Minute
 
 // errExited is the error of a service whose Run returned nil before its context ended.
 var errExited = errors.New("service exited unexpectedly")
@@ -49,7 +53,8 @@ func (n *Node) supervise(ctx context.Context, m module) {
 	})
 }
 
-// run connects a service to Postgres and NATS, and runs it until it fails, ctx ends, or the database is replaced.
+// run connects a service to Postgres and NATS, and runs it until it fails, ctx ends, the database is replaced, or the
+// client of NATS gives up.
 func (n *Node) run(ctx context.Context, m module) error {
 	registry := telemetry.NewRegistry()
 	deps := wiring{
@@ -105,8 +110,14 @@ func (n *Node) run(ctx context.Context, m module) error {
 		case <-replaced:
 			deps.db.Disconnect() // the former server may be frozen
 			stop(errReplaced)
+		case <-deps.bus.Closed():
+			stop(deps.bus.Err())
 		case <-watching.Done():
+			return
 		}
+		// If the service does not stop, only a restart of the process helps.
+		defer deps.bus.Work().Begin("stopping for a restart", stopLimit)()
+		<-watching.Done()
 	})
 	// A panic is an error here, so that the node stops if its service panics before it was ever ready.
 	return cmp.Or(actor.Safely(func() error { return instance.Run(serving) }), context.Cause(serving))
@@ -149,9 +160,11 @@ func (n *Node) register(name string, r running) {
 	n.running[name] = r
 }
 
-// permanent reports whether a restart cannot fix an error.
+// permanent reports whether a restart of the service cannot fix an error.
 func permanent(err error) bool {
-	for _, e := range []error{store.ErrSchemaTooNew, store.ErrSchemaTooOld, store.ErrMigrationEdited, p2p.ErrClock} {
+	for _, e := range []error{
+		store.ErrSchemaTooNew, store.ErrSchemaTooOld, store.ErrMigrationEdited, p2p.ErrClock, consensus.ErrRestored,
+	} {
 		if errors.Is(err, e) {
 			return true
 		}

@@ -28,6 +28,9 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/witness"
 )
 
+// ErrRestored is an error of Run that only a restart of the process cures, which reads the new checkpoint's layer.
+var ErrRestored = engine.ErrRestored
+
 // isPermanent reports whether a retry cannot help.
 func isPermanent(err error) bool {
 	return errors.Is(err, engine.ErrForeignNetwork) || errors.Is(err, engine.ErrRestored)

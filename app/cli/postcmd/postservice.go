@@ -134,10 +134,13 @@ func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
 		if err != nil {
 			return fmt.Errorf("--operator-address: %w", err)
 		}
-		server := &http.Server{
-			Handler: service.Operator(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second,
+		serve := func(ctx context.Context, l net.Listener) error {
+			server := &http.Server{
+				Handler: service.Operator(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second,
+			}
+			return actor.ServeHTTP(ctx, server, l, 0)
 		}
-		background.Spawn(func() { _ = actor.ServeHTTP(ctx, server, l, 0) }) // proofs do not depend on it
+		background.Spawn(func() { actor.Supervisor{Log: log}.SuperviseListener(ctx, "operator API", l, serve) })
 		log.Info("operator API opened", "address", l.Addr().String())
 	}
 	serving, stop := context.WithCancel(ctx)

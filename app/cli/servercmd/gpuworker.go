@@ -91,7 +91,8 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
 	if probes != nil {
 		checks := map[string]func() error{"gpu-worker": server.Ready}
 		admin := telemetry.Admin{Metrics: registry, Ready: checks, Log: log}
-		group.Spawn(func() { _ = admin.Serve(background, probes) }) // labels do not depend on it
+		supervisor := actor.Supervisor{Log: log}
+		group.Spawn(func() { supervisor.SuperviseListener(background, "admin server", probes, admin.Serve) })
 		log.Info("admin port opened", "address", probes.Addr().String())
 	}
 	for _, d := range f.server.Devices {

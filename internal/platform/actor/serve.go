@@ -33,6 +33,26 @@ func ServeHTTP(ctx context.Context, server *http.Server, l net.Listener, grace t
 	})
 }
 
+// SuperviseListener is Supervise for a server that belongs to no service. After a failure, serve gets a new listener
+// with the same address.
+func (s Supervisor) SuperviseListener(
+	ctx context.Context, name string, l net.Listener, serve func(context.Context, net.Listener) error,
+) {
+	address := l.Addr()
+	s.Supervise(ctx, name, func(ctx context.Context) (err error) {
+		if l == nil {
+			if l, err = new(net.ListenConfig).Listen(ctx, address.Network(), address.String()); err != nil {
+				return err
+			}
+		}
+		defer func() {
+			_ = l.Close()
+			l = nil
+		}()
+		return serve(ctx, l)
+	})
+}
+
 // Detach runs f in a goroutine that no group waits for, and passes its error or PanicError to done. It is for calls
 // that may never return or have no caller that could wait, such as calls into a device's driver. Services use a Group.
 func Detach(f func() error, done func(error)) {
