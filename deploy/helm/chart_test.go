@@ -68,6 +68,9 @@ func checkSettings(t *testing.T, m manifests) {
 	require.NotEmpty(t, m.kind("ConfigMap"))
 	for _, c := range m.kind("ConfigMap") {
 		dir, name := t.TempDir(), c.at("metadata", "labels", component).(string)
+		if name == "nats" { // its file is for nats-server
+			continue
+		}
 		if name == "certifier" { // its file has another format; TestChart_RunsACreatedNetwork starts it
 			continue
 		}

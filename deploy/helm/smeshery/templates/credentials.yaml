@@ -22,7 +22,8 @@ data:
   {{- if ne $service "post-worker" }}
   {{ $service }}.pgpass: {{ print $lines.reader (get $lines $service) | b64enc }}
   {{- end }}
-  {{ $service }}.nk: {{ print "nats/" $service "/" $seed | sha256sum | b64enc }}
+  {{- /* A key for NATS is rotated in the Secret, so an upgrade keeps it. */}}
+  {{ $service }}.nk: {{ dig "data" (print $service ".nk") "" $old | default (randAlphaNum 48 | sha256sum | b64enc) }}
   {{- end }}
   {{- /* An upgrade must not undo a rotation. */}}
   key-transfer: {{ dig "data" "key-transfer" "" $old | default (print "key-transfer/" $seed | sha256sum | b64enc) }}
