@@ -54,7 +54,9 @@ scenario_addresses() {
 # Sets pods to one of each service and server; of those with standbys, the leader.
 victims() {
 	pods=$(
-		sql "SELECT split_part(holder, '/', 1) FROM (TABLE consensus.lease UNION TABLE state.lease UNION TABLE gossip.lease) AS l WHERE expires_at > now()"
+		sql "SELECT split_part(holder, '/', 1) FROM (TABLE consensus.lease UNION TABLE state.lease UNION TABLE gossip.lease) AS l
+			JOIN (TABLE consensus.lease_holders UNION TABLE state.lease_holders UNION TABLE gossip.lease_holders) AS h USING (holder)
+			WHERE released_at IS NULL AND expires_at > now()"
 		kubectl get pods -l "$lasting, app.kubernetes.io/component in (activation, api-gateway, operator, post-worker, storage-workers, node, nats, postgres)" -o json |
 			jq -r '.items | unique_by(.metadata.labels["app.kubernetes.io/component"])[].metadata.name'
 	)

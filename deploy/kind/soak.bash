@@ -44,7 +44,8 @@ scenario_drain() {
 # leads_on KUBERNETES_NODE replaces the leader of consensus unless it is there.
 leads_on() {
 	local pod
-	pod=$(sql "SELECT split_part(holder, '/', 1) FROM consensus.lease WHERE expires_at > now()")
+	pod=$(sql "SELECT split_part(holder, '/', 1) FROM consensus.lease JOIN consensus.lease_holders USING (holder)
+		WHERE released_at IS NULL AND expires_at > now()")
 	[[ -n $pod ]] || return
 	[[ $(kubectl get pod "$pod" -o 'jsonpath={.spec.nodeName}') != "$1" ]] || return 0
 	kubectl delete pod "$pod" >/dev/null

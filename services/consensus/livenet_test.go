@@ -80,7 +80,7 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 		binary.BigEndian.PutUint32(seed[:], uint32(i+1))
 		id := wire.NodeID(ed25519.NewKeyFromSeed(seed[:]).Public().(ed25519.PublicKey))
 		n.seeds[id] = seed
-		n.exec("INSERT INTO activation.lease VALUES ($1, 'main/1', clock.now() + interval '1 day')",
+		n.exec("INSERT INTO activation.lease VALUES ($1, 'main/1')",
 			"identity/"+id.String())
 	}
 	var loops sync.WaitGroup

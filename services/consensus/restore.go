@@ -19,7 +19,7 @@ func ClearTx(ctx context.Context, tx pgx.Tx, archive string) error {
 	err := Schema().ArchiveTx(ctx, tx, archive, func(table string) bool {
 		switch table {
 		case "built", // prevents a second ballot of an identity in a layer
-			"lease", "outbox": // their numbers must keep growing
+			"lease", "lease_holders", "outbox": // their numbers must keep growing
 			return true
 		}
 		return false

@@ -19,7 +19,7 @@ import (
 // ClearTx archives the history in the schema that archive names.
 func ClearTx(ctx context.Context, tx pgx.Tx, archive string) error {
 	return Schema().ArchiveTx(ctx, tx, archive, func(table string) bool {
-		return table == "lease" || table == "outbox" // their sequences must never restart
+		return table == "lease" || table == "lease_holders" || table == "outbox" // their sequences must never restart
 	})
 }
 

@@ -1,9 +1,9 @@
 // Package lease grants exclusive leases on names, such as an identity or the leadership of
 // a service, to one process at a time. Postgres decides.
 //
-// A lease is a row with a name, its holder, its expiry by the database's clock, and a term.
-// Each acquisition increments the term, and rows are never deleted, so that a term is never
-// used twice.
+// A lease is a row with a name, its holder and a term, and changes only when it moves. Each acquisition increments the
+// term, and rows are never deleted, so that a term is never used twice. A holder has one more row, its heartbeat, with
+// the expiry of all its leases by the database's clock. A renewal writes only that row (ADR 0109).
 //
 //	       acquire (expired or never held): term+1
 //	free ──────────────────────────────────────────► held ─┐ renew: same term
@@ -31,6 +31,11 @@
 // again after it waited for an acquisition. A check in an earlier statement, or without the
 // lock, is not safe.
 //
+// A heartbeat must not restore the trust in a lease that has moved. So an acquisition locks the heartbeat of the
+// expired holder, and each move changes the revision in that row. A holder that finds another revision reads its leases
+// before it trusts any. It then also releases strays: leases that the table has for it, but that it does not hold,
+// because a reply was lost, a release has failed, or an earlier process had the same ExclusiveID.
+//
 // Clocks. The window is measured by the monotonic clock that includes suspended time, and by
 // the wall clock; the longer duration counts. A clock that jumps ahead ends the trust until
 // the next renewal; one that jumps back has no effect. A test replaces both clocks and the timers with
@@ -50,5 +55,5 @@
 // process acquires the lease under a new term.
 //
 // A lease is contested if another process held it at the last attempt. The lag is 0 for a healthy holder, and a whole
-// TTL for an impaired one, whose leases are therefore written as already expired.
+// TTL for an impaired one, whose heartbeat is therefore written as already expired.
 package lease

@@ -75,7 +75,7 @@ func (l Leadership) Trusted() bool {
 }
 
 // Fence returns ErrLost if another process may be the leader. Each transaction of the leader
-// must call it. The lease cannot be renewed from then until the commit, so a long transaction calls it last. The
+// must call it. The lease cannot move from then until the commit, so a long transaction calls it last. The
 // search_path must have the lease's schema.
 func (l Leadership) Fence(ctx context.Context, tx pgx.Tx) error {
 	held, err := tx.Exec(ctx, statement("fence"), l.election.name, l.Term)

@@ -69,8 +69,8 @@ func TestElection(t *testing.T) {
 	require.NoError(t, fenced(t, db, first))
 
 	// Another process acquired the lease: the leader becomes a standby and cannot write.
-	_, err := db.Exec(t.Context(),
-		"UPDATE lease SET term = term + 1, holder = 'c', expires_at = clock.now() + $1::interval", ttl)
+	_, err := db.Exec(t.Context(), `WITH c AS (INSERT INTO lease_holders VALUES ('c', clock.now() + $1::interval))
+		UPDATE lease SET term = term + 1, holder = 'c'`, ttl)
 	require.NoError(t, err)
 	clock.Elapse(renewal)
 	require.ErrorIs(t, <-a.ended, lease.ErrLost)
@@ -129,7 +129,7 @@ func TestElection_FailingLeaderYields(t *testing.T) {
 			return errors.New("disk full")
 		})
 	})
-	require.Eventually(t, func() bool { return len(h.Held()) == 1 }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return h.Held() == 1 }, 10*time.Second, time.Millisecond)
 	standby := run(t, db, "b", clock)
 	clock.ElapseUntil(t, time.Second, func() bool { return len(standby.terms) > 0 })
 	require.NoError(t, standby.stop())

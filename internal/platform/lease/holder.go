@@ -65,6 +65,8 @@ type Config struct {
 	Registry prometheus.Registerer
 }
 
+func (c *Config) trustWindow() time.Duration { return c.TTL() - c.Margin }
+
 // Change reports that a lease was acquired or ended.
 type Change struct {
 	Name  string
@@ -86,28 +88,25 @@ const (
 
 // Holder acquires and renews leases for one process. It is safe for concurrent use.
 type Holder struct {
-	db  *store.DB
-	cfg Config
-	id  string
-	log *slog.Logger
+	tables tables
+	cfg    Config
+	log    *slog.Logger
 
 	metrics metrics
 
 	renewing sync.Mutex // one Renew or Resign at a time
 	record   record
+	// revision is the one at which the table had exactly the held leases, or unknownRevision.
+	revision string
 
-	mu        sync.Mutex
-	requested map[string]struct{}
-	held      map[string]heldLease
-	// contested are requested leases that another process held at the last attempt.
-	contested map[string]struct{}
+	mu sync.Mutex
+	// Each requested lease is either held or awaited. An awaited one is true if it is contested.
+	held    map[string]Term
+	awaited map[string]bool
+	// trustStart is the start of the last successful heartbeat; zero while other processes may take the leases.
+	trustStart instant
 	// change is closed after the next Renew or Resign.
 	change chan struct{}
-}
-
-type heldLease struct {
-	term  Term
-	start instant // of the last successful renewal
 }
 
 // New returns a holder for the lease table of the schema that db writes.
@@ -118,13 +117,16 @@ func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
 		return nil, fmt.Errorf("lease: TTL must exceed Margin + RenewInterval, got %s, %s and %s",
 			cfg.TTL(), cfg.Margin, cfg.RenewInterval)
 	}
+	if cfg.Able == nil {
+		cfg.Able = func() error { return nil }
+	}
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
+	id := cmp.Or(cfg.Replica, db.Schema()) + "/" + cmp.Or(cfg.ExclusiveID, rand.Text())
 	h := &Holder{
-		db: db, cfg: cfg, id: cmp.Or(cfg.Replica, db.Schema()) + "/" + cmp.Or(cfg.ExclusiveID, rand.Text()), log: log,
-		requested: make(map[string]struct{}), held: make(map[string]heldLease),
-		contested: make(map[string]struct{}), change: make(chan struct{}),
+		tables: tables{db: db, holder: id, timeout: cfg.trustWindow()}, cfg: cfg, log: log,
+		held: make(map[string]Term), awaited: make(map[string]bool), change: make(chan struct{}),
 	}
 	h.measure(cfg.Registry)
 	return h, nil
@@ -135,21 +137,27 @@ func (h *Holder) Request(names ...string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, name := range names {
-		h.requested[name] = struct{}{}
+		if h.held[name] == 0 && !h.awaited[name] {
+			h.awaited[name] = false
+		}
 	}
 }
 
 // Term returns the term of a lease within its trust window. Otherwise it returns false, and
 // the caller must not do what the lease protects.
 func (h *Holder) Term(name string) (Term, bool) {
-	now := h.cfg.now()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	t, ok := h.held[name]
-	if !ok || now.since(t.start) >= h.cfg.TTL()-h.cfg.Margin {
-		return 0, false
+	term, ok := h.trusted()[name]
+	return term, ok
+}
+
+// trusted returns the held leases within the trust window, and otherwise none. The caller holds h.mu.
+func (h *Holder) trusted() map[string]Term {
+	if h.cfg.now().since(h.trustStart) >= h.cfg.trustWindow() {
+		return nil
 	}
-	return t.term, true
+	return h.held
 }
 
 // changed returns a channel that is closed after the next Renew or Resign, even if that
@@ -172,37 +180,27 @@ func (h *Holder) notify() {
 func (h *Holder) holds(name string) (Term, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	_, contested := h.contested[name]
-	return h.held[name].term, contested
+	return h.held[name], h.awaited[name]
 }
 
-// Missing returns the number of requested leases that are not held, or outside their trust
-// windows.
+// Missing returns the number of requested leases that are not held, or outside the trust window.
 func (h *Holder) Missing() int {
-	held := h.Held()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	missing := 0
-	for name := range h.requested {
-		if _, ok := held[name]; !ok {
-			missing++
-		}
-	}
-	return missing
+	return len(h.awaited) + len(h.held) - len(h.trusted())
 }
 
-// Held returns the leases within their trust windows, with their terms.
-func (h *Holder) Held() map[string]Term {
-	now := h.cfg.now()
+// Held returns the number of leases that are held, within the trust window.
+func (h *Holder) Held() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	out := make(map[string]Term, len(h.held))
-	for name, t := range h.held {
-		if now.since(t.start) < h.cfg.TTL()-h.cfg.Margin {
-			out[name] = t.term
-		}
-	}
-	return out
+	return len(h.trusted())
+}
+
+func (h *Holder) countRequested() int {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return len(h.awaited) + len(h.held)
 }
 
 // Run calls Renew every RenewInterval until ctx ends. Errors are logged and retried. It does
@@ -217,173 +215,46 @@ func (h *Holder) Run(ctx context.Context) error {
 	return nil
 }
 
-// Renew renews the held leases, and tries to acquire the requested ones, once. It is
+// Renew renews the held leases, and tries to acquire the requested ones, once. Each of its statements is
 // cancelled after the time of a trust window.
 func (h *Holder) Renew(ctx context.Context) error {
 	h.renewing.Lock()
 	defer h.renewing.Unlock()
 	defer h.notify()
-	if h.cfg.Able != nil {
-		if err := h.cfg.Able(); err != nil {
-			return fmt.Errorf("this process cannot work: %w", err)
-		}
+	if err := h.cfg.Able(); err != nil {
+		return fmt.Errorf("this process cannot work: %w", err)
 	}
 	h.checkDuty()
-	ctx, cancel := context.WithTimeout(ctx, h.cfg.TTL()-h.cfg.Margin)
-	defer cancel()
-	return errors.Join(h.renewHeld(ctx), h.acquireRequested(ctx))
-}
-
-// trustStartAndLag returns the start of a trust window, and by how much the holder lags behind the database's clock. So
-// the leases of a holder that is impaired, or offers them, have expired for all others, except for those that lag too.
-func (h *Holder) trustStartAndLag() (start instant, lag time.Duration) {
-	isImpaired := h.cfg.Impaired != nil && h.cfg.Impaired()
-	if isImpaired || h.offers() {
-		return instant{}, h.cfg.TTL()
-	}
-	return h.cfg.now(), 0
-}
-
-// endTrust ends the trust windows of all leases.
-func (h *Holder) endTrust() {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for name, held := range h.held {
-		h.held[name] = heldLease{term: held.term}
-	}
-}
-
-func (h *Holder) renewHeld(ctx context.Context) error {
-	held := h.terms()
-	if len(held) == 0 {
+	if h.countRequested() == 0 {
 		return nil
 	}
-	start, lag := h.trustStartAndLag()
-	if lag > 0 { // another process may have the leases before the reply arrives
-		h.endTrust()
-	}
-	renewed, err := renew(ctx, h.db, held, h.id, h.cfg.TTL()-lag)
+	strays, err := h.heartbeat(ctx)
 	if err != nil {
-		return fmt.Errorf("renew leases: %w", err)
+		return err
 	}
-	var changes []Change
-	h.mu.Lock()
-	for name, term := range held {
-		if _, ok := renewed[name]; ok {
-			h.held[name] = heldLease{term, start}
-			continue
-		}
-		delete(h.held, name)
-		changes = append(changes, Change{name, term, Lost})
-	}
-	h.mu.Unlock()
-	if len(changes) > 0 {
-		h.recordLoss()
-	}
-	h.report(changes)
-	return nil
-}
-
-func (h *Holder) acquireRequested(ctx context.Context) error {
-	names := h.missing()
-	if len(names) == 0 {
-		return nil
-	}
-	start, lag := h.trustStartAndLag()
-	mustBeFreeFor := lag
-	if h.isReluctant() { // a lease that is only offered is never free for that long
-		mustBeFreeFor = h.cfg.TTL()
-	}
-	acquired, err := acquire(ctx, h.db, names, h.id, h.cfg.TTL()-lag, mustBeFreeFor)
-	if err != nil {
-		return fmt.Errorf("acquire leases: %w", err)
-	}
-	var changes []Change
-	h.mu.Lock()
-	clear(h.contested)
-	for _, name := range names {
-		if _, ok := acquired[name]; !ok {
-			h.contested[name] = struct{}{}
-		}
-	}
-	for name, term := range acquired {
-		h.held[name] = heldLease{term, start}
-		changes = append(changes, Change{name, term, Acquired})
-	}
-	h.mu.Unlock()
-	h.report(changes)
-	return nil
+	return errors.Join(h.release(ctx, strays), h.acquireAwaited(ctx))
 }
 
 // Resign releases leases, so that other processes need not wait for their expiry; without
 // names, all of them. They are not acquired again until they are requested again. If it
-// fails, they are not held either, and expire.
+// fails, they are not held either: the next renewal releases them, or they expire.
 func (h *Holder) Resign(ctx context.Context, names ...string) error {
 	h.renewing.Lock()
 	defer h.renewing.Unlock()
 	defer h.notify()
-	h.mu.Lock()
-	if len(names) == 0 {
-		names = slices.Collect(maps.Keys(h.held))
-		clear(h.requested)
-	}
-	released := make(map[string]Term)
-	var changes []Change
-	for _, name := range names {
-		delete(h.requested, name)
-		if t, ok := h.held[name]; ok {
-			delete(h.held, name)
-			released[name] = t.term
-			changes = append(changes, Change{name, t.term, Resigned})
-		}
-	}
-	h.mu.Unlock()
-	h.report(changes)
-	if len(released) == 0 {
-		return nil
-	}
-	if err := resign(ctx, h.db, released, h.id); err != nil {
-		return fmt.Errorf("release leases: %w", err)
-	}
-	return nil
+	resigned := h.withdraw(names)
+	h.report(Resigned, resigned)
+	return h.release(ctx, resigned)
 }
 
-func (h *Holder) terms() map[string]Term {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	out := make(map[string]Term, len(h.held))
-	for name, t := range h.held {
-		out[name] = t.term
+func (h *Holder) report(event Event, leases map[string]Term) {
+	if len(leases) > 0 { // counted once, so that a failover of many identities does not look like flapping
+		h.metrics.changes.WithLabelValues(string(event)).Inc()
 	}
-	return out
-}
-
-// missing returns leases to acquire.
-func (h *Holder) missing() []string {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	var names []string
-	for name := range h.requested {
-		if _, ok := h.held[name]; !ok {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-func (h *Holder) report(changes []Change) {
-	slices.SortFunc(changes, func(a, b Change) int {
-		if a.Name < b.Name {
-			return -1
-		}
-		return 1
-	})
-	if len(changes) > 0 { // counted once, so that a failover of many identities does not look like flapping
-		h.metrics.changes.WithLabelValues(string(changes[0].Event)).Inc()
-	}
-	for _, c := range changes {
+	for _, name := range slices.Sorted(maps.Keys(leases)) {
+		c := Change{name, leases[name], event}
 		log := h.log.With(telemetry.KeyLease, c.Name, telemetry.KeyTerm, c.Term)
-		switch c.Event {
+		switch event {
 		case Acquired:
 			log.Info("lease acquired")
 		case Lost:

@@ -77,6 +77,34 @@ func term(t *testing.T, h *lease.Holder, name string) lease.Term {
 	return n
 }
 
+// trusted returns the terms of those leases that a holder trusts.
+func trusted(h *lease.Holder, names ...string) map[string]lease.Term {
+	terms := make(map[string]lease.Term)
+	for _, name := range names {
+		if term, ok := h.Term(name); ok {
+			terms[name] = term
+		}
+	}
+	return terms
+}
+
+func identities(count int) (names []string) {
+	for i := range count {
+		names = append(names, fmt.Sprint("identity/", i))
+	}
+	return names
+}
+
+// awaitBlocked returns when a number of sessions wait for locks.
+func awaitBlocked(t *testing.T, db *store.DB, sessions int) {
+	t.Helper()
+	require.Eventually(t, func() bool {
+		blocked, err := store.Query[int](t.Context(), db, `SELECT count(*) FROM pg_locks
+			JOIN pg_stat_activity a USING (pid) WHERE NOT granted AND a.datname = current_database()`).One()
+		return err == nil && blocked == sessions
+	}, 10*time.Second, time.Millisecond)
+}
+
 func TestHolder_AcquireAndResign(t *testing.T) {
 	t.Parallel()
 	db, clock := newDatabase(t)
@@ -98,7 +126,7 @@ func TestHolder_AcquireAndResign(t *testing.T) {
 	require.Zero(t, term(t, a, "x"))
 	require.NoError(t, b.Renew(t.Context()))
 	require.EqualValues(t, 2, term(t, b, "x"))
-	require.Equal(t, map[string]lease.Term{"x": 2, "y": 1}, b.Held())
+	require.Equal(t, map[string]lease.Term{"x": 2, "y": 1}, trusted(b, "x", "y"))
 }
 
 func TestHolder_TrustWindow(t *testing.T) {
@@ -184,10 +212,7 @@ func TestHolder_RestartWaitsForExpiry(t *testing.T) {
 func TestHolder_ConcurrentHoldersAreExclusive(t *testing.T) {
 	t.Parallel()
 	db, clock := newDatabase(t)
-	var names []string
-	for i := range 200 {
-		names = append(names, fmt.Sprint("identity/", i))
-	}
+	names := identities(200)
 	holders := make([]*lease.Holder, 4)
 	errs := make([]error, len(holders))
 	var wg sync.WaitGroup
@@ -200,7 +225,7 @@ func TestHolder_ConcurrentHoldersAreExclusive(t *testing.T) {
 	require.NoError(t, errors.Join(errs...))
 	owners := map[string]int{}
 	for _, h := range holders {
-		for name := range h.Held() {
+		for name := range trusted(h, names...) {
 			owners[name]++
 		}
 	}
@@ -250,12 +275,7 @@ func TestTerm_AcquisitionWaitsForGuardedWrites(t *testing.T) {
 			return err
 		}
 		go func() { won <- b.Renew(context.Background()) }()
-		require.Eventually(t, func() bool {
-			var waits bool
-			err := db.QueryRow(t.Context(), `SELECT EXISTS (SELECT FROM pg_locks
-				JOIN pg_stat_activity a USING (pid) WHERE NOT granted AND a.datname = current_database())`).Scan(&waits)
-			return err == nil && waits
-		}, 10*time.Second, time.Millisecond)
+		awaitBlocked(t, db, 1)
 		require.Zero(t, term(t, b, "x"))
 		return nil
 	}))
@@ -322,9 +342,9 @@ func TestHolder_RunRenews(t *testing.T) {
 	go func() { ended <- h.Run(ctx) }()
 	require.Equal(t, lease.Change{Name: "x", Term: 1, Event: lease.Acquired}, <-acquired)
 	var first, now time.Time
-	require.NoError(t, db.QueryRow(t.Context(), "SELECT expires_at FROM lease").Scan(&first))
+	require.NoError(t, db.QueryRow(t.Context(), "SELECT expires_at FROM lease_holders").Scan(&first))
 	clock.Elapse(2 * lease.DefaultTTL)
-	require.NoError(t, db.QueryRow(t.Context(), "SELECT expires_at FROM lease WHERE term = 1").Scan(&now))
+	require.NoError(t, db.QueryRow(t.Context(), "SELECT expires_at FROM lease_holders").Scan(&now))
 	require.Equal(t, 2*lease.DefaultTTL, now.Sub(first))
 	require.EqualValues(t, 1, term(t, h, "x"))
 	cancel()
@@ -355,10 +375,10 @@ func TestHolder_RenewsOnlyWhileItCanWork(t *testing.T) {
 	clock.Advance(ttl)
 	h.Request("y")
 	require.ErrorIs(t, h.Renew(t.Context()), unable)
-	require.Empty(t, h.Held())
+	require.Zero(t, h.Held())
 	unable = nil
 	require.NoError(t, h.Renew(t.Context()))
-	require.Equal(t, map[string]lease.Term{"x": 1, "y": 1}, h.Held(), "without a successor the term continues")
+	require.Equal(t, map[string]lease.Term{"x": 1, "y": 1}, trusted(h, "x", "y"), "the term continues")
 }
 
 func TestHolder_ImpairedYieldsOnlyToOneThatIsNot(t *testing.T) {
@@ -384,7 +404,7 @@ func TestHolder_ImpairedYieldsOnlyToOneThatIsNot(t *testing.T) {
 		return changes
 	}
 	require.Equal(t, []string{"a acquired"}, renew())
-	require.Empty(t, holders[0].Held(), "it may be taken at any moment")
+	require.Zero(t, holders[0].Held(), "it may be taken at any moment")
 	impaired["b"] = false
 	require.Equal(t, []string{"b acquired", "a lost"}, renew())
 	impaired["a"] = false

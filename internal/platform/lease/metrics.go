@@ -15,7 +15,7 @@ type metrics struct {
 }
 
 func (h *Holder) measure(r prometheus.Registerer) {
-	prefix := "smeshery_" + strings.ReplaceAll(h.db.Schema(), "-", "_") + "_lease_"
+	prefix := "smeshery_" + strings.ReplaceAll(h.tables.db.Schema(), "-", "_") + "_lease_"
 	h.metrics = metrics{
 		changes: metric.CounterVec(r, prefix+"changes_total",
 			"Times that leases were acquired, lost and resigned.", "event"),
@@ -26,13 +26,7 @@ func (h *Holder) measure(r prometheus.Registerer) {
 		h.metrics.changes.WithLabelValues(string(event))
 	}
 	metric.GaugeFunc(r, prefix+"held", "Leases that are held, within their trust windows.",
-		func() float64 { return float64(len(h.Held())) })
+		func() float64 { return float64(h.Held()) })
 	metric.GaugeFunc(r, prefix+"requested", "Leases that this process requests.",
-		h.countRequested)
-}
-
-func (h *Holder) countRequested() float64 {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return float64(len(h.requested))
+		func() float64 { return float64(h.countRequested()) })
 }

@@ -19,7 +19,7 @@ const (
 	maxReluctance = 16
 )
 
-// record is how well a holder has done its duty. Only Renew uses it.
+// record is how well a holder has done its duty. Holder.renewing guards it.
 type record struct {
 	// missed counts the renewals in a row at which the holder has missed its duty.
 	missed int

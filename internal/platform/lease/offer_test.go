@@ -46,7 +46,7 @@ func newReplica(t *testing.T, db *store.DB, name string, clock lease.Clock) *rep
 	return r
 }
 
-func (r *replica) isTrusted() bool { return len(r.Held()) == 1 }
+func (r *replica) isTrusted() bool { return r.Held() == 1 }
 
 // renewFor lets replicas renew for some time. At no moment may two of them trust the lease.
 func renewFor(t *testing.T, clock *clocktest.Manual, d time.Duration, replicas ...*replica) {

@@ -26,7 +26,7 @@ var leased = store.Schema{Name: "activation", Parts: []store.Part{lease.Part()}}
 
 func TestTerminateFrozen_SparesASlowReplica(t *testing.T) {
 	t.Parallel()
-	const silence, lock = 2 * time.Second, "INSERT INTO lease VALUES ('x', 1, 'h', now())"
+	const silence, lock = 2 * time.Second, "INSERT INTO lease_holders VALUES ('h', now())"
 	cfg := store.Config{URL: storetest.Services(t, storetest.URL(t, leased)), Schema: leased.Name, Replicated: true}
 	replica := func() (db *store.DB, freeze func()) {
 		db = openPool(t, cfg)

@@ -27,7 +27,8 @@ var coinbase = wire.Address{9: 1}
 
 // Continuations for count, with an identity's ID.
 const (
-	held    = "activation.lease WHERE name = 'identity/' || $1 AND expires_at > clock_timestamp()"
+	held = `activation.lease JOIN activation.lease_holders USING (holder)
+		WHERE name = 'identity/' || $1 AND released_at IS NULL AND expires_at > clock_timestamp()`
 	loaded  = "activation.members WHERE position(decode($1, 'hex') IN identities) > 0"
 	record  = "activation.signing_records WHERE node_id = decode($1, 'hex')"
 	retired = record + " AND state = 'retired'"

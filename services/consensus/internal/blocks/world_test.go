@@ -161,7 +161,7 @@ func (w *world) enrol() {
 		w.smeshers = append(w.smeshers, s)
 		w.exec("INSERT INTO activation.atxs VALUES ($1, $2, 1, $3, $4, 100, 5, 10, 3, 0)", i+1, s.atx[:], s.id[:],
 			make([]byte, 24))
-		w.exec("INSERT INTO activation.lease VALUES ('identity/' || $1, 1, $2, 'infinity')", s.id.String(), holder+"/1")
+		w.exec("INSERT INTO activation.lease VALUES ('identity/' || $1, 1, $2)", s.id.String(), holder+"/1")
 	}
 }
 

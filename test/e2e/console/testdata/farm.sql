@@ -10,9 +10,12 @@ FROM generate_series(0, 9999) AS n
 WHERE n % 1250 < {rack};
 CREATE TEMP TABLE active AS SELECT * FROM farm WHERE step <> 'initializing';
 
-INSERT INTO consensus.lease VALUES ('leader', 1, 'consensus', now() + '1 day');
-INSERT INTO state.lease VALUES ('writer', 1, 'state', now() + '1 day');
-INSERT INTO activation.lease SELECT 'identity/' || encode(id, 'hex'), 1, 'activation', now() + '1 day' FROM farm;
+INSERT INTO consensus.lease_holders VALUES ('consensus', now() + '1 day');
+INSERT INTO consensus.lease VALUES ('leader', 1, 'consensus');
+INSERT INTO state.lease_holders VALUES ('state', now() + '1 day');
+INSERT INTO state.lease VALUES ('writer', 1, 'state');
+INSERT INTO activation.lease_holders VALUES ('activation', now() + '1 day');
+INSERT INTO activation.lease SELECT 'identity/' || encode(id, 'hex'), 1, 'activation' FROM farm;
 INSERT INTO activation.members SELECT 'activation', string_agg(id, ''), now() + '1 day' FROM farm;
 
 INSERT INTO activation.step_history

@@ -53,7 +53,7 @@ ON CONFLICT DO NOTHING;
 UPDATE activation.steps SET step = 'waiting_for_window', publish_epoch = 32 WHERE name = 'rack1-0006.key';
 
 -- A service is down, and an action has failed.
-UPDATE state.lease SET expires_at = now() - interval '3 min';
+UPDATE state.lease_holders SET expires_at = now() - interval '3 min';
 WITH action AS (
 	INSERT INTO activation.audit (event, detail)
 	VALUES ('action', '{"actor": "{name}@example.org (console, 127.0.0.1)", "description": "Drain disk {name}"}')

@@ -35,8 +35,10 @@ WHERE state = 'failed' AND (ended_at > clock.now() - interval '15 min' OR kind =
 	AND NOT (kind = 'PostCheck' AND EXISTS (
 		SELECT FROM activation.tasks WHERE kind = 'PostRepair' AND node_id = t.node_id AND state = 'completed' AND ended_at > t.ended_at))
 UNION ALL
-SELECT 'lease', decode(substr(name, 10), 'hex'), 0, NULL, 'no process holds its lease', 0 FROM activation.lease
-WHERE expires_at < clock.now() - interval '10 s' AND name LIKE 'identity/%'
+SELECT 'lease', decode(substr(name, 10), 'hex'), 0, NULL, 'no process holds its lease', 0
+FROM activation.lease
+JOIN activation.lease_holders USING (holder)
+WHERE coalesce(released_at, expires_at) < clock.now() - interval '10 s' AND name LIKE 'identity/%'
 
 -- name: refusals
 SELECT at, kind, major, minor, hash, detail

@@ -45,7 +45,9 @@ LEFT JOIN LATERAL (
 -- A halted identity has a lease only in order to register with PoETs.
 SELECT name, holder
 FROM activation.lease
-WHERE name LIKE 'identity/%' AND expires_at > clock.clock_timestamp()
+WHERE name LIKE 'identity/%'
+	AND released_at IS NULL
+	AND holder = ANY (ARRAY(SELECT holder FROM activation.lease_holders WHERE expires_at > clock.clock_timestamp()))
 	AND name NOT IN (SELECT 'identity/' || encode(node_id, 'hex') FROM activation.signing_records WHERE stopped)
 ORDER BY name
 

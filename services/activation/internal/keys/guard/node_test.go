@@ -85,8 +85,10 @@ func generated(t testing.TB) (*node, *Guard) {
 func (n *node) acquire(ids ...wire.NodeID) {
 	for _, id := range ids {
 		var term lease.Term
-		require.NoError(n.t, n.db.QueryRow(n.t.Context(), `INSERT INTO lease AS l (name, term, holder, expires_at)
-			VALUES ($1, 1, 'test', now()) ON CONFLICT (name) DO UPDATE SET term = l.term + 1 RETURNING term`,
+		require.NoError(n.t, n.db.QueryRow(n.t.Context(), `
+			WITH heartbeat AS (INSERT INTO lease_holders VALUES ('test', now()) ON CONFLICT DO NOTHING)
+			INSERT INTO lease AS l (name, term, holder)
+			VALUES ($1, 1, 'test') ON CONFLICT (name) DO UPDATE SET term = l.term + 1 RETURNING term`,
 			LeaseName(id)).Scan(&term))
 		n.terms.byName.Store(LeaseName(id), term)
 	}

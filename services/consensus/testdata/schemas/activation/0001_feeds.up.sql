@@ -6,7 +6,8 @@ CREATE TABLE atxs (
 );
 CREATE FUNCTION atxs_of(node bytea) RETURNS SETOF atxs LANGUAGE sql STABLE
 BEGIN ATOMIC SELECT * FROM atxs WHERE node_id = node; END;
-CREATE TABLE lease (name text PRIMARY KEY, holder text NOT NULL, expires_at timestamptz NOT NULL);
+CREATE TABLE lease (name text PRIMARY KEY, holder text NOT NULL, released_at timestamptz);
+CREATE VIEW lease_holders AS SELECT DISTINCT holder, 'infinity'::timestamptz AS expires_at FROM lease;
 CREATE TABLE atx_chunks (publish_epoch integer, after_seq bigint, last_seq bigint, packed bytea);
 CREATE VIEW atx_epochs AS SELECT publish_epoch, count(*) AS atxs FROM atxs GROUP BY publish_epoch;
 CREATE TABLE malicious (seq bigint NOT NULL UNIQUE, node_id bytea PRIMARY KEY, received bigint NOT NULL);

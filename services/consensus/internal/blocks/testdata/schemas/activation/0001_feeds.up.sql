@@ -7,5 +7,6 @@ CREATE TABLE atxs (
 CREATE TABLE atx_chunks (publish_epoch integer, after_seq bigint, last_seq bigint, packed bytea);
 CREATE VIEW atx_epochs AS SELECT publish_epoch, count(*) AS atxs FROM atxs GROUP BY publish_epoch;
 CREATE TABLE malicious (seq bigint NOT NULL UNIQUE, node_id bytea PRIMARY KEY, received bigint NOT NULL);
-CREATE TABLE lease (name text PRIMARY KEY, term bigint NOT NULL, holder text NOT NULL, expires_at timestamptz NOT NULL);
+CREATE TABLE lease (name text PRIMARY KEY, term bigint NOT NULL, holder text NOT NULL, released_at timestamptz);
+CREATE VIEW lease_holders AS SELECT DISTINCT holder, 'infinity'::timestamptz AS expires_at FROM lease;
 CREATE TABLE signing_records (node_id bytea PRIMARY KEY, stopped boolean NOT NULL);
