@@ -49,6 +49,7 @@ var graveFaults = []fault{
 	{"go back to go-spacemesh, and import its directory", (*farm).importDirectory},
 	{"go back to go-spacemesh, and import a pack", (*farm).importPack},
 	{"start a copy beside the node", (*farm).runCopy},
+	{"start a copy of the keys with hard links beside the node", (*farm).runLinkedCopy},
 }
 
 func (f *farm) randomMoment() time.Duration { return time.Duration(f.rand.Int64N(int64(f.w.period))) }
@@ -202,6 +203,21 @@ func (f *farm) runCopy() {
 	dir := f.newDir()
 	harness.Shell(f.t, `cp -a "$@"`, f.backup, dir)
 	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, "p2p")))
+	f.runTwin(dir)
+}
+
+// runLinkedCopy starts a node with an empty database, whose keys and signing records are the running node's own files.
+func (f *farm) runLinkedCopy() {
+	dir := f.newDir()
+	harness.Stdout(f.t, "node", "migrate", "--data-dir", dir)
+	f.stop() // cp fails for a temporary file that disappears
+	harness.Shell(f.t, `cp -al "$@"`, filepath.Join(f.dir, keyfile.Dir), dir)
+	harness.Shell(f.t, `cp -a "$@"`, filepath.Join(f.backup, "post"), dir)
+	f.start()
+	f.runTwin(dir)
+}
+
+func (f *farm) runTwin(dir string) {
 	twin := f.launch(f.w.config, dir)
 	f.w.awaitNextEpoch()
 	f.w.awaitMoment(f.w.period - layer) // it had its chance to publish, register and vote

@@ -118,6 +118,21 @@ func TestRestore_OfBothHalts(t *testing.T) {
 		n.sign(g, ballot(16, 1), ballot(17, 1), atx(2, 2), after(atx(2, 1), 3, 1)), "no ATX is lost")
 }
 
+func TestCopy_WithHardLinksHalts(t *testing.T) {
+	t.Parallel()
+	n, g := generated(t)
+	require.Equal(t, []Outcome{Signed}, n.sign(g, ballot(1, 1)))
+	twin := newNode(t, storetest.DB(t, schema), n.clock)
+	twin.linkJournalOf(n)
+	there := twin.process(keys...)
+	there.cfg.DatabaseDir = t.TempDir()
+	require.Equal(t, []Outcome{Inactive}, twin.sign(there, ballot(2, 2)))
+	require.Equal(t, signing.Copied, twin.reason())
+
+	n.load(dump{}, false)
+	require.Equal(t, []Outcome{Signed}, n.sign(n.start(), ballot(2, 1)), "the original's journal is still in place")
+}
+
 func TestListening_EndsTwoLayersAfterSync(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, storetest.DB(t, schema), new(layerClock))

@@ -395,7 +395,11 @@ func (w *world) copyTo(m *machine, rows, journal bool) {
 	if rows {
 		to.load(m.dump(), false)
 	}
-	if journal {
+	if journal && w.chance(2) {
+		to.linkJournalOf(m.node)
+		to.reconcile(to.process(keys[0]), false) // it replaces the file, which a later restore would set back for both
+		w.note("the journal is a hard link")
+	} else if journal {
 		to.unpack(m.archive(), false)
 	}
 	w.moves, w.manual = w.moves+1, true

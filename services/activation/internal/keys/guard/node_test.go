@@ -221,6 +221,14 @@ func (n *node) unpack(k archive, snapshot bool) {
 	require.NoError(n.t, os.WriteFile(n.file(), k.content, 0o600))
 }
 
+// linkJournalOf copies the journal of another node as cp -al does.
+func (n *node) linkJournalOf(original *node) {
+	require.NoError(n.t, os.MkdirAll(filepath.Dir(n.file()), 0o700))
+	if err := os.Link(original.file(), n.file()); !errors.Is(err, os.ErrNotExist) {
+		require.NoError(n.t, err)
+	}
+}
+
 func ballot(layer wire.LayerID, what byte) signing.Request {
 	return signing.SignBallot{Meta: wire.BallotMetadata{Layer: layer, MsgHash: wire.Hash32{what}}}
 }

@@ -67,7 +67,7 @@ func (j *Journal) catchUp() error {
 		return err
 	}
 	defer f.Close()
-	place, err := placeOf(f)
+	place, err := j.placeOfFile(f)
 	if err != nil {
 		return err
 	}
@@ -158,8 +158,12 @@ func (j *Journal) replace(h header, inPlace bool) error {
 	var at position
 	h.Version = formatVersion
 	h.Place = ""
+	linked := j.openIfLinked()
+	if linked != nil {
+		defer linked.Close()
+	}
 	err := atomicfile.ReplaceWith(j.path(), 0o600, func(f *os.File) (content []byte, err error) {
-		if at.place, err = placeOf(f); err != nil {
+		if at.place, err = j.placeOfFile(f); err != nil {
 			return nil, err
 		}
 		if inPlace {
@@ -170,10 +174,14 @@ func (j *Journal) replace(h header, inPlace bool) error {
 		at.advance(content)
 		return content, err
 	})
-	if err == nil {
-		j.header = h
-		j.inPlace = inPlace
-		j.read = at
+	if err != nil {
+		return err
 	}
-	return err
+	j.header = h
+	j.inPlace = inPlace
+	j.read = at
+	if linked == nil {
+		return nil
+	}
+	return erasePlace(linked)
 }

@@ -184,12 +184,14 @@ func (tx *Tx) commit() error {
 		j.known.merge(id, r)
 	}
 	const markInPlace = true
+	// A file that is not in place may be a link to the file of another node.
+	mayAppend := j.inPlace && !j.read.needsNewFile(len(j.known))
 	switch {
 	case tx.adopted && !j.inPlace:
 		return j.replace(header{Stamp: rand.Text(), Machine: Machine(), Servers: tx.servers}, markInPlace)
 	case tx.adopted:
 		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine(), Servers: tx.servers}, markInPlace)
-	case tx.mustSync && j.read.needsNewFile(len(j.known)):
+	case tx.mustSync && !mayAppend:
 		return j.replace(j.header, j.inPlace)
 	case tx.mustSync:
 		return j.append(tx.changed)
