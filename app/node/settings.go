@@ -121,8 +121,8 @@ func (c *Config) leaseTTL() time.Duration {
 	return sharedLeaseTTL
 }
 
-// identityLeaseTTL is the long default wherever that is at most half a layer. Activation renews a lease and compares
-// a signing record for each identity five times in a TTL, and a crash costs little more with the longer wait.
+// identityLeaseTTL is the long default wherever that is at most half a layer. While identities sign, activation
+// compares all their records up to five times in a TTL, and a crash costs little more with the longer wait.
 func (c *Config) identityLeaseTTL() time.Duration {
 	if c.Settings.Smeshery.LeaseTTL == 0 && c.Network.LayerDuration >= 2*soleLeaseTTL {
 		return soleLeaseTTL

@@ -26,7 +26,7 @@ func (h *Holder) audit(ctx context.Context, r contract.AuditRequest) (contract.A
 func (h *Holder) auditLeaseChanges(ctx context.Context) error {
 	// The interval is for retries, and for leases that are no longer trusted.
 	for range h.changes.added.Every(ctx, h.cfg.TTL()/5) {
-		h.deps.Metrics.Held.Set(float64(len(h.guard.Terms())))
+		h.deps.Metrics.Held.Set(float64(h.leases.Held()))
 		changes := h.changes.drain()
 		if len(changes) > 0 {
 			h.scheduler.NotifyLeases()

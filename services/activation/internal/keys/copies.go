@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -24,34 +24,59 @@ func (h *Holder) runCopying(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var known keyGaps
 	for h.cfg.LeaseTimer().Sleep(ctx, h.cfg.TTL()/5) == nil {
-		if err := h.copyKeys(ctx, recipient); err != nil && ctx.Err() == nil {
+		if err := h.copyKeys(ctx, recipient, &known); err != nil && ctx.Err() == nil {
 			h.deps.Log.Warn("copying keys between replicas failed; retrying", telemetry.KeyErr, err)
 		}
 	}
 	return nil
 }
 
-// copyKeys sends the keys that other replicas lack, and requests the keys that this replica lacks.
-func (h *Holder) copyKeys(ctx context.Context, recipient keyfile.Recipient) error {
-	copies, err := read.CountKeys(ctx, h.deps.DB)
+// keyGaps is how the keys of the running replicas differ.
+type keyGaps struct {
+	// sets has a hash for each distinct set of keys, in ascending order.
+	sets []wire.Hash32
+	// missing are the keys in these sets that this replica lacks.
+	missing []wire.NodeID
+}
+
+// updateGaps reads the identities of the replicas only if they have changed.
+func (h *Holder) updateGaps(ctx context.Context, gaps *keyGaps) error {
+	sets, err := store.Query[wire.Hash32](ctx, h.deps.DB, statement("key_sets")).All()
 	if err != nil {
 		return err
 	}
-	var missing [][]byte
-	var othersLackKeys bool
-	for id, replicas := range copies.Loaded {
-		if !h.HasKey(id) {
-			missing = append(missing, id[:])
-		} else if replicas < copies.Replicas {
-			othersLackKeys = true
+	if slices.Equal(sets, gaps.sets) {
+		gaps.missing = slices.DeleteFunc(gaps.missing, h.HasKey)
+		return nil
+	}
+	joinedByHash, err := store.Map[wire.Hash32, []byte](ctx, h.deps.DB, statement("keys_of_members"))
+	if err != nil {
+		return err
+	}
+	*gaps = keyGaps{sets: slices.SortedFunc(maps.Keys(joinedByHash), wire.Compare)}
+	for _, joined := range joinedByHash {
+		for id := range slices.Chunk(joined, len(wire.NodeID{})) {
+			if !h.HasKey(wire.NodeID(id)) {
+				gaps.missing = append(gaps.missing, wire.NodeID(id))
+			}
 		}
 	}
-	if othersLackKeys {
+	return nil
+}
+
+// copyKeys sends the keys that other replicas lack, and requests the keys that this replica lacks.
+func (h *Holder) copyKeys(ctx context.Context, recipient keyfile.Recipient, gaps *keyGaps) error {
+	err := h.updateGaps(ctx, gaps)
+	if err != nil {
+		return err
+	}
+	if replicasDiffer := len(gaps.sets) > 1; replicasDiffer {
 		err = h.sendKeys(ctx, recipient)
 	}
-	if len(missing) > 0 {
-		err = errors.Join(err, h.receiveKeys(ctx, recipient, missing))
+	if len(gaps.missing) > 0 {
+		err = errors.Join(err, h.receiveKeys(ctx, recipient, gaps.missing))
 	}
 	return err
 }
@@ -95,7 +120,7 @@ func (h *Holder) filesOf(ids []byte) (files []keyfile.Identity) {
 
 // receiveKeys leaves a request for the missing keys, and stores the keys that have arrived for its previous request. A
 // key that cannot be stored does not stop the others.
-func (h *Holder) receiveKeys(ctx context.Context, recipient keyfile.Recipient, missing [][]byte) error {
+func (h *Holder) receiveKeys(ctx context.Context, recipient keyfile.Recipient, missing []wire.NodeID) error {
 	sealed, err := store.Query[[]byte](ctx, h.deps.DB, statement("request_keys"), recipient.Public(), missing,
 		h.cfg.Replica).One()
 	if err != nil || sealed == nil {

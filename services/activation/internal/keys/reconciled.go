@@ -3,6 +3,7 @@ package keys
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -20,7 +21,7 @@ type reconciled struct {
 	comparing sync.Mutex
 
 	mu sync.Mutex
-	// keys are the identities that the last successful comparison has covered.
+	// keys are the identities that the last successful comparison has covered, in ascending order.
 	keys []wire.NodeID
 	err  error
 }
@@ -30,7 +31,11 @@ func (h *Holder) reconcile(ctx context.Context) (err error) {
 	result := &h.reconciled
 	result.comparing.Lock()
 	defer result.comparing.Unlock()
-	keys := h.All()
+	keys, _ := h.reconciledKeys()
+	if len(keys) != h.guard.CountKeys() {
+		keys = h.All()
+		slices.SortFunc(keys, wire.Compare)
+	}
 	if h.cfg.Identities != "" {
 		err = h.guard.Reconcile(ctx, h.deps.HasCurrentATXs())
 	}

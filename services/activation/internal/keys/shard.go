@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
@@ -15,25 +16,24 @@ import (
 
 // shard has the identities that this process should hold.
 type shard struct {
-	ids map[wire.NodeID]struct{}
+	ids []wire.NodeID
 }
 
-// set replaces the shard's identities, and returns which identities were added and removed.
+// set replaces the shard's identities with others in ascending order, and returns which were added and removed.
 func (s *shard) set(ids []wire.NodeID) (added, removed []wire.NodeID) {
-	next := make(map[wire.NodeID]struct{}, len(ids))
-	for _, id := range ids {
-		next[id] = struct{}{}
-		if _, ok := s.ids[id]; !ok {
-			added = append(added, id)
-		}
+	before := s.ids
+	if slices.Equal(before, ids) {
+		return nil, nil
 	}
-	for id := range s.ids {
-		if _, ok := next[id]; !ok {
-			removed = append(removed, id)
-		}
-	}
-	s.ids = next
-	return added, removed
+	s.ids = ids
+	return without(ids, before), without(before, ids)
+}
+
+func without(ids, ascending []wire.NodeID) []wire.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id wire.NodeID) bool {
+		_, found := slices.BinarySearchFunc(ascending, id, wire.Compare)
+		return found
+	})
 }
 
 // rebalance compares the signing records, and then moves the leases.

@@ -373,9 +373,11 @@ CREATE TABLE members (
 	identities  bytea NOT NULL,
 	expires_at  timestamptz NOT NULL,
 	waits_until timestamptz NOT NULL DEFAULT '-infinity',
-	stalled     boolean NOT NULL DEFAULT false
+	stalled     boolean NOT NULL DEFAULT false,
+	keys_hash   bytea NOT NULL GENERATED ALWAYS AS (sha256(identities)) STORED
 );
 COMMENT ON TABLE members IS 'Processes that share the identities, as long as they are alive.';
+COMMENT ON COLUMN members.keys_hash IS 'Spares a heartbeat writing or reading the identities while they stay the same.';
 COMMENT ON COLUMN members.waits_until IS 'Until then the process takes no identities from those that do not wait.';
 COMMENT ON COLUMN members.stalled IS 'Its identities try in vain to register, to fetch a PoET proof or to publish.';
 
@@ -669,6 +671,26 @@ COMMENT ON COLUMN signing_records.since IS 'When the reason began, in microsecon
 COMMENT ON COLUMN signing_records.marks IS 'The highest signed slots of each kind, with the hashes of the signed bytes.';
 COMMENT ON COLUMN signing_records.digest IS 'A checksum of the marks, by which the table is compared with the file.';
 COMMENT ON COLUMN signing_records.stopped IS 'The identity signs nothing without an operator. A halted one still registers with PoETs.';
+
+CREATE TABLE signing_revisions (
+	revision uuid PRIMARY KEY DEFAULT gen_random_uuid()
+);
+COMMENT ON TABLE signing_revisions IS 'Its rows change with each commit that changes signing_records. Maintained by a trigger.';
+
+-- Transactions that overlap leave a row each. With a single row, all signers would wait for each other.
+CREATE FUNCTION revise_signing_records() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+	DELETE FROM signing_revisions WHERE revision = ANY (ARRAY(SELECT revision FROM signing_revisions FOR UPDATE SKIP LOCKED));
+	INSERT INTO signing_revisions DEFAULT VALUES;
+	RETURN NULL;
+END
+$$;
+CREATE TRIGGER revise_signing_records AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON signing_records
+	FOR EACH STATEMENT EXECUTE FUNCTION revise_signing_records();
+
+CREATE FUNCTION signing_revision() RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT coalesce(string_agg(revision::text, ' ' ORDER BY revision), '') FROM activation.signing_revisions
+$$;
 
 CREATE TABLE signing_database (
 	one   boolean PRIMARY KEY DEFAULT true CHECK (one),

@@ -66,9 +66,11 @@ type Guard struct {
 	// doubtedLayer is the last layer that may have votes which are in neither copy of a record.
 	doubtedLayer atomic.Uint32
 
-	// reconciling guards listening.
+	// reconciling guards listening and agreed.
 	reconciling sync.Mutex
 	listening   map[wire.NodeID]listener
+	// agreed is the last comparison, if it has found no difference.
+	agreed *agreement
 
 	// failpoint is a hook of tests, which return an error to simulate a crash.
 	failpoint func(step) error
@@ -127,6 +129,9 @@ func (g *Guard) HasKey(id wire.NodeID) bool {
 
 // All returns the identities whose keys the guard has, in no order.
 func (g *Guard) All() []wire.NodeID { return slices.Collect(maps.Keys(*g.keys.Load())) }
+
+// CountKeys returns the number of keys. None is ever removed, so the same number means the same keys.
+func (g *Guard) CountKeys() int { return len(*g.keys.Load()) }
 
 // Prove returns a VRF proof for an identity that is held; false if it is not. It needs no slot: key
 // and message determine the proof. With draw it returns only the proof's first 32 bytes.

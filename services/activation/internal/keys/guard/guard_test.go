@@ -182,7 +182,7 @@ func BenchmarkSign(bench *testing.B) {
 	}
 }
 
-// BenchmarkRecords compares both copies of 10,000 records, as a replica does at its start and every few seconds.
+// BenchmarkRecords compares both copies of 10,000 records, as a replica does at its start and after a change.
 func BenchmarkRecords(bench *testing.B) {
 	g, _ := filled(bench, 10_000)
 	bench.Run("start", func(t *testing.B) {
@@ -190,8 +190,9 @@ func BenchmarkRecords(bench *testing.B) {
 			require.NoError(t, g.verify(t.Context()))
 		}
 	})
-	bench.Run("periodic", func(t *testing.B) {
+	bench.Run("changed", func(t *testing.B) {
 		for t.Loop() {
+			g.agreed = nil
 			require.NoError(t, g.repair(t.Context(), true))
 		}
 	})

@@ -65,12 +65,12 @@ func (g *Guard) summaries(ctx context.Context) ([]summary, error) {
 
 // repair merges the copies of the records that differ, and activates the identities that have listened long enough.
 func (g *Guard) repair(ctx context.Context, synced bool) error {
-	differ, listening, err := g.compare(ctx)
+	differ, listening, err := g.compareIfChanged(ctx)
 	if errors.Is(err, errUnverified) {
 		if err := g.verify(ctx); err != nil {
 			return err
 		}
-		differ, listening, err = g.compare(ctx)
+		differ, listening, err = g.compareIfChanged(ctx)
 	}
 	if err != nil {
 		return err

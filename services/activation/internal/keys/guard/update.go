@@ -69,7 +69,7 @@ const fewIdentities = 32
 // planCacheMode returns the setting of Postgres for an operation. With many identities, the best plan depends on how
 // many of them are asked for.
 func (g *Guard) planCacheMode(identities int) string {
-	if max(identities, len(*g.keys.Load())) > fewIdentities {
+	if max(identities, g.CountKeys()) > fewIdentities {
 		return "force_custom_plan"
 	}
 	return "force_generic_plan"

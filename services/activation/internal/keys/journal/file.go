@@ -92,6 +92,9 @@ func readFrom(f *os.File, offset int64) ([]byte, error) {
 }
 
 func (j *Journal) readFrames(into records, b []byte) error {
+	if len(b) > 0 {
+		j.revision++
+	}
 	rest, err := into.readFrames(b)
 	j.read.advance(b)
 	if err != nil || len(rest) > 0 {

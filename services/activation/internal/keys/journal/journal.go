@@ -38,6 +38,8 @@ type Journal struct {
 	inPlace bool
 	// read is how far the file has been read. It is zero if the file must be replaced before anything is appended.
 	read position
+	// revision grows whenever known may have changed.
+	revision uint64
 }
 
 // New returns the journal of a directory of keys; it does no I/O.
@@ -162,6 +164,9 @@ func (tx *Tx) Get(id wire.NodeID) signing.Record {
 	return signing.Record{}
 }
 
+// Revision returns a number that stays the same only while the records do.
+func (tx *Tx) Revision() uint64 { return tx.j.revision }
+
 // Identities returns the identities that have a record.
 func (tx *Tx) Identities() iter.Seq[wire.NodeID] { return maps.Keys(tx.j.known) }
 
@@ -182,6 +187,7 @@ func (tx *Tx) commit() error {
 	j := tx.j
 	for id, r := range tx.changed {
 		j.known.merge(id, r)
+		j.revision++
 	}
 	const markInPlace = true
 	// A file that is not in place may be a link to the file of another node.

@@ -112,3 +112,27 @@ func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 	require.Equal(t, 100, share(old))
 	require.Zero(t, share(next), "a member that returns waits again")
 }
+
+func TestMember_FollowsEachChangeAlone(t *testing.T) {
+	database, _ := newDatabase(t)
+	keys := []wire.NodeID{{1}, {2}, {3}}
+	share := func(m *Member, keys []wire.NodeID, able bool) []wire.NodeID {
+		ids, err := heartbeat(t, m, keys, able)
+		require.NoError(t, err)
+		return ids
+	}
+	able := New(database, "able", ttl, func() time.Duration { return 0 })
+	unable := New(database, "unable", ttl, func() time.Duration { return 0 })
+	require.Empty(t, share(able, nil, true))
+	require.Equal(t, keys, share(unable, keys, false))
+
+	require.Equal(t, keys[:1], share(able, keys[:1], true))
+	require.Equal(t, keys[1:], share(unable, keys, false), "the other member has a new key")
+
+	require.NoError(t, store.Exec(t.Context(), database, "INSERT INTO signing_records VALUES ($1, 'retired')", keys[1]))
+	require.Equal(t, keys[2:], share(unable, keys, false))
+
+	require.NoError(t, store.Exec(t.Context(), database, "UPDATE members SET identities = ''"))
+	share(able, keys[:1], true)
+	require.Equal(t, keys[2:], share(unable, keys, false), "a row that was set back is written again")
+}

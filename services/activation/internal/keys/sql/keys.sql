@@ -6,10 +6,18 @@ WITH abandoned AS (
 	WHERE recipient <> $1 AND (instance = $3 OR instance NOT IN (SELECT instance FROM members))
 ), requested AS (
 	INSERT INTO key_requests (recipient, instance, identities)
-	SELECT $1, $3, string_agg(node_id, '') FROM signing_records
+	SELECT $1, $3, string_agg(node_id, '' ORDER BY node_id) FROM signing_records
 	WHERE node_id = ANY ($2::bytea[]) AND state <> 'retired' HAVING count(*) > 0
 	ON CONFLICT (recipient) DO UPDATE SET identities = excluded.identities, sealed = NULL
+	WHERE key_requests.sealed IS NOT NULL OR key_requests.identities <> excluded.identities
 ) SELECT (SELECT sealed FROM key_requests WHERE recipient = $1)
+
+-- name: key_sets
+-- Replicas with the same keys have the same hash.
+SELECT DISTINCT keys_hash FROM members WHERE expires_at > clock.clock_timestamp() ORDER BY keys_hash
+
+-- name: keys_of_members
+SELECT keys_hash, identities FROM members WHERE expires_at > clock.clock_timestamp()
 
 -- name: open_requests
 SELECT recipient, identities FROM key_requests WHERE sealed IS NULL AND recipient <> $1

@@ -49,6 +49,9 @@ SELECT coalesce((SELECT place FROM signing_database), '')
 -- name: read_records
 SELECT node_id, reason, since, marks FROM signing_records WHERE node_id = ANY ($1::bytea[])
 
+-- name: revision
+SELECT signing_revision()
+
 -- name: store_place
 INSERT INTO signing_database (place) VALUES ($1) ON CONFLICT (one) DO UPDATE SET place = excluded.place
 
