@@ -7,3 +7,10 @@ import "time"
 func RepairInterval(layer time.Duration) time.Duration {
 	return min(max(4*layer, time.Second), time.Minute)
 }
+
+// ScanInterval returns the interval of a poll that reads a number of rows, such as one for each identity. Many rows
+// make it longer than the shortest interval, up to a minute.
+func ScanInterval(shortest time.Duration, rows int) time.Duration {
+	const rowsPerSecond = 100
+	return max(shortest, min(time.Duration(rows/rowsPerSecond)*time.Second, time.Minute))
+}

@@ -41,9 +41,14 @@ func (s *Signal) Sleep(ctx context.Context, d time.Duration) error { return slee
 //
 //	for range changed.Every(ctx, time.Minute) { … }
 func (s *Signal) Every(ctx context.Context, interval time.Duration) func(body func() bool) {
+	return s.EveryVarying(ctx, func() time.Duration { return interval })
+}
+
+// EveryVarying is Every with an interval that is computed after each round.
+func (s *Signal) EveryVarying(ctx context.Context, interval func() time.Duration) func(body func() bool) {
 	return func(body func() bool) {
 		for began := time.Now(); ctx.Err() == nil && body(); began = time.Now() {
-			_ = s.Sleep(ctx, OnBeat(began, interval)-time.Since(began))
+			_ = s.Sleep(ctx, OnBeat(began, interval())-time.Since(began))
 		}
 	}
 }

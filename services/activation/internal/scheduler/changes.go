@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -14,16 +15,18 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
-// Data is compared with what is requested every changesInterval, and at most every changesPause after requests.
+// Data is compared with what is requested every changesInterval, or more rarely with many identities. After requests,
+// that happens at most every changesPause.
 const changesInterval, changesPause = 10 * time.Second, 500 * time.Millisecond
 
 // followChanges has data resized and moved, until ctx ends.
 func (s *Scheduler) followChanges(ctx context.Context) {
 	for actor.Sleep(ctx, changesPause) == nil {
-		if err := s.tasks.Reconcile(ctx, s.requests()); err != nil && ctx.Err() == nil {
+		requests := s.requests()
+		if err := s.tasks.Reconcile(ctx, requests); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("requesting changes of PoST data failed; retrying", "err", err)
 		}
-		_ = s.changes.Sleep(ctx, changesInterval)
+		_ = s.changes.Sleep(ctx, contract.ScanInterval(changesInterval, len(requests.Held)))
 	}
 }
 

@@ -83,7 +83,7 @@ WHERE node_id NOT IN (
 -- name: unknown
 -- Connected post-services of identities whose key no running activation has.
 SELECT p.node_id, p.units
-FROM activation.post_services AS p
+FROM activation.renewed_post_services() AS p
 WHERE p.seen > clock.clock_timestamp() - interval '12 s'
 	AND p.node_id NOT IN (
 		SELECT substr(m.ids, i, 32)
@@ -134,6 +134,6 @@ LEFT JOIN LATERAL (
 	SELECT commitment FROM activation.atxs_of(s.node_id) WHERE commitment IS NOT NULL
 	ORDER BY publish_epoch DESC, seq DESC LIMIT 1
 ) AS a ON true
-LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock.clock_timestamp() - interval '12 s'
+LEFT JOIN activation.renewed_post_services() AS p ON p.node_id = s.node_id AND p.seen > clock.clock_timestamp() - interval '12 s'
 LEFT JOIN activation.post_data AS d ON d.node_id = s.node_id
 ORDER BY s.name, s.node_id

@@ -12,7 +12,7 @@ SELECT coalesce(p.units, CASE WHEN s.complete THEN s.units END, i.units, s.units
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.initializations i USING (node_id)
 LEFT JOIN activation.post_data s USING (node_id)
-LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock.clock_timestamp() - interval '12 s'
+LEFT JOIN activation.renewed_post_services() p ON p.node_id = n.node_id AND p.seen > clock.clock_timestamp() - interval '12 s'
 LEFT JOIN activation.tasks t ON t.kind = 'PostInit' AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.unavailable_reason <> ''
 

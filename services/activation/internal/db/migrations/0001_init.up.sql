@@ -518,7 +518,7 @@ CREATE INDEX post_data_by_disk ON post_data (disk);
 -- never keeps it from proving.
 CREATE TABLE post_services (
 	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
-	-- The process that has the connection; it says so again and again.
+	-- The process that has the connection.
 	holder          text NOT NULL,
 	connection      bigint NOT NULL,
 	seen            timestamptz NOT NULL,
@@ -526,10 +526,27 @@ CREATE TABLE post_services (
 	units           bigint NOT NULL,
 	labels_per_unit bigint NOT NULL,
 	nonce           bigint,
-	proved          boolean NOT NULL DEFAULT false
+	proved          boolean NOT NULL DEFAULT false,
+	open            boolean NOT NULL DEFAULT false
 );
 COMMENT ON TABLE post_services IS 'Post-services that are connected: one for an identity.';
 COMMENT ON COLUMN post_services.proved IS 'A proof of this connection was verified.';
+COMMENT ON COLUMN post_services.seen IS 'When it connected. renewed_post_services has its last sign of life.';
+COMMENT ON COLUMN post_services.open IS 'The holder has confirmed the connection, which its heartbeat then renews.';
+
+CREATE TABLE post_service_holders (
+	holder text PRIMARY KEY,
+	seen   timestamptz NOT NULL
+);
+COMMENT ON TABLE post_service_holders IS 'One heartbeat for all post-services that are connected to a process.';
+
+CREATE FUNCTION renewed_post_services()
+RETURNS TABLE (node_id bytea, seen timestamptz, commitment bytea, units bigint, labels_per_unit bigint, nonce bigint, proved boolean)
+LANGUAGE sql STABLE AS $$
+	SELECT p.node_id, greatest(p.seen, h.seen), p.commitment, p.units, p.labels_per_unit, p.nonce, p.proved
+	FROM activation.post_services AS p
+	LEFT JOIN activation.post_service_holders AS h ON h.holder = p.holder AND p.open
+$$;
 
 CREATE TABLE disks (
 	-- Empty for a place at which no disk is mounted.

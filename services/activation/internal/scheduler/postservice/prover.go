@@ -31,7 +31,8 @@ func (s *Server) work(ctx context.Context, poll time.Duration) {
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { s.heartbeat(ctx, running) })
-	for range s.mayHaveWork.Every(ctx, poll) {
+	interval := func() time.Duration { return contract.ScanInterval(poll, s.countConnected()) }
+	for range s.mayHaveWork.EveryVarying(ctx, interval) {
 		for _, task := range s.pollTasks(ctx, running) {
 			taskCtx, cancel := context.WithCancelCause(ctx)
 			if !running.add(&task, cancel) {
@@ -69,13 +70,17 @@ func (s *Server) pollTasks(ctx context.Context, running *runningProofs) []contra
 
 // heartbeat renews registrations and tasks until ctx ends.
 func (s *Server) heartbeat(ctx context.Context, running *runningProofs) {
-	for range s.deps.Queue.Timer().Every(ctx, s.deps.Queue.WorkerTimeout()/12) {
-		nodes := s.connected()
-		s.countUnknown(ctx, nodes)
-		if len(nodes) > 0 {
-			if err := s.deps.Queue.RenewConnections(ctx, s.holder, nodes); err != nil && ctx.Err() == nil {
-				s.deps.Log.Warn("renewing registrations of post-services failed", "err", err)
-			}
+	interval := s.deps.Queue.WorkerTimeout() / 12
+	var sinceScan time.Duration
+	for range s.deps.Queue.Timer().Every(ctx, interval) {
+		sinceScan += interval
+		if sinceScan >= contract.ScanInterval(interval, s.countConnected()) {
+			sinceScan = 0
+			s.countUnknown(ctx, s.connected())
+			s.mustConfirm.Store(true) // deleting a registration may have failed
+		}
+		if err := s.renewRegistrations(ctx); err != nil && ctx.Err() == nil {
+			s.deps.Log.Warn("renewing registrations of post-services failed", "err", err)
 		}
 		stop, err := s.deps.Queue.Heartbeat(ctx, s.holder, running.heartbeats())
 		if err != nil && ctx.Err() == nil {
@@ -83,6 +88,19 @@ func (s *Server) heartbeat(ctx context.Context, running *runningProofs) {
 		}
 		running.stopAll(stop)
 	}
+}
+
+func (s *Server) renewRegistrations(ctx context.Context) error {
+	if s.countConnected() == 0 {
+		return nil
+	}
+	if s.mustConfirm.Swap(false) {
+		if err := s.deps.Queue.ConfirmConnections(ctx, s.holder, s.connected()); err != nil {
+			s.mustConfirm.Store(true)
+			return err
+		}
+	}
+	return s.deps.Queue.RenewConnections(ctx, s.holder)
 }
 
 // runTask requests one proof and finishes its task.

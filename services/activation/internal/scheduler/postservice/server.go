@@ -94,6 +94,8 @@ type Server struct {
 	mayHaveWork  actor.Signal
 	metrics      *metrics
 	unknown      unknown
+	// mustConfirm is set while a registration may be unconfirmed.
+	mustConfirm atomic.Bool
 
 	mu      sync.Mutex
 	clients map[wire.NodeID]*client
@@ -306,6 +308,7 @@ func (s *Server) register(ctx context.Context, c *client, registration *tasks.Co
 		s.removeClient(c, registration)
 		return errRegistered
 	}
+	s.mustConfirm.Store(true)
 	s.metrics.connected.Inc()
 	return nil
 }
@@ -332,6 +335,12 @@ func (s *Server) unregister(ctx context.Context, registration *tasks.Connection)
 	if err := s.deps.Queue.Disconnect(ctx, registration); err != nil {
 		s.deps.Log.Warn("deleting registration of post-service failed; it expires", "err", err)
 	}
+}
+
+func (s *Server) countConnected() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.clients)
 }
 
 func (s *Server) connected() []wire.NodeID {

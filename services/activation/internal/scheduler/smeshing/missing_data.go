@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -33,6 +34,8 @@ func (h *dataHistory) everHadData() bool {
 // waitForMissingData is for an identity whose data is not available. It returns true if the identity never had data,
 // or an operator requests new data. It returns false when the data is back, or the worker can continue without it.
 func (w *worker) waitForMissingData(ctx context.Context) (mustInitialize bool, err error) {
+	w.awaitingData.Add(1)
+	defer w.awaitingData.Add(-1)
 	for {
 		history, err := store.Query[dataHistory](ctx, w.deps.DB, statement("data_history"), w.id).One()
 		if err != nil {
@@ -45,7 +48,8 @@ func (w *worker) waitForMissingData(ctx context.Context) (mustInitialize bool, e
 			return false, nil // a registration needs no data, and the next PoST proof waits for it
 		}
 		w.status.setBlockedStep(ctx, read.StepWaitData, cmp.Or(history.UnavailableReason, noDataHere))
-		if err := w.sleepUntilNextPoll(ctx); err != nil {
+		pause := contract.ScanInterval(pollInterval, int(w.awaitingData.Load()))
+		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pause)); err != nil {
 			return false, err
 		}
 		_, isBack, err := w.deps.PostProvider.Info(ctx, w.id)

@@ -55,6 +55,8 @@ type Smesher struct {
 
 	// databaseSlots limits the workers in identity.throttled.
 	databaseSlots *semaphore.Weighted
+	// awaitingData counts the workers that poll the database for their missing data.
+	awaitingData atomic.Int32
 	// backupSlots limits the backups that are written at a time, because each blocks a thread.
 	backupSlots *semaphore.Weighted
 	// urgentWork is the work from the opening of a window to the signature of a challenge. Registrations yield to it.

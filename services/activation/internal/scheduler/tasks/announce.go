@@ -3,6 +3,7 @@ package tasks
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -32,10 +33,13 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 	if err := q.verifyAnnounced(ctx, &r); err != nil {
 		return reply, fmt.Errorf("verify announced PoST data: %w", err)
 	}
-	plans, err := q.reconcile(ctx, func(tx *reconciliation) (err error) {
-		reply, err = tx.storeAnnouncement(ctx, &r)
-		return err
-	})
+	plans, err := q.reconcile(ctx, func(tx *reconciliation) error { return tx.repeatAnnouncement(ctx, &r) })
+	if errors.Is(err, errChanged) {
+		plans, err = q.reconcile(ctx, func(tx *reconciliation) (err error) {
+			reply, err = tx.storeAnnouncement(ctx, &r)
+			return err
+		})
+	}
 	if err != nil {
 		return reply, fmt.Errorf("announce PoST data: %w", err)
 	}
@@ -97,8 +101,11 @@ func usingOtherDisk(plans []*inventory.Plan, disk read.Location) (ids []wire.Nod
 func (r *reconciliation) storeAnnouncement(
 	ctx context.Context, announced *contract.AnnounceRequest,
 ) (reply contract.AnnounceReply, _ error) {
-	ids, err := r.lockIdentitiesOf(ctx, announced)
+	ids, err := r.identitiesOf(ctx, announced)
 	if err != nil {
+		return reply, err
+	}
+	if err := r.lock(ctx, ids...); err != nil {
 		return reply, err
 	}
 	placeContested, err := store.Query[bool](ctx, r, statement("unmount_other_disks"), pgx.StrictNamedArgs{
@@ -147,17 +154,13 @@ func (r *reconciliation) forgetUnneeded(
 	return store.Exec(ctx, r, statement("forget_unknown_identities"), ids)
 }
 
-// lockIdentitiesOf locks and returns the identities that have data at the announced place, or had data there.
-func (r *reconciliation) lockIdentitiesOf(
+// identitiesOf returns the identities that have data at the announced place, or had data there.
+func (r *reconciliation) identitiesOf(
 	ctx context.Context, announced *contract.AnnounceRequest,
 ) ([]wire.NodeID, error) {
 	found := slicesx.Map(announced.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
 	found = slices.DeleteFunc(found, wire.IsZero) // these directories have no known owner
-	ids, err := store.Query[wire.NodeID](ctx, r, statement("identities_of_announcement"), announced.Place, found).All()
-	if err != nil {
-		return nil, err
-	}
-	return ids, r.lock(ctx, ids...)
+	return store.Query[wire.NodeID](ctx, r, statement("identities_of_announcement"), announced.Place, found).All()
 }
 
 func (r *reconciliation) storeDisk(ctx context.Context, announced *contract.AnnounceRequest) error {
@@ -178,9 +181,17 @@ func (r *reconciliation) storeScannedDisk(ctx context.Context, announced *contra
 	if err := r.storeDisk(ctx, announced); err != nil {
 		return err
 	}
-	if err := r.replaceCopies(ctx, announced); err != nil {
+	update, err := r.compareCopies(ctx, announced)
+	if err != nil {
 		return err
 	}
+	if err := update.send(ctx, r); err != nil {
+		return err
+	}
+	return r.storeCapacity(ctx, announced)
+}
+
+func (r *reconciliation) storeCapacity(ctx context.Context, announced *contract.AnnounceRequest) error {
 	return store.Exec(ctx, r, statement("store_scan"), pgx.StrictNamedArgs{
 		"disk":          announced.Disk,
 		"place":         announced.Place,

@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -55,5 +56,13 @@ func (q *Queue) replanUnsettled(ctx context.Context) ([]*inventory.Plan, error) 
 	if err != nil || len(ids) == 0 {
 		return nil, err
 	}
-	return q.reconcileIdentities(ctx, ids, func(pgx.Tx) error { return nil })
+	return q.reconcile(ctx, func(r *reconciliation) error {
+		if err := r.confirmPlans(ctx, ids); !errors.Is(err, errChanged) {
+			return err
+		}
+		if err := r.lock(ctx, ids...); err != nil {
+			return err
+		}
+		return r.replan(ctx, ids...)
+	})
 }

@@ -16,19 +16,7 @@ import (
 func (r *reconciliation) storeChoices(ctx context.Context) (err error) {
 	var batch pgx.Batch
 	for _, plan := range r.plans {
-		if isChoiceOutdated(plan) {
-			queueChoice(&batch, plan, r.queue.labelsPerUnit())
-		}
-		if leavesOldCopy(plan) {
-			queueSwitchOfCopy(&batch, plan.Observed.Node)
-		}
-		if plan.MoveEnded {
-			batch.Queue(statement("end_move"), plan.Observed.Node)
-		}
-		if plan.ConfirmationSpent {
-			options := &plan.Observed.Options
-			batch.Queue(statement("spend_confirmation"), plan.Observed.Node, options.Units, options.Deletable)
-		}
+		r.queueChanges(&batch, plan)
 	}
 	if batch.Len() == 0 {
 		return nil
@@ -38,6 +26,23 @@ func (r *reconciliation) storeChoices(ctx context.Context) (err error) {
 	}
 	r.availability, err = publishAvailability(ctx, r)
 	return err
+}
+
+// queueChanges adds the statements for what a plan changes, apart from its tasks.
+func (r *reconciliation) queueChanges(batch *pgx.Batch, plan *inventory.Plan) {
+	if isChoiceOutdated(plan) {
+		queueChoice(batch, plan, r.queue.labelsPerUnit())
+	}
+	if leavesOldCopy(plan) {
+		queueSwitchOfCopy(batch, plan.Observed.Node)
+	}
+	if plan.MoveEnded {
+		batch.Queue(statement("end_move"), plan.Observed.Node)
+	}
+	if plan.ConfirmationSpent {
+		options := &plan.Observed.Options
+		batch.Queue(statement("spend_confirmation"), plan.Observed.Node, options.Units, options.Deletable)
+	}
 }
 
 // isChoiceOutdated reports whether the stored choice, or the mark of the used copy, differs from a plan.

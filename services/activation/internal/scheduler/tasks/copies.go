@@ -74,12 +74,12 @@ func copyArgs(node wire.NodeID, at read.Location) pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{"node_id": node, "disk": at.Disk, "place": at.Place, "dir": at.Dir}
 }
 
-// replaceCopies makes the stored copies of a disk match its announcement.
-func (r *reconciliation) replaceCopies(ctx context.Context, announced *contract.AnnounceRequest) error {
+// compareCopies returns the update that makes the stored copies of a disk match its announcement.
+func (r *reconciliation) compareCopies(ctx context.Context, announced *contract.AnnounceRequest) (*copyUpdate, error) {
 	disk := read.Location{Disk: announced.Disk, Place: announced.Place}
 	stored, err := store.Query[copyRow](ctx, r, statement("copies_on_disk"), disk.Disk, disk.Place).All()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	update := newCopyUpdate(disk, stored)
 	reported := slicesx.Map(announced.Copies, r.queue.rowOf)
@@ -89,7 +89,7 @@ func (r *reconciliation) replaceCopies(ctx context.Context, announced *contract.
 		update.put(row)
 	}
 	update.forgetUnreported(announced.Pending)
-	return update.send(ctx, r)
+	return update, nil
 }
 
 // storeCopy stores one copy, and leaves the other copies of its disk alone.

@@ -101,7 +101,7 @@ func (m *metrics) setOpen(kind contract.TaskKind, rows []openTasks) {
 	m.total.WithLabelValues(kind.String()).Set(total)
 }
 
-// updateGauges counts the open tasks and the unavailable data. It also notes whether the queue is empty.
+// updateGauges counts the open tasks and the unavailable data. It also notes when to reap again.
 func (q *Queue) updateGauges(ctx context.Context) error {
 	open, err := store.Query[openTasks](ctx, q.db, statement("count_open")).All()
 	if err != nil {
@@ -110,7 +110,7 @@ func (q *Queue) updateGauges(ctx context.Context) error {
 	for _, kind := range contract.TaskKinds() {
 		q.metrics.setOpen(kind, open)
 	}
-	q.empty.Store(len(open) == 0)
+	q.reapPause.Store(int64(q.pauseWith(open)))
 
 	unavailable, err := store.Query[float64](ctx, q.db, statement("count_unavailable")).One()
 	if err != nil {

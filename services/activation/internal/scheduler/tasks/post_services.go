@@ -48,9 +48,14 @@ func (q *Queue) MarkProved(ctx context.Context, c *Connection) error {
 	return store.Exec(ctx, q.db, statement("post_service_proved"), c.Data.Node, c.Holder, c.Number)
 }
 
-// RenewConnections renews the registrations of a process.
-func (q *Queue) RenewConnections(ctx context.Context, holder string, nodes []wire.NodeID) error {
-	return store.Exec(ctx, q.db, statement("renew_post_services"), holder, nodes)
+// ConfirmConnections stores which registrations of a process have an open connection. The others expire.
+func (q *Queue) ConfirmConnections(ctx context.Context, holder string, nodes []wire.NodeID) error {
+	return store.Exec(ctx, q.db, statement("confirm_post_services"), holder, nodes)
+}
+
+// RenewConnections renews all confirmed registrations of a process, by writing one row.
+func (q *Queue) RenewConnections(ctx context.Context, holder string) error {
+	return store.Exec(ctx, q.db, statement("renew_post_services"), holder)
 }
 
 // Disconnect deletes a registration.

@@ -83,7 +83,7 @@ func (p *Provider) initializeOnce(ctx context.Context, task *submission) error {
 
 // watchForPostService returns errConnected once a post-service has the identity's data, and nil when ctx ends.
 func (p *Provider) watchForPostService(ctx context.Context, id wire.NodeID) error {
-	for actor.Sleep(ctx, 10*p.Queue.cfg.Poll) == nil {
+	for actor.Sleep(ctx, contract.ScanInterval(10*p.Queue.cfg.Poll, p.Queue.waiters.count())) == nil {
 		if data, _, err := p.Queue.describeData(ctx, id); err == nil && data.remote {
 			return errConnected
 		}

@@ -63,8 +63,8 @@ type Queue struct {
 	waiters *waiters
 
 	verifier Verifier
-	// empty reports whether the last count found no open task.
-	empty atomic.Bool
+	// reapPause is a time.Duration, which follows from the last count of open tasks.
+	reapPause atomic.Int64
 }
 
 // Status is the current state of a task.

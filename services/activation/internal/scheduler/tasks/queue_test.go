@@ -371,7 +371,6 @@ func TestPostServices_AreUsedFirst(t *testing.T) {
 	proving, err := q.Proving(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, map[wire.NodeID]bool{node(1): true}, proving)
-	require.NoError(t, q.RenewConnections(t.Context(), "here", []wire.NodeID{node(1)}))
 	require.NoError(t, q.Disconnect(t.Context(), &other)) // not its own
 	require.NoError(t, q.Disconnect(t.Context(), c))
 	info, _, err = q.Info(t.Context(), node(1))

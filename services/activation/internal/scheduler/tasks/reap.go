@@ -13,21 +13,36 @@ import (
 // retention is how long an ended task is stored. It is also stored until its deadline.
 const retention = 24 * time.Hour
 
-// reap calls Reap until ctx ends. Without open tasks it pauses for a whole WorkerTimeout, since no worker of a new task
-// can be lost sooner.
+func (q *Queue) busyPause() time.Duration { return max(q.cfg.WorkerTimeout/10, 10*time.Millisecond) }
+
+// pauseWith returns the pause between two calls of Reap while some tasks are open.
+func (q *Queue) pauseWith(open []openTasks) time.Duration {
+	if len(open) == 0 {
+		return q.cfg.WorkerTimeout // no worker of a new task can be lost sooner
+	}
+	waiting := 0
+	for _, group := range open {
+		if group.State == contract.TaskStateRunning {
+			return q.busyPause()
+		}
+		waiting += int(group.Open)
+	}
+	return contract.ScanInterval(q.busyPause(), waiting)
+}
+
+// reap calls Reap until ctx ends.
 func (q *Queue) reap(ctx context.Context) {
-	busyPause := max(q.cfg.WorkerTimeout/10, 10*time.Millisecond)
-	pause := busyPause
+	pause := q.busyPause()
 	for q.cfg.Timer.Sleep(ctx, pause) == nil {
-		pause = busyPause
+		pause = q.busyPause()
 		clockIsWrong := q.cfg.Paused != nil && q.cfg.Paused()
 		if clockIsWrong {
 			continue
 		}
 		switch err := q.Reap(ctx); {
-		case err == nil && q.empty.Load():
-			pause = q.cfg.WorkerTimeout
-		case err != nil && ctx.Err() == nil:
+		case err == nil:
+			pause = time.Duration(q.reapPause.Load())
+		case ctx.Err() == nil:
 			q.log.Warn("requeueing expired tasks failed", "err", err)
 		}
 	}

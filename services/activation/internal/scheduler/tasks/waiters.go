@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -40,6 +41,12 @@ func (w *waiters) remove(id uint64, reply chan Status) {
 	} else {
 		w.tasks[id] = rest
 	}
+}
+
+func (w *waiters) count() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.tasks)
 }
 
 func (w *waiters) ids() []int64 {
@@ -84,7 +91,8 @@ func (q *Queue) notifyWaiters() {
 
 // deliver passes results to waiters until ctx ends.
 func (q *Queue) deliver(ctx context.Context) {
-	for range q.waiters.notified.Every(ctx, q.cfg.Poll) {
+	interval := func() time.Duration { return contract.ScanInterval(q.cfg.Poll, q.waiters.count()) }
+	for range q.waiters.notified.EveryVarying(ctx, interval) {
 		if err := q.deliverOnce(ctx); err != nil && ctx.Err() == nil {
 			q.log.Warn("reading task results failed; retrying", "err", err)
 		}

@@ -28,7 +28,7 @@ WITH chosen AS (
 			OR copy.disk = ANY (@disks::text[]) AND (copy.place = '' OR starts_with(copy.place, @place_prefix)))
 		-- A proof needs complete data. A post-service that has proved before gets the first half of the time.
 		AND CASE WHEN t.kind <> 'PostProve' THEN true ELSE data.complete AND NOT EXISTS (
-			SELECT FROM post_services AS service
+			SELECT FROM renewed_post_services() AS service
 			WHERE service.node_id = t.node_id
 				AND service.proved
 				AND service.seen > clock.clock_timestamp() - @timeout_ms::bigint * interval '1 millisecond'

@@ -13,6 +13,17 @@ SELECT node_id FROM disks AS d JOIN post_data AS data ON data.disk = d.name WHER
 UNION
 SELECT node_id FROM disks AS d JOIN copies AS c ON (c.disk, c.place) = (d.name, d.place) WHERE d.place = $1
 
+-- name: lock_unchanged_disk
+-- Returns a row if the disk is the only one of its place, and differs from its last scan at most in its free space.
+SELECT true
+FROM disks
+WHERE (name, place, worker) = (@disk, @place, @worker)
+	AND present
+	AND status - '{size,free,free_for_data}'::text[]
+		= (@status::jsonb - '{size,free,free_for_data}'::text[]) || '{"listed": true}'
+	AND NOT EXISTS (SELECT FROM disks WHERE place = @place AND name <> @disk)
+FOR NO KEY UPDATE
+
 -- name: unmount_other_disks
 -- A place has one disk at a time, so other disks are no longer mounted there. But any worker can name any place. A
 -- disk therefore stays while its own worker still reports, and the result says whether there is such a disk.

@@ -33,7 +33,7 @@ DELETE FROM initializations WHERE node_id = @node_id
 -- name: describe_data
 -- A post-service that has proved comes first, then the data on a disk, and last what a post-service only claims.
 SELECT commitment, units, labels_per_unit, nonce, true AS remote, NOT proved AS claimed
-FROM post_services
+FROM renewed_post_services()
 WHERE node_id = $1
 	AND seen > clock.clock_timestamp() - $2::bigint * interval '1 millisecond'
 UNION ALL

@@ -3,10 +3,11 @@
 INSERT INTO post_services AS service (node_id, holder, connection, seen, commitment, units, labels_per_unit, nonce)
 VALUES (@node_id, @holder, @connection, clock.clock_timestamp(), @commitment, @units, @labels_per_unit, @nonce)
 ON CONFLICT (node_id) DO UPDATE
-SET holder = excluded.holder, connection = excluded.connection, seen = excluded.seen, proved = false,
+SET holder = excluded.holder, connection = excluded.connection, seen = excluded.seen, proved = false, open = false,
 	commitment = excluded.commitment, units = excluded.units, labels_per_unit = excluded.labels_per_unit,
 	nonce = excluded.nonce
-WHERE service.seen <= clock.clock_timestamp() - @timeout_ms::bigint * interval '1 millisecond'
+WHERE greatest(service.seen, (SELECT seen FROM post_service_holders WHERE holder = service.holder AND service.open))
+		<= clock.clock_timestamp() - @timeout_ms::bigint * interval '1 millisecond'
 	OR service.holder = @holder
 
 -- name: post_service_proved
@@ -14,11 +15,19 @@ UPDATE post_services
 SET proved = true
 WHERE (node_id, holder, connection) = ($1, $2, $3)
 
--- name: renew_post_services
+-- name: confirm_post_services
 UPDATE post_services
-SET seen = clock.clock_timestamp()
+SET open = NOT open
 WHERE holder = $1
-	AND node_id = ANY ($2::bytea[])
+	AND open <> (node_id IN (SELECT unnest($2::bytea[])))
+
+-- name: renew_post_services
+WITH forgotten AS (
+	DELETE FROM post_service_holders WHERE holder <> $1 AND seen < clock.clock_timestamp() - interval '1 day'
+)
+INSERT INTO post_service_holders (holder, seen)
+VALUES ($1, clock.clock_timestamp())
+ON CONFLICT (holder) DO UPDATE SET seen = excluded.seen
 
 -- name: disconnect_post_service
 DELETE FROM post_services
