@@ -1,6 +1,7 @@
 package activation
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"testing"
@@ -40,7 +41,11 @@ type setup struct {
 	url     string
 	// clock is the clock of an earlier start.
 	clock *clocktest.Manual
+	// startTimeout replaces usualStart.
+	startTimeout time.Duration
 }
+
+const usualStart = 20 * time.Second
 
 // database is shared by replicas. Their leases and heartbeats expire only when the test moves its clock, which is not
 // the clock of the protocol.
@@ -87,11 +92,13 @@ func start(t testing.TB, params network.Params, change func(*setup)) *world {
 	w.Service, err = New(set.config, set.deps)
 	require.NoError(t, err)
 	set.prepare(w.Service)
-	w.run(t)
+	w.runWithin(t, cmp.Or(set.startTimeout, usualStart))
 	return w
 }
 
-func (w *world) run(t testing.TB) {
+func (w *world) run(t testing.TB) { w.runWithin(t, usualStart) }
+
+func (w *world) runWithin(t testing.TB, startTimeout time.Duration) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- w.Run(ctx) }()
@@ -104,7 +111,7 @@ func (w *world) run(t testing.TB) {
 		}
 	}
 	t.Cleanup(func() { w.stop() })
-	require.Eventually(t, func() bool { return w.Ready() == nil }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return w.Ready() == nil }, startTimeout, time.Millisecond)
 }
 
 func connect(t testing.TB, server *bus.Server, service string) *bus.Conn {

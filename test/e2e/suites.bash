@@ -65,6 +65,11 @@ suite_byzantine() { ## let an adversary with a tenth of the weight attack whole 
 	go_test_verbose -parallel 4 ./test/e2e/byzantine
 }
 
+suite_leases() { ## hold the leases of 100,000 identities beside a snapshot of 30 minutes, and measure the WAL
+	scripts/setup
+	go_test_verbose -timeout 0 -run TestIdle_BesideASnapshot ./services/activation -snapshot "${SNAPSHOT:-30m}"
+}
+
 # Whole nodes.
 
 suite_system() { ## kill, pause and restore a standalone node, and take its servers away

@@ -83,7 +83,7 @@ var (
 			"state no layer is applied, and without consensus there are no proposals and votes. Each layer costs " +
 			"all rewards.",
 		Diagnosis: "`/readyz` of all processes of the service; their logs for `lease renewal failed` and `cannot " +
-			"lead`; dashboard Database for Postgres; the table `lease` of the service's schema for holder and expiry.",
+			"lead`; dashboard Database for Postgres; the service's tables `lease` and `lease_holders`.",
 		Resolution: "Start a process with that service, or correct the error in its log. If a process hangs, " +
 			"stop it, and a standby takes over after the TTL of the lease. Never edit the table of leases.",
 		Advice: adviseOnMissingService,

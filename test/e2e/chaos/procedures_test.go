@@ -212,7 +212,7 @@ func (f *farm) runLinkedCopy() {
 	harness.Stdout(f.t, "node", "migrate", "--data-dir", dir)
 	f.stop() // cp fails for a temporary file that disappears
 	harness.Shell(f.t, `cp -al "$@"`, filepath.Join(f.dir, keyfile.Dir), dir)
-	harness.Shell(f.t, `cp -a "$@"`, filepath.Join(f.backup, "post"), dir)
+	harness.Shell(f.t, `cp -a "$@"`, filepath.Join(f.dir, "post"), dir)
 	f.start()
 	f.runTwin(dir)
 }

@@ -52,8 +52,8 @@ var leases = map[string]int{"activation": RedundantIdentities, "consensus": 1, "
 // running replica of activation is passing to the other.
 func (r *Redundant) leasesBeside(service, name string) int {
 	return r.Count(service+".lease JOIN "+service+`.lease_holders USING (holder) WHERE split_part(holder, '/', 1) <> $1
-		AND coalesce(released_at, expires_at) > now() - CASE WHEN name LIKE 'identity/%' THEN interval '4 s' ELSE '0' END`,
-		name)
+		AND coalesce(released_at, expires_at)
+			> now() - CASE WHEN name LIKE 'identity/%' THEN interval '4 s' ELSE '0' END`, name)
 }
 
 // Busiest returns the process of a component whose failure costs most: the replica with the most leases, or the NATS
