@@ -26,8 +26,8 @@ func ExecuteOptimistic() Endpoint[OptimisticRequest, OptimisticReply] {
 	}
 }
 
-// LinkProposal marks the transactions of a proposal as packed (spec 07 §13.4). If some
-// are not stored or not known to be valid, it returns these, to be fetched, and marks
+// LinkProposal records the transactions of a proposal (spec 07 §13.4). If some
+// are not stored or not known to be valid, it returns these, to be fetched, and records
 // none. A repeat changes nothing.
 func LinkProposal() Endpoint[ProposedTransactions, SelectReply] {
 	return Endpoint[ProposedTransactions, SelectReply]{
@@ -53,7 +53,7 @@ func Select() Endpoint[SelectRequest, SelectReply] {
 }
 
 // SubmitTransaction validates, stores and publishes a transaction of a local client, given
-// as its bytes. A repeat returns the same.
+// as its bytes. A repeat has the rule of a duplicate. After an error, the transaction may or may not be stored.
 func SubmitTransaction() Endpoint[[]byte, validation.Result] {
 	return Endpoint[[]byte, validation.Result]{
 		subject: "state.submit", owner: StateService,

@@ -15,24 +15,9 @@ type candidate struct {
 type account struct {
 	nonce, balance uint64 // of the state, at creation or last reset
 	list           []candidate
+	queue          queue
 	// more: the database has transactions that may be added later.
 	more bool
-}
-
-// nextNonce is the nonce to use after everything in the list.
-func (a *account) nextNonce() uint64 {
-	if n := len(a.list); n > 0 {
-		return a.list[n-1].tx.Header.Nonce + 1
-	}
-	return a.nonce
-}
-
-// available is the balance after everything in the list.
-func (a *account) available() uint64 {
-	if n := len(a.list); n > 0 {
-		return a.list[n-1].post
-	}
-	return a.balance
 }
 
 // find returns the position of a nonce in the list, or where to insert it.

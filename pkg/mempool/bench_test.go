@@ -58,7 +58,7 @@ func BenchmarkSelect100k(b *testing.B) {
 	pool := filled(b, crowd(100_000, 10))
 	b.ReportAllocs()
 	for b.Loop() {
-		if len(Select(pool.Candidates(), 100_107_000)) == 0 {
+		if len(Select(pool.Candidates(passGaps), 100_107_000)) == 0 {
 			b.Fatal("nothing selected")
 		}
 	}

@@ -2,13 +2,17 @@ package mempool
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// database simulates the tables that a pool needs: transactions with their results and
-// inclusions, and account states.
+// passGaps is a deadline for Candidates at which no transaction waits for a missing nonce.
+const passGaps = math.MaxInt64
+
+// database simulates the tables that a pool needs: transactions with their results,
+// and account states.
 type database struct {
 	accounts map[wire.Address]wire.Account
 	rows     map[wire.TransactionID]*row
@@ -16,11 +20,9 @@ type database struct {
 }
 
 type row struct {
-	tx        Tx
-	stored    Stored
-	layer     wire.LayerID // of the result
-	proposals []wire.LayerID
-	blocks    []Inclusion
+	tx     Tx
+	stored Stored
+	layer  wire.LayerID // of the result
 }
 
 func newDatabase() *database {
@@ -44,51 +46,15 @@ func (d *database) store(tx Tx, as Stored) {
 	}
 }
 
-func (d *database) link(layer wire.LayerID, block wire.BlockID, ids []wire.TransactionID) {
-	for _, id := range ids {
-		r := d.rows[id]
-		switch {
-		case r == nil:
-		case block == wire.BlockID{}:
-			r.proposals = append(r.proposals, layer)
-		default:
-			r.blocks = append(r.blocks, Inclusion{ID: id, Layer: layer, Block: block})
-		}
-	}
-}
-
-// next returns the first inclusion after the last applied layer.
-func (d *database) next(id wire.TransactionID, after wire.LayerID) Inclusion {
-	out := Inclusion{ID: id}
-	better := func(layer wire.LayerID) bool { return layer > after && (out.Layer == 0 || layer < out.Layer) }
-	for _, b := range d.rows[id].blocks {
-		if better(b.Layer) {
-			out = b
-		}
-	}
-	if out.Layer != 0 {
-		return out
-	}
-	for _, layer := range d.rows[id].proposals {
-		if better(layer) {
-			out.Layer = layer
-		}
-	}
-	return out
-}
-
 // snapshot returns an account with its transactions without result from a nonce on.
-func (d *database) snapshot(a wire.Address, from uint64, applied wire.LayerID) Snapshot {
+func (d *database) snapshot(a wire.Address, from uint64) Snapshot {
 	account := d.accounts[a]
 	out := Snapshot{Address: a, Nonce: account.NextNonce, Balance: account.Balance}
 	for _, r := range d.rows {
 		if r.stored != WithHeader || r.tx.Header.Principal != a || r.tx.Header.Nonce < from {
 			continue
 		}
-		tx := r.tx
-		in := d.next(tx.ID, applied)
-		tx.Layer, tx.Block = in.Layer, in.Block
-		out.Pending = append(out.Pending, tx)
+		out.Pending = append(out.Pending, r.tx)
 	}
 	slices.SortFunc(out.Pending, func(a, b Tx) int {
 		return cmp.Or(cmp.Compare(a.Header.Nonce, b.Header.Nonce), cmp.Compare(a.Received, b.Received),
@@ -110,7 +76,7 @@ func (d *database) unexecuted() (out []Snapshot) {
 		}
 	}
 	for a, nonce := range from {
-		if s := d.snapshot(a, nonce, d.last); len(s.Pending) > 0 {
+		if s := d.snapshot(a, nonce); len(s.Pending) > 0 {
 			out = append(out, s)
 		}
 	}

@@ -1,10 +1,12 @@
 // Package mempool decides which transactions to store, relay and propose, and computes
 // the transactions of a block and their order (spec 07 §13–§15).
 //
-// Pool estimates the nonce and the balance of every account with pending transactions,
-// with the maximum cost of each. It holds at most MaxNonces transactions per account,
-// one per nonce; the others are in the database, from which Reload and Rebuild load
-// them. Check and Pool.Receive validate received transactions.
+// A transaction is pending while it is verified, and its account has not used its nonce or a higher one. Nonces may
+// have gaps, so executing a transaction voids all pending ones with a lower nonce.
+//
+// Pool has two views of each account. The list is go-spacemesh's: at most MaxNonces transactions that the balance
+// covers. It decides the verdicts on the transactions of peers, and fills proposals. The queue has every pending nonce.
+// It decides what local clients are told, and what they may submit. Reload and Rebuild load both from the database.
 //
 // A node may propose any transactions, but the content of a block is consensus:
 // BlockTxs returns the same list in every node.
@@ -16,5 +18,7 @@
 //   - Per account, nonces are ascending, and every post balance is the previous one
 //     minus the transaction's spending.
 //   - A transaction is in the index if and only if it is in its account's list.
+//   - Candidates never offers a transaction without the lower ones of its queue that the balance covers.
+//   - A Tx in the pool never changes.
 //   - No output depends on the iteration order of a map.
 package mempool

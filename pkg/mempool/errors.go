@@ -24,6 +24,13 @@ const (
 	RuleSignature Rule = "signature"
 )
 
+// Rules that only the transactions of local clients must follow.
+const (
+	RuleNonceTaken Rule = "nonce_taken"
+	RuleQueueFull  Rule = "too_many_pending"
+	RuleGas        Rule = "above_block_gas_limit"
+)
+
 // RuleError reports the rule that a transaction broke.
 type RuleError struct {
 	Rule Rule

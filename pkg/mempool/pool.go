@@ -20,57 +20,93 @@ func NewPool() *Pool {
 	return &Pool{accounts: map[wire.Address]*account{}, index: map[wire.TransactionID]*Tx{}}
 }
 
-// Len returns the number of transactions in the pool.
+// Len returns the number of transactions in all lists.
 func (p *Pool) Len() int { return len(p.index) }
 
-// Has reports whether a transaction is in the pool.
+// Has reports whether a transaction is in its account's list.
 func (p *Pool) Has(id wire.TransactionID) bool { return p.index[id] != nil }
 
-// Tracked reports whether the pool has an estimate for the account, and whether the
-// database has more of its transactions.
-func (p *Pool) Tracked(a wire.Address) (tracked, more bool) {
-	if account := p.accounts[a]; account != nil {
-		return true, account.more
+// Local returns the transactions of local clients that are expected to be executed, in order of address and nonce.
+func (p *Pool) Local() []*Tx {
+	var out []*Tx
+	for _, address := range p.sorted() {
+		a := p.accounts[address]
+		for tx := range a.queue.covered(a.balance) {
+			if tx.Local {
+				out = append(out, tx)
+			}
+		}
 	}
-	return false, false
+	return out
 }
 
-// Projection returns the next nonce and the balance, in smidge, of an account after all
-// its pending transactions (spec 07 §13.1). The error comes from state.
-func (p *Pool) Projection(a wire.Address, state vm.AccountReader) (nonce, balance uint64, err error) {
-	if account := p.accounts[a]; account != nil {
-		return account.nextNonce(), account.available(), nil
+// Projection returns the next nonce and the balance, in smidge, of an account after all its pending transactions.
+// Unlike in spec 07 §13.1, those outside the list count too. The error comes from state.
+func (p *Pool) Projection(address wire.Address, state vm.AccountReader) (nonce, balance uint64, err error) {
+	a, err := p.account(address, state)
+	if err != nil {
+		return 0, 0, err
 	}
-	current, err := state.Account(a)
-	return current.NextNonce, current.Balance, err
+	nonce = a.nonce
+	if n := len(a.queue); n > 0 {
+		nonce = a.queue[n-1].Header.Nonce + 1
+	}
+	return nonce, a.queue.remainder(a.balance, nil), nil
+}
+
+// account returns the estimate of an account. If the pool has none, it returns a new one without adding it.
+func (p *Pool) account(address wire.Address, state vm.AccountReader) (*account, error) {
+	if a := p.accounts[address]; a != nil {
+		return a, nil
+	}
+	current, err := state.Account(address)
+	return &account{nonce: current.NextNonce, balance: current.Balance}, err
 }
 
 // Add adds a verified transaction (spec 07 §13.2). Without an error the caller must
-// store it, even if the pool does not keep it. Errors are a RuleError with RuleNonce
-// or RuleBalance, or the errors of state.
+// store it, even if the pool does not keep it. Errors are a RuleError, or the errors of state.
 func (p *Pool) Add(tx Tx, state vm.AccountReader) error {
-	principal := tx.Header.Principal
-	a := p.accounts[principal]
-	if a == nil {
-		current, err := state.Account(principal)
-		if err != nil {
-			return err
-		}
-		a = &account{nonce: current.NextNonce, balance: current.Balance}
-		p.accounts[principal] = a
+	a, err := p.account(tx.Header.Principal, state)
+	if err != nil {
+		return err
 	}
-	defer p.drop(principal)
 	if tx.Header.Nonce < a.nonce {
 		return violation(RuleNonce)
 	}
+	if tx.Local {
+		if err := a.queue.admit(&tx, a.balance); err != nil {
+			return err
+		}
+	}
+	if err := p.insert(a, &tx); err != nil {
+		return err
+	}
+	a.queue = a.queue.with(&tx)
+	p.accounts[tx.Header.Principal] = a
+	return nil
+}
+
+// enqueue records a stored transaction without adding it to the list, which is left to the next reload. The error
+// comes from state.
+func (p *Pool) enqueue(tx Tx, state vm.AccountReader) error {
+	a, err := p.account(tx.Header.Principal, state)
+	if err != nil {
+		return err
+	}
+	canBeProposed := tx.Header.Nonce >= a.nonce && tx.Header.Fee() != 0
+	if canBeProposed {
+		a.queue = a.queue.with(&tx)
+		a.more = true
+		p.accounts[tx.Header.Principal] = a
+	}
+	return nil
+}
+
+func (p *Pool) insert(a *account, tx *Tx) error {
 	if len(a.list) >= MaxNonces {
 		a.more = true
 		return nil
 	}
-	return p.insert(a, &tx)
-}
-
-func (p *Pool) insert(a *account, tx *Tx) error {
 	i, used := a.find(tx.Header.Nonce)
 	balance := a.before(i)
 	if used {
@@ -93,51 +129,6 @@ func (p *Pool) insert(a *account, tx *Tx) error {
 		delete(p.index, dropped.ID)
 	}
 	return nil
-}
-
-// drop drops the estimate of an account without pending transactions.
-func (p *Pool) drop(principal wire.Address) {
-	a := p.accounts[principal]
-	isEmpty := a != nil && len(a.list) == 0 && !a.more
-	if isEmpty {
-		delete(p.accounts, principal)
-	}
-}
-
-// Link records that a proposal or a block of the layer includes the transactions; a
-// proposal has the empty block id. As in go-spacemesh, it stops at the first one that
-// is not in the pool (spec 07 §13.4).
-func (p *Pool) Link(layer wire.LayerID, block wire.BlockID, ids []wire.TransactionID) {
-	for _, id := range ids {
-		tx := p.index[id]
-		if tx == nil {
-			return
-		}
-		if tx.Layer == 0 || layer < tx.Layer {
-			tx.Layer = layer
-		}
-		tx.Block = block
-	}
-}
-
-// Candidates returns, for each account with transactions that are not in a block or
-// proposal, its transactions from the first of these on, in order of nonce (spec 07
-// §13.5). Accounts are in ascending order of address. The result must not be changed.
-func (p *Pool) Candidates() [][]*Tx {
-	var out [][]*Tx
-	for _, address := range p.sorted() {
-		list := p.accounts[address].list
-		first := slices.IndexFunc(list, func(c candidate) bool { return c.tx.Layer == 0 })
-		if first < 0 {
-			continue
-		}
-		txs := make([]*Tx, 0, len(list)-first)
-		for _, c := range list[first:] {
-			txs = append(txs, c.tx)
-		}
-		out = append(out, txs)
-	}
-	return out
 }
 
 func (p *Pool) sorted() []wire.Address {

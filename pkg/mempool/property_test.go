@@ -46,15 +46,6 @@ func TestPool_Invariants(t *testing.T) {
 					db.store(tx, WithHeader)
 				}
 			},
-			"link": func(t *rapid.T) {
-				ids := heldIDs(pool)
-				if len(ids) > 0 {
-					layer := db.last + wire.LayerID(rapid.Uint32Range(1, 3).Draw(t, "layer"))
-					picked := []wire.TransactionID{rapid.SampledFrom(ids).Draw(t, "tx")}
-					db.link(layer, wire.BlockID{1}, picked)
-					pool.Link(layer, wire.BlockID{1}, picked)
-				}
-			},
 			"apply": func(t *rapid.T) { applySome(t, pool, db) },
 			"revert": func(t *rapid.T) {
 				db.revert(db.last - 1)
@@ -65,20 +56,11 @@ func TestPool_Invariants(t *testing.T) {
 	})
 }
 
-func heldIDs(p *Pool) []wire.TransactionID {
-	var out []wire.TransactionID
-	for id := range p.index {
-		out = append(out, id)
-	}
-	slices.SortFunc(out, wire.Compare[wire.TransactionID])
-	return out
-}
-
 // applySome executes the first candidate of every account.
 func applySome(t *rapid.T, pool *Pool, db *database) {
 	layer := db.last + 1
 	var executed []Settled
-	for _, txs := range pool.Candidates() {
+	for _, txs := range pool.Candidates(passGaps) {
 		tx := txs[0]
 		executed = append(executed, Settled{ID: tx.ID, Principal: tx.Header.Principal, Stored: db.stored(tx.ID)})
 	}
@@ -94,7 +76,7 @@ func applySome(t *rapid.T, pool *Pool, db *database) {
 	db.last = layer
 	var snapshots []Snapshot
 	for _, a := range settlement.Reload {
-		snapshots = append(snapshots, db.snapshot(a, db.accounts[a].NextNonce, layer))
+		snapshots = append(snapshots, db.snapshot(a, db.accounts[a].NextNonce))
 	}
 	pool.Reload(snapshots)
 	for _, s := range executed {

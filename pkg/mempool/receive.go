@@ -13,7 +13,7 @@ type Source uint8
 
 // Sources of spec 07 §14.
 const (
-	// Gossip: from another node, or submitted through the API.
+	// Gossip: from another node.
 	Gossip Source = iota
 	// LocalGossip: published by this node and received from the gossip topic.
 	LocalGossip
@@ -21,6 +21,8 @@ const (
 	ForProposal
 	// ForBlock: fetched because a block includes it.
 	ForBlock
+	// Client: submitted through the API.
+	Client
 )
 
 // Message is a received transaction.
@@ -60,7 +62,7 @@ func Check(m *vm.Machine, msg Message, accounts vm.AccountReader) (Outcome, erro
 		return Outcome{Action: validation.Accept}, nil
 	}
 	id := wire.NewRawTx(msg.Raw).ID
-	j := Outcome{Tx: Tx{ID: id, Received: msg.Received}}
+	j := Outcome{Tx: Tx{ID: id, Received: msg.Received, Local: msg.Source == Client}}
 	if msg.Source == ForBlock {
 		return checkForBlock(m, msg, j, accounts)
 	}
@@ -83,6 +85,8 @@ func Check(m *vm.Machine, msg Message, accounts vm.AccountReader) (Outcome, erro
 		return j.decide(validation.Ignore, RuleLimits, nil), nil
 	case h.Fee() == 0: // also if a price other than zero wraps
 		return j.decide(validation.Ignore, RuleFee, nil), nil
+	case j.Tx.Local && h.MaxGas > m.BlockGasLimit(): // it would hold up its account for ever
+		return j.decide(validation.Ignore, RuleGas, nil), nil
 	case !msg.Verified && !m.Verify(&tx):
 		return j.decide(validation.Ignore, RuleSignature, nil), nil
 	}
@@ -131,8 +135,11 @@ func (j Outcome) decide(v validation.Action, rule Rule, cause error) Outcome {
 // Receive completes the validation with the pool's checks of nonce and balance, and
 // adds the transaction. Errors are internal.
 func (p *Pool) Receive(j Outcome, accounts vm.AccountReader) (Outcome, error) {
-	if !j.pooled {
+	if j.Store != WithHeader {
 		return j, nil
+	}
+	if !j.pooled { // its block may never be applied
+		return j, p.enqueue(j.Tx, accounts)
 	}
 	err := p.Add(j.Tx, accounts)
 	var rule *RuleError
@@ -141,4 +148,14 @@ func (p *Pool) Receive(j Outcome, accounts vm.AccountReader) (Outcome, error) {
 		return j.decide(validation.Ignore, rule.Rule, nil), nil
 	}
 	return j, err
+}
+
+// Restore repeats Receive for a verified transaction that it has accepted, and that the snapshots of a reload may have
+// missed. The transaction is stored, so no rule can refuse it any more. Errors are internal.
+func (p *Pool) Restore(j Outcome, accounts vm.AccountReader) error {
+	again, err := p.Receive(j, accounts)
+	if err != nil || again.Store == WithHeader {
+		return err
+	}
+	return p.enqueue(j.Tx, accounts)
 }

@@ -42,24 +42,10 @@ func TestPool_FullAccountAcceptsNoReplacement(t *testing.T) {
 	settlement, err := pool.Settle(7, 8, nil, nil)
 	require.NoError(t, err)
 	require.Equal(t, []wire.Address{address(0)}, settlement.Reload)
-	pool.Reload([]Snapshot{db.snapshot(address(0), 0, 8)})
+	pool.Reload([]Snapshot{db.snapshot(address(0), 0)})
 	require.True(t, pool.Has(better.ID))
 	require.False(t, pool.Has(tx(50, 1, 1).ID))
 	require.Equal(t, MaxNonces, pool.Len())
-}
-
-// Link stops at the first transaction that is not in the pool, so later ones are
-// proposed again. The executor executes each only once, and a reload reads the links
-// from the database.
-func TestLink_StopsAtMissingTransaction(t *testing.T) {
-	pool, db, tx := full(t)
-	later := tx(1, 1, 1).ID
-	ids := []wire.TransactionID{{0xee}, tx(0, 1, 1).ID, later}
-	db.link(9, wire.BlockID{}, ids)
-	pool.Link(9, wire.BlockID{}, ids)
-	require.Len(t, pool.Candidates()[0], MaxNonces, "nothing counts as packed")
-	pool.Reload([]Snapshot{db.snapshot(address(0), 0, 7)})
-	require.Len(t, pool.Candidates()[0], MaxNonces-2)
 }
 
 // An account that only received coins keeps its old balance, so affordable
@@ -70,7 +56,7 @@ func TestReload_CorrectsStaleBalance(t *testing.T) {
 	_, balance, err := pool.Projection(address(0), db)
 	require.NoError(t, err)
 	require.Equal(t, uint64(1<<40-MaxNonces*10), balance)
-	pool.Reload([]Snapshot{db.snapshot(address(0), 0, 7)})
+	pool.Reload([]Snapshot{db.snapshot(address(0), 0)})
 	_, balance, err = pool.Projection(address(0), db)
 	require.NoError(t, err)
 	require.Equal(t, uint64(1<<62-MaxNonces*10), balance)

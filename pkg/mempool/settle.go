@@ -2,7 +2,6 @@ package mempool
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -37,8 +36,7 @@ type Snapshot struct {
 	// Nonce and Balance are of the latest account version.
 	Nonce, Balance uint64
 	// Pending has the transactions without result whose nonce is at least Nonce, in
-	// order of nonce and then of reception. Their Layer and Block come from the next
-	// inclusion after the last applied layer.
+	// order of nonce and then of reception.
 	Pending []Tx
 }
 
@@ -118,51 +116,22 @@ func (p *Pool) Rebuild(snapshots []Snapshot) {
 }
 
 func (p *Pool) load(s *Snapshot) {
-	a := p.accounts[s.Address]
-	if a == nil {
-		a = &account{}
-		p.accounts[s.Address] = a
+	if old := p.accounts[s.Address]; old != nil {
+		for _, c := range old.list {
+			delete(p.index, c.tx.ID)
+		}
+		delete(p.accounts, s.Address)
 	}
-	for _, c := range a.list {
-		delete(p.index, c.tx.ID)
+	if len(s.Pending) == 0 {
+		return
 	}
-	a.nonce = s.Nonce
-	a.balance = s.Balance
+	a := &account{nonce: s.Nonce, balance: s.Balance}
 	a.fill(s.Pending, nil)
 	for _, c := range a.list {
 		p.index[c.tx.ID] = c.tx
 	}
-	p.drop(s.Address)
-}
-
-// Inclusion is the next layer that includes a transaction: in a block if there is one,
-// else in a proposal. Layer 0 means none.
-type Inclusion struct {
-	ID    wire.TransactionID
-	Layer wire.LayerID
-	Block wire.BlockID
-}
-
-// PackedIn returns the transactions in the pool that the layers from first to last include, in ascending
-// order. If these layers are empty, the caller must pass their next inclusions to Unpack
-// (spec 07 §13.6).
-func (p *Pool) PackedIn(first, last wire.LayerID) []wire.TransactionID {
-	var out []wire.TransactionID
-	for id, tx := range p.index {
-		if first <= tx.Layer && tx.Layer <= last {
-			out = append(out, id)
-		}
+	for i := range s.Pending {
+		a.queue = a.queue.with(&s.Pending[i])
 	}
-	slices.SortFunc(out, wire.Compare[wire.TransactionID])
-	return out
-}
-
-// Unpack moves transactions to their next inclusion.
-func (p *Pool) Unpack(next []Inclusion) {
-	for _, n := range next {
-		if tx := p.index[n.ID]; tx != nil {
-			tx.Layer = n.Layer
-			tx.Block = n.Block
-		}
-	}
+	p.accounts[s.Address] = a
 }

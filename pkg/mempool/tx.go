@@ -10,7 +10,7 @@ import (
 
 // Limits of spec 07 §13.1.
 const (
-	// MaxNonces is the maximum number of transactions per account in the pool.
+	// MaxNonces is the maximum number of transactions in the list of an account.
 	MaxNonces = 100
 	// MaxPerNonce is the maximum number of candidates for one nonce.
 	MaxPerNonce = 100
@@ -22,10 +22,8 @@ type Tx struct {
 	Header wire.TxHeader
 	// Received is the time of reception, in nanoseconds since 1970.
 	Received int64
-	// Layer is the earliest layer that includes it, or 0. Block is the block that
-	// includes it, empty for a proposal.
-	Layer wire.LayerID
-	Block wire.BlockID
+	// Local reports whether a client of this node has submitted it.
+	Local bool
 }
 
 // Spending returns the maximum cost of the transaction in smidge, modulo 2^64.

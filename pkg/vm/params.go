@@ -33,6 +33,9 @@ func New(params Params, verifier signing.Verifier) *Machine {
 	return &Machine{params: params, verifier: verifier, schedule: rewards.NewSchedule()}
 }
 
+// BlockGasLimit returns the most gas that the transactions of a block may use together.
+func (m *Machine) BlockGasLimit() uint64 { return m.params.BlockGasLimit }
+
 // AccountReader returns the latest version of accounts. For an unknown address, it
 // returns an account with only the address set (spec 07 §3.1). The caller must not
 // change the data of Template and State.

@@ -7,11 +7,11 @@
 //	consensus ─► execute, revert ─► ledger ─► accounts, rewards, results, layers
 //
 // States: starting (schema, genesis), standby (another replica holds the lease), ready,
-// draining. One replica at a time serves requests. The transaction that changes layers
+// draining. One replica at a time serves requests. Each write of layers or transactions
 // checks the lease's term, so that a replica that lost the lease cannot write.
 //
 // The packages in internal state the invariants: ledger (a layer is one transaction),
-// intake (validated once, stored by hash), pool (contains only stored transactions).
+// intake (validated once, stored by hash), pool (knows each pending nonce).
 //
 // Failure: after kill -9 at any instruction, everything that was confirmed to a caller is
 // stored, and nothing is stored in part. Requests are idempotent, so callers retry them.

@@ -39,6 +39,8 @@ type world struct {
 	// caller is a connection as consensus, peers as gossip, api as the gateway.
 	caller, peers, api *bus.Conn
 	net                network.Params
+	// now is the clock of the services that start; nil is the real one.
+	now func() time.Time
 }
 
 func newWorld(tb testing.TB, net network.Params) *world {
@@ -91,7 +93,7 @@ func (w *world) start(change ...func(*state.Config)) *running {
 		f(&cfg)
 	}
 	db := storetest.Open(w.tb, w.url, "state")
-	service, err := state.New(cfg, state.Deps{DB: db, Bus: w.connect(contract.StateService)})
+	service, err := state.New(cfg, state.Deps{DB: db, Bus: w.connect(contract.StateService), Now: w.now})
 	require.NoError(w.tb, err)
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &running{Service: service, db: db, end: cancel, done: make(chan error, 1)}

@@ -99,7 +99,7 @@ func TestLinkProposal_ReportsMissingTransactions(t *testing.T) {
 	require.Empty(t, w.selected(first+2, 10), "a proposal lists it")
 }
 
-// Transactions that a proposal of a future layer lists are not selected again, even after
+// Transactions that a proposal of an earlier layer lists are not selected again, even after
 // their account was reloaded.
 func TestSelect_LeavesOutProposedTransactions(t *testing.T) {
 	t.Parallel()
@@ -133,7 +133,7 @@ func TestSelect_LeavesOutProposedTransactions(t *testing.T) {
 	require.Empty(t, w.selected(first+3, 10))
 	_, err := w.execute(first+2, wire.BlockID{})
 	require.NoError(t, err)
-	require.Empty(t, w.selected(first+3, 10), "a later proposal lists it")
+	require.Len(t, w.selected(first+3, 10), 1, "a proposal for a later layer does not hold it back")
 	_, err = w.execute(first+3, wire.BlockID{})
 	require.NoError(t, err)
 	_, err = w.execute(first+4, wire.BlockID{})

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/services/state/internal/db"
 	"github.com/smeshery/smeshery/services/state/internal/intake"
 	"github.com/smeshery/smeshery/services/state/internal/ledger"
+	"github.com/smeshery/smeshery/services/state/internal/pool"
 )
 
 // Queues of the service. None blocks: a request that does not fit gets the reply busy.
@@ -57,6 +58,7 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 	background.Spawn(func() { s.reloadMempool(relayCtx) })
 	background.Spawn(func() { s.updateLists(relayCtx) })
 	background.Spawn(func() { s.sweep(relayCtx) })
+	background.Spawn(func() { s.republish(relayCtx) })
 	term.Serving()
 	s.log.Info("serving", "layer", s.ledger.Tip().ID, "term", term.Term)
 	<-ctx.Done()
@@ -74,6 +76,18 @@ func (s *Service) reloadMempool(ctx context.Context) {
 	for range actor.Every(ctx, s.cfg.Repair) {
 		if err := s.pool.Repair(ctx); err != nil && ctx.Err() == nil {
 			s.log.Warn("reloading the mempool failed", "err", err)
+		}
+	}
+}
+
+// republishInterval is longer than the two to three minutes for which gossip drops a message that it has seen.
+const republishInterval = 4 * time.Minute
+
+// republish repeats the gossip of the pending transactions of local clients, until ctx ends.
+func (s *Service) republish(ctx context.Context) {
+	for range actor.Every(ctx, republishInterval) {
+		if err := s.txs.Republish(ctx, republishInterval); err != nil && ctx.Err() == nil {
+			s.log.Warn("publishing pending transactions again failed", "err", err)
 		}
 	}
 }
@@ -147,7 +161,7 @@ func (s *Service) gossiped(ctx context.Context, calls []*bus.Call[contract.PeerM
 // with the rule of a duplicate, and not published again.
 func (s *Service) submitted(ctx context.Context, calls []*bus.Call[[]byte, validation.Result]) {
 	validateAll(ctx, s, intake.Submitted, calls, func(raw *[]byte) intake.Incoming {
-		return intake.Incoming{Raw: *raw}
+		return intake.Incoming{Raw: *raw, Source: mempool.Client}
 	})
 }
 
@@ -174,7 +188,7 @@ func validateAll[Req any](
 	results, errs := s.txs.Validate(ctx, origin, in)
 	for i, call := range calls {
 		if errs[i] != nil {
-			call.Fail(errs[i])
+			call.Fail(busError(errs[i]))
 			continue
 		}
 		s.metrics.countValidation(wire.HintTX, results[i])
@@ -240,8 +254,8 @@ func (s *Service) executeOptimistic(
 	return contract.OptimisticReply{ID: block.ID(), Body: codec.MustEncode(block), StateRoot: done.StateRoot()}, nil
 }
 
-// link marks the transactions of a proposal as packed, so that proposals of other layers
-// leave them out. If some are missing it returns these and marks none: the proposal is
+// link records the transactions of a proposal, so that their accounts wait for its
+// layer. If some are missing it returns these and records none: the proposal is
 // not accepted without them. A repeat changes nothing.
 func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (contract.SelectReply, error) {
 	release := s.sweeper.Hold()
@@ -251,7 +265,7 @@ func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (co
 		return contract.SelectReply{}, err
 	}
 	if len(missing) == 0 {
-		s.pool.Link(r.Layer, wire.BlockID{}, r.Transactions)
+		s.pool.Link(r.Layer, r.Transactions)
 	}
 	return contract.SelectReply{Transactions: missing}, nil
 }
@@ -276,9 +290,15 @@ func (s *Service) revert(ctx context.Context, r contract.RevertRequest) (contrac
 	return contract.RevertReply{StateRoot: tip.StateRoot()}, nil
 }
 
+// gapLayers is how long a transaction waits for a lower nonce that is missing. With mainnet's layers, the node of the
+// payer has published that nonce again by then.
+const gapLayers = 2
+
 // selectTransactions selects transactions for a proposal. It is read-only.
 func (s *Service) selectTransactions(_ context.Context, r contract.SelectRequest) (contract.SelectReply, error) {
-	return contract.SelectReply{Transactions: s.pool.Select(r.Layer, int(r.Count), r.Seed)}, nil
+	gapDeadline := s.deps.Now().Add(-gapLayers * s.cfg.Network.LayerDuration)
+	sequence := s.pool.Sequence(r.Layer, gapDeadline)
+	return contract.SelectReply{Transactions: mempool.Propose(sequence, int(r.Count), r.Seed)}, nil
 }
 
 // project returns the nonces and balances of accounts after all their transactions in the
@@ -292,13 +312,16 @@ func (s *Service) project(ctx context.Context, r contract.ProjectedRequest) (out
 	for i, a := range r.Addresses {
 		p := &out.Projections[i]
 		if p.Nonce, p.Balance, err = s.pool.Projection(a, accounts); err != nil {
-			return out, err
+			return out, busError(err)
 		}
+	}
+	if term := s.term.Load(); term == nil || !term.Trusted() { // a successor may have accepted further transactions
+		return out, busError(lease.ErrLost)
 	}
 	return out, nil
 }
 
-// busError returns the bus error for an error of the ledger.
+// busError returns the bus error for an error of the ledger or the mempool.
 func busError(err error) error {
 	var missing *executor.Missing
 	switch {
@@ -308,6 +331,8 @@ func busError(err error) error {
 		return bus.Errorf(bus.Conflict, "%v", err)
 	case errors.Is(err, ledger.ErrWrongLayer):
 		return bus.Errorf(bus.BadRequest, "%v", err)
+	case errors.Is(err, pool.ErrBehind):
+		return bus.Errorf(bus.Busy, "%v", err)
 	case errors.Is(err, lease.ErrLost):
 		return bus.Errorf(bus.Draining, "%v", err)
 	}

@@ -104,7 +104,7 @@ func (s *Service) build() (err error) {
 	s.sweeper = &intake.Sweeper{DB: s.deps.DB, Pool: s.pool, Keep: s.cfg.KeptUnexecuted}
 	s.txs = &intake.Transactions{
 		DB: s.deps.DB, Ledger: s.ledger, Pool: s.pool, Now: s.deps.Now, Events: s.event, Notify: s.relay.Notify,
-		Strict: strict.Of(&s.cfg.Network), Sweeper: s.sweeper,
+		Strict: strict.Of(&s.cfg.Network), Sweeper: s.sweeper, Fence: s.fence,
 	}
 	s.blocks = &intake.Blocks{DB: s.deps.DB, Pool: s.pool, Genesis: params.EffectiveGenesis, Stored: s.notifyBlocks}
 	return nil

@@ -166,7 +166,8 @@ func TestTransactions_FromGossipToResult(t *testing.T) {
 	require.Equal(t, []wire.TransactionID{txID(next)}, w.selected(first+1, 10), "the mempool is reloaded")
 	_, err = w.revert(first - 1)
 	require.NoError(t, err)
-	require.Equal(t, []wire.TransactionID{txID(next)}, w.selected(first+1, 10), "the block includes the others")
+	require.Equal(t, []wire.TransactionID{txID(spawn), txID(early), txID(next)}, w.selected(first+1, 10),
+		"the reverted block may never be applied again")
 	_, err = w.execute(first, wire.BlockID{})
 	require.NoError(t, err)
 	require.Equal(t, []wire.TransactionID{txID(spawn), txID(early), txID(next)}, w.selected(first+2, 10),

@@ -12,27 +12,21 @@ import (
 )
 
 // PendingOf returns the pending transactions of accounts: verified, without a result,
-// from the account's next nonce on, in any order. Each has the first block after the applied layer that includes it.
-func PendingOf(
-	ctx context.Context, q store.Querier, accounts []wire.Account, applied wire.LayerID,
-) ([]mempool.Tx, error) {
+// from the account's next nonce on, in any order.
+func PendingOf(ctx context.Context, q store.Querier, accounts []wire.Account) ([]mempool.Tx, error) {
 	return pending(ctx, q, statement("pending_of"),
 		slicesx.Map(accounts, func(a *wire.Account) []byte { return a.Address[:] }),
-		slicesx.Map(accounts, func(a *wire.Account) int64 { return int64(a.NextNonce) }),
-		applied)
+		slicesx.Map(accounts, func(a *wire.Account) int64 { return int64(a.NextNonce) }))
 }
 
 // AllPending returns all verified transactions without a result, in any order.
-func AllPending(ctx context.Context, q store.Querier, applied wire.LayerID) ([]mempool.Tx, error) {
-	return pending(ctx, q, statement("all_pending"), applied)
+func AllPending(ctx context.Context, q store.Querier) ([]mempool.Tx, error) {
+	return pending(ctx, q, statement("all_pending"))
 }
 
 func pending(ctx context.Context, q store.Querier, sql string, args ...any) ([]mempool.Tx, error) {
-	return store.Query[mempool.Tx](ctx, q, sql, args...).IntoNamed(func(t *mempool.Tx) store.Columns {
-		return store.Columns{
-			"id": &t.ID, "header": &t.Header, "received": &t.Received, "layer": &t.Layer, "block": &t.Block,
-		}
-	}).All()
+	return store.Query[mempool.Tx](ctx, q, sql, args...).
+		Into(func(t *mempool.Tx) []any { return []any{&t.ID, &t.Header, &t.Received, &t.Local} }).All()
 }
 
 // Snapshots groups pending transactions by account, in the order that mempool.Pool
@@ -55,15 +49,6 @@ func Snapshots(accounts []wire.Account, pending []mempool.Tx) []mempool.Snapshot
 		})
 	}
 	return out
-}
-
-// NextInclusions returns, for each transaction, the first stored block after a layer that
-// includes it.
-func NextInclusions(
-	ctx context.Context, q store.Querier, ids []wire.TransactionID, after wire.LayerID,
-) ([]mempool.Inclusion, error) {
-	return store.Query[mempool.Inclusion](ctx, q, statement("next_inclusions"), ids, after).
-		Into(func(i *mempool.Inclusion) []any { return []any{&i.ID, &i.Layer, &i.Block} }).All()
 }
 
 // SurplusTransactions returns transactions that no block includes, except the newest keep of them.

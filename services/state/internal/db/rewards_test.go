@@ -106,7 +106,7 @@ func TestAllPending_DoesNotReadExecutedTransactions(t *testing.T) {
 	_, err = storetest.Open(t, url, "").Exec(t.Context(), "ANALYZE")
 	require.NoError(t, err)
 	require.Less(t, rowsRead(t, d, "transactions", func(tx pgx.Tx) {
-		pending, err := db.AllPending(t.Context(), tx, 1)
+		pending, err := db.AllPending(t.Context(), tx)
 		require.NoError(t, err)
 		require.Len(t, pending, 1)
 	}), 10)

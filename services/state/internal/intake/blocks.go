@@ -88,7 +88,7 @@ func (b *Blocks) store(ctx context.Context, blocks []db.Block) error {
 		return err
 	}
 	for _, row := range fresh {
-		b.Pool.Link(row.Body.LayerIndex, row.ID, row.Body.TxIDs)
+		b.Pool.Link(row.Body.LayerIndex, row.Body.TxIDs)
 	}
 	b.Stored()
 	return nil

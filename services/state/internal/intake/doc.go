@@ -5,7 +5,8 @@
 // for the accounts that are not in the cache, one pass of batched signature checks, and
 // one transaction for the new rows.
 //
-// The Sweeper bounds the transactions that are stored and never executed.
+// The Sweeper bounds the transactions that are stored and never executed. Republish repeats the gossip of the
+// transactions of local clients.
 //
 // Repeats are idempotent: objects are stored by their hash, and looked up before they are
 // validated. Only a broken rule counts against a peer; internal failures are returned as

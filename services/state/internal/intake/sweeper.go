@@ -33,7 +33,7 @@ type Sweeper struct {
 
 // SweptPool is the mempool.
 type SweptPool interface {
-	// Unneeded returns the transactions that are neither in the pool nor in a proposal.
+	// Unneeded returns the transactions that neither the pool, nor a local client, nor a proposal needs.
 	Unneeded([]wire.TransactionID) []wire.TransactionID
 	Invalidate()
 }

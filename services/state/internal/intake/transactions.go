@@ -56,13 +56,15 @@ type Transactions struct {
 	Strict strict.Rules
 	// Sweeper is told of each transaction that is stored.
 	Sweeper *Sweeper
+	// Fence keeps a former leader from storing a transaction that the mempool of its successor would lack.
+	Fence ledger.Fence
 }
 
 // Pool is the mempool.
 type Pool interface {
-	Receive(js []mempool.Outcome, accounts vm.AccountReader) []error
-	Invalidate()
-	Link(layer wire.LayerID, block wire.BlockID, ids []wire.TransactionID)
+	Receive(js []mempool.Outcome, accounts vm.AccountReader) (errs []error, finish func(error))
+	Local() []*mempool.Tx
+	Link(layer wire.LayerID, ids []wire.TransactionID)
 }
 
 // batch has transactions that are validated together, each id once.
@@ -87,7 +89,7 @@ func (t *Transactions) Validate(ctx context.Context, origin Origin, in []Incomin
 	b, indices := newBatch(origin, in)
 	err := t.validate(ctx, b)
 	if err == nil {
-		err = t.store(ctx, b)
+		err = t.accept(ctx, b)
 	}
 	for i, index := range indices {
 		switch {
@@ -160,10 +162,17 @@ func (t *Transactions) validate(ctx context.Context, b *batch) error {
 			Stored: known.Stored, Verified: b.verified[i].Verified,
 		}, b.accounts)
 	}
-	for i, err := range t.Pool.Receive(b.outcomes, b.accounts) {
-		b.errs[i] = errors.Join(b.errs[i], err)
-	}
 	return nil
+}
+
+// accept completes the outcomes with the rules of the pool, and stores the transactions that pass.
+func (t *Transactions) accept(ctx context.Context, b *batch) (err error) {
+	errs, finish := t.Pool.Receive(b.outcomes, b.accounts)
+	defer func() { finish(err) }()
+	for i := range errs {
+		b.errs[i] = errors.Join(b.errs[i], errs[i])
+	}
+	return t.store(ctx, b)
 }
 
 // verify reads the principals' accounts and verifies the signatures of new transactions.
@@ -197,19 +206,30 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 	if err != nil {
 		return err
 	}
-	err = store.RetryTx(ctx, t.DB, func(tx pgx.Tx) (err error) {
-		if b.written, err = db.StoreTransactionsTx(ctx, tx, rows); err != nil {
-			return err
-		}
-		return outbox.AddTx(ctx, tx, messages...)
-	})
+	err = store.RetryTx(ctx, t.DB, func(tx pgx.Tx) error { return t.writeTx(ctx, tx, b, rows, messages) })
 	if err != nil {
-		t.Pool.Invalidate() // the pool already has these transactions, which may not be stored
 		return fmt.Errorf("transactions: %w", err)
 	}
 	t.Notify()
 	t.Sweeper.stored(len(rows))
 	return nil
+}
+
+func (t *Transactions) writeTx(
+	ctx context.Context, tx pgx.Tx, b *batch, rows []db.Transaction, messages []contract.Outgoing,
+) (err error) {
+	if b.origin == Submitted { // no peer has a copy yet
+		if err := store.RequireDurable(ctx, tx); err != nil {
+			return err
+		}
+	}
+	if b.written, err = db.StoreTransactionsTx(ctx, tx, rows); err != nil {
+		return err
+	}
+	if err := outbox.AddTx(ctx, tx, messages...); err != nil {
+		return err
+	}
+	return t.Fence(ctx, tx)
 }
 
 // rowsToStore returns one row for each transaction whose outcome says to store it.
@@ -223,7 +243,7 @@ func (b *batch) rowsToStore() []db.Transaction {
 			continue
 		}
 		added[id] = true
-		row := db.Transaction{ID: id, Raw: b.in[i].Raw, Received: outcome.Tx.Received, Submitted: b.origin == Submitted}
+		row := db.Transaction{ID: id, Raw: b.in[i].Raw, Received: outcome.Tx.Received, Submitted: outcome.Tx.Local}
 		if outcome.Store == mempool.WithHeader {
 			row.Header = &outcome.Tx.Header
 		}

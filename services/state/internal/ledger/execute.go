@@ -72,7 +72,7 @@ func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pg
 	effects := &r.effects
 	last := &r.layers[len(r.layers)-1]
 	headers, updateMempool, err := l.hooks.Applying(ctx, Application{
-		First: r.layers[0].ID, Empty: wire.IsZero(last.Block), Effects: effects, Txs: r.txs,
+		Empty: wire.IsZero(last.Block), Effects: effects, Txs: r.txs,
 		After: func(ctx context.Context, addresses []wire.Address) ([]wire.Account, error) {
 			return l.accountsAfter(ctx, effects, addresses)
 		},

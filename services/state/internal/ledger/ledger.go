@@ -58,8 +58,6 @@ type Hooks interface {
 // Application is a layer that is about to be written. The layers of a run are one Application:
 // the last of them, with the transactions of all.
 type Application struct {
-	// First is the first layer of the run.
-	First wire.LayerID
 	// Empty reports whether the layers have no blocks. Otherwise each has one.
 	Empty   bool
 	Effects *vm.Effects

@@ -2,7 +2,6 @@ package pool
 
 import (
 	"context"
-	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/mempool"
@@ -19,8 +18,7 @@ var _ ledger.Hooks = (*Pool)(nil)
 // committed.
 func (p *Pool) Applying(ctx context.Context, layer ledger.Application) ([]db.Header, func(committed bool), error) {
 	if layer.Empty {
-		settle, err := p.prepareEmptyLayers(ctx, layer)
-		return nil, settle, err
+		return nil, p.afterEmptyLayers(layer.Effects.Layer), nil
 	}
 	executed, ineffective, headers := settled(layer)
 	p.mu.Lock()
@@ -54,10 +52,9 @@ func (p *Pool) Applying(ctx context.Context, layer ledger.Application) ([]db.Hea
 				p.changed[layer.Effects.Accounts[i].Address] = &layer.Effects.Accounts[i]
 			}
 			if readErr != nil {
-				p.stale = true // Repair reloads it
+				p.behind = true // Repair reloads it
 				return
 			}
-			p.proposed.markPacked(snapshots)
 			p.pool.Reload(snapshots)
 		})
 	}, nil
@@ -101,7 +98,7 @@ func (p *Pool) snapshots(ctx context.Context, a ledger.Application, reload []wir
 	if err != nil {
 		return nil, err
 	}
-	pending, err := db.PendingOf(ctx, p.db, accounts, a.Effects.Layer)
+	pending, err := db.PendingOf(ctx, p.db, accounts)
 	if err != nil {
 		return nil, err
 	}
@@ -110,49 +107,17 @@ func (p *Pool) snapshots(ctx context.Context, a ledger.Application, reload []wir
 		executed[a.Effects.Executed[i].ID] = true
 	}
 	pending = executable(accounts, pending, executed)
-	return db.Snapshots(p.withTransactions(accounts, pending), pending), nil
+	return db.Snapshots(accounts, pending), nil
 }
 
-// withTransactions returns the accounts that have transactions in the pool or pending. Most
-// accounts of a large block have none.
-func (p *Pool) withTransactions(accounts []wire.Account, pending []mempool.Tx) []wire.Account {
-	waiting := make(map[wire.Address]bool)
-	for i := range pending {
-		waiting[pending[i].Header.Principal] = true
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return slices.DeleteFunc(accounts, func(a wire.Account) bool {
-		tracked, _ := p.pool.Tracked(a.Address)
-		return !tracked && !waiting[a.Address]
-	})
-}
-
-// prepareEmptyLayers handles empty layers: transactions that were packed in them move to the next
-// block that includes them, or else to the next proposal.
-func (p *Pool) prepareEmptyLayers(ctx context.Context, a ledger.Application) (func(committed bool), error) {
-	p.mu.Lock()
-	packed := p.pool.PackedIn(a.First, a.Effects.Layer)
-	p.mu.Unlock()
-	var next []mempool.Inclusion
-	if len(packed) > 0 {
-		var err error
-		if next, err = db.NextInclusions(ctx, p.db, packed, a.Effects.Layer); err != nil {
-			return nil, err
-		}
-	}
+// afterEmptyLayers returns what follows the write of empty layers, which change no account.
+func (p *Pool) afterEmptyLayers(last wire.LayerID) func(committed bool) {
 	return func(committed bool) {
 		if !committed {
 			return
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.setApplied(a.Effects.Layer)
-		for i := range next {
-			if next[i].Layer == 0 {
-				next[i].Layer = p.proposed.firstLayerOf(next[i].ID)
-			}
-		}
-		p.pool.Unpack(next)
-	}, nil
+		p.setApplied(last)
+	}
 }

@@ -1,17 +1,13 @@
-// Package pool makes the mempool (pkg/mempool) safe for concurrent use, and loads it from
-// the database.
-// A transaction is pending while it is verified and not executed. It is packed once a proposal or a block of a future
-// layer lists it, and is then not proposed again. A snapshot is an account with its pending transactions. A reload
-// replaces accounts of the pool by their snapshots.
+// Package pool makes the mempool (pkg/mempool) safe for concurrent use, and loads it from the database.
 //
-// The journal has the transactions that arrive during a reload. endReload(nil) ends a reload without changing the pool.
+// A snapshot is an account with its pending transactions. A reload replaces accounts of the pool by their snapshots.
+// An arrival is a batch of transactions that the pool has accepted, and that its caller then stores. The journal has
+// the arrivals that a running reload may miss in the database.
 //
 // Invariants:
-//   - Transactions of the pool are stored, or are being stored by the caller that added
-//     them. If storing fails the caller must call Invalidate, and the pool is reloaded.
-//   - The lock is never held during a query. Transactions that arrive during a reload are
-//     recorded, and added again after it.
+//   - The pool knows each pending nonce that is stored, or is being stored.
+//   - The lock is never held during a query. A reload therefore adds its journal again at its end.
 //
-// Failure: a pool that cannot be reloaded stays as it is. Its selections may then be
-// poor, but not wrong. Repair tries again.
+// Failure: the pool is stale if it may have transactions that are not stored. It is behind if it has missed a change of
+// the ledger, and then selects nothing and fails the requests of clients. Repair ends both.
 package pool

@@ -1,34 +1,40 @@
 package pool
 
 import (
-	"context"
+	"errors"
+	"slices"
 	"sync"
+	"sync/atomic"
+	"time"
 
-	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
-
-	"github.com/smeshery/smeshery/services/state/internal/db"
 )
+
+// ErrBehind means that the pool has not followed the last change of the ledger yet.
+var ErrBehind = errors.New("the mempool is being reloaded")
 
 // Pool is the mempool. It is safe for concurrent use.
 type Pool struct {
 	db       *store.DB
 	gasLimit uint64
+	stale    atomic.Bool
 
 	// reloadMu is held during a reload.
 	reloadMu sync.Mutex
 
-	mu       sync.Mutex
-	pool     *mempool.Pool
-	applied  wire.LayerID
-	proposed proposals
-	stale    bool
-	// journal has the transactions that were added since a reload began; nil if none
-	// runs.
-	journal  []added
+	mu      sync.Mutex
+	pool    *mempool.Pool
+	applied wire.LayerID
+	listed  listed
+	// behind is written under both locks, so either is enough to read it.
+	behind bool
+	// unstored has the arrivals that are being stored.
+	unstored []*arrival
+	// journal is nil unless a reload runs.
+	journal  []*arrival
 	selected sequence
 	// changed has the accounts that the last block has changed.
 	changed map[wire.Address]*wire.Account
@@ -49,21 +55,22 @@ func (c latestAccounts) Account(address wire.Address) (wire.Account, error) {
 	return c.AccountReader.Account(address)
 }
 
-type added struct {
-	tx    mempool.Tx
-	state vm.AccountReader
+// arrival has the verified transactions of one call of Receive.
+type arrival struct {
+	verified []mempool.Outcome
+	accounts vm.AccountReader
 }
 
 // sequence has the transactions from which proposals of a layer are filled.
 type sequence struct {
-	layer, applied wire.LayerID
-	valid          bool
-	txs            []*mempool.Tx
+	layer wire.LayerID
+	valid bool
+	txs   []*mempool.Tx
 }
 
 // New returns an empty pool; Changed fills it.
 func New(d *store.DB, gasLimit uint64) *Pool {
-	return &Pool{db: d, gasLimit: gasLimit, pool: mempool.NewPool(), proposed: proposals{}}
+	return &Pool{db: d, gasLimit: gasLimit, pool: mempool.NewPool(), listed: listed{}}
 }
 
 // Len returns the number of transactions.
@@ -73,181 +80,110 @@ func (p *Pool) Len() int {
 	return p.pool.Len()
 }
 
-// Receive completes validations in the pool; each has its own error. The caller must
-// store the transactions that are to be stored, or call Invalidate.
-func (p *Pool) Receive(outcomes []mempool.Outcome, accounts vm.AccountReader) []error {
+// Receive completes validations in the pool; each has its own error. The caller must store the transactions that are
+// to be stored, and then call finish with the error of that.
+func (p *Pool) Receive(outcomes []mempool.Outcome, accounts vm.AccountReader) (errs []error, finish func(error)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	errs := make([]error, len(outcomes))
+	errs = make([]error, len(outcomes))
+	batch := &arrival{accounts: accounts}
 	for i := range outcomes {
+		if p.behind && outcomes[i].Tx.Local {
+			errs[i] = ErrBehind
+			continue
+		}
 		outcomes[i], errs[i] = p.pool.Receive(outcomes[i], latestAccounts{accounts, p.changed})
-		entered := errs[i] == nil && outcomes[i].Store == mempool.WithHeader
-		reloading := p.journal != nil
-		if entered && reloading {
-			p.journal = append(p.journal, added{outcomes[i].Tx, accounts})
+		if errs[i] == nil && outcomes[i].Store == mempool.WithHeader {
+			batch.verified = append(batch.verified, outcomes[i])
 		}
 	}
-	return errs
+	p.unstored = append(p.unstored, batch)
+	if p.journal != nil {
+		p.journal = append(p.journal, batch)
+	}
+	return errs, func(err error) { p.finish(batch, err) }
 }
 
-// Link records that a stored block includes transactions, or, with the empty block id,
-// that a proposal lists them.
-func (p *Pool) Link(layer wire.LayerID, block wire.BlockID, ids []wire.TransactionID) {
+func (p *Pool) finish(batch *arrival, storeErr error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if layer <= p.applied {
-		return
-	}
-	p.pool.Link(layer, block, ids)
-	if block == (wire.BlockID{}) {
-		p.proposed.add(layer, ids)
+	p.unstored = slices.DeleteFunc(p.unstored, func(other *arrival) bool { return other == batch })
+	if storeErr != nil {
+		p.Invalidate()
 	}
 }
 
-// Unneeded returns those transactions that are neither in the pool nor in a proposal of a layer that is not applied.
+// Link records that a proposal or a block of a layer lists transactions.
+func (p *Pool) Link(layer wire.LayerID, ids []wire.TransactionID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if layer > p.applied {
+		p.listed.add(layer, ids)
+	}
+}
+
+// Local returns the transactions of local clients that are expected to be executed.
+func (p *Pool) Local() []*mempool.Tx {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.pool.Local()
+}
+
+// Unneeded returns those transactions that neither the pool, nor a local client, nor a layer that is not applied needs.
 func (p *Pool) Unneeded(ids []wire.TransactionID) (unneeded []wire.TransactionID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.behind {
+		return nil
+	}
+	local := make(map[wire.TransactionID]bool)
+	for _, tx := range p.pool.Local() {
+		local[tx.ID] = true
+	}
 	for _, id := range ids {
-		if !p.pool.Has(id) && p.proposed.firstLayerOf(id) == 0 {
+		needed := p.pool.Has(id) || local[id] || p.listed.firstLayerOf(id) != 0
+		if !needed {
 			unneeded = append(unneeded, id)
 		}
 	}
 	return unneeded
 }
 
-// Projection returns the next nonce and the balance of an account after all its
-// transactions in the pool.
+// Projection returns the next nonce and the balance of an account after all its pending transactions.
 func (p *Pool) Projection(a wire.Address, accounts vm.AccountReader) (nonce, balance uint64, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.pool.Projection(a, accounts)
-}
-
-// Select returns up to n transactions for a proposal of a layer. All local identities
-// select from the same sequence, which is made once per layer.
-func (p *Pool) Select(layer wire.LayerID, n int, seed [32]byte) []wire.TransactionID {
-	p.mu.Lock()
-	upToDate := p.selected.valid && p.selected.layer == layer && p.selected.applied == p.applied
-	if !upToDate {
-		candidates := p.pool.Candidates()
-		// Copies: the pool changes its transactions, and the sequence is
-		// shuffled without the lock.
-		for i, txs := range candidates {
-			for j, tx := range txs {
-				copied := *tx
-				candidates[i][j] = &copied
-			}
-		}
-		txs := mempool.Select(candidates, p.gasLimit)
-		p.selected = sequence{layer: layer, applied: p.applied, valid: true, txs: txs}
+	if p.behind {
+		return 0, 0, ErrBehind
 	}
-	txs := p.selected.txs
-	p.mu.Unlock()
-	return mempool.Propose(txs, n, seed)
+	return p.pool.Projection(a, latestAccounts{accounts, p.changed})
 }
 
-// Invalidate marks the pool as stale: a transaction that was added may not be stored.
-func (p *Pool) Invalidate() {
+// Sequence returns the transactions from which all local proposals of a layer are filled. It is made once per layer,
+// and must not be changed. A transaction after a gap in the nonces must have been received before gapDeadline.
+func (p *Pool) Sequence(layer wire.LayerID, gapDeadline time.Time) []*mempool.Tx {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.stale = true
-}
-
-// Repair reloads the pool if it is stale.
-func (p *Pool) Repair(ctx context.Context) error {
-	p.mu.Lock()
-	stale := p.stale
-	applied := p.applied
-	p.mu.Unlock()
-	if !stale {
+	if p.behind {
 		return nil
 	}
-	return p.Changed(ctx, applied)
-}
-
-// Changed reloads the pool from the database (spec 07 §13.7).
-func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
-	p.reloadMu.Lock()
-	defer p.reloadMu.Unlock()
-	p.beginReload()
-	p.mu.Lock()
-	p.stale = true // until the reload has succeeded
-	p.changed = nil
-	p.mu.Unlock()
-	pending, err := db.AllPending(ctx, p.db, applied)
-	if err != nil {
-		p.endReload(nil)
-		return err
+	if p.selected.valid && p.selected.layer == layer {
+		return p.selected.txs
 	}
-	var principals []wire.Address
-	seen := make(map[wire.Address]struct{})
-	for i := range pending {
-		a := pending[i].Header.Principal
-		if _, again := seen[a]; !again {
-			seen[a] = struct{}{}
-			principals = append(principals, a)
-		}
+	// The whole account waits for the result of that layer. Its later nonces alone would void the earlier ones if the
+	// layer stays empty. With the earlier ones repeated, the block would depend on who has applied that layer already.
+	awaitsEarlierLayer := func(txs []*mempool.Tx) bool {
+		first := p.listed.firstLayerOf(txs[0].ID)
+		return first != 0 && first < layer
 	}
-	found, err := state.AccountsAt(ctx, p.db, principals, state.Latest)
-	if err != nil {
-		p.endReload(nil)
-		return err
-	}
-	snapshots := db.Snapshots(found, executable(found, pending, nil))
-	p.endReload(func() {
-		p.setApplied(applied)
-		p.stale = false
-		p.proposed.markPacked(snapshots)
-		p.pool.Rebuild(snapshots)
-	})
-	return nil
-}
-
-// executable returns the pending transactions from their accounts' next nonces on,
-// without those that were just executed. One without a fee came with a block; peers refuse a proposal with it.
-func executable(accounts []wire.Account, pending []mempool.Tx, executed map[wire.TransactionID]bool) []mempool.Tx {
-	next := make(map[wire.Address]uint64, len(accounts))
-	for i := range accounts {
-		next[accounts[i].Address] = accounts[i].NextNonce
-	}
-	out := pending[:0]
-	for _, tx := range pending {
-		nonce, known := next[tx.Header.Principal]
-		stillPending := known && tx.Header.Nonce >= nonce && !executed[tx.ID]
-		if stillPending && tx.Header.Fee() != 0 {
-			out = append(out, tx)
-		}
-	}
-	return out
-}
-
-// beginReload starts to record added transactions.
-func (p *Pool) beginReload() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.journal = []added{}
-}
-
-// endReload calls change, if there is one, and adds the recorded transactions again.
-func (p *Pool) endReload(change func()) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	journal := p.journal
-	p.journal = nil
-	if change == nil {
-		return
-	}
-	change()
-	for _, a := range journal {
-		// A transaction that is no longer valid stays stored.
-		_ = p.pool.Add(a.tx, latestAccounts{a.state, p.changed})
-	}
+	candidates := slices.DeleteFunc(p.pool.Candidates(gapDeadline.UnixNano()), awaitsEarlierLayer)
+	p.selected = sequence{layer: layer, valid: true, txs: mempool.Select(candidates, p.gasLimit)}
+	return p.selected.txs
 }
 
 // setApplied records the last applied layer, and drops what was made for an earlier one. The caller holds mu.
 func (p *Pool) setApplied(layer wire.LayerID) {
 	p.applied = layer
 	p.selected = sequence{}
-	p.proposed.dropThrough(layer)
+	p.listed.dropThrough(layer)
 }

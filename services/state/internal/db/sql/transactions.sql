@@ -1,12 +1,7 @@
 -- name: all_pending
-SELECT t.id, t.header, t.received, coalesce(n.layer, 0) AS layer, n.block
+SELECT t.id, t.header, t.received, t.submitted
 FROM waiting
 JOIN transactions t USING (id)
-LEFT JOIN LATERAL (
-	SELECT layer, block FROM block_transactions b
-	WHERE b.id = t.id AND b.layer > $1
-	ORDER BY layer LIMIT 1
-) AS n ON true
 WHERE t.header IS NOT NULL AND NOT EXISTS (SELECT FROM results r WHERE r.id = t.id)
 
 -- name: load_transactions
@@ -14,33 +9,19 @@ SELECT t.id, t.raw, t.header IS NOT NULL, EXISTS (SELECT FROM results r WHERE r.
 FROM transactions t
 WHERE t.id = ANY ($1::bytea[])
 
--- name: next_inclusions
-SELECT k.id, coalesce(n.layer, 0) AS layer, n.block
-FROM unnest($1::bytea[]) AS k (id)
-LEFT JOIN LATERAL (
-	SELECT layer, block FROM block_transactions b
-	WHERE b.id = k.id AND b.layer > $2
-	ORDER BY layer LIMIT 1
-) AS n ON true
-
 -- name: pending_of
 -- Nonces are unsigned. Flipping the sign bit with # makes bigint order them rightly.
 -- The planner takes a third of an account's transactions for pending. Without the order and OFFSET 0, it would read
 -- all transactions and results for an account that has many.
-SELECT t.id, t.header, t.received, coalesce(n.layer, 0) AS layer, n.block
+SELECT t.id, t.header, t.received, t.submitted
 FROM unnest($1::bytea[], $2::bigint[]) AS k (principal, nonce)
 CROSS JOIN LATERAL (
-	SELECT id, header, received
+	SELECT id, header, received, submitted
 	FROM transactions
 	WHERE principal = k.principal AND header IS NOT NULL
 		AND (nonce # '-9223372036854775808'::bigint) >= (k.nonce # '-9223372036854775808'::bigint)
 	ORDER BY nonce # '-9223372036854775808'::bigint
 ) AS t
-LEFT JOIN LATERAL (
-	SELECT layer, block FROM block_transactions b
-	WHERE b.id = t.id AND b.layer > $3
-	ORDER BY layer LIMIT 1
-) AS n ON true
 WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = t.id OFFSET 0)
 
 -- name: reverted_without_header
