@@ -3,6 +3,7 @@ package seedtest
 import (
 	"context"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -27,6 +28,8 @@ type World struct {
 	NATS *bus.Server
 	// Synced is the value that gossip reports.
 	Synced atomic.Bool
+	// StopState stops the state service before the end of the test.
+	StopState func()
 
 	tb testing.TB
 }
@@ -93,7 +96,7 @@ func (w *World) runState() {
 		DB: storetest.Open(w.tb, w.URL, "state"), Bus: w.Connect(contract.StateService), Now: w.Seed.Now,
 	})
 	require.NoError(w.tb, err)
-	Run(w.tb, s)
+	w.StopState = Run(w.tb, s)
 }
 
 // RunActivation runs the activation service, without identities, until the test ends.
@@ -112,16 +115,18 @@ type Service interface {
 	Ready() error
 }
 
-// Run runs a service for the time of the test, and returns when it is ready.
-func Run(t testing.TB, s Service) {
+// Run runs a service until stop is called or the test ends, and returns when it is ready.
+func Run(t testing.TB, s Service) (stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- s.Run(ctx) }()
-	t.Cleanup(func() {
+	stop = sync.OnceFunc(func() {
 		cancel()
 		require.NoError(t, <-done)
 	})
+	t.Cleanup(stop)
 	require.Eventually(t, func() bool { return s.Ready() == nil || len(done) > 0 }, 30*time.Second, 2*time.Millisecond)
 	require.NoError(t, s.Ready())
+	return stop
 }

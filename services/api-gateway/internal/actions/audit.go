@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/webhook"
@@ -89,6 +90,7 @@ func (s *Server) runAndRefresh(
 func (s *Server) runAudited(
 	ctx context.Context, description string, do func(context.Context) error,
 ) (*pb.Action, error) {
+	budget.Commit(ctx)
 	ctx = context.WithoutCancel(ctx)
 	action := &pb.Action{
 		Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)),

@@ -69,6 +69,8 @@ type Call struct {
 	// turn reports whether it has a turn, since the time in since.
 	turn  bool
 	since time.Time
+	// committed reports whether Commit was called.
+	committed bool
 }
 
 type key struct{}
@@ -121,10 +123,24 @@ func (c *Call) hold(reason string, n int64) error {
 // Send counts a response of some bytes until release is called, by any goroutine.
 func (c *Call) Send(n int) (release func(), err error) {
 	answers := c.budget.quotas[reasonAnswers]
-	if !answers.Acquire(c.client, int64(n)) {
+	if answers.Acquire(c.client, int64(n)) {
+		return func() { answers.Release(c.client, int64(n)) }, nil
+	}
+	if !c.committed {
 		return nil, c.budget.reject(reasonAnswers)
 	}
-	return func() { answers.Release(c.client, int64(n)) }, nil
+	// The request counts in place of the response, so a client that reads none is soon refused before the effect.
+	request := c.held[reasonRequests]
+	delete(c.held, reasonRequests)
+	return func() { c.budget.quotas[reasonRequests].Release(c.client, request) }, nil
+}
+
+// Commit must precede the effect of a unary call that changes something. No limit refuses the call after it, because
+// its client would believe that nothing has happened.
+func Commit(ctx context.Context) {
+	if c, ok := ctx.Value(key{}).(*Call); ok {
+		c.committed = true
+	}
 }
 
 // awaitTurn waits for a turn. It returns false if ctx ended first.

@@ -124,3 +124,19 @@ func TestScheduler_ForgetsInventedMethods(t *testing.T) {
 	}
 	require.LessOrEqual(t, len(turns.usualDuration), maxMethods)
 }
+
+func TestCommit_UnreadResponsesRefuseTheNextCallBeforeItsEffect(t *testing.T) {
+	b, _ := newBudget(Limits{Requests: 2 * callCost, Answers: 1})
+	ctx, call, err := b.Unary(t.Context(), addr(1), "", 0)
+	require.NoError(t, err)
+	Commit(ctx)
+	read, err := call.Send(100)
+	require.NoError(t, err)
+	call.End()
+
+	_, _, err = b.Unary(t.Context(), addr(1), "", 0)
+	require.ErrorContains(t, err, "too many calls")
+	read()
+	_, _, err = b.Unary(t.Context(), addr(1), "", 0)
+	require.NoError(t, err)
+}

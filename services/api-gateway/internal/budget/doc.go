@@ -12,4 +12,5 @@
 //     turns, and the client that used least CPU time recently gets the next one:
 //     small calls do not wait for large ones.
 //   - A call that waits for a client, another service or an event has no turn.
+//   - A call that a limit refuses has had no effect (see Commit).
 package budget

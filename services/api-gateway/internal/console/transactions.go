@@ -20,7 +20,7 @@ type transactionView struct {
 }
 
 // describeTransaction returns the state, the parties and the amount of a transaction. overtaken means that another
-// transaction has used its nonce.
+// transaction has used its nonce or a higher one.
 func (c *Console) describeTransaction(t *state.Transaction, overtaken bool) transactionView {
 	v := transactionView{Transaction: t, Kind: "unknown"}
 	switch {
@@ -56,7 +56,7 @@ func (c *Console) readTransactions(
 		if err != nil {
 			return err
 		}
-		overtaken, err := v2.Overtaken(ctx, q, rows)
+		overtaken, err := state.Overtaken(ctx, q, rows)
 		out = listOf(uint32(p.Offset), slicesx.Map(rows, func(t *state.Transaction) transactionView {
 			return c.describeTransaction(t, overtaken[t.ID])
 		}))

@@ -64,6 +64,9 @@ type Members struct {
 	Transactions map[wire.TransactionID]struct{}
 }
 
+// Overtaken are the transactions that can no longer be executed after a layer.
+type Overtaken struct{ Transactions map[wire.TransactionID]bool }
+
 // Activation is a new valid ATX.
 type Activation struct{ ATX activation.ATXDetails }
 
@@ -112,6 +115,9 @@ func (Layer) Kind() Kind { return KindLayers }
 // Kind implements Event.
 func (Members) Kind() Kind { return KindMembers }
 
+// Kind implements Event. The streams that watch transactions need both Members and Overtaken.
+func (Overtaken) Kind() Kind { return KindMembers }
+
 // Kind implements Event.
 func (Activation) Kind() Kind { return KindActivations }
 
@@ -147,6 +153,9 @@ func (Layer) Items() int { return 1 }
 
 // Items implements Event.
 func (e Members) Items() int { return len(e.Transactions) }
+
+// Items implements Event.
+func (e Overtaken) Items() int { return len(e.Transactions) }
 
 // Items implements Event.
 func (Activation) Items() int { return 1 }

@@ -128,31 +128,45 @@ func (h *Hub) emitTransactions(ctx context.Context, e *events.Transactions) erro
 	return nil
 }
 
-// emitExecuted emits the rewards, the results and the changed accounts of a layer, as far as they have subscriptions,
-// and then a change of the status.
+// emitExecuted emits the effects of a layer, and then a change of the status.
 func (h *Hub) emitExecuted(ctx context.Context, layer wire.LayerID) error {
 	if h.executed.hasGapBefore(layer) {
 		h.interrupt()
 	}
+	effects, err := h.effectsOf(ctx, layer)
+	if err != nil {
+		return err
+	}
+	for _, e := range append(effects, Status{}) {
+		if e.Items() > 0 {
+			h.Emit(e)
+		}
+	}
+	return nil
+}
+
+// effectsOf reads the rewards, the results, the changed accounts and the overtaken transactions of a layer, as far as
+// they have subscriptions.
+func (h *Hub) effectsOf(ctx context.Context, layer wire.LayerID) ([]Event, error) {
 	var out []Event
 	if h.hasSubscribers(KindRewards) {
 		rewards, err := state.RewardsBetween(ctx, h.deps.DB, layer, layer)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		out = append(out, Rewards{rewards})
 	}
 	if h.hasSubscribers(KindResults) {
 		results, err := state.ResultsBetween(ctx, h.deps.DB, layer, layer)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		out = append(out, Results{Results: results, Again: layer <= h.executed.highest})
 	}
 	if h.hasSubscribers(KindAccounts) {
 		versions, err := state.AccountVersions(ctx, h.deps.DB, layer, layer)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		accounts := Accounts{make([]wire.Address, len(versions))}
 		for i := range versions {
@@ -160,12 +174,14 @@ func (h *Hub) emitExecuted(ctx context.Context, layer wire.LayerID) error {
 		}
 		out = append(out, accounts)
 	}
-	for _, e := range append(out, Status{}) {
-		if e.Items() > 0 {
-			h.Emit(e)
+	if h.hasSubscribers(KindMembers) {
+		overtaken, err := state.OvertakenIn(ctx, h.deps.DB, layer)
+		if err != nil {
+			return nil, err
 		}
+		out = append(out, Overtaken{overtaken})
 	}
-	return nil
+	return out, nil
 }
 
 func (h *Hub) emitActivations(ctx context.Context, e *events.ActivationStored) error {

@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -12,14 +15,11 @@ import (
 )
 
 // Projected returns what accounts will hold after all their transactions in the mempool.
-// While the state service is unavailable this is what they hold now.
-func (n *Node) Projected(ctx context.Context, accounts []wire.Account) []contract.Projection {
-	out := make([]contract.Projection, len(accounts))
-	for i, a := range accounts {
-		out[i] = contract.Projection{Nonce: a.NextNonce, Balance: a.Balance}
-	}
+// It fails while the state service is unavailable: with an account's current nonce, a client would sign a transaction
+// that conflicts with a pending one.
+func (n *Node) Projected(ctx context.Context, accounts []wire.Account) ([]contract.Projection, error) {
 	if len(accounts) == 0 {
-		return out
+		return nil, nil
 	}
 	request := contract.ProjectedRequest{Addresses: make([]wire.Address, len(accounts))}
 	for i, a := range accounts {
@@ -27,12 +27,17 @@ func (n *Node) Projected(ctx context.Context, accounts []wire.Account) []contrac
 	}
 	// Let another API call use the processor while this one waits for the reply.
 	defer budget.Pause(ctx)()
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, mempoolTimeout)
 	defer cancel()
-	if r, err := bus.Request(ctx, n.Bus, contract.Projected(), request); err == nil && len(r.Projections) == len(out) {
-		return r.Projections
+	reply, err := bus.Request(ctx, n.Bus, contract.Projected(), request)
+	if err != nil {
+		return nil, status.Errorf(codes.Unavailable, "the mempool is not available, try again later: %v", err)
 	}
-	return out
+	if len(reply.Projections) != len(accounts) {
+		return nil, status.Errorf(codes.Internal, "expected %d projections, got %d",
+			len(accounts), len(reply.Projections))
+	}
+	return reply.Projections, nil
 }
 
 // accounts reads the newest versions of accounts for the state machine.

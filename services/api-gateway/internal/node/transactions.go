@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -29,6 +30,9 @@ var (
 	errSpawned   = status.Error(codes.NotFound, "account is not spawned")
 	errSignature = status.Error(codes.InvalidArgument, "signature is invalid")
 )
+
+// mempoolTimeout limits a request to the mempool. It leaves a client of the JSON listener time to get the error.
+const mempoolTimeout = 10 * time.Second
 
 // alreadyExists is the reason for a repeated transaction.
 const alreadyExists = "tx already exists"
@@ -94,15 +98,13 @@ func compact(raw []byte) (uint64, bool) {
 }
 
 // Submit submits a client's transaction to the mempool, which publishes it. Its errors
-// follow spec 09 §3.8.
+// follow spec 09 §3.8. After the code Internal, the transaction may have been accepted.
 func (n *Node) Submit(ctx context.Context, raw []byte) (wire.TransactionID, error) {
 	id := wire.NewRawTx(raw).ID
 	if len(raw) == 0 {
 		return id, errEmpty
 	}
-	if !n.Synced(ctx) {
-		return id, errNotSynced
-	}
+	// This comes first, so that the repeat of an accepted transaction gets no other refusal.
 	known, err := state.TransactionsByID(ctx, n.DB, []wire.TransactionID{id})
 	if err != nil {
 		return id, Failed(err)
@@ -110,12 +112,19 @@ func (n *Node) Submit(ctx context.Context, raw []byte) (wire.TransactionID, erro
 	if len(known) > 0 && known[0].Header != nil {
 		return id, status.Error(codes.InvalidArgument, "Failed to verify transaction: "+alreadyExists)
 	}
+	if !n.Synced(ctx) {
+		return id, errNotSynced
+	}
+	budget.Commit(ctx)
+	ctx, cancel := context.WithTimeout(ctx, mempoolTimeout)
+	defer cancel()
 	// Let another API call use the processor while this one waits for the reply.
 	resume := budget.Pause(ctx)
 	result, err := bus.Request(ctx, n.Bus, contract.SubmitTransaction(), raw)
 	resume()
 	if err != nil {
-		return id, status.Error(codes.Internal, "Failed to publish transaction: "+err.Error())
+		return id, status.Errorf(codes.Internal, "Failed to publish transaction: the outcome is unknown, and it may "+
+			"still be executed; submit the same bytes again, and do not sign a new transaction: %v", err)
 	}
 	if result.Action != validation.Accept || result.Rule == string(mempool.RuleDuplicate) {
 		return id, status.Error(codes.InvalidArgument,
@@ -139,6 +148,12 @@ func (n *Node) refusalReason(id wire.TransactionID, raw []byte, result validatio
 		return fmt.Sprintf("failed to verify tx: %v", id)
 	case mempool.RuleNonce:
 		return "bad nonce"
+	case mempool.RuleNonceTaken:
+		return "bad nonce: another pending transaction has it, which only a higher gas price replaces"
+	case mempool.RuleQueueFull:
+		return "account has too many nonce pending"
+	case mempool.RuleGas:
+		return "it needs more gas than a block has"
 	case mempool.RuleBalance:
 		return "insufficient balance"
 	default:

@@ -48,20 +48,6 @@ func (a *api) transaction(tx *state.Transaction) *pb.Transaction {
 	return out
 }
 
-// stateOf returns the state of a transaction (spec 09 §6.1); nil is an unknown
-// transaction.
-func stateOf(tx *state.Transaction) pb.TransactionState_TransactionState {
-	switch {
-	case tx == nil:
-		return pb.TransactionState_TRANSACTION_STATE_UNSPECIFIED
-	case tx.Result != nil:
-		return pb.TransactionState_TRANSACTION_STATE_PROCESSED
-	case tx.Header != nil:
-		return pb.TransactionState_TRANSACTION_STATE_MEMPOOL
-	}
-	return pb.TransactionState_TRANSACTION_STATE_UNSPECIFIED
-}
-
 // result converts a transaction with its result; both must exist.
 func (a *api) result(tx *state.Transaction) *pb.TransactionResult {
 	r := tx.Result

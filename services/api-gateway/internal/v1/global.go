@@ -86,7 +86,10 @@ func (a *api) accountsNow(ctx context.Context, addresses []wire.Address) ([]*pb.
 		accounts[i] = known[x]
 		accounts[i].Address = x
 	}
-	projected := a.Node.Projected(ctx, accounts)
+	projected, err := a.Node.Projected(ctx, accounts)
+	if err != nil {
+		return nil, err
+	}
 	out := make([]*pb.Account, len(accounts))
 	for i := range accounts {
 		out[i] = &pb.Account{

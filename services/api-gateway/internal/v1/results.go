@@ -19,7 +19,7 @@ import (
 )
 
 // TransactionsStateStream sends the state of some transactions when they enter the
-// mempool, and when the status of their layer changes (spec 09 §7.2).
+// mempool, when the status of their layer changes (spec 09 §7.2), and when they can no longer be executed.
 func (s *transactionService) TransactionsStateStream(
 	in *pb.TransactionsStateStreamRequest, stream grpc.ServerStreamingServer[pb.TransactionsStateStreamResponse],
 ) error {
@@ -39,19 +39,19 @@ func (s *transactionService) TransactionsStateStream(
 		live.KindTransactions, live.KindMembers)
 	return feed[live.Event]{Subscription: sub, sendHeader: true}.follow(stream, func(e live.Event) error {
 		ids := w.among(e)
-		txs, err := s.transactions(stream.Context(), ids)
+		states, err := s.transactionStates(stream.Context(), ids)
 		if err != nil {
 			return err
 		}
 		return each(ids, func(id wire.TransactionID) error {
 			out := &pb.TransactionsStateStreamResponse{
-				TransactionState: &pb.TransactionState{Id: &pb.TransactionId{Id: id[:]}, State: stateOf(txs[id])},
+				TransactionState: &pb.TransactionState{Id: &pb.TransactionId{Id: id[:]}, State: states.of(id)},
 			}
-			if m, ok := e.(live.Members); ok {
+			if m, ok := e.(live.Members); ok && !states.overtaken[id] {
 				out.TransactionState.State = stateIn(m.Status)
 			}
 			if include {
-				out.Transaction = s.transactionOrEmpty(txs[id])
+				out.Transaction = s.transactionOrEmpty(states.stored[id])
 			}
 			return stream.Send(out)
 		})
@@ -83,6 +83,8 @@ func (w watched) among(e live.Event) (some []wire.TransactionID) {
 				some = append(some, e.Transactions[i].ID)
 			}
 		}
+	case live.Overtaken:
+		some = commonKeys(w, e.Transactions)
 	case live.Members:
 		some = commonKeys(w, e.Transactions)
 	}

@@ -63,17 +63,16 @@ func (s *transactionService) TransactionsState(
 	size := 0
 	for first := 0; first < len(ids); first += txChunk {
 		chunk := ids[first:min(len(ids), first+txChunk)]
-		txs, err := s.transactions(ctx, chunk)
+		states, err := s.transactionStates(ctx, chunk)
 		if err != nil {
 			return nil, err
 		}
 		for i, id := range chunk {
-			tx := txs[id]
 			out.TransactionsState = append(out.TransactionsState, &pb.TransactionState{
-				Id: in.GetTransactionId()[first+i], State: stateOf(tx),
+				Id: in.GetTransactionId()[first+i], State: states.of(id),
 			})
 			if in.GetIncludeTransactions() {
-				included := s.transactionOrEmpty(tx)
+				included := s.transactionOrEmpty(states.stored[id])
 				out.Transactions = append(out.Transactions, included)
 				size += len(included.GetRaw())
 			}

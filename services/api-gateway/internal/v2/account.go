@@ -35,7 +35,10 @@ func (s *accountService) List(ctx context.Context, r *pb.AccountRequest) (*pb.Ac
 	if err != nil {
 		return nil, node.Failed(err)
 	}
-	projected := s.n.Projected(ctx, found)
+	projected, err := s.n.Projected(ctx, found)
+	if err != nil {
+		return nil, err
+	}
 	out := &pb.AccountList{Accounts: make([]*pb.Account, len(found))}
 	for i := range found {
 		a := &found[i]

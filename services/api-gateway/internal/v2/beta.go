@@ -72,8 +72,6 @@ func streaming[In, Out, AlphaOut any, PI message[In], PO message[Out], PA messag
 }
 
 func (h *handlers) beta() []serve.Service {
-	transactions := *h.transaction
-	transactions.marksIneffectual = true
 	return []serve.Service{
 		service[pb.AccountServiceServer]("account_v2beta1", betaAccount{h.account}, pb.RegisterAccountServiceServer,
 			pb.RegisterAccountServiceHandlerServer),
@@ -98,7 +96,7 @@ func (h *handlers) beta() []serve.Service {
 			pb.RegisterRewardServiceHandlerServer),
 		service[pb.RewardStreamServiceServer]("reward_stream_v2beta1", betaReward{h.reward},
 			pb.RegisterRewardStreamServiceServer, pb.RegisterRewardStreamServiceHandlerServer),
-		service[pb.TransactionServiceServer]("transaction_v2beta1", betaTransaction{&transactions},
+		service[pb.TransactionServiceServer]("transaction_v2beta1", betaTransaction{h.transaction},
 			pb.RegisterTransactionServiceServer, pb.RegisterTransactionServiceHandlerServer),
 		service[pb.TransactionStreamServiceServer]("transaction_stream_v2beta1",
 			betaTransaction{h.transaction}, pb.RegisterTransactionStreamServiceServer,

@@ -16,12 +16,7 @@ import (
 )
 
 // transactionService implements spec 09 §3.8.
-type transactionService struct {
-	n *node.Node
-	// marksIneffectual enables the state of transactions that can never be executed. The first
-	// clients of v2alpha1 do not know it.
-	marksIneffectual bool
-}
+type transactionService struct{ n *node.Node }
 
 // List returns a page of transactions by layer.
 func (s *transactionService) List(ctx context.Context, r *pb.TransactionRequest) (*pb.TransactionList, error) {
@@ -65,44 +60,13 @@ func (s *transactionService) read(
 		if found, err = state.ListTransactions(ctx, q, f, page); err != nil {
 			return err
 		}
-		if s.marksIneffectual && r.IncludeState {
-			overtaken, err = Overtaken(ctx, q, found)
+		if r.IncludeState {
+			overtaken, err = state.Overtaken(ctx, q, found)
 		}
 		return err
 	})
 	return found, overtaken, err
 }
-
-// Overtaken returns the pending transactions whose nonce is lower than the next nonce of their
-// account.
-func Overtaken(ctx context.Context, q store.Querier, found []state.Transaction) (map[wire.TransactionID]bool, error) {
-	var principals []wire.Address
-	for i := range found {
-		if t := &found[i]; isPending(t) {
-			principals = append(principals, t.Header.Principal)
-		}
-	}
-	if len(principals) == 0 {
-		return nil, nil
-	}
-	accounts, err := state.AccountsAt(ctx, q, principals, state.Latest)
-	if err != nil {
-		return nil, err
-	}
-	next := make(map[wire.Address]uint64, len(accounts))
-	for i := range accounts {
-		next[accounts[i].Address] = accounts[i].NextNonce
-	}
-	out := make(map[wire.TransactionID]bool)
-	for i := range found {
-		if t := &found[i]; isPending(t) && t.Header.Nonce < next[t.Header.Principal] {
-			out[t.ID] = true
-		}
-	}
-	return out, nil
-}
-
-func isPending(t *state.Transaction) bool { return t.Header != nil && t.Result == nil }
 
 // responseOf converts a stored transaction; it is empty if the bytes are unreadable.
 func responseOf(

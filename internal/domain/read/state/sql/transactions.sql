@@ -4,6 +4,27 @@ FROM state.results
 WHERE layer BETWEEN $1 AND $2
 ORDER BY layer, id
 
+-- name: overtaken_in
+-- Nonces are unsigned. Flipping the sign bit with # makes bigint order them rightly.
+-- The order and OFFSET 0 make Postgres read only the range of each account, and not its whole history.
+SELECT passed.id
+FROM state.accounts changed
+CROSS JOIN LATERAL (
+	SELECT next_nonce FROM state.accounts
+	WHERE address = changed.address AND layer < changed.layer
+	ORDER BY layer DESC
+	LIMIT 1
+) AS previous
+CROSS JOIN LATERAL (
+	SELECT t.id FROM state.transactions t
+	WHERE t.principal = changed.address AND t.header IS NOT NULL
+		AND (t.nonce # '-9223372036854775808'::bigint) >= (previous.next_nonce # '-9223372036854775808'::bigint)
+		AND (t.nonce # '-9223372036854775808'::bigint) < (changed.next_nonce # '-9223372036854775808'::bigint)
+		AND NOT EXISTS (SELECT FROM state.results r WHERE r.id = t.id OFFSET 0)
+	ORDER BY t.nonce # '-9223372036854775808'::bigint
+) AS passed
+WHERE changed.layer = $1::bigint
+
 -- name: pending_of
 -- Nonces are unsigned. Flipping the sign bit with # makes bigint order them rightly.
 SELECT id FROM state.transactions
