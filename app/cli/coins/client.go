@@ -29,6 +29,8 @@ type Client struct {
 	// Genesis is the network's genesis id, HRP the prefix of its addresses.
 	Genesis wire.Hash20
 	HRP     string
+	// RetryFor is how long a transaction is submitted again while the outcome of that is unknown.
+	RetryFor time.Duration
 }
 
 // Dial connects to a node's public API, and reads the parameters of its network.
@@ -173,16 +175,43 @@ func uncertain(id wire.TransactionID, cause error) error {
 
 func (c *Client) submitSigned(ctx context.Context, raw []byte) (wire.TransactionID, error) {
 	id := wire.NewRawTx(raw).ID
-	_, err := c.txs.SubmitTransaction(ctx, &pb.SubmitTransactionRequest{Transaction: raw})
-	switch s := status.Convert(err); {
+	request := &pb.SubmitTransactionRequest{Transaction: raw}
+	_, err := c.txs.SubmitTransaction(ctx, request)
+	switch {
 	case err == nil:
 		return id, nil
-	case strings.HasSuffix(s.Message(), "tx already exists"): // it has no code (spec 09 §3.8)
+	case isDuplicate(err):
 		return id, fmt.Errorf("%w, %x; repeat the command only to pay once more", ErrRepeated, id[:])
-	case s.Code() == codes.InvalidArgument, s.Code() == codes.FailedPrecondition: // the node has refused it
+	case isRefusal(err):
 		return id, unwrapStatus(err)
+	case c.resubmit(ctx, request):
+		return id, nil
 	}
 	return id, uncertain(id, err)
+}
+
+// resubmit repeats a submission of unknown outcome, and reports whether the node has the transaction then. A refusal
+// proves nothing here, because the first attempt may still arrive.
+func (c *Client) resubmit(ctx context.Context, request *pb.SubmitTransactionRequest) bool {
+	ctx, cancel := context.WithTimeout(ctx, c.RetryFor)
+	defer cancel()
+	for actor.Sleep(ctx, pollInterval) == nil {
+		if _, err := c.txs.SubmitTransaction(ctx, request); err == nil || isDuplicate(err) {
+			return true
+		}
+	}
+	return false
+}
+
+// isDuplicate reports whether the node has the transaction already. That has no code of its own (spec 09 §3.8).
+func isDuplicate(err error) bool {
+	return strings.HasSuffix(status.Convert(err).Message(), "tx already exists")
+}
+
+// isRefusal reports whether a submission has certainly had no effect.
+func isRefusal(err error) bool {
+	refusals := []codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.ResourceExhausted}
+	return slices.Contains(refusals, status.Code(err))
 }
 
 // Result is the result of a transaction.
@@ -213,7 +242,7 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 		switch {
 		case ctx.Err() != nil:
 			return Result{}, uncertain(id, fmt.Errorf("stopped waiting: %w", ctx.Err()))
-		case status.Code(err) == codes.Unavailable: // retry
+		case isTransient(err): // retry
 		case err != nil:
 			return Result{}, uncertain(id, err)
 		case found.GetTxResult() != nil:
@@ -225,7 +254,7 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 			}, nil
 		case superseded:
 			// The nonce was used at the last poll. If this transaction had used it, its result would be stored by now.
-			return Result{}, fmt.Errorf("%w: another transaction with nonce %d was executed",
+			return Result{}, fmt.Errorf("%w: another transaction with nonce %d or a higher one was executed",
 				ErrIneffectual, found.Tx.Nonce.GetCounter())
 		default:
 			if err := refused(found.GetTxState()); err != nil {
@@ -238,6 +267,12 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 		}
 		_ = actor.Sleep(ctx, pollInterval) // the next call fails if ctx has ended
 	}
+}
+
+// isTransient reports whether a query has failed because the node is busy, or lacks a service or its database.
+func isTransient(err error) bool {
+	transient := []codes.Code{codes.Unavailable, codes.ResourceExhausted, codes.Internal, codes.DeadlineExceeded}
+	return slices.Contains(transient, status.Code(err))
 }
 
 func (c *Client) transaction(ctx context.Context, id wire.TransactionID) (*pb.TransactionResponse, error) {
@@ -257,7 +292,7 @@ func (c *Client) transaction(ctx context.Context, id wire.TransactionID) (*pb.Tr
 func refused(s pb.TransactionState) error {
 	switch s {
 	case pb.TransactionState_TRANSACTION_STATE_INEFFECTUAL:
-		return fmt.Errorf("%w: another transaction with its nonce was executed", ErrIneffectual)
+		return fmt.Errorf("%w: another transaction with its nonce or a higher one was executed", ErrIneffectual)
 	case pb.TransactionState_TRANSACTION_STATE_REJECTED:
 		return fmt.Errorf("%w: the node rejected it", ErrIneffectual)
 	case pb.TransactionState_TRANSACTION_STATE_INSUFFICIENT_FUNDS:
@@ -269,8 +304,8 @@ func refused(s pb.TransactionState) error {
 	}
 }
 
-// superseded reports whether another transaction with the same nonce was executed. Only later
-// versions of the API report that as a state. Errors are ignored: Wait polls again.
+// superseded reports whether another transaction has used the nonce. go-spacemesh
+// does not report that as a state. Errors are ignored: Wait polls again.
 func (c *Client) superseded(ctx context.Context, tx *pb.Transaction) bool {
 	if tx.GetNonce() == nil {
 		return false // without a header, not yet read

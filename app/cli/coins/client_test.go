@@ -38,6 +38,8 @@ type chain struct {
 	raw      []byte
 	polls    int
 	dropped  bool
+	// losesReplies makes a submission fail after it has been accepted.
+	losesReplies bool
 	// tx is returned for every transaction, with the state, if it is set.
 	tx    *pb.Transaction
 	state pb.TransactionState
@@ -90,6 +92,9 @@ func (c *chain) SubmitTransaction(
 		return nil, status.Error(codes.InvalidArgument, "Failed to verify transaction: tx already exists")
 	}
 	c.raw, c.polls = r.Transaction, 0
+	if c.losesReplies {
+		return nil, status.Error(codes.Internal, "no reply in time")
+	}
 	id := wire.TransactionID{7}
 	return &pb.SubmitTransactionResponse{TxId: id[:]}, nil
 }
@@ -265,6 +270,16 @@ func TestClient_SpawnThenSend(t *testing.T) {
 	require.ErrorIs(t, err, coins.ErrUnknown)
 }
 
+func TestSubmit_ResolvesAnUnknownOutcomeWithTheSameBytes(t *testing.T) {
+	key := signing.NewWalletKey([32]byte{5})
+	c, client := serve(t, key, 1_000_000)
+	c.losesReplies = true
+	client.RetryFor = time.Minute
+	id, err := spawn(t, client, key, 1)
+	require.NoError(t, err)
+	require.Equal(t, wire.NewRawTx(c.raw).ID, id)
+}
+
 func TestDial_NodeUnavailable(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
@@ -285,11 +300,11 @@ func TestWait_EndsWithTransactionsThatAreNeverExecuted(t *testing.T) {
 		_, err := client.Wait(t.Context(), wire.TransactionID{7})
 		require.ErrorIs(t, err, coins.ErrIneffectual, state)
 	}
-	// v2alpha1 reports MEMPOOL, but the account's nonce shows that another one was executed.
+	// go-spacemesh reports MEMPOOL, but the account's nonce shows that another one was executed.
 	c.state = pb.TransactionState_TRANSACTION_STATE_MEMPOOL
 	c.accounts[self] = wire.Account{Address: self, NextNonce: 5}
 	_, err := client.Wait(t.Context(), wire.TransactionID{7})
-	require.ErrorContains(t, err, "another transaction with nonce 4 was executed")
+	require.ErrorContains(t, err, "another transaction with nonce 4 or a higher one was executed")
 }
 
 func TestSend_FeeOverflow(t *testing.T) {

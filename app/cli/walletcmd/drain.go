@@ -127,6 +127,7 @@ func (f *drainFlags) sign(ui *terminal.UI, drain *coins.Drain, accounts []wallet
 }
 
 func (f *drainFlags) submit(ctx context.Context, ui *terminal.UI, node *coins.Client, drain *coins.Drain) error {
+	node.RetryFor = *f.timeout
 	for i, step := range drain.Steps {
 		fmt.Fprintln(f.messages(ui), step.Name)
 		calling, cancel := context.WithTimeout(ctx, callTimeout)

@@ -90,6 +90,7 @@ func (f *walletFlags) transact(ctx context.Context, ui *terminal.UI, receiver st
 	// The time for the question does not count.
 	submitting, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+	node.RetryFor = *f.timeout
 	id, err := node.Submit(submitting, tx)
 	if err != nil {
 		return err
