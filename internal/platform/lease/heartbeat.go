@@ -72,7 +72,7 @@ func (h *Holder) compareWithTable(ctx context.Context) (strays map[string]Term, 
 	if len(strays) == 0 {
 		h.revision = revision
 	}
-	return strays, h.tables.forgetHolders(ctx) // each new process adds a row, and comes here
+	return strays, nil
 }
 
 // dropLost awaits the held leases again that are not stored under their terms.
@@ -82,7 +82,7 @@ func (h *Holder) dropLost(stored map[string]Term) (lost, strays map[string]Term)
 	lost = difference(h.held, stored)
 	for name := range lost {
 		delete(h.held, name)
-		h.awaited[name] = false
+		h.awaited[name] = attempt{}
 	}
 	return lost, difference(stored, h.held)
 }

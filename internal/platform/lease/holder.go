@@ -98,16 +98,20 @@ type Holder struct {
 	record   record
 	// revision is the one at which the table had exactly the held leases, or unknownRevision.
 	revision string
+	tidied   sync.Once
 
 	mu sync.Mutex
-	// Each requested lease is either held or awaited. An awaited one is true if it is contested.
+	// Each requested lease is either held or awaited.
 	held    map[string]Term
-	awaited map[string]bool
+	awaited map[string]attempt
 	// trustStart is the start of the last successful heartbeat; zero while other processes may take the leases.
 	trustStart instant
 	// change is closed after the next Renew or Resign.
 	change chan struct{}
 }
+
+// attempt is the result of the last attempt to acquire a lease.
+type attempt struct{ contested bool }
 
 // New returns a holder for the lease table of the schema that db writes.
 func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
@@ -126,7 +130,7 @@ func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
 	id := cmp.Or(cfg.Replica, db.Schema()) + "/" + cmp.Or(cfg.ExclusiveID, rand.Text())
 	h := &Holder{
 		tables: tables{db: db, holder: id, timeout: cfg.trustWindow()}, cfg: cfg, log: log,
-		held: make(map[string]Term), awaited: make(map[string]bool), change: make(chan struct{}),
+		held: make(map[string]Term), awaited: make(map[string]attempt), change: make(chan struct{}),
 	}
 	h.measure(cfg.Registry)
 	return h, nil
@@ -137,8 +141,8 @@ func (h *Holder) Request(names ...string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, name := range names {
-		if h.held[name] == 0 && !h.awaited[name] {
-			h.awaited[name] = false
+		if _, isAwaited := h.awaited[name]; !isAwaited && h.held[name] == 0 {
+			h.awaited[name] = attempt{}
 		}
 	}
 }
@@ -180,7 +184,7 @@ func (h *Holder) notify() {
 func (h *Holder) holds(name string) (Term, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.held[name], h.awaited[name]
+	return h.held[name], h.awaited[name].contested
 }
 
 // Missing returns the number of requested leases that are not held, or outside the trust window.
@@ -232,7 +236,16 @@ func (h *Holder) Renew(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	maps.DeleteFunc(strays, func(name string, _ Term) bool { return h.awaits(name) }) // these get new terms at once
+	defer h.tidied.Do(func() { h.forgetHolders(ctx) })
 	return errors.Join(h.release(ctx, strays), h.acquireAwaited(ctx))
+}
+
+// forgetHolders runs once, since each process adds only one row.
+func (h *Holder) forgetHolders(ctx context.Context) {
+	if err := h.tables.forgetHolders(ctx); err != nil {
+		h.log.Debug("deleting heartbeats of ended processes failed", telemetry.KeyErr, err)
+	}
 }
 
 // Resign releases leases, so that other processes need not wait for their expiry; without
@@ -248,7 +261,7 @@ func (h *Holder) Resign(ctx context.Context, names ...string) error {
 }
 
 func (h *Holder) report(event Event, leases map[string]Term) {
-	if len(leases) > 0 { // counted once, so that a failover of many identities does not look like flapping
+	if len(leases) > 0 { // counted once, so that the loss of many identities does not look like flapping
 		h.metrics.changes.WithLabelValues(string(event)).Inc()
 	}
 	for _, name := range slices.Sorted(maps.Keys(leases)) {

@@ -54,6 +54,13 @@ func (h *Holder) acquireAwaited(ctx context.Context) error {
 	return err
 }
 
+func (h *Holder) awaits(name string) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	_, ok := h.awaited[name]
+	return ok
+}
+
 func (h *Holder) awaitedNames() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -75,7 +82,7 @@ func (h *Holder) markContested(attempted []string) {
 	defer h.mu.Unlock()
 	for _, name := range attempted {
 		if h.held[name] == 0 {
-			h.awaited[name] = true
+			h.awaited[name] = attempt{contested: true}
 		}
 	}
 }
