@@ -76,6 +76,7 @@ func TestIdle_WritesOnlyHeartbeats(t *testing.T) {
 		return queryInt(t, w.db, `SELECT least((SELECT count(*) FROM tasks),
 			(SELECT count(*) FROM audit WHERE event = 'lease_acquired'))`) == count
 	})
+	d.clock.Elapse(renewal)
 	admin := storetest.Open(t, d.url, "")
 	before := rowVersions(t, admin)
 	d.clock.Elapse(4 * lease.DefaultTTL)

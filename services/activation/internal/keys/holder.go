@@ -73,6 +73,7 @@ func (h *Holder) Run(ctx context.Context) error {
 	group.Go(func() error { return h.leases.Run(ctx) })
 	group.Go(func() error { return h.runRebalancing(ctx, h.reconcile) })
 	group.Go(func() error { return h.runRebalancing(ctx, h.moveLeases) })
+	group.Go(func() error { return h.runRebalancing(ctx, h.guard.MergeRevisions) })
 	group.Go(func() error { return h.auditLeaseChanges(ctx) })
 	group.Go(func() error { return h.runCopying(ctx) })
 	return group.Wait()

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -59,6 +60,12 @@ func (h *Holder) moveLeases(ctx context.Context) error {
 	h.deps.Bus.Withdraw(journalErr != nil && othersTookOver)
 
 	added, removed := h.shard.set(assigned)
+	if len(added)+len(removed) == 0 {
+		return nil
+	}
+	meanwhile, untilMoved := actor.NewGroup(ctx)
+	defer meanwhile.Stop()
+	meanwhile.Spawn(func() { h.stayMember(untilMoved) })
 	h.leases.Request(leaseNames(added)...)
 	if len(removed) > 0 {
 		if err := h.resign(ctx, removed, journalErr); err != nil {
@@ -69,6 +76,15 @@ func (h *Holder) moveLeases(ctx context.Context) error {
 		return h.leases.Renew(ctx) // it acquires the requested leases
 	}
 	return nil
+}
+
+// stayMember sends heartbeats until ctx ends. Moving many leases may take longer than a TTL, and a member that has
+// expired would lose its shard again.
+func (h *Holder) stayMember(ctx context.Context) {
+	for actor.Sleep(ctx, h.cfg.TTL()/5) == nil {
+		keys, journalErr := h.reconciledKeys()
+		_, _ = h.heartbeat(ctx, keys, cmp.Or(journalErr, h.deps.CannotWork())) // the next round acts on the result
+	}
 }
 
 // heartbeat tells the other replicas how well this one works, and returns the identities that it should hold.

@@ -111,9 +111,13 @@ WITH s AS (
 	FROM activation.signing_records AS r
 	LEFT JOIN activation.steps AS s USING (node_id)
 	LEFT JOIN activation.identity_options AS o USING (node_id)
-	WHERE r.stopped AND EXISTS (
-		SELECT FROM activation.members AS m
-		WHERE m.expires_at > clock.clock_timestamp() AND position(r.node_id IN m.identities) > 0
+	WHERE r.node_id IN (
+		SELECT node_id FROM activation.signing_records WHERE stopped
+		INTERSECT
+		SELECT substr(m.ids, i, 32)
+		FROM (SELECT identities || '' AS ids FROM activation.members
+			WHERE expires_at > clock.clock_timestamp() OFFSET 0) AS m,
+			generate_series(1, length(m.ids), 32) AS i
 	)
 )
 SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,

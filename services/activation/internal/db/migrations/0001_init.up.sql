@@ -694,10 +694,9 @@ CREATE TABLE signing_revisions (
 );
 COMMENT ON TABLE signing_revisions IS 'Its rows change with each commit that changes signing_records. Maintained by a trigger.';
 
--- Transactions that overlap leave a row each. With a single row, all signers would wait for each other.
+-- Each statement adds a row, and the guard merges them later. With a single row, all signers would wait for each other.
 CREATE FUNCTION revise_signing_records() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
-	DELETE FROM signing_revisions WHERE revision = ANY (ARRAY(SELECT revision FROM signing_revisions FOR UPDATE SKIP LOCKED));
 	INSERT INTO signing_revisions DEFAULT VALUES;
 	RETURN NULL;
 END

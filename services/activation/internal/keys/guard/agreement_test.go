@@ -18,6 +18,7 @@ func TestReconcile_ReadsRecordsOnlyAfterAChange(t *testing.T) {
 	n, g, admin := faulty(t)
 	settle := func() {
 		n.reconcile(g, false)
+		require.NoError(t, g.MergeRevisions(t.Context()))
 		n.reconcile(g, false)
 	}
 	for name, change := range map[string]func(){
@@ -37,6 +38,10 @@ func TestReconcile_ReadsRecordsOnlyAfterAChange(t *testing.T) {
 		settle()
 		storetest.Missing("activation.signing_records").During(t, admin, func() { n.reconcile(g, false) })
 		change()
+		require.NoError(t, g.MergeRevisions(t.Context()))
+		rows, err := store.Query[int](t.Context(), n.db, "SELECT count(*) FROM signing_revisions").One()
+		require.NoError(t, err)
+		require.Equal(t, 1, rows)
 		differ, _, err := g.compareIfChanged(t.Context())
 		require.NoError(t, err)
 		require.NotEmpty(t, differ, name)

@@ -27,7 +27,7 @@ func TestJournal_ALinkedCopyIsNotInPlace(t *testing.T) {
 			copied := linkedCopy(t, original, link)
 			expect(t, copied, 1, false)
 
-			// Nothing that a copy does reaches the original.
+			// Nothing that a copy writes reaches the original.
 			put(t, copied, 2)
 			adopt(t, linkedCopy(t, original, link))
 			expect(t, New(dir), 1, true)

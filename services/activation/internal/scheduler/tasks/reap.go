@@ -27,7 +27,7 @@ func (q *Queue) pauseWith(open []openTasks) time.Duration {
 		}
 		waiting += int(group.Open)
 	}
-	return contract.ScanInterval(q.busyPause(), waiting)
+	return min(contract.ScanInterval(q.busyPause(), waiting), q.cfg.WorkerTimeout)
 }
 
 // reap calls Reap until ctx ends.
@@ -77,8 +77,12 @@ func (q *Queue) failLateTasks(ctx context.Context) error {
 
 // failInitsWithWrongCommitment is needed because an identity's first ATX may arrive after its data was begun.
 func (q *Queue) failInitsWithWrongCommitment(ctx context.Context) error {
-	return store.Exec(ctx, q.db, statement("select_inits_with_wrong_commitment")+statement("fail"),
+	failed, err := q.db.Exec(ctx, statement("select_inits_with_wrong_commitment")+statement("fail"),
 		pgx.StrictNamedArgs{"error": "the commitment of the data contradicts the identity's first ATX"})
+	if failed.RowsAffected() > 0 {
+		q.notifyWaiters()
+	}
+	return err
 }
 
 // offerTasksOfLostWorkers only notifies. A task stays with its lost worker until another worker takes it.

@@ -95,6 +95,8 @@ func (q *Queue) deliver(ctx context.Context) {
 	for range q.waiters.notified.EveryVarying(ctx, interval) {
 		if err := q.deliverOnce(ctx); err != nil && ctx.Err() == nil {
 			q.log.Warn("reading task results failed; retrying", "err", err)
+			_ = actor.Sleep(ctx, q.cfg.Poll) // the loop checks ctx
+			q.waiters.notified.Notify()
 		}
 	}
 }

@@ -52,6 +52,16 @@ SELECT node_id, reason, since, marks FROM signing_records WHERE node_id = ANY ($
 -- name: revision
 SELECT signing_revision()
 
+-- name: merge_revisions
+-- The row that remains is new, because an old one alone could be an earlier revision.
+WITH merged AS (
+	DELETE FROM signing_revisions
+	WHERE (SELECT count(*) FROM signing_revisions) > 1
+		AND revision = ANY (ARRAY(SELECT revision FROM signing_revisions FOR UPDATE SKIP LOCKED))
+	RETURNING revision
+)
+INSERT INTO signing_revisions (revision) SELECT gen_random_uuid() WHERE EXISTS (SELECT FROM merged)
+
 -- name: store_place
 INSERT INTO signing_database (place) VALUES ($1) ON CONFLICT (one) DO UPDATE SET place = excluded.place
 
