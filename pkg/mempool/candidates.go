@@ -31,7 +31,7 @@ func (a *account) candidates(gapDeadline int64) []*Tx {
 }
 
 // completePrefix returns the list up to the first affordable nonce that only the queue has. Such a transaction has
-// arrived while the list was full, or with a block. The reload after the next block adds it to the list.
+// arrived while the list was full. The reload after the next block adds it to the list.
 func (a *account) completePrefix() []candidate {
 	for _, tx := range a.queue {
 		i, listed := a.find(tx.Header.Nonce)

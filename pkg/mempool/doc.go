@@ -7,6 +7,7 @@
 // Pool has two views of each account. The list is go-spacemesh's: at most MaxNonces transactions that the balance
 // covers. It decides the verdicts on the transactions of peers, and fills proposals. The queue has every pending nonce.
 // It decides what local clients are told, and what they may submit. Reload and Rebuild load both from the database.
+// As in go-spacemesh, a transaction that has arrived only with a block is in neither until its account is loaded.
 //
 // A node may propose any transactions, but the content of a block is consensus:
 // BlockTxs returns the same list in every node.

@@ -84,7 +84,7 @@ func (c *chain) sign(t *rapid.T, payer uint32) []Tx {
 
 func (c *chain) receive(t *rapid.T, tx Tx, source Source) {
 	tx.Local = source == Client
-	outcome, err := c.pool.Receive(Outcome{Tx: tx, Store: WithHeader, pooled: source != ForBlock}, c.db)
+	outcome, err := c.pool.Receive(Outcome{Tx: tx, Store: WithHeader, pooled: true}, c.db)
 	require.NoError(t, err)
 	require.NoError(t, outcome.Err)
 	c.db.store(tx, WithHeader)
@@ -101,9 +101,8 @@ func (c *chain) submit(t *rapid.T) {
 }
 
 func (c *chain) gossipInReverse(t *rapid.T) {
-	source := rapid.SampledFrom([]Source{Gossip, ForBlock}).Draw(t, "source")
 	for _, tx := range slices.Backward(c.sign(t, reversedPayer)) {
-		c.receive(t, tx, source)
+		c.receive(t, tx, Gossip)
 	}
 }
 

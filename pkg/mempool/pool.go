@@ -74,7 +74,7 @@ func (p *Pool) Add(tx Tx, state vm.AccountReader) error {
 		return violation(RuleNonce)
 	}
 	if tx.Local {
-		if err := a.queue.admit(&tx, a.balance); err != nil {
+		if err := a.queue.admit(&tx, a.nonce, a.balance); err != nil {
 			return err
 		}
 	}
@@ -93,8 +93,7 @@ func (p *Pool) enqueue(tx Tx, state vm.AccountReader) error {
 	if err != nil {
 		return err
 	}
-	canBeProposed := tx.Header.Nonce >= a.nonce && tx.Header.Fee() != 0
-	if canBeProposed {
+	if tx.Header.Nonce >= a.nonce {
 		a.queue = a.queue.with(&tx)
 		a.more = true
 		p.accounts[tx.Header.Principal] = a

@@ -10,6 +10,9 @@ import (
 // MaxNonces of them.
 const MaxPending = 10 * MaxNonces
 
+// maxCosted is the number of nonces whose cost is counted. Peers can make a queue longer, and anybody can query it.
+const maxCosted = 10 * MaxPending
+
 // queue has the best transaction for each pending nonce of an account, in order of nonce.
 type queue []*Tx
 
@@ -36,7 +39,7 @@ func (q queue) with(tx *Tx) queue {
 func (q queue) covered(balance uint64) iter.Seq[*Tx] {
 	return func(yield func(*Tx) bool) {
 		left := balance
-		for _, tx := range q {
+		for _, tx := range q[:min(len(q), maxCosted)] {
 			if tx.Spending() > left {
 				continue
 			}
@@ -61,17 +64,18 @@ func (q queue) remainder(balance uint64, replaced *Tx) uint64 {
 
 // admit returns a RuleError if the transaction of a local client would not be executed, or would displace another one
 // by accident.
-func (q queue) admit(tx *Tx, balance uint64) error {
+func (q queue) admit(tx *Tx, nextNonce, balance uint64) error {
 	var rival *Tx
 	if i, taken := q.find(tx.Header.Nonce); taken {
 		rival = q[i]
 	}
+	hasSpace := len(q) < MaxPending || tx.Header.Nonce-nextNonce < MaxPending // an early gap can always be filled
 	switch {
 	case rival != nil && rival.ID == tx.ID: // a repeat, while the first attempt is not stored
 		return nil
 	case rival != nil && !outbids(tx, rival):
 		return violation(RuleNonceTaken)
-	case rival == nil && len(q) >= MaxPending:
+	case rival == nil && !hasSpace:
 		return violation(RuleQueueFull)
 	case tx.Spending() > q.remainder(balance, rival):
 		return violation(RuleBalance)

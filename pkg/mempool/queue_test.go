@@ -73,3 +73,11 @@ func TestPool_UnaffordableTransactionDoesNotBlockItsAccount(t *testing.T) {
 	require.NoError(t, pool.Add(next, nil))
 	require.Equal(t, [][]*Tx{{&next}}, pool.Candidates(passGaps))
 }
+
+func TestAdd_FillsAGapOfAFullQueue(t *testing.T) {
+	pool := NewPool()
+	for nonce := range uint64(MaxPending) {
+		require.NoError(t, pool.Add(payment(nonce+1, 10, 1, 10), rich{}))
+	}
+	require.NoError(t, pool.Add(payment(0, 10, 1, 10), rich{}))
+}

@@ -135,11 +135,8 @@ func (j Outcome) decide(v validation.Action, rule Rule, cause error) Outcome {
 // Receive completes the validation with the pool's checks of nonce and balance, and
 // adds the transaction. Errors are internal.
 func (p *Pool) Receive(j Outcome, accounts vm.AccountReader) (Outcome, error) {
-	if j.Store != WithHeader {
+	if !j.pooled {
 		return j, nil
-	}
-	if !j.pooled { // its block may never be applied
-		return j, p.enqueue(j.Tx, accounts)
 	}
 	err := p.Add(j.Tx, accounts)
 	var rule *RuleError

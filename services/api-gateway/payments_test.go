@@ -1,6 +1,7 @@
 package apigateway_test
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"testing"
@@ -14,7 +15,10 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
@@ -55,6 +59,7 @@ func TestSubmit_IsNotRefusedAfterItsEffect(t *testing.T) {
 
 func TestPayments_GetNoGuessWhileTheMempoolIsUnavailable(t *testing.T) {
 	t.Parallel()
+	needs.Time(t)
 	g := start(t)
 	g.StopState()
 	payer := address.Text(g.Seed.HRP, g.payer())
@@ -65,6 +70,13 @@ func TestPayments_GetNoGuessWhileTheMempoolIsUnavailable(t *testing.T) {
 		&v1.AccountRequest{AccountId: &v1.AccountId{Address: payer}})
 	require.Equal(t, codes.Unavailable, status.Code(err))
 
+	require.Equal(t, codes.FailedPrecondition, status.Code(g.pay(t)), "no service has received it")
+
+	_, err = bus.Serve(t.Context(), g.Connect(contract.StateService), contract.SubmitTransaction(),
+		bus.Queue{Length: 1}, func(context.Context, []byte) (validation.Result, error) {
+			return validation.Result{}, context.DeadlineExceeded
+		})
+	require.NoError(t, err)
 	err = g.pay(t)
 	require.Equal(t, codes.Internal, status.Code(err))
 	require.ErrorContains(t, err, "the outcome is unknown")

@@ -9,10 +9,12 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/state"
+	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
 // payouts is a running service with a spawned account that pays.
@@ -154,4 +156,27 @@ func TestSubmit_RefusesWhatNoBlockCanHold(t *testing.T) {
 	require.EqualValues(t, mempool.RuleGas, w.submit(spawn).Rule)
 	require.Zero(t, storedCount(t, s.db, txID(spawn)))
 	require.Equal(t, validation.Accept, w.gossip(spawn).Action)
+}
+
+func TestSubmit_CommitThatLandsLateReachesTheMempool(t *testing.T) {
+	t.Parallel()
+	p := newPayouts(t, func(c *state.Config) { c.Repair = 10 * time.Millisecond })
+	ctx, raw := t.Context(), p.payout(1)
+	// This stands for the commit of the failed write, which Postgres has not finished.
+	late, err := storetest.Open(t, p.url, "state").Begin(ctx)
+	require.NoError(t, err)
+	defer late.Rollback(ctx)
+	_, err = late.Exec(ctx, "SELECT FROM lease FOR SHARE")
+	require.NoError(t, err)
+	storetest.Full("state.transactions").During(t, storetest.Open(t, p.url, ""), func() {
+		_, err := bus.Request(ctx, p.api, contract.SubmitTransaction(), raw)
+		require.ErrorIs(t, err, bus.Internal)
+	})
+	require.Eventually(t, func() bool { return len(p.selected(p.next, 10)) == 0 }, time.Minute, time.Millisecond)
+
+	header := &wire.TxHeader{Principal: p.payer.address, Nonce: 1, MaxGas: 1, GasPrice: 1}
+	_, err = db.StoreTransactionsTx(ctx, late, []db.Transaction{{ID: txID(raw), Raw: raw, Header: header}})
+	require.NoError(t, err)
+	require.NoError(t, late.Commit(ctx))
+	require.Eventually(t, func() bool { return len(p.selected(p.next, 10)) == 1 }, time.Minute, time.Millisecond)
 }

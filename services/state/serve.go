@@ -59,6 +59,7 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 	background.Spawn(func() { s.updateLists(relayCtx) })
 	background.Spawn(func() { s.sweep(relayCtx) })
 	background.Spawn(func() { s.republish(relayCtx) })
+	background.Spawn(func() { s.followLateCommits(relayCtx) })
 	term.Serving()
 	s.log.Info("serving", "layer", s.ledger.Tip().ID, "term", term.Term)
 	<-ctx.Done()
@@ -77,6 +78,19 @@ func (s *Service) reloadMempool(ctx context.Context) {
 		if err := s.pool.Repair(ctx); err != nil && ctx.Err() == nil {
 			s.log.Warn("reloading the mempool failed", "err", err)
 		}
+	}
+}
+
+// followLateCommits has the mempool reloaded once more when the outcome of a failed write is settled, until ctx ends.
+// A commit that waits for a standby of Postgres can become visible long after its connection was lost.
+func (s *Service) followLateCommits(ctx context.Context) {
+	for s.txs.StoreFailed.Sleep(ctx, actor.Never) == nil {
+		for range actor.Every(ctx, s.cfg.Repair) {
+			if db.AwaitWriters(ctx, s.deps.DB) == nil {
+				break
+			}
+		}
+		s.pool.Invalidate()
 	}
 }
 

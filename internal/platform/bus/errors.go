@@ -49,6 +49,9 @@ type Error struct {
 	Text string
 }
 
+// ErrNoResponders is the case of Unavailable in which no service has received the request.
+var ErrNoResponders error = &Error{Unavailable, "no responders"}
+
 // Errorf returns an error for a handler to return.
 func Errorf(code Code, format string, args ...any) *Error {
 	return &Error{code, fmt.Sprintf(format, args...)}
@@ -85,7 +88,7 @@ func asError(err error) *Error {
 func callError(subject string, err error) error {
 	switch {
 	case errors.Is(err, nats.ErrNoResponders):
-		err = &Error{Unavailable, "no responders"}
+		err = ErrNoResponders
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, nats.ErrTimeout):
 		err = &Error{DeadlineExceeded, "no reply in time"}
 	case errors.Is(err, nats.ErrMaxPayload):

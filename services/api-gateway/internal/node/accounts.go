@@ -3,12 +3,14 @@ package node
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
@@ -27,9 +29,7 @@ func (n *Node) Projected(ctx context.Context, accounts []wire.Account) ([]contra
 	}
 	// Let another API call use the processor while this one waits for the reply.
 	defer budget.Pause(ctx)()
-	ctx, cancel := context.WithTimeout(ctx, mempoolTimeout)
-	defer cancel()
-	reply, err := bus.Request(ctx, n.Bus, contract.Projected(), request)
+	reply, err := n.project(ctx, request)
 	if err != nil {
 		return nil, status.Errorf(codes.Unavailable, "the mempool is not available, try again later: %v", err)
 	}
@@ -38,6 +38,26 @@ func (n *Node) Projected(ctx context.Context, accounts []wire.Account) ([]contra
 			len(accounts), len(reply.Projections))
 	}
 	return reply.Projections, nil
+}
+
+// The attempts to get a projection bridge a reload of the mempool, or a planned change of its leader.
+const (
+	projectAttempts = 8
+	projectPause    = 250 * time.Millisecond
+)
+
+func (n *Node) project(ctx context.Context, request contract.ProjectedRequest) (contract.ProjectedReply, error) {
+	ctx, cancel := context.WithTimeout(ctx, mempoolTimeout)
+	defer cancel()
+	for attempt := 1; ; attempt++ {
+		reply, err := bus.Request(ctx, n.Bus, contract.Projected(), request)
+		if err == nil || attempt == projectAttempts {
+			return reply, err
+		}
+		if actor.Sleep(ctx, projectPause) != nil {
+			return reply, err
+		}
+	}
 }
 
 // accounts reads the newest versions of accounts for the state machine.

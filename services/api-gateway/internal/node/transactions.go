@@ -123,14 +123,23 @@ func (n *Node) Submit(ctx context.Context, raw []byte) (wire.TransactionID, erro
 	result, err := bus.Request(ctx, n.Bus, contract.SubmitTransaction(), raw)
 	resume()
 	if err != nil {
-		return id, status.Errorf(codes.Internal, "Failed to publish transaction: the outcome is unknown, and it may "+
-			"still be executed; submit the same bytes again, and do not sign a new transaction: %v", err)
+		return id, submitError(err)
 	}
 	if result.Action != validation.Accept || result.Rule == string(mempool.RuleDuplicate) {
 		return id, status.Error(codes.InvalidArgument,
 			"Failed to verify transaction: "+n.refusalReason(id, raw, result))
 	}
 	return id, nil
+}
+
+// submitError returns a refusal only if the failed request has certainly had no effect.
+func submitError(err error) error {
+	if errors.Is(err, bus.ErrNoResponders) || errors.Is(err, bus.Busy) {
+		return status.Errorf(codes.FailedPrecondition,
+			"Cannot submit transaction, the mempool is not available, try again later: %v", err)
+	}
+	return status.Errorf(codes.Internal, "Failed to publish transaction: the outcome is unknown, and it may "+
+		"still be executed; submit the same bytes again, and do not sign a new transaction: %v", err)
 }
 
 // refusalReason returns why the mempool refused a transaction, in the words of spec 09 §3.8.
@@ -149,7 +158,7 @@ func (n *Node) refusalReason(id wire.TransactionID, raw []byte, result validatio
 	case mempool.RuleNonce:
 		return "bad nonce"
 	case mempool.RuleNonceTaken:
-		return "bad nonce: another pending transaction has it, which only a higher gas price replaces"
+		return "nonce is taken by a pending transaction, which only a higher gas price replaces"
 	case mempool.RuleQueueFull:
 		return "account has too many nonce pending"
 	case mempool.RuleGas:

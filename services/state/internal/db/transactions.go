@@ -59,6 +59,12 @@ func StoreTransactionsTx(ctx context.Context, tx pgx.Tx, txs []Transaction) (map
 	})
 }
 
+// AwaitWriters returns when the commits that have begun are visible or have failed.
+func AwaitWriters(ctx context.Context, d *store.DB) error {
+	_, err := d.Exec(ctx, statement("await_writers"))
+	return err
+}
+
 // Known describes a stored transaction.
 type Known struct {
 	Stored    mempool.Stored

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/mempool"
@@ -58,6 +59,8 @@ type Transactions struct {
 	Sweeper *Sweeper
 	// Fence keeps a former leader from storing a transaction that the mempool of its successor would lack.
 	Fence ledger.Fence
+	// StoreFailed is notified when a write has failed. Its commit may still succeed.
+	StoreFailed actor.Signal
 }
 
 // Pool is the mempool.
@@ -208,6 +211,7 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 	}
 	err = store.RetryTx(ctx, t.DB, func(tx pgx.Tx) error { return t.writeTx(ctx, tx, b, rows, messages) })
 	if err != nil {
+		t.StoreFailed.Notify()
 		return fmt.Errorf("transactions: %w", err)
 	}
 	t.Notify()

@@ -5,7 +5,7 @@
 // the arrivals that a running reload may miss in the database.
 //
 // Invariants:
-//   - The pool knows each pending nonce that is stored, or is being stored.
+//   - The pool knows each pending nonce that it has accepted, whether that is stored or is being stored.
 //   - The lock is never held during a query. A reload therefore adds its journal again at its end.
 //
 // Failure: the pool is stale if it may have transactions that are not stored. It is behind if it has missed a change of

@@ -75,3 +75,7 @@ WITH deleted AS (
 	WHERE id IN (SELECT id FROM deleted)
 )
 SELECT count(*) FROM deleted
+
+-- name: await_writers
+-- Each writer has a shared lock on the lease, from its fence until its commit is visible.
+SELECT FROM lease FOR NO KEY UPDATE
