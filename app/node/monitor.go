@@ -47,7 +47,7 @@ func (n *Node) monitorDatabase(ctx context.Context) {
 		ping, done := context.WithTimeout(ctx, pingTimeout)
 		err := n.watch.database().check(ping, n.reader)
 		done()
-		if errors.Is(err, errReplaced) {
+		if errors.Is(err, store.ErrReplaced) {
 			err = nil // the successor has replied
 		}
 		// One late ping is no outage, and neither is an error that the server has sent for a statement.

@@ -2,14 +2,10 @@ package node
 
 import (
 	"context"
-	"errors"
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
-
-// errReplaced is why services restart when the database may have lost commits.
-var errReplaced = errors.New("the database was replaced")
 
 // databaseWatch ends the services that have read from a database when that is replaced. What they have in memory may
 // be ahead of the rows: a cursor would skip new ATXs, and sync would not fetch the lost ones.
@@ -45,18 +41,7 @@ func (w *databaseWatch) database() *watchedDatabase {
 	return w.current
 }
 
-// admitFor returns the check of the new connections of a service. Once the service has been stopped for a replacement,
-// it may reach the successor to release its leases, for which it would otherwise wait after its restart.
-func (d *watchedDatabase) admitFor(serving context.Context) func(context.Context, store.Querier) error {
-	return func(ctx context.Context, conn store.Querier) error {
-		if errors.Is(context.Cause(serving), errReplaced) {
-			return nil
-		}
-		return d.check(ctx, conn)
-	}
-}
-
-// check returns errReplaced unless a connection leads to this database, and the process still uses this database.
+// check returns store.ErrReplaced unless a connection leads to this database, which the process still uses.
 func (d *watchedDatabase) check(ctx context.Context, conn store.Querier) error {
 	w := d.watch
 	w.mu.Lock()
@@ -71,12 +56,12 @@ func (d *watchedDatabase) check(ctx context.Context, conn store.Querier) error {
 	defer w.mu.Unlock()
 	switch {
 	case w.current != d:
-		return errReplaced
+		return store.ErrReplaced
 	case !now.Continues(before):
 		w.onReplaced()
 		w.current = &watchedDatabase{watch: w, last: now, replaced: make(chan struct{})}
 		close(d.replaced)
-		return errReplaced
+		return store.ErrReplaced
 	case now.Continues(d.last):
 		d.last = now
 	}

@@ -61,7 +61,7 @@ func TestServices_NeverUseTwoDatabases(t *testing.T) {
 
 	next := pointToNewDatabase()
 	former.Reset()
-	_ = former.Ping(t.Context()) // it fails, unless a connection of the service was faster
+	require.Error(t, former.Ping(t.Context()))
 	<-starts
 	for _, db := range []*store.DB{n.DB(), n.PoolOf(contract.ActivationService)} {
 		name, err := store.Query[string](t.Context(), db, "SELECT current_database()").One()

@@ -41,7 +41,7 @@ func (n *Node) supervise(ctx context.Context, m module) {
 			err = errExited
 		}
 		transient := unavailable(err) || bus.Unreachable(err) || errors.Is(err, bus.Unavailable) ||
-			errors.Is(err, errReplaced) || errors.Is(err, ErrTwoDatabases)
+			errors.Is(err, store.ErrReplaced) || errors.Is(err, ErrTwoDatabases)
 		neverReady := n.markFailed(m.name, err)
 		cannotStart := neverReady && !transient && !n.dispensable(m)
 		isFatal := permanent(err) || cannotStart
@@ -72,7 +72,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 		database := n.watch.database()
 		replaced = database.replaced
 		conns := n.poolConfig(m, deps.registry)
-		conns.Admit = database.admitFor(serving)
+		conns.Admit = database.check
 		if deps.db, err = store.Open(ctx, conns); err != nil {
 			return err
 		}
@@ -109,7 +109,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 		select {
 		case <-replaced:
 			deps.db.Disconnect() // the former server may be frozen
-			stop(errReplaced)
+			stop(store.ErrReplaced)
 		case <-deps.bus.Closed():
 			stop(deps.bus.Err())
 		case <-watching.Done():

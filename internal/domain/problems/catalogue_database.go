@@ -15,8 +15,8 @@ var databaseProblems = []*Problem{
 		Summary:   "Postgres has {percent} of its connections in use",
 		Meaning:   "Connections of services that restart or scale out will be refused.",
 		Diagnosis: "`select application_name, state, count(*) from pg_stat_activity group by 1, 2`.",
-		Resolution: "Increase max_connections, lower `pool_max_conns` in the URL of `--database`, or terminate " +
-			"other clients.",
+		Resolution: "Increase max_connections, or terminate other clients. If you have raised `pool_max_conns` in " +
+			"the URL of `--database`, lower it again, but not below 8.",
 	},
 	{
 		Name: "PoolExhausted", For: time.Minute, Severity: Warning,
@@ -28,8 +28,8 @@ var databaseProblems = []*Problem{
 		Summary:   "{service} uses all of its connections",
 		Meaning:   "Queries wait for connections, so duties are slow.",
 		Diagnosis: "Dashboard Database: wait for a connection, duration of queries, oldest transaction.",
-		Resolution: "Find the slow queries. If the server has connections left, raise `pool_max_conns` in the URL " +
-			"of `--database`; its default is 8.",
+		Resolution: "Find the slow queries. If you use an external Postgres that has connections left, raise " +
+			"`pool_max_conns` in the URL of `--database`; its default is 8.",
 	},
 	{
 		Name: "LongTransaction", For: time.Minute, Severity: Warning,
@@ -127,8 +127,8 @@ var (
 		CanCause: []string{"DatabaseDown"},
 		Logs:     []string{"postgres login failed"},
 		Summary:  "A password or a certificate for Postgres is not accepted",
-		Meaning: "A process cannot open new connections. Its open connections last for an hour at most, and then it " +
-			"stores and signs nothing.",
+		Meaning: "A process cannot log in with its files, so it could not start again. Unless its former password " +
+			"still works, it stores and signs nothing once its connections have ended, within an hour.",
 		Diagnosis: "The error names the role or the certificate; the server's log; `pg_hba.conf`.",
 		Resolution: "Correct the password file or the certificates that `--database` names, or set the passwords of " +
 			"that file with `smeshery node migrate --passfile`. Changed files need no restart " +

@@ -83,7 +83,7 @@ func (t tables) acquire(ctx context.Context, names []string, freeFor time.Durati
 func (t tables) release(ctx context.Context, names []string, terms map[string]Term) error {
 	ctx, cancel := context.WithTimeout(ctx, t.timeout)
 	defer cancel()
-	return store.Exec(ctx, t.db, statement("release"), pgx.StrictNamedArgs{
+	return t.db.ExecEvenIfReplaced(ctx, statement("release"), pgx.StrictNamedArgs{
 		"holder": t.holder,
 		"names":  names,
 		"terms":  slicesx.Map(names, func(name *string) int64 { return int64(terms[*name]) }),

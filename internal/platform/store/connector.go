@@ -28,13 +28,13 @@ func newConnector(url string) *connector { return &connector{url: url, sockets: 
 
 // Connect opens one connection with the role of the login.
 func Connect(ctx context.Context, url string) (*pgx.Conn, error) {
-	return newConnector(url).connect(ctx)
+	return newConnector(url).connect(ctx, nil)
 }
 
-// CheckLogin returns why a role cannot open a new connection now. Open connections say nothing about that, because they
-// outlive their credentials. As for Open, a user in the URL replaces the role.
+// CheckLogin returns why a role could not log in after a restart, with only the files as they are now. Open connections
+// say nothing about that. As for Open, a user in the URL replaces the role.
 func CheckLogin(ctx context.Context, url, role string) error {
-	cfg, err := newConnector(WithUser(url, role)).config(ctx)
+	cfg, err := newConnector(WithUser(url, role)).config(ctx, "")
 	if err != nil {
 		return err
 	}
@@ -45,8 +45,8 @@ func CheckLogin(ctx context.Context, url, role string) error {
 	return nil
 }
 
-// config returns the configuration for one new connection.
-func (c *connector) config(ctx context.Context) (*pgx.ConnConfig, error) {
+// config returns the configuration for one new connection. formerPassword is tried last, unless it is empty.
+func (c *connector) config(ctx context.Context, formerPassword string) (*pgx.ConnConfig, error) {
 	parsed, err := pgxpool.ParseConfig(c.url) // pgx.ParseConfig would send the parameters pool_* to the server
 	if err != nil {
 		return nil, fmt.Errorf("database url: %w", err)
@@ -59,12 +59,12 @@ func (c *connector) config(ctx context.Context) (*pgx.ConnConfig, error) {
 	}
 	c.failures.watch(&cfg.Config)
 	preferLastHost(&cfg.Config)
-	return cfg, choosePassword(ctx, cfg)
+	return cfg, choosePassword(ctx, cfg, formerPassword)
 }
 
 // beforeConnect replaces the configuration that a pool has parsed when it was opened.
 func (c *connector) beforeConnect(ctx context.Context, cfg *pgx.ConnConfig) error {
-	current, err := c.config(ctx)
+	current, err := c.config(ctx, lastPassword(c.url))
 	if err != nil {
 		return err
 	}
@@ -73,9 +73,9 @@ func (c *connector) beforeConnect(ctx context.Context, cfg *pgx.ConnConfig) erro
 	return nil
 }
 
-// connect opens a connection outside of a pool, with the role of the login.
-func (c *connector) connect(ctx context.Context) (*pgx.Conn, error) {
-	cfg, err := c.config(ctx)
+// connect opens a connection outside of a pool. Without settings, it has the role of the login.
+func (c *connector) connect(ctx context.Context, settings map[string]string) (*pgx.Conn, error) {
+	cfg, err := c.config(ctx, lastPassword(c.url))
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,8 @@ func (c *connector) connect(ctx context.Context) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := new(session).start(ctx, conn); err != nil {
+	session := &session{settings: settings}
+	if err := session.start(ctx, conn); err != nil {
 		return nil, errors.Join(err, conn.Close(ctx))
 	}
 	return conn, nil

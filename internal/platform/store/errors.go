@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -44,17 +45,30 @@ func NotFound(err error) bool { return errors.Is(err, pgx.ErrNoRows) }
 // LoginRefused reports whether a connection has failed because of a password or a certificate of either side, or
 // because their files are unreadable. Unlike an outage, that does not end by itself.
 func LoginRefused(err error) bool {
-	const invalidAuthorization, protocolViolation = "28", "08P01"
-	if reply, ok := errors.AsType[*pgconn.PgError](err); ok {
-		// PgBouncer has one code for all its errors.
-		refusedByPooler := reply.Code == protocolViolation && strings.Contains(reply.Message, "authentication failed")
-		return refusedByPooler || strings.HasPrefix(reply.Code, invalidAuthorization)
+	const tooManyConnections = "53300"
+	if Code(err) == tooManyConnections {
+		return false // pgx then tries again without TLS, which the server may refuse
 	}
-	network, ok := errors.AsType[*net.OpError](err)
-	isTLSAlert := ok && network.Op == "remote error"
-	distrustsServer := wraps[*tls.CertificateVerificationError](err) ||
-		wraps[x509.UnknownAuthorityError](err) || wraps[x509.CertificateInvalidError](err)
-	return isTLSAlert || distrustsServer || wraps[*pgconn.ParseConfigError](err)
+	return hasRefusal(err)
 }
 
-func wraps[E error](err error) bool { return errors.As(err, new(E)) }
+// hasRefusal looks at the attempts at all hosts, of which errors.As would find only the first.
+func hasRefusal(err error) bool {
+	const invalidAuthorization, protocolViolation = "28", "08P01"
+	switch err := err.(type) { //nolint:errorlint // it unwraps the errors itself
+	case *pgconn.PgError:
+		// PgBouncer has one code for all its errors.
+		refusedByPooler := err.Code == protocolViolation && strings.Contains(err.Message, "authentication failed")
+		return refusedByPooler || strings.HasPrefix(err.Code, invalidAuthorization)
+	case *net.OpError:
+		return err.Op == "remote error" // an alert of TLS
+	case *tls.CertificateVerificationError, x509.UnknownAuthorityError, x509.CertificateInvalidError,
+		*pgconn.ParseConfigError:
+		return true
+	case interface{ Unwrap() []error }:
+		return slices.ContainsFunc(err.Unwrap(), hasRefusal)
+	case interface{ Unwrap() error }:
+		return hasRefusal(err.Unwrap())
+	}
+	return false
+}

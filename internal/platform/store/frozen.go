@@ -22,7 +22,7 @@ func (db *DB) TerminateFrozen(ctx context.Context, silence time.Duration, log *s
 }
 
 func (db *DB) terminateFrozen(ctx context.Context, silence time.Duration, log *slog.Logger) error {
-	conn, err := db.connector.connect(ctx) // only the login, and not its role, may end its sessions
+	conn, err := db.connector.connect(ctx, nil) // only the login, and not its role, may end its sessions
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ const (
 func NewLoginRefused() prometheus.Gauge {
 	return prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "smeshery_process_database_login_refused",
-		Help: "1 while a password or a certificate keeps the process from opening new connections to Postgres.",
+		Help: "1 while a password or a certificate in the files of the process is not accepted for Postgres.",
 	})
 }
 

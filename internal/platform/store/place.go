@@ -2,7 +2,25 @@ package store
 
 import (
 	"context"
+	"errors"
 )
+
+// ErrReplaced is what Config.Admit returns for a database that may lack commits which the pool's user has seen.
+var ErrReplaced = errors.New("the database was replaced")
+
+// ExecEvenIfReplaced is Exec for a statement that is right in any database, such as the release of a lease. The pool
+// has no connection to a database that has replaced its own, so the statement then gets a separate connection.
+func (db *DB) ExecEvenIfReplaced(ctx context.Context, sql string, args ...any) error {
+	if err := Exec(ctx, db, sql, args...); !errors.Is(err, ErrReplaced) {
+		return err
+	}
+	conn, err := db.connector.connect(ctx, db.settings)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close(ctx) }()
+	return Exec(ctx, conn, sql, args...)
+}
 
 // Place returns a text that changes when a database may have lost commits: after a failover, a recovery to a point
 // in time, or the restore of a dump. It does not change with a restart, or with a snapshot of the server's disk.

@@ -46,6 +46,7 @@ type DB struct {
 	*pgxpool.Pool
 	schema    string
 	connector *connector
+	settings  map[string]string
 }
 
 // Open opens a pool and checks that it can connect with its role. The error is ErrSuperuser if
@@ -90,7 +91,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 			return nil, fmt.Errorf("database metrics: %w", err)
 		}
 	}
-	return &DB{pool, cfg.Schema, connector}, nil
+	return &DB{pool, cfg.Schema, connector, session.settings}, nil
 }
 
 // parse returns the configuration of a pool, with the size that the URL asks for.

@@ -18,10 +18,16 @@ var lastPasswords sync.Map
 
 func rememberPassword(cfg *pgx.ConnConfig) { lastPasswords.Store(cfg.ConnString(), cfg.Password) }
 
+func lastPassword(url string) string {
+	last, _ := lastPasswords.Load(url)
+	password, _ := last.(string)
+	return password
+}
+
 // choosePassword sets the password that the server accepts. A role has only one password, and the server and the files
 // of all machines cannot change at the same moment. So there are several candidates during a rotation.
-func choosePassword(ctx context.Context, cfg *pgx.ConnConfig) error {
-	for _, next := range otherPasswords(cfg) {
+func choosePassword(ctx context.Context, cfg *pgx.ConnConfig, former string) error {
+	for _, next := range otherPasswords(cfg, former) {
 		if err := tryLogin(ctx, cfg); !LoginRefused(err) {
 			return err
 		}
@@ -31,12 +37,9 @@ func choosePassword(ctx context.Context, cfg *pgx.ConnConfig) error {
 }
 
 // otherPasswords returns the candidates after the password that pgx has found: the other lines of the password file
-// for the same login, and then the password of the last login.
-func otherPasswords(cfg *pgx.ConnConfig) []string {
-	others := passwordsOfSameLogin(cfg)
-	if last, found := lastPasswords.Load(cfg.ConnString()); found {
-		others = append(others, last.(string))
-	}
+// for the same login, and then the former password.
+func otherPasswords(cfg *pgx.ConnConfig, former string) []string {
+	others := append(passwordsOfSameLogin(cfg), former)
 	isUseless := func(password string) bool { return password == "" || password == cfg.Password }
 	return slices.Compact(slices.DeleteFunc(others, isUseless))
 }

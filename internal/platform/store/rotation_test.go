@@ -1,11 +1,15 @@
 package store_test
 
 import (
+	"context"
+	"errors"
+	"net"
 	"net/url"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/mtls"
@@ -52,6 +56,7 @@ func TestPool_ConnectsAtEachStepOfAPasswordRotation(t *testing.T) {
 	distribute(line("second"))
 	require.NoError(t, reconnect(t, db), "the file is ahead of the server")
 	openPool(t, cfg) // a service restarts meanwhile
+	requireRefused(t, store.CheckLogin(t.Context(), cfg.URL, "smeshery_alpha"))
 	migrate(line("second"))
 	require.NoError(t, reconnect(t, db))
 
@@ -110,4 +115,26 @@ func TestPool_ReadsAllFilesForEachConnection(t *testing.T) {
 		install("ca", former.File, next.File)
 		require.NoError(t, reconnect(t, db))
 	}
+}
+
+func TestLoginRefused_ByAnyHost(t *testing.T) {
+	reply := func(code string) error { return &pgconn.PgError{Code: code} }
+	requireRefused(t, errors.Join(reply("57P03"), reply("28P01")))
+	dead, alert := &net.OpError{Op: "dial", Err: net.ErrClosed}, &net.OpError{Op: "remote error", Err: net.ErrClosed}
+	requireRefused(t, errors.Join(dead, alert))
+	require.False(t, store.LoginRefused(errors.Join(dead, reply("57P03"))))
+	require.False(t, store.LoginRefused(errors.Join(reply("53300"), reply("28000"))))
+}
+
+func TestExecEvenIfReplaced_OpensTheDatabaseToNoOtherStatement(t *testing.T) {
+	t.Parallel()
+	var refusal error
+	db := openPool(t, store.Config{
+		URL: storetest.Services(t, storetest.URL(t, alpha)), Schema: alpha.Name,
+		Admit: func(context.Context, store.Querier) error { return refusal },
+	})
+	refusal = store.ErrReplaced
+	db.Reset()
+	require.NoError(t, db.ExecEvenIfReplaced(t.Context(), "DELETE FROM thing"))
+	require.ErrorIs(t, db.Ping(t.Context()), store.ErrReplaced)
 }

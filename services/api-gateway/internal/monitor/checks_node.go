@@ -42,11 +42,10 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 }
 
 func databaseProblem(err error) problem {
-	cause := problems.DatabaseDown
 	if store.LoginRefused(err) {
-		cause = problems.DatabaseLoginRefused
+		return newProblem(problems.DatabaseLoginRefused, contract.APIService, err.Error())
 	}
-	return newProblem(cause, contract.APIService, reasonOf(err))
+	return newProblem(problems.DatabaseDown, contract.APIService, reasonOf(err))
 }
 
 // checkSmeshing returns a problem if the node has PoST data, but does not smesh. A node without data may only be there
