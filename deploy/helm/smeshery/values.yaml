@@ -409,7 +409,7 @@ postgres:
   owner: smeshery
   # A Secret with the owner's password, as a line of a password file in the key pgpass. It is required with url.
   ownerSecret: ""
-  # The server gets the first version of the services' passwords, and pods try all. To rotate, set [1, 2], and later [2].
+  # The server gets the first version of the services' passwords, and pods try all. Rotate by [1, 2], [2, 1] and [2].
   passwordVersions: [1]
   # A Secret with the ca.crt of the server's certificate, which is then required and verified.
   caSecret: ""

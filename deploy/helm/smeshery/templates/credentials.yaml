@@ -1,12 +1,18 @@
 {{- if and (eq .Values.mode "split") .Values.generateCredentials }}
-{{- /* All credentials are derived from a seed that no pod has, so that a release can add services. */}}
+{{- /* Passwords are derived from seeds that no pod has, so that a release can add services. */}}
 {{- $prefix := include "smeshery.fullname" . }}
 {{- $old := lookup "v1" "Secret" (include "smeshery.namespace" .) (print $prefix "-credentials") }}
 {{- $seed := dig "data" "seed" "" $old | b64dec | default (randAlphaNum 48) }}
+{{- /* Each version has its own seed, so that a Secret that has leaked does not reveal later passwords. */}}
+{{- $versionSeeds := dict }}
+{{- range .Values.postgres.passwordVersions }}
+  {{- $key := printf "postgres-seed-%d" (int .) }}
+  {{- $_ := set $versionSeeds $key (dig "data" $key "" $old | default (randAlphaNum 48 | b64enc)) }}
+{{- end }}
 {{- $lines := dict }}
 {{- range $role := list "reader" "activation" "bootstrap" "consensus" "gossip" "poet" "state" }}
   {{- range $version := $.Values.postgres.passwordVersions }}
-    {{- $password := printf "postgres/%s/%d/%s" $role (int $version) $seed | sha256sum }}
+    {{- $password := printf "postgres-seed-%d" (int $version) | get $versionSeeds | print $role "/" | sha256sum }}
     {{- $_ := set $lines $role (printf "%s*:*:*:smeshery_%s:%s\n" (get $lines $role) $role $password) }}
   {{- end }}
 {{- end }}
@@ -16,6 +22,7 @@ kind: Secret
 metadata: {{- include "smeshery.metadata" (dict "root" . "name" "credentials" "keep" true) | nindent 2 }}
 data:
   seed: {{ b64enc $seed }}
+  {{- toYaml $versionSeeds | nindent 2 }}
   pgpass: {{ printf "*:*:*:*:%s\n" (print "postgres/owner/" $seed | sha256sum) | b64enc }}
   services.pgpass: {{ values $lines | sortAlpha | join "" | b64enc }}
   {{- range $service := keys .Values.services | sortAlpha }}
