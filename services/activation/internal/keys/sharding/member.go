@@ -112,5 +112,5 @@ func join(ids []wire.NodeID) []byte {
 
 // Leave ends the membership, so that others take over at once.
 func (m *Member) Leave(ctx context.Context) error {
-	return store.Exec(ctx, m.db, statement("leave"), m.instance)
+	return m.db.ExecEvenIfReplaced(ctx, statement("leave"), m.instance)
 }
