@@ -70,20 +70,22 @@ TEST := $(THRIFTY) go tool gotestsum --format pkgname --format-hide-empty-pkg --
 	-vet=off -timeout 30m -exec "env 'PATH=$(BUILD)/path' OCL_ICD_VENDORS=/nonexistent"
 # Many tests wait for servers, so more packages run at once than there are cores.
 TEST_JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 4)))
-WITH_SERVERS := ./app/... ./services/... ./internal/... ./client/...
-WITHOUT_SERVERS := ./pkg/... ./deploy/... ./tools/... ./services/operator/...
+PRODUCT := ./app/... ./services/... ./internal/... ./client/... ./pkg/... ./deploy/... ./tools/... ./services/operator/...
+WITHOUT_SERVERS := ./app/config ./app/launch ./app/history/... ./internal/post/... ./internal/poet/... ./internal/farm/... \
+	./internal/testutil/... ./pkg/... ./deploy/... ./tools/... ./services/operator/...
+WITH_SERVERS = $(filter-out $(shell go list $(WITHOUT_SERVERS)),$(shell go list $(PRODUCT)))
 
 # The live network mostly waits for layers. The tests without servers use the time that it leaves.
 test: setup ## run the short tests, and one live network
 	@scripts/confine $(BUILD)/path
-	@$(THRIFTY) scripts/compile -test $(WITH_SERVERS) ./test/e2e/smoke $(WITHOUT_SERVERS)
+	@$(THRIFTY) scripts/compile -test $(PRODUCT) ./test/e2e/smoke
 	@$(TEST) -short -p $(TEST_JOBS) $(WITH_SERVERS)
 	@$(TEST) -short -p 3 ./test/e2e/smoke $(WITHOUT_SERVERS)
 
 # The property tests generate as many cases as under -short. Plain go test generates five times as many.
 test-integration: setup ## also run the long tests of those packages, which start whole nodes or run models
 	@scripts/confine $(BUILD)/path
-	@RAPID_CHECKS=20 RAPID_STEPS=15 $(TEST) -p $(TEST_JOBS) $(WITH_SERVERS) $(WITHOUT_SERVERS)
+	@RAPID_CHECKS=20 RAPID_STEPS=15 $(TEST) -p $(TEST_JOBS) $(PRODUCT)
 
 generate: ## rewrite the generated files
 	@scripts/setup protobuf-compiler libprotobuf-dev
