@@ -151,6 +151,21 @@ func TestClock_ProgressInTheFutureIsRewound(t *testing.T) {
 	require.EqualValues(t, 1, w.atxs(t)[0].Publish)
 }
 
+func TestClock_ATXInTheFutureIsReported(t *testing.T) {
+	t.Parallel()
+	p := newSite(t, testNetwork(), 1, 300)
+	right := p.clock.Now()
+	p.clock.Set(right.Add(time.Hour))
+	db := newDB(t)
+	w := p.start(t, db, nil, nil)
+	w.drive(t, func() bool { return len(w.atxs(t)) >= 1 })
+	w.stop()
+
+	p.clock.Set(right)
+	w = p.start(t, db, nil, nil)
+	w.awaitRows(t, "steps WHERE message LIKE '%the clock is behind, or was ahead%'")
+}
+
 func TestClock_AheadReplacesNoProof(t *testing.T) {
 	t.Parallel()
 	p := newSite(t, testNetwork(), 1, 300)

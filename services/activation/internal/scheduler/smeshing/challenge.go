@@ -68,6 +68,9 @@ func (w *worker) buildChallengeIfDue(
 		if err != nil {
 			return err
 		}
+		if err := w.checkNotInFuture(previous); err != nil {
+			return err
+		}
 		now := w.now()
 		lastUsedEpoch := max(epochOf(previous), planning.usedEpoch)
 		plan := state.Plan(w.times(), now, lastUsedEpoch)

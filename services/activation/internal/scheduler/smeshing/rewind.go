@@ -3,15 +3,21 @@ package smeshing
 import (
 	"context"
 	"errors"
+	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var errClockUnconfirmed = errors.New("the peers have not confirmed the clock")
+var (
+	errClockUnconfirmed = errors.New("the peers have not confirmed the clock")
+	errATXInFuture      = errors.New("the clock is behind, or was ahead when the identity signed its last ATX")
+)
 
 // isAheadOfClock reports whether it is too early for any schedule to have a challenge for a publish epoch. If there is
 // such a challenge, the clock was ahead when it was built, or is behind now.
@@ -22,6 +28,17 @@ func (s *Smesher) isAheadOfClock(publish wire.EpochID) bool {
 	}
 	latestRoundStart := s.now().Add(longestWindow + s.cfg.Network.LayerDuration)
 	return publish > s.calendar.EpochAt(latestRoundStart)+1
+}
+
+// checkNotInFuture fails if an identity's last ATX, which may be nil, is ahead of the clock. A signature cannot be
+// rewound, and without this error the long wait would look like the usual wait for a registration window.
+func (s *Smesher) checkNotInFuture(last *atx.Row) error {
+	epoch := epochOf(last)
+	if !s.isAheadOfClock(epoch) {
+		return nil
+	}
+	begins := s.calendar.EpochStart(epoch).UTC().Format(time.RFC3339)
+	return fmt.Errorf("%w: the identity cannot go on before epoch %d, at %s", errATXInFuture, epoch, begins)
 }
 
 // wasBuiltByWrongClock reports whether the challenge for a publish epoch is ahead of a clock that is known to be right.
