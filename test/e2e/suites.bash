@@ -72,7 +72,7 @@ suite_leases() { ## hold the leases of 100,000 identities beside a snapshot of 3
 
 # Whole nodes.
 
-suite_system() { ## kill, pause and restore a standalone node, and take its servers away
+suite_system() { ## kill and restore a standalone node, and take its servers away
 	install_tools
 	go_test ./test/e2e/system
 }
@@ -83,6 +83,11 @@ suite_soak() { ## run 200 short epochs in half an hour, and report the growth of
 	rm -rf "$profiles"
 	mkdir -p "$profiles"
 	go_test_verbose -timeout 0 -artifacts -outputdir "$profiles" ./test/e2e/soak
+}
+
+suite_pause() { ## stop a standalone network for a night, a month and a year
+	scripts/setup
+	go_test_verbose ./test/e2e/pause
 }
 
 suite_multinode() { ## a testnet, the sync beside peers that lie, and a node under attack

@@ -62,7 +62,7 @@ func TestFaults(t *testing.T) {
 	w.start(bin+"smeshery", "run", "nats-server", w.nats.File)
 	w.awaitHealed("second")
 
-	t.Log("fail-over")
+	t.Log("failover")
 	atOnce, cancel := context.WithCancel(t.Context())
 	cancel()
 	w.postgres.Stop(atOnce)

@@ -1,4 +1,4 @@
-package system
+package pause
 
 import (
 	"path/filepath"
@@ -24,6 +24,7 @@ const (
 // TestPaused stops a network with the shipped defaults for a night and for a month, and suspends it for a year.
 func TestPaused(t *testing.T) {
 	needs.Suite(t)
+	t.Parallel()
 	s := harness.NewStandalone(t)
 	config := slices.Index(s.Args, "--config")
 	s.Args = slices.Delete(s.Args, config, config+2)
@@ -53,6 +54,7 @@ func TestPaused(t *testing.T) {
 // Afterwards it still counts a short pause and executes transactions, and its snapshot can be imported.
 func TestPaused_OldGenesisAndWrongClock(t *testing.T) {
 	needs.Suite(t)
+	t.Parallel()
 	s := harness.NewStandalone(t, "--genesis-time", "2023-06-08T05:30:00Z")
 	clock := harness.NewClock(t)
 	s.Env = append(s.Env, clock.Env)
@@ -67,10 +69,8 @@ func TestPaused_OldGenesisAndWrongClock(t *testing.T) {
 	requirePaysAfter(t, s, "a short pause", func() { clock.Shift(800 * harness.QuickLayer) })
 	require.NotContains(t, s.Logged()[logged:], restartedLog, "these layers are counted")
 
-	w := newWallets(t)
-	w.data = s.Dir
-	w.api = s.Public
-	w.transact("spawn")
+	spawned := harness.CLI{T: t, DataDir: s.Dir}.Run("wallet", "spawn", "--wait", "--timeout", "1m", "--api", s.Public)
+	require.Contains(t, spawned, "executed in layer")
 
 	s.Interrupt()
 	file := filepath.Join(t.TempDir(), "snapshot")
