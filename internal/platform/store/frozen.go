@@ -21,12 +21,15 @@ func (db *DB) TerminateFrozen(ctx context.Context, silence time.Duration, log *s
 	}
 }
 
+// terminateFrozen uses one connection for as long as the pool would, so that no session outlives a rotation for good.
 func (db *DB) terminateFrozen(ctx context.Context, silence time.Duration, log *slog.Logger) error {
 	conn, err := db.connector.connect(ctx, nil) // only the login, and not its role, may end its sessions
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close(ctx) }()
+	opened := time.Now()
+	lifetime := db.Config().MaxConnLifetime
 	for actor.Sleep(ctx, silence/4) == nil {
 		terminated, err := conn.Exec(ctx, statement("terminate_frozen"), silence.Seconds())
 		if err != nil {
@@ -34,6 +37,9 @@ func (db *DB) terminateFrozen(ctx context.Context, silence time.Duration, log *s
 		}
 		if n := terminated.RowsAffected(); n > 0 {
 			log.Warn("sessions of a frozen replica terminated", "count", n)
+		}
+		if expired := lifetime > 0 && time.Since(opened) > lifetime; expired {
+			break
 		}
 	}
 	return nil

@@ -50,6 +50,27 @@ func TestTerminateFrozen_SparesASlowReplica(t *testing.T) {
 	require.Error(t, err)
 }
 
+func TestTerminateFrozen_RenewsItsConnection(t *testing.T) {
+	t.Parallel()
+	const watchers = `SELECT pid FROM pg_stat_activity
+		WHERE datname = current_database() AND application_name LIKE '% #%' AND query LIKE '%wait_event_type%'`
+	url := storetest.URL(t, leased)
+	admin := openPool(t, store.Config{URL: url})
+	db := openPool(t, store.Config{
+		URL: storetest.Services(t, url) + "&pool_max_conn_lifetime=200ms", Schema: leased.Name, Replicated: true,
+	})
+	running, ctx := actor.NewGroup(t.Context())
+	defer running.Stop()
+	running.Spawn(func() { db.TerminateFrozen(ctx, 100*time.Millisecond, slog.New(slog.DiscardHandler)) })
+	sessions := make(map[int]bool)
+	require.Eventually(t, func() bool {
+		if pid, err := store.Query[int](ctx, admin, watchers).One(); err == nil {
+			sessions[pid] = true
+		}
+		return len(sessions) > 1
+	}, 30*time.Second, 20*time.Millisecond)
+}
+
 func TestDisconnect_FailsStatementsAtOnce(t *testing.T) {
 	t.Parallel()
 	db := openPool(t, store.Config{URL: storetest.URL(t), MaxConns: 1})
