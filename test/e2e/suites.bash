@@ -65,6 +65,14 @@ suite_byzantine() { ## let an adversary with a tenth of the weight attack whole 
 	go_test_verbose -parallel 4 ./test/e2e/byzantine
 }
 
+suite_rotation() { ## rotate the credentials and replace the servers of a node with replicas, while a client pays
+	local logs=$PWD/.build/rotation
+	scripts/setup iproute2 openssl
+	rm -rf "$logs"
+	mkdir -p "$logs"
+	go_test_verbose -artifacts -outputdir "$logs" -exec 'unshare --net --mount' ./test/e2e/rotation
+}
+
 suite_leases() { ## hold the leases of 100,000 identities beside a snapshot of 30 minutes, and measure the WAL
 	scripts/setup
 	go_test_verbose -timeout 0 -run TestIdle_BesideASnapshot ./services/activation -snapshot "${SNAPSHOT:-30m}"

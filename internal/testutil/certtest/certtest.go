@@ -28,6 +28,8 @@ type CA struct {
 	File string
 	// CommonName is the subject's name in the certificates that it issues.
 	CommonName string
+	// Addresses are those for which these certificates are valid.
+	Addresses []net.IP
 }
 
 // New creates a CA with a self-signed certificate.
@@ -42,7 +44,7 @@ func New(t *testing.T) *CA {
 	require.NoError(t, err)
 	cert, err = x509.ParseCertificate(der)
 	require.NoError(t, err)
-	a := &CA{cert, key, filepath.Join(t.TempDir(), "ca.pem"), "localhost"}
+	a := &CA{cert, key, filepath.Join(t.TempDir(), "ca.pem"), "localhost", []net.IP{net.IPv4(127, 0, 0, 1)}}
 	writePEM(t, a.File, "CERTIFICATE", der)
 	return a
 }
@@ -62,7 +64,7 @@ func (a *CA) IssueUntil(t *testing.T, end time.Time) (certFile, keyFile string) 
 	require.NoError(t, err)
 	cert := &x509.Certificate{
 		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: a.CommonName}, NotAfter: end,
-		DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		DNSNames: []string{"localhost"}, IPAddresses: a.Addresses,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, cert, a.cert, &key.PublicKey, a.key)

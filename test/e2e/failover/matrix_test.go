@@ -73,8 +73,8 @@ func disables(fault harness.Fault, component string) bool {
 // of it.
 func (n *node) cell(t *testing.T, component string, fault harness.Fault) {
 	n.awaitWhole(t)
-	layer := n.layerAt(time.Now().Add(time.Second)) + 1
-	<-time.After(time.Until(n.start(layer).Add(-time.Second)))
+	layer := n.LayerAt(time.Now().Add(time.Second)) + 1
+	<-time.After(time.Until(n.LayerStart(layer).Add(-time.Second)))
 	victim, failed := n.Busiest(component), ""
 	if disables(fault, component) {
 		failed = victim

@@ -25,19 +25,13 @@ type node struct {
 	lost map[int]bool
 }
 
-func (n *node) start(layer int) time.Time {
-	return n.Genesis.Add(time.Duration(layer) * harness.RedundantLayer)
-}
-
-func (n *node) layerAt(at time.Time) int { return int(at.Sub(n.Genesis) / harness.RedundantLayer) }
-
 // completes reports whether a layer has a block with the proposals of all identities before it ends. Its rewards may
 // come later, because the state waits for the votes about a layer in which hare has failed.
 func (n *node) completes(layer int) bool {
 	adopted := regexp.MustCompile(
 		fmt.Sprintf(`"block adopted" .* layer=%d .* proposals=%d\n`, layer, harness.RedundantIdentities))
 	for !adopted.MatchString(n.LogOf("consensus-1") + n.LogOf("consensus-2")) {
-		if time.Now().After(n.start(layer + 1)) {
+		if time.Now().After(n.LayerStart(layer + 1)) {
 			return false
 		}
 		<-time.After(poll)
@@ -95,7 +89,7 @@ func (n *node) watch(t *testing.T, failed string) (healed func() time.Time) {
 // of a process.
 func (n *node) requireIncome(t *testing.T) {
 	n.awaitWhole(t)
-	epoch := n.layerAt(time.Now())/harness.RedundantPerEpoch + 1 // the last fault may have hit its registrations
+	epoch := n.LayerAt(time.Now())/harness.RedundantPerEpoch + 1 // the last fault may have hit its registrations
 	last := epoch * harness.RedundantPerEpoch
 	n.Reach(uint32(last))
 	for layer := n.first; layer <= last; layer++ {

@@ -6,7 +6,7 @@
 //   - NewWithServers adds an external NATS and Postgres, and NewPoET an external PoET. The test can stop each of them.
 //   - StartSplit runs a process for each replica of each service. The test can kill and freeze each process.
 //   - StartRedundant is a Split without a single point of failure. The test can also cut each process from the
-//     servers, and fail its disk.
+//     servers, and fail its disk. With NewRedundant, it first configures the servers.
 //   - StartMachines runs a node on two machines beside a real peer. The test can cut the uplink of a machine, shift its
 //     clock, stall its log, and hang one of its actors.
 //   - StartTestnet runs several nodes. The test can stop, kill, partition and add nodes.

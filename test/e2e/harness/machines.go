@@ -138,7 +138,7 @@ func (m *Machines) start(at *machine, database string, nats *NATS) {
 	cmd.Env = append(cmd.Env, at.clock.Env)
 	cmd.Stderr = m.openLog(at)
 	Start(m.t, cmd)
-	require.Eventually(m.t, func() bool { _, err := readPage(at.metrics, "readyz"); return err == nil },
+	require.Eventually(m.t, func() bool { _, err := ReadPage(at.metrics, "readyz"); return err == nil },
 		time.Minute, 100*time.Millisecond, "%s does not become ready", at.name)
 }
 

@@ -31,10 +31,13 @@ var Services = []string{"activation", "consensus", "state", "gossip", "poet", "p
 type Redundant struct {
 	*Split
 	Genesis time.Time
+	// NATS has the configurations of nats-1 to nats-3, which share the keys of the first.
+	NATS []*natstest.Server
+	// DatabaseParameters are added to the replicas' URL of Postgres.
+	DatabaseParameters string
 
 	number   int
 	replicas map[string]*replica
-	nats     []*natstest.Server
 	// databases are by the number of their server.
 	databases map[int]*database
 	primary   int
@@ -47,6 +50,7 @@ type replica struct {
 
 // The numbers of clients that are no replicas, and of the servers after the NATS servers.
 const (
+	testClient                           = 0
 	routeClients, standbyClient, clients = 15, 18, 19
 	firstDatabase, secondDatabase        = 4, 5
 )
@@ -55,9 +59,18 @@ const (
 // for the network and the mounts. The layers of nodes with consecutive numbers begin a third of a layer apart.
 func StartRedundant(t *testing.T, number int) *Redundant {
 	t.Helper()
+	r := NewRedundant(t, number)
+	r.Start(func(string) []string { return nil })
+	return r
+}
+
+// NewRedundant is the first half of StartRedundant. Only Postgres runs, so a test can configure the rest before Start.
+func NewRedundant(t *testing.T, number int) *Redundant {
+	t.Helper()
 	requireOwnNetwork(t)
 	r := &Redundant{
 		Split: newSplit(t), number: number, replicas: make(map[string]*replica), databases: make(map[int]*database),
+		DatabaseParameters: "sslmode=disable",
 	}
 	for _, service := range Services {
 		for _, name := range []string{service + "-1", service + "-2"} {
@@ -67,10 +80,38 @@ func StartRedundant(t *testing.T, number int) *Redundant {
 			}
 		}
 	}
-	r.startNATS()
+	r.configureNATS()
 	r.startDatabases()
-	r.startReplicas()
 	return r
+}
+
+// Start starts the NATS servers, and then each replica with further flags.
+func (r *Redundant) Start(flagsOf func(replica string) []string) {
+	for i, server := range r.NATS {
+		r.run(natsName(i), "run", "nats-server", server.File)
+	}
+	r.startReplicas(flagsOf)
+}
+
+// LayerStart returns when a layer begins.
+func (r *Redundant) LayerStart(layer int) time.Time {
+	return r.Genesis.Add(time.Duration(layer) * RedundantLayer)
+}
+
+// LayerAt returns the layer of a time.
+func (r *Redundant) LayerAt(at time.Time) int { return int(at.Sub(r.Genesis) / RedundantLayer) }
+
+// Private returns the address of a gateway's private API.
+func (r *Redundant) Private(name string) string { return r.replicas[name].private }
+
+// ServerAddresses returns all addresses at which clients reach NATS and Postgres.
+func (r *Redundant) ServerAddresses() (all []net.IP) {
+	for server := 1; server <= secondDatabase; server++ {
+		for _, address := range r.addressesOf(server) {
+			all = append(all, net.ParseIP(address))
+		}
+	}
+	return all
 }
 
 // requireOwnNetwork checks that the test may change the packet filter, and brings up the loopback interface.
@@ -91,35 +132,7 @@ func (r *Redundant) address(client, server int) string {
 	return fmt.Sprintf("127.%d.%d.%d", r.number, client, server)
 }
 
-// port returns the port of a NATS server for clients; the next one is for routes.
-func (r *Redundant) port(server int) int { return 4000 + 100*r.number + 10*server }
-
-func (r *Redundant) natsURLs(client, portOffset int) (urls []string) {
-	for server := 1; server <= 3; server++ {
-		urls = append(urls, fmt.Sprintf("nats://%s:%d", r.address(client, server), r.port(server)+portOffset))
-	}
-	return urls
-}
-
-func (r *Redundant) startNATS() {
-	for i := range 3 {
-		name := fmt.Sprint("nats-", i+1)
-		require.NoError(r.t, os.Mkdir(r.dirOf(name), 0o700))
-		if i > 0 {
-			require.NoError(r.t, os.Symlink(r.nats[0].Credentials, filepath.Join(r.dirOf(name), "nats-keys")))
-		}
-		server := natstest.New(r.t, r.dirOf(name))
-		server.Configure(r.t, "server_name: %s\nlisten: \"0.0.0.0:%d\"\nlog_file: \"\"", name, r.port(i+1))
-		// No route is made to the advertised address, which would bypass the filter.
-		server.Configure(r.t,
-			`cluster {name: c, listen: "0.0.0.0:%d", advertise: "192.0.2.1:1", no_advertise: true, routes: ["%s"]}`,
-			r.port(i+1)+1, strings.Join(slices.Delete(r.natsURLs(routeClients+i, 1), i, i+1), `","`))
-		r.nats = append(r.nats, server)
-		r.run(name, "run", "nats-server", server.File)
-	}
-}
-
-func (r *Redundant) startReplicas() {
+func (r *Redundant) startReplicas(flagsOf func(replica string) []string) {
 	names := make([]string, RedundantIdentities)
 	for i := range names {
 		names[i] = fmt.Sprint(i, ".key")
@@ -139,11 +152,14 @@ func (r *Redundant) startReplicas() {
 			if service == "poet" {
 				poet = p.poet
 			}
-			r.runReplica(name, r.databaseURL(p.client), "--nats", strings.Join(r.natsURLs(p.client, 0), ","),
-				"--nats-credentials", r.nats[0].Credentials, "--nats-replicas", "3", "--config", config,
+			flags := []string{
+				"--nats", strings.Join(r.natsURLs(p.client, 0), ","),
+				"--nats-credentials", r.NATS[0].Credentials, "--nats-replicas", "3", "--config", config,
 				"--data-dir", r.dirOf(name), "--smeshing-opts-datadir", r.dirOf("post"),
 				"--genesis-time", r.Genesis.UTC().Format(time.RFC3339), "--poet-listener", poet,
-				"--grpc-json-listener", p.json, "--grpc-private-listener", p.private, "--metrics-listener", p.metrics)
+				"--grpc-json-listener", p.json, "--grpc-private-listener", p.private, "--metrics-listener", p.metrics,
+			}
+			r.runReplica(name, r.databaseURL(p.client, r.DatabaseParameters), append(flags, flagsOf(name)...)...)
 		}
 		// Only the first replica knows that the keys are new.
 		require.Eventually(r.t, func() bool { return r.Probe("activation"+suffix, "readyz") == nil }, time.Minute,

@@ -24,15 +24,15 @@ func (r *Redundant) Probe(name, path string) error {
 
 // Page is Probe that also returns the text.
 func (r *Redundant) Page(name, path string) (string, error) {
-	text, err := readPage(r.replicas[name].metrics, path)
+	text, err := ReadPage(r.replicas[name].metrics, path)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", name, err)
 	}
 	return text, nil
 }
 
-// readPage returns the text of a path of an HTTP listener, if its status is 200.
-func readPage(address, path string) (string, error) {
+// ReadPage returns the text of a path of an HTTP listener, if its status is 200.
+func ReadPage(address, path string) (string, error) {
 	reply, err := (&http.Client{Timeout: 2 * time.Second}).Get("http://" + address + "/" + path)
 	if err != nil {
 		return "", err
@@ -43,6 +43,15 @@ func readPage(address, path string) (string, error) {
 		return "", errors.New(string(bytes.TrimSpace(text)))
 	}
 	return string(text), err
+}
+
+// PIDs returns the process id of each replica.
+func (r *Redundant) PIDs() map[string]int {
+	pids := make(map[string]int)
+	for name := range r.replicas {
+		pids[name] = r.find(name)
+	}
+	return pids
 }
 
 // leases has the number of leases of each service that has any.

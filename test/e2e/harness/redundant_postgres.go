@@ -28,9 +28,36 @@ type database struct {
 
 func (r *Redundant) standby() int { return firstDatabase + secondDatabase - r.primary }
 
-func (r *Redundant) databaseURL(client int) string {
-	return fmt.Sprintf("postgres://%s,%s/smeshery?target_session_attrs=read-write&sslmode=disable",
-		r.address(client, firstDatabase), r.address(client, secondDatabase))
+func (r *Redundant) databaseURL(client int, parameters string) string {
+	return fmt.Sprintf("postgres://%s,%s/smeshery?target_session_attrs=read-write&%s",
+		r.address(client, firstDatabase), r.address(client, secondDatabase), parameters)
+}
+
+// DatabaseURL returns the URL with which the test reaches the primary as the replicas do.
+func (r *Redundant) DatabaseURL(parameters string) string {
+	return r.databaseURL(testClient, parameters)
+}
+
+// OwnerURL returns the URL of the superuser at the socket of the primary.
+func (r *Redundant) OwnerURL() string {
+	primary := r.databases[r.primary]
+	return primary.URL(primary.Database())
+}
+
+// ReloadDatabases calls change with the data directory of each server, and returns when both have read their files.
+// Later standbys copy the files of the primary.
+func (r *Redundant) ReloadDatabases(change func(dataDir string)) {
+	for _, db := range r.databases {
+		change(filepath.Join(db.dir, "data"))
+		changed := time.Now()
+		_, err := db.admin.Exec(r.t.Context(), "SELECT pg_reload_conf()")
+		require.NoError(r.t, err)
+		Waiter{Test: r.t, Interval: time.Second, Timeout: time.Minute}.Await("postgres has reloaded", func() bool {
+			loaded, err := store.Query[time.Time](r.t.Context(), db.admin, "SELECT pg_conf_load_time()").One()
+			require.NoError(r.t, err)
+			return loaded.After(changed)
+		})
+	}
 }
 
 func (r *Redundant) startDatabases() {
@@ -39,7 +66,7 @@ func (r *Redundant) startDatabases() {
 	const rules = "local all,replication all trust\nhost all,replication all 127.0.0.0/8 trust\n"
 	require.NoError(r.t, atomicfile.Replace(filepath.Join(db.dir, "data", "pg_hba.conf"), []byte(rules), 0o644))
 	r.synchronize("")
-	OutputOf(r.t, Command(r.t, "node", "migrate", "--database", db.URL(db.Database())))
+	OutputOf(r.t, Command(r.t, "node", "migrate", "--database", r.OwnerURL()))
 	r.addStandby()
 }
 

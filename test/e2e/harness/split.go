@@ -40,6 +40,8 @@ type Split struct {
 	// Dir is the data directory of all replicas, unless they are Redundant.
 	Dir string
 
+	// logs is the directory of the logs, which go test -artifacts keeps.
+	logs     string
 	programs map[string]*process.Process
 	// stops end the processes, in the order of their starts.
 	stops []func()
@@ -75,6 +77,7 @@ func newSplit(t *testing.T) *Split {
 	s := &Split{
 		API:      &API{t: t, JSON: porttest.Reserve(t)},
 		Dir:      DataDir(t),
+		logs:     t.ArtifactDir(),
 		programs: make(map[string]*process.Process), stopOne: make(map[string]func()),
 	}
 	t.Cleanup(s.Stop)
@@ -161,7 +164,7 @@ func (s *Split) Stop() {
 	}
 }
 
-func (s *Split) logFile(name string) string { return filepath.Join(s.Dir, "logs", name+".log") }
+func (s *Split) logFile(name string) string { return filepath.Join(s.logs, name+".log") }
 
 // LogOf returns the output of a replica.
 func (s *Split) LogOf(name string) string {
