@@ -120,7 +120,10 @@ func (n *Node) serveAdmin(ctx, running context.Context, checked prometheus.Gathe
 		return nil
 	}
 	limits := n.cfg.Settings.Smeshery.Limits
-	l, err := connlimit.Listen(ctx, cfg.listener, "admin", limits, connlimit.NewMetrics("smeshery_process", nil))
+	listen := func(ctx context.Context, _, address string) (net.Listener, error) {
+		return connlimit.Listen(ctx, address, "admin", limits, connlimit.NewMetrics("smeshery_process", nil))
+	}
+	l, err := listen(ctx, "tcp", cfg.listener)
 	if err != nil {
 		return fmt.Errorf("cannot listen for metrics: %w", err)
 	}
@@ -134,7 +137,7 @@ func (n *Node) serveAdmin(ctx, running context.Context, checked prometheus.Gathe
 	for _, m := range n.modules {
 		admin.Ready[m.name] = func() error { return n.ready(m.name) }
 	}
-	n.spawn(func() { n.supervisor.SuperviseListener(running, "admin server", l, admin.Serve) })
+	n.spawn(func() { n.supervisor.SuperviseListener(running, "admin server", l, listen, admin.Serve) })
 	return nil
 }
 

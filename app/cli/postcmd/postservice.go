@@ -130,7 +130,8 @@ func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
 	background, ctx := actor.NewGroup(ctx)
 	defer background.Stop()
 	if f.operator != "" {
-		l, err := new(net.ListenConfig).Listen(ctx, "tcp", f.operator)
+		listen := new(net.ListenConfig).Listen
+		l, err := listen(ctx, "tcp", f.operator)
 		if err != nil {
 			return fmt.Errorf("--operator-address: %w", err)
 		}
@@ -140,7 +141,7 @@ func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
 			}
 			return actor.ServeHTTP(ctx, server, l, 0)
 		}
-		background.Spawn(func() { actor.Supervisor{Log: log}.SuperviseListener(ctx, "operator API", l, serve) })
+		background.Spawn(func() { actor.Supervisor{Log: log}.SuperviseListener(ctx, "operator API", l, listen, serve) })
 		log.Info("operator API opened", "address", l.Addr().String())
 	}
 	serving, stop := context.WithCancel(ctx)

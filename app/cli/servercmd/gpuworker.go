@@ -74,10 +74,11 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
 	registry.MustRegister(mtls.Metrics(), telemetry.DroppedLines())
 	f.server.Log = log
 	f.server.Registry = registry
+	listen := new(net.ListenConfig).Listen
 	var probes net.Listener
 	if f.admin != "" {
 		var err error
-		if probes, err = new(net.ListenConfig).Listen(ctx, "tcp", f.admin); err != nil {
+		if probes, err = listen(ctx, "tcp", f.admin); err != nil {
 			return fmt.Errorf("--admin: %w", err)
 		}
 		defer probes.Close()
@@ -92,7 +93,7 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
 		checks := map[string]func() error{"gpu-worker": server.Ready}
 		admin := telemetry.Admin{Metrics: registry, Ready: checks, Log: log}
 		supervisor := actor.Supervisor{Log: log}
-		group.Spawn(func() { supervisor.SuperviseListener(background, "admin server", probes, admin.Serve) })
+		group.Spawn(func() { supervisor.SuperviseListener(background, "admin server", probes, listen, admin.Serve) })
 		log.Info("admin port opened", "address", probes.Addr().String())
 	}
 	for _, d := range f.server.Devices {

@@ -34,16 +34,20 @@ func ServeHTTP(ctx context.Context, server *http.Server, l net.Listener, grace t
 }
 
 // SuperviseListener is Supervise for a server that belongs to no service. After a failure, serve gets a new listener
-// with the same address.
+// with the same address from listen.
 func (s Supervisor) SuperviseListener(
-	ctx context.Context, name string, l net.Listener, serve func(context.Context, net.Listener) error,
+	ctx context.Context, name string, l net.Listener,
+	listen func(ctx context.Context, network, address string) (net.Listener, error),
+	serve func(context.Context, net.Listener) error,
 ) {
 	address := l.Addr()
-	s.Supervise(ctx, name, func(ctx context.Context) (err error) {
+	s.Supervise(ctx, name, func(ctx context.Context) error {
 		if l == nil {
-			if l, err = new(net.ListenConfig).Listen(ctx, address.Network(), address.String()); err != nil {
+			reopened, err := listen(ctx, address.Network(), address.String())
+			if err != nil {
 				return err
 			}
+			l = reopened
 		}
 		defer func() {
 			_ = l.Close()

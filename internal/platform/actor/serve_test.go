@@ -15,7 +15,7 @@ func TestSuperviseListener_ListensAgain(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, broken.Close())
 	attempts := 0
-	actor.Supervisor{}.SuperviseListener(t.Context(), "test", broken, func(context.Context, net.Listener) error {
+	serve := func(context.Context, net.Listener) error {
 		attempts++
 		require.LessOrEqual(t, attempts, 2)
 		client, err := net.Dial("unix", broken.Addr().String())
@@ -23,6 +23,7 @@ func TestSuperviseListener_ListensAgain(t *testing.T) {
 			return err
 		}
 		return client.Close()
-	})
+	}
+	actor.Supervisor{}.SuperviseListener(t.Context(), "test", broken, new(net.ListenConfig).Listen, serve)
 	require.Equal(t, 2, attempts)
 }
