@@ -91,7 +91,7 @@ type follower[M any] struct {
 	position Position
 	// lastStored is when the stream stored the message before the position; zero until a message was read.
 	lastStored time.Time
-	// failingSince is zero while the follower has a consumer.
+	// failingSince is zero if the follower has read a message since its last failure, or had none to read.
 	failingSince time.Time
 }
 
@@ -101,12 +101,20 @@ func (f *follower[M]) follow(ctx context.Context) error {
 	defer disconnect()
 	defer f.conn.disconnects.add(disconnect)()
 	defer f.conn.server.afterRestart(disconnect)()
-	messages, err := f.open(connected)
+	consumer, err := f.createConsumer(connected)
+	if err != nil {
+		return err
+	}
+	defer f.deleteConsumer(ctx, consumer)
+	// A consumer ends with its stream, so a check after its creation holds for all its messages.
+	if err := f.checkPosition(connected); err != nil {
+		return err
+	}
+	messages, err := consumer.Messages(jetstream.PullMaxMessages(256), f.conn.heartbeat())
 	if err != nil {
 		return err
 	}
 	defer messages.Stop()
-	f.failingSince = time.Time{}
 	for expected := uint64(1); ; expected++ {
 		m, err := messages.Next(jetstream.NextContext(connected))
 		if err != nil {
@@ -125,8 +133,8 @@ func (f *follower[M]) follow(ctx context.Context) error {
 	}
 }
 
-// open creates a consumer that begins with the last message that was read, or else at the position.
-func (f *follower[M]) open(ctx context.Context) (jetstream.MessagesContext, error) {
+// createConsumer creates a consumer that begins with the last message that was read, or else at the position.
+func (f *follower[M]) createConsumer(ctx context.Context) (jetstream.Consumer, error) {
 	if err := f.conn.Ready(); err != nil {
 		return nil, err
 	}
@@ -134,7 +142,7 @@ func (f *follower[M]) open(ctx context.Context) (jetstream.MessagesContext, erro
 	if !f.lastStored.IsZero() {
 		start--
 	}
-	consumer, err := f.conn.js.CreateConsumer(ctx, f.topic.Stream(), jetstream.ConsumerConfig{
+	return f.conn.js.CreateConsumer(ctx, f.topic.Stream(), jetstream.ConsumerConfig{
 		FilterSubject:     f.topic.Subject(),
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
 		OptStartSeq:       start,
@@ -143,14 +151,13 @@ func (f *follower[M]) open(ctx context.Context) (jetstream.MessagesContext, erro
 		MemoryStorage:     true,
 		Replicas:          1,
 	})
-	if err != nil {
-		return nil, err
-	}
-	// A consumer ends with its stream, so a check after its creation holds for all its messages.
-	if err := f.checkPosition(ctx); err != nil {
-		return nil, err
-	}
-	return consumer.Messages(jetstream.PullMaxMessages(256), f.conn.heartbeat())
+}
+
+// deleteConsumer waits only briefly, because the server also deletes an inactive consumer by itself.
+func (f *follower[M]) deleteConsumer(ctx context.Context, consumer jetstream.Consumer) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), followRetry)
+	defer cancel()
+	_ = f.conn.js.DeleteConsumer(ctx, f.topic.Stream(), consumer.CachedInfo().Name)
 }
 
 func (f *follower[M]) checkPosition(ctx context.Context) error {
@@ -159,6 +166,9 @@ func (f *follower[M]) checkPosition(ctx context.Context) error {
 		return err
 	}
 	f.position.Generation = cmp.Or(f.position.Generation, span.Generation)
+	if isUpToDate := max(1, span.First, f.position.Next) > span.Last; isUpToDate {
+		f.failingSince = time.Time{}
+	}
 	return span.check(f.position)
 }
 
@@ -181,6 +191,7 @@ func (f *follower[M]) receive(ctx context.Context, m jetstream.Msg, meta *jetstr
 	}
 	f.position.Next = sequence + 1
 	f.lastStored = meta.Timestamp
+	f.failingSince = time.Time{}
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -147,5 +148,15 @@ func TestFollow_EndsIfUnreadMessagesWereDeleted(t *testing.T) {
 func TestFollow_EndsAfterALongOutage(t *testing.T) {
 	s := startFollowed(t, time.Second)
 	s.stop()
+	require.Contains(t, s.next(), string(bus.Unavailable))
+}
+
+func TestFollow_EndsIfItsConsumersDeliverNothing(t *testing.T) {
+	s := startFollowed(t, time.Second)
+	s.restart(func() error {
+		s.Configure(t, "%s", strings.ReplaceAll(accounts(t, keysOf(t, s.Server)), "MSG.NEXT", "OTHER"))
+		return nil
+	})
+	s.publish(2)
 	require.Contains(t, s.next(), string(bus.Unavailable))
 }

@@ -16,9 +16,9 @@ import (
 )
 
 // reloadInterval is how often a Program reads its files.
-const reloadInterval = time.Second
+const reloadInterval = 500 * time.Millisecond
 
-var errNoAccounts = errors.New("the configuration has no keys of services any more")
+var errFeatureLost = errors.New("only a restart may turn off authentication, TLS or JetStream")
 
 // Program is a NATS server for other processes.
 type Program struct {
@@ -28,6 +28,8 @@ type Program struct {
 	Keys string
 
 	admitted admittedKeys
+	// lastRead may be a file that was only half written, so a revision is applied when it is read for the second time.
+	lastRead revision
 }
 
 // Run runs the server until ctx ends. It applies changes of its files, certificates and keys by itself. It logs as the
@@ -104,12 +106,16 @@ func (p *Program) reload(ns natsServer, current revision) (revision, error) {
 		return current, err
 	}
 	next := revisionOf(options)
-	if next.equal(current) {
+	isStable := next.equal(p.lastRead)
+	p.lastRead = next
+	if !isStable || next.equal(current) {
 		return current, nil
 	}
 	// A shell empties a file before a command writes it, and a server without accounts would admit everybody.
-	if len(next.keys) == 0 && len(current.keys) > 0 {
-		return current, errNoAccounts
+	for feature, wasOn := range current.features {
+		if wasOn && !next.features[feature] {
+			return current, errFeatureLost
+		}
 	}
 	return next, ns.ReloadOptions(options)
 }
@@ -122,10 +128,19 @@ type revision struct {
 	keys, workerKeys []string
 	certificates     []string
 	authorities      []*x509.CertPool
+	// features are those that a reload must not turn off.
+	features map[string]bool
 }
 
 func revisionOf(options *natsd.Options) revision {
-	r := revision{digest: options.ConfigDigest()}
+	hasUsers := len(options.Nkeys)+len(options.Users)+len(options.TrustedOperators) > 0
+	r := revision{digest: options.ConfigDigest(), features: map[string]bool{
+		"authentication":         hasUsers || options.Username != "" || options.Authorization != "",
+		"TLS":                    options.TLSConfig != nil,
+		"cluster authentication": options.Cluster.Username != "",
+		"cluster TLS":            options.Cluster.TLSConfig != nil,
+		"JetStream":              options.JetStream,
+	}}
 	for _, user := range options.Nkeys {
 		r.keys = append(r.keys, user.Nkey)
 		if isWorker(user.Permissions) {

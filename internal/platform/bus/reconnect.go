@@ -97,8 +97,18 @@ func (c *Conn) repeatLostNotifications() {
 
 // resubscribe reconnects some time after the server has denied a subscription, until ctx ends. Only a new connection
 // sends the subscriptions again, so they would stay silent after the server's accounts have been corrected.
+// A reconnect fails the requests in flight, so the pauses grow while the denials go on.
 func (c *Conn) resubscribe(ctx context.Context) error {
-	for c.denied.Sleep(ctx, actor.Never) == nil && actor.Sleep(ctx, c.timeout) == nil {
+	backoff := actor.Backoff{Initial: c.timeout, Max: 5 * time.Minute, ResetAfter: time.Minute}
+	var reconnected time.Time
+	for denials := 1; c.denied.Sleep(ctx, actor.Never) == nil; denials++ {
+		if time.Since(reconnected) > backoff.ResetAfter {
+			denials = 1
+		}
+		if backoff.Sleep(ctx, denials) != nil {
+			break
+		}
+		reconnected = time.Now()
 		select {
 		case <-c.denied.C(): // this reconnect also repeats the subscriptions that were denied meanwhile
 		default:

@@ -79,7 +79,7 @@ func (c *Conn) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
 		case err == nil:
 			c.startup.replied(m.Subject)
 			return reply, nil
-		case repeated && ctx.Err() != nil:
+		case repeated && ctx.Err() != nil && c.startup.mayBeStarting(m.Subject):
 			return nil, errStarting
 		case !errors.Is(err, nats.ErrNoResponders) || !c.startup.awaits(m.Subject):
 			return nil, err

@@ -34,8 +34,20 @@ func (s *startup) replied(subject string) {
 
 // awaits reports whether the owner of a subject without responders may be starting or reconnecting.
 func (s *startup) awaits(subject string) bool {
-	since, _ := s.missingSince.LoadOrStore(subject, time.Now())
+	since, known := s.missingSince.LoadOrStore(subject, time.Now())
+	if !known {
+		s.forgetLongMissing()
+	}
 	return time.Since(since.(time.Time)) < s.rejoin || s.mayBeStarting(subject)
+}
+
+// forgetLongMissing drops old entries, because the subjects of a replica that is gone never reply again.
+func (s *startup) forgetLongMissing() {
+	for subject, since := range s.missingSince.Range {
+		if time.Since(since.(time.Time)) > time.Hour {
+			s.missingSince.Delete(subject)
+		}
+	}
 }
 
 func (s *startup) mayBeStarting(subject string) bool {

@@ -134,7 +134,7 @@ func (h *Hub) interrupt() {
 
 // forget drops what the hub has learned from the stream of events, before it replays that.
 func (h *Hub) forget() {
-	h.executed = executedLayers{}
+	h.executed.last = 0 // highest stays, because those layers were executed whatever NATS has lost
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.ring = nil
