@@ -73,7 +73,10 @@ func (s *soak) visit(epoch int) {
 }
 
 func (s *soak) get(address string) []byte {
-	reply, err := http.Get("http://" + address)
+	request, err := http.NewRequest(http.MethodGet, "http://"+address, nil)
+	require.NoError(s.t, err)
+	request.Header.Set("Connection", "keep-alive") // as a browser does, or the console would suspect a proxy
+	reply, err := http.DefaultClient.Do(request)
 	require.NoError(s.t, err)
 	defer reply.Body.Close()
 	body, err := io.ReadAll(reply.Body)

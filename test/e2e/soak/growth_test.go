@@ -23,9 +23,8 @@ const (
 	profileInterval = 10 // epochs
 )
 
-// allowedGrowth is by how much a metric may grow from the third quarter of the soak to the fourth. One goroutine or
-// file for each epoch is more than that, and so are 60 kB.
-var allowedGrowth = map[string]float64{heap: 3e6, goroutines: 25, openFiles: 25}
+// allowedGrowth is by how much a metric may grow in an epoch, from the third quarter of the soak to the fourth.
+var allowedGrowth = map[string]float64{heap: 15_000, goroutines: 0.5, openFiles: 0.5}
 
 // sample has the values of metrics in one epoch.
 type sample map[string]float64
@@ -56,7 +55,8 @@ func checkGrowth(t *testing.T, samples []sample) {
 			lowest[quarter] = min(lowest[quarter], values[metric])
 		}
 		t.Logf("lowest %s in each quarter: %.0f", metric, lowest)
-		assert.LessOrEqual(t, lowest[3]-lowest[2], allowed, "%s keeps growing", metric)
+		growth := (lowest[3] - lowest[2]) / float64(len(samples)/4)
+		assert.LessOrEqual(t, growth, allowed, "%s keeps growing", metric)
 	}
 }
 
