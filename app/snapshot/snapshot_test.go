@@ -347,7 +347,7 @@ func TestExport_HasNothingLocal(t *testing.T) {
 	require.NoError(t, err)
 	tables := regexp.MustCompile(`\b(activation|consensus|state|gossip|poet)\.\w+`).FindAllString(string(queries), -1)
 	slices.Sort(tables)
-	require.Equal(t, strings.Fields(`activation.atx_blobs activation.atx_epochs activation.atxs
+	require.Equal(t, strings.Fields(`activation.atx_blobs activation.atx_total activation.atxs
 		activation.malfeasance_v2 activation.malicious activation.marriages activation.merged_posts
 		activation.poet_proofs consensus.activesets consensus.ballots consensus.beacons consensus.block_validity
 		consensus.certificates consensus.layers state.accounts state.blocks state.genesis state.layers state.results

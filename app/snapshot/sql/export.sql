@@ -9,7 +9,7 @@ SET LOCAL idle_in_transaction_session_timeout = 0
 
 -- name: counts
 SELECT 'poet_proofs', count(*) FROM activation.poet_proofs
-UNION ALL SELECT 'atxs', coalesce(sum(atxs), 0)::bigint FROM activation.atx_epochs
+UNION ALL SELECT 'atxs', coalesce(sum(atxs), 0)::bigint FROM activation.atx_total
 UNION ALL SELECT 'identities', count(*) FROM activation.malicious
 UNION ALL SELECT 'marriages', count(*) FROM activation.marriages
 UNION ALL SELECT 'activesets', count(*) FROM consensus.activesets WHERE peer IS NULL

@@ -57,7 +57,8 @@ func ListATXs(
 	if cursors == nil || !cacheable {
 		return f.page(ctx, q, limit, offset)
 	}
-	// Rows are never changed, and only deleted all together, so the last one of the epochs is the version.
+	// Rows are never changed, and only deleted all together, so the last one of the epochs is the version. A list of
+	// very many epochs gets a new version with each ATX, because finding its own last one would read all its epochs.
 	last, err := store.Query[int64](ctx, q, statement("last_atx"), f.From, f.last()).One()
 	if err != nil {
 		return nil, err

@@ -6,7 +6,8 @@ ORDER BY a.id DESC
 LIMIT $2
 
 -- name: ended_actions
--- The highest id alone would miss a result that is committed after a later one.
+-- The highest id alone would miss a result that is committed after a later one. So it sums up the last 100, which are
+-- more than are ever written at once.
 SELECT coalesce(sum(id), 0)::bigint
 FROM (SELECT id FROM activation.audit WHERE event = 'action_result' ORDER BY id DESC LIMIT 100) AS last
 

@@ -14,13 +14,13 @@ LEFT JOIN (
 -- name: reward_count_below
 -- The condition on the step follows from the other one, and lets the index skip all further counts.
 SELECT layer, rewards FROM state.reward_counts
-WHERE coinbase = coalesce($1::bytea, '') AND rewards <= $2::bigint AND step <= $2 / 4096
+WHERE coinbase = coalesce($1::bytea, '') AND rewards <= $2::bigint AND step <= state.reward_step($2)
 ORDER BY step DESC
 LIMIT 1
 
 -- name: reward_count_above
 SELECT layer, rewards FROM state.reward_counts
-WHERE coinbase = coalesce($1::bytea, '') AND rewards >= $2::bigint AND step >= $2 / 4096
+WHERE coinbase = coalesce($1::bytea, '') AND rewards >= $2::bigint AND step >= state.reward_step($2)
 ORDER BY step
 LIMIT 1
 

@@ -123,7 +123,7 @@ COMMENT ON TABLE atx_total IS 'The number of all ATXs. Maintained by a trigger o
 CREATE FUNCTION count_atxs() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
 	INSERT INTO atx_total AS total (atxs)
-	SELECT count(*) FROM added
+	SELECT count(*) FROM added HAVING count(*) > 0
 	ON CONFLICT (one) DO UPDATE SET atxs = total.atxs + excluded.atxs;
 
 	INSERT INTO atx_epochs AS e

@@ -19,10 +19,14 @@ CREATE TABLE touches (
 );
 COMMENT ON TABLE touches IS 'Which accounts an executed transaction touched, in the order of lists.';
 
+-- A coinbase has one row in reward_counts for each step.
+CREATE FUNCTION reward_step(rewards bigint) RETURNS bigint LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN rewards / 4096;
+
 CREATE TABLE reward_counts (
 	rewards  bigint  NOT NULL,
 	layer    integer NOT NULL,
-	step     integer NOT NULL GENERATED ALWAYS AS (rewards / 4096) STORED,
+	step     integer NOT NULL GENERATED ALWAYS AS (reward_step(rewards)) STORED,
 	coinbase bytea   NOT NULL,
 	PRIMARY KEY (coinbase, step)
 );

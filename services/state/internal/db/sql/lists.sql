@@ -32,7 +32,7 @@ WITH paid AS (
 	FROM (TABLE earlier UNION ALL TABLE paid) AS parts
 )
 INSERT INTO reward_counts (coinbase, layer, rewards)
-SELECT coinbase, max(layer), max(rewards) FROM counted WHERE layer >= 0 GROUP BY coinbase, rewards / 4096
+SELECT coinbase, max(layer), max(rewards) FROM counted WHERE layer >= 0 GROUP BY coinbase, reward_step(rewards)
 ON CONFLICT (coinbase, step) DO UPDATE SET layer = excluded.layer, rewards = excluded.rewards
 
 -- name: list_executed
