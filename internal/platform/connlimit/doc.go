@@ -10,7 +10,7 @@
 //     priority is closed: first those that never completed a request, then idle ones, then
 //     active ones; among these, one of the address with the most connections, and of those
 //     the one without progress for the longest time.
-//   - All listeners of a process together keep to ClientFiles, apart from a few connections that each listener can
+//   - All Listeners of a process together keep to ClientFiles, apart from a few connections that each listener can
 //     always have. So clients cannot use up the files that the process needs for its own work.
 //   - Behind a trusted proxy, Client and the peer of a gRPC call have the address that the proxy names. The headers of
 //     all other senders are ignored.

@@ -58,11 +58,20 @@ func (b *fileBudget) enforce() {
 	}
 }
 
-// victim returns a connection of the listener that has the most, so that a flood of one listener costs the clients of
-// other listeners nothing. It returns nil if all connections are guaranteed or trusted.
-func (b *fileBudget) victim() (victim *conn) {
+// victim returns the connection to close; nil if all connections are guaranteed or trusted.
+func (b *fileBudget) victim() *conn {
+	isEssential := func(l *Listener) bool { return l.limits.Essential }
+	ordinary := slices.DeleteFunc(slices.Clone(b.listeners), isEssential)
+	if victim := victimOfLargest(ordinary); victim != nil {
+		return victim
+	}
+	return victimOfLargest(b.listeners)
+}
+
+// victimOfLargest takes from the listener with the most connections, so that a flood leaves the others an equal share.
+func victimOfLargest(listeners []*Listener) (victim *conn) {
 	most := guaranteed
-	for _, l := range b.listeners {
+	for _, l := range listeners {
 		connections := l.connections()
 		if connections <= most {
 			continue

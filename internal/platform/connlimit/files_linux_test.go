@@ -38,3 +38,21 @@ func TestListeners_ShareTheLimitOfOpenFiles(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(t.TempDir(), "journal"), nil, 0o600))
 	})
 }
+
+func TestListeners_KeepEssentialClientsDuringAFlood(t *testing.T) {
+	confinetest.Run(t, nil, func() {
+		const budget, postServices = 40, 30
+		confinetest.Limit(t, unix.RLIMIT_NOFILE, OwnFiles+2*budget)
+		limits := small()
+		limits.Connections, limits.PerAddress = 4096, 4096
+		public := serveGRPC(t, limits)
+		limits.Essential = true
+		post := serveGRPC(t, limits)
+		for range postServices {
+			honest(t, post)
+			honest(t, public)
+		}
+		require.Equal(t, postServices, post.connections())
+		require.Equal(t, budget-postServices, public.connections())
+	})
+}

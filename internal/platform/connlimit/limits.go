@@ -24,4 +24,6 @@ type Options struct {
 	// ServerFirst is set if there are calls in which the server sends the first message: then
 	// the headers of a request are enough to accept the connection.
 	ServerFirst bool
+	// Essential is set if the node needs the clients for its rewards. When files are short, other listeners give way.
+	Essential bool
 }

@@ -120,6 +120,9 @@ const fresh = time.Second
 
 func (c *conn) priority(now time.Time) priority {
 	m := priority{rank: 1, others: -c.from.connections, moved: c.since.Add(time.Duration(c.progress.Load()))}
+	if c.ofProxy { // its other connections belong to other clients
+		m.others = -1
+	}
 	switch {
 	case c.active.Load() > 0:
 		m.rank = 2

@@ -46,7 +46,7 @@ func (s *Server) listen() error {
 
 // bind opens a listener, and prepares its gRPC server. secure is nil for a listener without TLS.
 func (s *Server) bind(name, addr string, secure credentials.TransportCredentials) error {
-	limits := connlimit.Options{Limits: s.cfg.Connections, ServerFirst: true}
+	limits := connlimit.Options{Limits: s.cfg.Connections, ServerFirst: true, Essential: true}
 	l, err := connlimit.ListenWith(context.Background(), addr, name, limits, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("%s post listener: %w", name, err)
