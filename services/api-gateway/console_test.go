@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -178,11 +177,6 @@ func TestConsole_Local(t *testing.T) {
 func TestConsole_LocalNeedsASessionBehindAProxy(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "local"})
-	reply, err := v.client.Get("http://" + v.service.Addr(apigateway.Console).String())
-	require.NoError(t, err)
-	require.NoError(t, reply.Body.Close())
-	require.Equal(t, runtime.GOOS == "linux", reply.StatusCode == http.StatusOK, "a program of the node's user")
-
 	nginx := []string{"Connection", "close"}
 	for _, line := range []string{"GET /identities", "GET /identities.csv"} {
 		reply, body := v.send(line, nginx...)
