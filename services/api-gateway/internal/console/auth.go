@@ -45,7 +45,7 @@ type gate struct {
 
 // newGate prepares the authentication. Behind a proxy it parses the trusted networks. Otherwise it reads the operator's
 // token, and the viewer's token if there is one.
-func newGate(cfg *Config) (g *gate, err error) {
+func newGate(cfg *Config, files *serve.TokenFiles) (g *gate, err error) {
 	g = &gate{cfg: cfg, tokens: make(map[string]string)}
 	if cfg.Auth == AuthProxy {
 		g.proxies, err = cfg.proxies()
@@ -55,7 +55,7 @@ func newGate(cfg *Config) (g *gate, err error) {
 		if file == "" && role == viewer {
 			continue
 		}
-		if g.tokens[role], err = serve.ReadToken(file); err != nil {
+		if g.tokens[role], err = files.Read(file); err != nil {
 			return nil, fmt.Errorf("console-%s-token-file: %w", role, err)
 		}
 	}
@@ -69,7 +69,7 @@ func newGate(cfg *Config) (g *gate, err error) {
 // currentGate reads the tokens for each request, so that new ones need no restart. While they are unusable, it returns
 // a gate that accepts no token and no session.
 func (c *Console) currentGate() *gate {
-	g, err := newGate(&c.Config)
+	g, err := newGate(&c.Config, &c.tokens)
 	if err != nil {
 		c.tokenWarnings.Do(func() { c.Log.Warn("reading the console's tokens failed", telemetry.KeyErr, err) })
 		return &gate{cfg: &c.Config}

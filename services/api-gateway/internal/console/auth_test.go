@@ -41,7 +41,7 @@ func TestGate_RefusesWeakTokens(t *testing.T) {
 		require.NoError(t, os.WriteFile(file, []byte(token), 0o600))
 		_, err := newGate(&Config{
 			Console: settings.Console{Auth: AuthSession, OperatorTokenFile: file, ViewerTokenFile: file},
-		})
+		}, new(serve.TokenFiles))
 		require.ErrorContains(t, err, expected)
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 )
 
 // Name is the name of the console among the gateway's listeners.
@@ -54,6 +55,7 @@ type Console struct {
 	templates map[string]*template.Template
 	listener  *connlimit.Listener
 	ended     endedCopy
+	tokens    serve.TokenFiles
 	// tokenWarnings keeps requests from filling the log while the tokens are unusable.
 	tokenWarnings rate.Sometimes
 
@@ -67,7 +69,7 @@ func Listen(ctx context.Context, o Options) (c *Console, err error) {
 	c = &Console{Options: o, tokenWarnings: rate.Sometimes{Interval: time.Minute}}
 	// Until we have read who has signed out, all sessions from before this start count as ended.
 	c.ended.last = activation.SessionsEndedThrough(time.Now().Add(sessionTTL))
-	if _, err := newGate(&c.Config); err != nil {
+	if _, err := newGate(&c.Config, &c.tokens); err != nil {
 		return nil, err
 	}
 	c.registerMetrics()

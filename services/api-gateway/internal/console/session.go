@@ -56,9 +56,6 @@ func (g *gate) decode(value string, now time.Time) (session, bool) {
 
 // sessionOf returns the session of a request's cookie, which may have been ended.
 func (c *Console) sessionOf(r *http.Request) (session, bool) {
-	if len(r.Cookies()) == 0 { // so a local viewer needs no disk
-		return session{}, false
-	}
 	g := c.currentGate()
 	cookie, err := r.Cookie(g.cookie)
 	if err != nil {

@@ -114,6 +114,9 @@ func parameters(o Options) []grpc.ServerOption {
 	if o.TLS != nil {
 		out = append(out, grpc.Creds(o.TLS))
 	}
+	if o.Token != nil {
+		out = append(out, grpc.ChainStreamInterceptor(o.Token.endWhenReplaced))
+	}
 	return out
 }
 

@@ -1,16 +1,19 @@
 package serve
 
 import (
+	"cmp"
 	"context"
 	"crypto/subtle"
-	"fmt"
-	"os"
 	"strings"
+	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Token is the secret that clients of a listener send, as metadata "authorization: Bearer
@@ -20,25 +23,12 @@ type Token struct {
 	File string
 	// Missing is the error for clients without it; it states where to find the token.
 	Missing string
+
+	files TokenFiles
 }
 
-// MinToken is the least length of a token, so that it cannot be guessed.
-const MinToken = 32
-
-// ReadToken returns the token in a file. After an error, callers accept no token: a failed attempt to replace a leaked
-// token must not leave it valid.
-func ReadToken(file string) (string, error) {
-	raw, err := os.ReadFile(file)
-	if err != nil {
-		return "", err
-	}
-	token := strings.TrimSpace(string(raw))
-	if len(token) < MinToken {
-		return "", fmt.Errorf("%s must have at least %d characters; generate them with openssl rand -hex 32",
-			file, MinToken)
-	}
-	return token, nil
-}
+// tokenInterval is how often the token of an open stream is checked again.
+const tokenInterval = time.Minute
 
 // servicesWithoutToken has the services that need no token: they neither return information about the
 // node nor change it.
@@ -48,13 +38,9 @@ var servicesWithoutToken = []string{
 
 // requireToken rejects calls by their headers, before any of their messages is read.
 func requireToken(o Options) tap.ServerInHandle {
+	_, _ = o.Token.files.Read(o.Token.File) // the disk may hang before the first call; each call reports other errors
 	return func(ctx context.Context, call *tap.Info) (context.Context, error) {
-		for _, service := range servicesWithoutToken {
-			if strings.HasPrefix(call.FullMethodName, service) {
-				return ctx, nil
-			}
-		}
-		err := o.Token.check(call.Header)
+		err := o.Token.check(call.FullMethodName, call.Header)
 		if err == nil {
 			return ctx, nil
 		}
@@ -64,9 +50,43 @@ func requireToken(o Options) tap.ServerInHandle {
 	}
 }
 
-// check returns the status Unauthenticated unless a call has the current token.
-func (t *Token) check(header metadata.MD) error {
-	token, err := ReadToken(t.File)
+// endWhenReplaced is the interceptor that keeps a stream from outliving its token.
+func (t *Token) endWhenReplaced(
+	server any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler,
+) error {
+	header, _ := metadata.FromIncomingContext(stream.Context())
+	ctx, cancel := context.WithCancel(stream.Context())
+	defer cancel()
+	checks, ctx := actor.NewGroup(ctx)
+	checks.Go(func() error {
+		for actor.Sleep(ctx, tokenInterval) == nil {
+			if err := t.check(info.FullMethod, header); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	err := handler(server, &streamWithContext{stream, ctx})
+	cancel()
+	return cmp.Or(checks.Wait(), err)
+}
+
+type streamWithContext struct {
+	grpc.ServerStream
+	ctx context.Context //nolint:containedctx // as every stream has one
+}
+
+// Context implements grpc.ServerStream.
+func (s *streamWithContext) Context() context.Context { return s.ctx }
+
+// check returns the status Unauthenticated if a call needs the current token, and lacks it.
+func (t *Token) check(method string, header metadata.MD) error {
+	for _, service := range servicesWithoutToken {
+		if strings.HasPrefix(method, service) {
+			return nil
+		}
+	}
+	token, err := t.files.Read(t.File)
 	if err != nil {
 		return status.Errorf(codes.Unauthenticated, "the node has no usable token: %v", err)
 	}
