@@ -33,13 +33,20 @@ type Client struct {
 	RetryFor time.Duration
 }
 
+var errNoNode = errors.New("no node is running")
+
 // Dial connects to a node's public API, and reads the parameters of its network.
 func Dial(ctx context.Context, cfg client.Config) (*Client, error) {
 	conn, err := client.New(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("--api %s: %w", cfg.Address, err)
 	}
-	return New(ctx, conn, "--api "+cfg.Address)
+	node, err := New(ctx, conn, "--api "+cfg.Address)
+	usesTLS := strings.HasPrefix(cfg.Address, "https://") || cfg.TLS != client.TLS{}
+	if errors.Is(err, errNoNode) && !usesTLS {
+		return nil, fmt.Errorf("%w; if it is behind TLS, use --api https://%s", err, cfg.Address)
+	}
+	return node, err
 }
 
 // New is Dial for a connection, which it then owns. Errors call the node by its place.
@@ -52,8 +59,7 @@ func New(ctx context.Context, conn *grpc.ClientConn, place string) (*Client, err
 		_ = conn.Close()
 		switch status.Code(err) {
 		case codes.Unavailable:
-			return nil, fmt.Errorf("no node is running at %s, or it is not ready: %w; "+
-				"an API behind TLS needs --api https://HOST:PORT", place, unwrapStatus(err))
+			return nil, fmt.Errorf("%w at %s, or it is not ready: %w", errNoNode, place, unwrapStatus(err))
 		case codes.Unimplemented:
 			return nil, fmt.Errorf("the node at %s serves no wallets there; name its public API with --api", place)
 		default:
