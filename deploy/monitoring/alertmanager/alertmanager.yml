@@ -1094,6 +1094,21 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
+      - problem="DatabaseLoginRefused"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="DatabaseLoginRefused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="DatabaseLoginRefused"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|ApiErrors|ApiSlow"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
       - problem="DatabaseConnectionsExhausted"
     target_matchers:
       - part_of="smeshery"

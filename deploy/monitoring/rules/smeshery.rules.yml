@@ -122,6 +122,7 @@ groups:
             {{- else if eq $labels.problem "VoteExpired" }}Gossip received them after their round: the layer or the beacon was decided without them.
             {{- else if eq $labels.problem "OutboxOld" }}Committed messages are not published: the stream is unavailable, or rejects a row.
             {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored and, after the trust window of the leases, nothing is signed.
+            {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
             {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
             {{- else if eq $labels.problem "PoolExhausted" }}Queries wait for connections, so duties are slow.
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
@@ -257,6 +258,7 @@ groups:
             {{- else if eq $labels.problem "VoteExpired" }}Gossip received them after their round: the layer or the beacon was decided without them.
             {{- else if eq $labels.problem "OutboxOld" }}Committed messages are not published: the stream is unavailable, or rejects a row.
             {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored and, after the trust window of the leases, nothing is signed.
+            {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
             {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
             {{- else if eq $labels.problem "PoolExhausted" }}Queries wait for connections, so duties are slow.
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
@@ -352,6 +354,19 @@ groups:
           summary: '{{ $labels.instance }} was started {{ $value | humanize }} times in half an hour'
           description: It crashes or is killed, for example because it is out of memory.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#processrestarting
+      - alert: DatabaseVolumeLow
+        expr: |-
+          group by (network, postgres) (last_over_time(smeshery_build_info{postgres!=""}[1h]))
+          * on (postgres) group_left () min by (postgres) (label_replace(label_replace(label_join(kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes, "claim", "/", "namespace", "persistentvolumeclaim"), "postgres", "$1/$2", "claim", "(.+)/(.+)-[0-9]+(?:-wal)?"), "postgres", "$1/$2", "claim", "(.+)/data-(.+-postgres)-0")) < 0.1
+        for: 5m0s
+        labels:
+          part_of: smeshery
+          problem: DatabaseVolumeLow
+          severity: critical
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of a volume of the Postgres {{ $labels.postgres }} is free'
+          description: Less than a tenth is free on a volume of the chart's Postgres, or of the node's cluster of CloudNativePG. When that volume is full, Postgres stops, and the node signs nothing.
+          runbook_url: https://smeshery.github.io/smeshery/reference/problems/#databasevolumelow
       - alert: NodesShareLabel
         expr: count by (network) (group by (network, node_id) (smeshery_api_gateway_node_info)) > 1
         for: 10m0s
