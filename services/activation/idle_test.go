@@ -117,10 +117,20 @@ func startIdleNode(t *testing.T, identities int) *idleNode {
 		return queryInt(t, n.admin, `SELECT sum(n_tup_ins)::bigint FROM pg_stat_user_tables
 			WHERE relname IN ('lease', 'signing_records', 'audit')`) >= 4*identities
 	}, timeout, time.Second)
-	for _, sql := range []string{"ANALYZE", "VACUUM"} {
-		require.NoError(t, store.Exec(t.Context(), n.admin, sql))
+	for _, name := range []string{"template1", "postgres", server.Database()} { // initdb leaves such work too
+		vacuum(t, server.URL(name))
 	}
 	return n
+}
+
+// vacuum leaves autovacuum nothing to do in a database.
+func vacuum(t *testing.T, url string) {
+	conn, err := store.Connect(t.Context(), url)
+	require.NoError(t, err)
+	defer conn.Close(t.Context())
+	for _, sql := range []string{"ANALYZE", "SELECT pg_stat_force_next_flush()", "VACUUM"} {
+		require.NoError(t, store.Exec(t.Context(), conn, sql))
+	}
 }
 
 // openSnapshot keeps all dead rows until the test ends, as pg_dump does.
