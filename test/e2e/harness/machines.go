@@ -89,7 +89,7 @@ func (m *Machines) createIdentities() {
 
 // joined are the parameters of a network of Machines. It has so many slots that each identity has one in each layer.
 var joined = map[string]any{
-	"preset": "fastnet", "beacon": patient["beacon"], "hare3": patient["hare3"],
+	"preset": "fastnet", "beacon": Patient["beacon"], "hare3": Patient["hare3"],
 	"main": map[string]any{
 		"layer-duration": RedundantLayer.String(), "layers-per-epoch": RedundantPerEpoch, "atx-grade-delay": "1s",
 		"tick-size": 1, "layer-average-size": 300,

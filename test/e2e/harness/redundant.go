@@ -143,7 +143,7 @@ func (r *Redundant) startReplicas(flagsOf func(replica string) []string) {
 	shift := time.Duration(r.number) * RedundantLayer / 3
 	r.Genesis = time.Now().Add(RedundantLayer/3 - shift).Truncate(RedundantLayer).Add(shift)
 	poets := r.balancePoETs()
-	config := ConfigFile(r.t, patient)
+	config := ConfigFile(r.t, Patient)
 	for _, suffix := range []string{"-1", "-2"} {
 		for _, service := range Services {
 			name := service + suffix

@@ -65,10 +65,10 @@ func ConfigFile(t *testing.T, settings map[string]any) string {
 	return path
 }
 
-// patient are the parameters of a Redundant node. Its layers are the shortest with mainnet's leases, and each step
+// Patient are the parameters of a Redundant node. Its layers are the shortest with mainnet's leases, and each step
 // towards an ATX has more than a layer. The PoET works for only six seconds of an epoch, which leaves the cores to
 // the other processes.
-var patient = map[string]any{
+var Patient = map[string]any{
 	"main": map[string]any{
 		"layer-duration": RedundantLayer.String(), "layers-per-epoch": RedundantPerEpoch, "atx-grade-delay": "1s",
 		"tick-size": 1, // hare needs more weight than it has seats

@@ -2,6 +2,7 @@ package rotation
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -70,10 +71,21 @@ func (n *node) flagsOf(replica string) []string {
 	case tlsGateway:
 		return append(flags, "--private-api-auth", "mtls", "--private-api-ca-cert", n.api.file("ca.crt"),
 			"--grpc-tls-cert", n.api.file("server.crt"), "--grpc-tls-key", n.api.file("server.key"),
-			"--grpc-tls-listener", n.tlsListener, "--gprc-tls-ca-cert", n.api.file("ca.crt"), "--grpc-tls-services",
-			"transaction,transaction_v2alpha1,account_v2alpha1,network_v2alpha1,layer_stream_v2alpha1")
+			"--config", n.configWithTLSListener())
 	}
 	return flags
+}
+
+// configWithTLSListener returns a file, because a flag would only add to the listener's default services.
+func (n *node) configWithTLSListener() string {
+	settings := maps.Clone(harness.Patient)
+	settings["api"] = map[string]any{
+		"grpc-tls-listener": n.tlsListener, "grpc-tls-ca-cert": n.api.file("ca.crt"),
+		"grpc-tls-services": []string{
+			"transaction", "transaction_v2alpha1", "account_v2alpha1", "network_v2alpha1", "layer_stream_v2alpha1",
+		},
+	}
+	return harness.ConfigFile(n.t, settings)
 }
 
 func (n *node) file(name string) string { return filepath.Join(n.Dir, name) }
