@@ -16,13 +16,22 @@ func LockSchemasTx(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
+// lockMigrationsTx is LockSchemasTx without the wait for pg_dump, which has a shared lock on each table for hours. So a
+// migration that changes no table, as for new passwords, runs beside a backup.
+func lockMigrationsTx(ctx context.Context, tx pgx.Tx) error {
+	if _, err := tx.Exec(ctx, "LOCK TABLE migration.lock IN EXCLUSIVE MODE"); err != nil {
+		return fmt.Errorf("lock migrations: %w", err)
+	}
+	return nil
+}
+
 // migrateLocks creates the lock of LockSchemasTx, and refuses DDL of services.
 func migrateLocks(ctx context.Context, conn *pgx.Conn) error {
 	if _, err := conn.Exec(ctx, createLockSQL); err != nil {
 		return err
 	}
 	return InTx(ctx, conn, func(tx pgx.Tx) error {
-		if err := LockSchemasTx(ctx, tx); err != nil {
+		if err := lockMigrationsTx(ctx, tx); err != nil {
 			return err
 		}
 		_, err := tx.Exec(ctx, refuseDDLSQL)

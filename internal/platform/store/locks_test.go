@@ -6,6 +6,7 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -63,4 +64,16 @@ func TestMigrate_RetriesAfterDeadlock(t *testing.T) {
 	_, err = service.Exec(t.Context(), "SELECT FROM busy.one; COMMIT")
 	require.NoError(t, err)
 	require.NoError(t, <-migrated)
+}
+
+func TestMigrate_WithoutChangesRunsBesideABackup(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t, alpha)
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	require.NoError(t, store.InTx(ctx, storetest.Open(t, url, ""), func(backup pgx.Tx) error {
+		_, err := backup.Exec(ctx, "LOCK migration.lock, alpha.schema_version, alpha.thing IN ACCESS SHARE MODE")
+		require.NoError(t, err)
+		return store.Migrate(ctx, url, alpha)
+	}))
 }

@@ -165,7 +165,7 @@ const lockNotAvailable = "55P03"
 func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn, all []Schema) error {
 	for {
 		err := InTx(ctx, conn, func(tx pgx.Tx) error {
-			if err := LockSchemasTx(ctx, tx); err != nil {
+			if err := lockMigrationsTx(ctx, tx); err != nil {
 				return err
 			}
 			// Longer than deadlock_timeout, after which autovacuum gives way.
@@ -202,13 +202,7 @@ func (s Schema) migrate(ctx context.Context, tx pgx.Tx) error {
 		}
 		newer = newer || c.newer
 		for _, m := range c.pending {
-			if _, err := tx.Exec(ctx, m.sql); err != nil {
-				return fmt.Errorf("%s %04d_%s: %w", part.Name, m.version, m.name, err)
-			}
-			_, err := tx.Exec(ctx, statement("insert_version"), pgx.StrictNamedArgs{
-				"part": part.Name, "version": m.version, "name": m.name, "sum": m.sum, "oldest": m.oldest,
-			})
-			if err != nil {
+			if err := m.apply(ctx, tx, part.Name); err != nil {
 				return err
 			}
 		}
@@ -217,6 +211,20 @@ func (s Schema) migrate(ctx context.Context, tx pgx.Tx) error {
 		return nil // the newer release may have other append-only tables
 	}
 	_, err := tx.Exec(ctx, s.grants())
+	return err
+}
+
+// apply first waits for backups at a lock for which no service waits.
+func (m migration) apply(ctx context.Context, tx pgx.Tx, part string) error {
+	if err := LockSchemasTx(ctx, tx); err != nil {
+		return err
+	}
+	if _, err := tx.Exec(ctx, m.sql); err != nil {
+		return fmt.Errorf("%s %04d_%s: %w", part, m.version, m.name, err)
+	}
+	_, err := tx.Exec(ctx, statement("insert_version"), pgx.StrictNamedArgs{
+		"part": part, "version": m.version, "name": m.name, "sum": m.sum, "oldest": m.oldest,
+	})
 	return err
 }
 
