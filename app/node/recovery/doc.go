@@ -10,7 +10,7 @@
 //
 // Invariants:
 //   - After a crash the database has the old history or the new one, never parts of both.
-//   - The lock is the lock of migrations (store.LockSchemasTx): of several processes that start
+//   - The lock is the lock of migrations (store.LockMigrationsTx): of several processes that start
 //     together one recovers while the others wait. If it dies, the next one recovers.
 //   - The restored layer is stored in the database, so a repeat changes nothing.
 //

@@ -131,7 +131,7 @@ func lockTx(ctx context.Context, tx pgx.Tx) (have state.Genesis, found bool, err
 	if err := bulk.Configure(ctx, tx); err != nil {
 		return have, false, err
 	}
-	if err := store.LockSchemasTx(ctx, tx); err != nil {
+	if err := store.LockMigrationsTx(ctx, tx); err != nil {
 		return have, false, err
 	}
 	return state.ReadGenesis(ctx, tx)

@@ -34,6 +34,9 @@ const logEvery = 30 * time.Second
 
 // restoreTx replaces the history while it reads the file, and commits.
 func restoreTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps, file io.Reader) error {
+	if err := store.LockSchemasTx(ctx, tx); err != nil { // a running backup must not see the schemas change
+		return err
+	}
 	const alsoReaders = false
 	// Services cache the old history. Those that connect later check the restored layer.
 	if err := bulk.AwaitIdle(ctx, tx.Conn(), cmp.Or(deps.SessionTimeout, sessionTimeout), alsoReaders); err != nil {

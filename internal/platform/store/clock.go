@@ -11,7 +11,7 @@ import (
 // It is no Schema, because it has no writer.
 func migrateClock(ctx context.Context, conn *pgx.Conn) error {
 	return InTx(ctx, conn, func(tx pgx.Tx) error {
-		if err := lockMigrationsTx(ctx, tx); err != nil {
+		if err := LockMigrationsTx(ctx, tx); err != nil {
 			return err
 		}
 		exists, err := Query[bool](ctx, tx, statement("has_clock")).One()

@@ -16,9 +16,9 @@ func LockSchemasTx(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// lockMigrationsTx is LockSchemasTx without the wait for pg_dump, which has a shared lock on each table for hours. So a
+// LockMigrationsTx is LockSchemasTx without the wait for pg_dump, which has a shared lock on each table for hours. So a
 // migration that changes no table, as for new passwords, runs beside a backup.
-func lockMigrationsTx(ctx context.Context, tx pgx.Tx) error {
+func LockMigrationsTx(ctx context.Context, tx pgx.Tx) error {
 	if _, err := tx.Exec(ctx, "LOCK TABLE migration.lock IN EXCLUSIVE MODE"); err != nil {
 		return fmt.Errorf("lock migrations: %w", err)
 	}
@@ -31,7 +31,7 @@ func migrateLocks(ctx context.Context, conn *pgx.Conn) error {
 		return err
 	}
 	return InTx(ctx, conn, func(tx pgx.Tx) error {
-		if err := lockMigrationsTx(ctx, tx); err != nil {
+		if err := LockMigrationsTx(ctx, tx); err != nil {
 			return err
 		}
 		_, err := tx.Exec(ctx, refuseDDLSQL)

@@ -165,7 +165,7 @@ const lockNotAvailable = "55P03"
 func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn, all []Schema) error {
 	for {
 		err := InTx(ctx, conn, func(tx pgx.Tx) error {
-			if err := lockMigrationsTx(ctx, tx); err != nil {
+			if err := LockMigrationsTx(ctx, tx); err != nil {
 				return err
 			}
 			// Longer than deadlock_timeout, after which autovacuum gives way.

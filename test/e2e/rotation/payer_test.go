@@ -114,7 +114,7 @@ func (p *payer) submit(raw []byte) outcome {
 	case codes.FailedPrecondition, codes.ResourceExhausted:
 		return refused
 	default:
-		p.t.Logf("%s the outcome of a submission is unknown: %v", time.Now().Format(time.TimeOnly), err)
+		p.t.Logf("%s unknown outcome: %v: %.100q", time.Now().Format(time.TimeOnly), reply.Code(), reply.Message())
 		return unknown
 	}
 }
