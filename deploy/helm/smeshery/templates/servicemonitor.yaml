@@ -28,12 +28,12 @@ spec:
       {{- if eq .Values.mode "split" }}
       {{- /* For the alert DatabaseVolumeLow. The host of CloudNativePG is CLUSTER-rw, or begins with CLUSTER-rw.NAMESPACE. */}}
       {{- $host := regexFind "//[^:/,?]+" .Values.postgres.url | trimPrefix "//" | default (print (include "smeshery.fullname" .) "-postgres") }}
-      {{- $parts := append (splitList "." $host) $namespace }}
+      {{- $names := append (splitList "." $host) $namespace }}
       metricRelabelings:
         - action: replace
           sourceLabels: [__name__, network]
           regex: {{ print "smeshery_build_info;" $node | quote }}
           targetLabel: postgres
-          replacement: {{ print (index $parts 1) "/" (first $parts | trimSuffix "-rw") | quote }}
+          replacement: {{ print (index $names 1) "/" (first $names | trimSuffix "-rw") | quote }}
       {{- end }}
 {{- end }}
