@@ -215,4 +215,4 @@ SELECT coalesce(max(publish_epoch) >= $1::bigint, false) FROM activation.atx_epo
 -- With EXISTS, the planner could read all ATXs in a network with few identities.
 SELECT n.node_id
 FROM unnest($1::bytea[]) AS n (node_id)
-WHERE (SELECT max(publish_epoch) FROM activation.atxs_of(n.node_id)) IS NOT NULL
+WHERE (SELECT true FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch LIMIT 1) IS TRUE

@@ -47,7 +47,7 @@ CROSS JOIN LATERAL (
 -- With EXISTS, the planner could read all ATXs in a network with few identities.
 SELECT n.node_id
 FROM unnest($1::bytea[]) AS n (node_id)
-WHERE (SELECT max(publish_epoch) FROM atxs_of(n.node_id)) IS NOT NULL
+WHERE (SELECT true FROM atxs_of(n.node_id) ORDER BY publish_epoch LIMIT 1) IS TRUE
 
 -- name: load_last
 SELECT q.node_id, q.epoch, p.publish_epoch, p.atx

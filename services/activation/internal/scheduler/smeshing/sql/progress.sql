@@ -39,7 +39,7 @@ ON CONFLICT (node_id) DO NOTHING
 SELECT coalesce(d.unavailable_reason, '') AS unavailable_reason,
 	coalesce(d.reinitialize, false) AS reinitialize,
 	coalesce(d.finished, false) OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete) AS was_complete,
-	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR (SELECT max(publish_epoch) FROM atxs_of($1)) IS NOT NULL AS was_proved,
+	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR (SELECT true FROM atxs_of($1) ORDER BY publish_epoch LIMIT 1) IS TRUE AS was_proved,
 	EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1) AS awaits_atx
 FROM (SELECT) AS one
 LEFT JOIN post_data AS d ON d.node_id = $1
