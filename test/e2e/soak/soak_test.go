@@ -31,8 +31,8 @@ var settings = map[string]any{
 		"db-prune-interval": "30s",
 	},
 	"poet": map[string]any{
-		"phase-shift": "7s", "cycle-gap": "7s", "grace-period": "6s",
-		"positioning-atx-selection-timeout": "2s", "poet-request-timeout": "4s", "retry-delay": "200ms",
+		"phase-shift": "4500ms", "cycle-gap": "7500ms", "grace-period": "4s",
+		"positioning-atx-selection-timeout": "1500ms", "poet-request-timeout": "6s", "retry-delay": "200ms",
 	},
 	"hare3":    map[string]any{"preround-delay": "900ms", "round-duration": "200ms", "iterations-limit": 2},
 	"tortoise": map[string]any{"tortoise-window-size": 30},
