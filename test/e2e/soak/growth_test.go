@@ -30,8 +30,10 @@ var allowedGrowth = map[string]float64{heap: 15_000, goroutines: 0.5, openFiles:
 type sample map[string]float64
 
 func (s *soak) sample(epoch int) sample {
-	// The request collects the garbage, so the heap is read first after it.
-	profile := s.get(s.node.Metrics + "/debug/pprof/heap?gc=1")
+	// Each request collects the garbage. Only the second collection frees the megabytes that are in a sync.Pool.
+	address := s.node.Metrics + "/debug/pprof/heap?gc=1"
+	s.get(address)
+	profile := s.get(address)
 	values := make(sample)
 	for _, metric := range []string{heap, goroutines, openFiles} {
 		values[metric] = s.node.Metric(metric)
