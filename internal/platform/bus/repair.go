@@ -9,6 +9,7 @@ import (
 	"time"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -57,6 +58,13 @@ func (s *Server) afterRestart(stop func()) (cancel func()) {
 
 // writeError returns why JetStream cannot write; empty if it can.
 func (s *Server) writeError() string {
+	// The server's own check covers only the streams whose directories it finds.
+	for _, stream := range contract.Streams(1) {
+		_, err := os.Stat(streamDir(s.storeDir, stream.Name))
+		if stream.Storage == jetstream.FileStorage && errors.Is(err, os.ErrNotExist) {
+			return err.Error()
+		}
+	}
 	for _, e := range s.ns.Healthz(&natsd.HealthzOptions{Details: true}).Errors {
 		if e.Type == natsd.HealthzErrorJetStream || strings.Contains(e.Error, "write error") {
 			return e.Error
