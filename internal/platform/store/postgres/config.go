@@ -51,8 +51,8 @@ func (c Config) withDefaults() (Config, error) {
 }
 
 // Memory is the bytes that a server with the defaults needs: shared_buffers, which fill as the database grows, and the
-// processes for a node's connections.
-const Memory = (256 + 128) << 20
+// processes for a node's connections, of which 31 had 156 MiB in a standalone network.
+const Memory = (256 + 256) << 20
 
 // defaults are for a machine that also runs the node.
 var defaults = map[string]string{
