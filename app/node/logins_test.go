@@ -2,6 +2,8 @@ package node
 
 import (
 	"io"
+	"log/slog"
+	"os"
 	"testing"
 	"time"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 func TestMonitorLogins_NamesTheRoleThatIsRefused(t *testing.T) {
@@ -39,4 +42,28 @@ func TestMonitorLogins_NamesTheRoleThatIsRefused(t *testing.T) {
 		return reported != ""
 	}, time.Minute, 10*time.Millisecond)
 	require.Contains(t, reported, "smeshery_unknown")
+}
+
+// onLog calls a function for each line of a log.
+type onLog func()
+
+func (f onLog) Write(line []byte) (int, error) {
+	f()
+	return len(line), nil
+}
+
+func TestStart_WaitsForTheServerToGetItsPassword(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+	dir, settings := t.TempDir(), map[string]string{"fsync": "off"}
+	storetest.Server(t, dir, settings).Stop(t.Context())
+	rules := []byte("local all smeshery trust\nlocal all all scram-sha-256\n")
+	require.NoError(t, os.WriteFile(dir+"/data/pg_hba.conf", rules, 0o600))
+	url := storetest.Server(t, dir, settings).URL("postgres")
+	admin := storetest.Open(t, url, "")
+	setPassword := onLog(func() {
+		require.NoError(t, store.Exec(t.Context(), admin, "CREATE ROLE smeshery_reader LOGIN PASSWORD 'new'"))
+	})
+	n := &Node{url: storetest.Services(t, url) + "&password=new", log: slog.New(slog.NewTextHandler(setPassword, nil))}
+	require.NoError(t, n.awaitPassword(t.Context()))
 }

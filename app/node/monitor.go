@@ -21,7 +21,7 @@ const (
 // restart. It leaves other errors to the next step of the start, so that a wrong URL is reported at once.
 func (n *Node) awaitDatabase(ctx context.Context) error {
 	const cannotConnectNow = "57P03"
-	err := store.CheckLogin(ctx, n.url, store.ReaderRole)
+	err := n.awaitPassword(ctx)
 	if store.Code(err) != cannotConnectNow {
 		return nil
 	}
@@ -33,6 +33,24 @@ func (n *Node) awaitDatabase(ctx context.Context) error {
 		err = store.CheckLogin(ctx, n.url, store.ReaderRole)
 	}
 	return nil
+}
+
+// awaitPassword returns the error of a login. It repeats a wrong password for some time, because a process may start
+// between the change of its password file and the change in the server.
+func (n *Node) awaitPassword(ctx context.Context) error {
+	const invalidPassword, attempts = "28P01", 30
+	for attempt := 1; ; attempt++ {
+		err := store.CheckLogin(ctx, n.url, store.ReaderRole)
+		if store.Code(err) != invalidPassword || attempt == attempts {
+			return err
+		}
+		if attempt == 1 {
+			n.log.Warn("postgres refuses the password; retrying", telemetry.KeyErr, err)
+		}
+		if actor.Sleep(ctx, pingInterval) != nil {
+			return err
+		}
+	}
 }
 
 // monitorDatabase logs once when Postgres becomes unavailable and when it is back, since services do not log every

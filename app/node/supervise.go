@@ -33,7 +33,7 @@ var errExited = errors.New("service exited unexpectedly")
 
 // supervise runs a service until ctx ends, and restarts it when it fails or panics. An error before
 // it was ever ready stops the node, unless the service is optional, Postgres, NATS or another service is
-// unavailable, or the database was replaced or is not that of the other replicas.
+// unavailable, its login is refused, or the database was replaced or is not that of the other replicas.
 func (n *Node) supervise(ctx context.Context, m module) {
 	n.supervisor.Supervise(ctx, m.name, func(ctx context.Context) error {
 		err := n.run(ctx, m)
@@ -41,7 +41,7 @@ func (n *Node) supervise(ctx context.Context, m module) {
 			err = errExited
 		}
 		transient := unavailable(err) || bus.Unreachable(err) || errors.Is(err, bus.Unavailable) ||
-			errors.Is(err, store.ErrReplaced) || errors.Is(err, ErrTwoDatabases)
+			errors.Is(err, store.ErrReplaced) || errors.Is(err, ErrTwoDatabases) || store.LoginRefused(err)
 		neverReady := n.markFailed(m.name, err)
 		cannotStart := neverReady && !transient && !n.dispensable(m)
 		isFatal := permanent(err) || cannotStart
