@@ -3,7 +3,6 @@ package serve
 import (
 	"context"
 	"runtime"
-	"sync"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -17,13 +16,12 @@ import (
 )
 
 // answer is an encoded message that counts until its client has read it: the transport
-// frees its buffer then. Buffers of broken connections are freed by the garbage
-// collector, which ends their count, too.
+// frees its buffer then. The end of the connection ends the count, too.
 type answer struct{ data mem.BufferSlice }
 
 // encode marshals a response into a pooled buffer. The buffer counts against the call's budget until gRPC has sent it
 // and returns it to the pool.
-func encode(call *budget.Call, m any, maxSize int) (any, error) {
+func encode(ctx context.Context, call *budget.Call, m any, maxSize int) (any, error) {
 	message, ok := m.(proto.Message)
 	if !ok {
 		return m, nil
@@ -40,7 +38,7 @@ func encode(call *budget.Call, m any, maxSize int) (any, error) {
 		pool.Put(buffer)
 		return nil, err
 	}
-	release = sync.OnceFunc(release)
+	release = connectionOf(ctx).atLatestOnEnd(release)
 	*buffer = (*buffer)[:size]
 	if _, err := (proto.MarshalOptions{UseCachedSize: true}).MarshalAppend((*buffer)[:0], message); err != nil {
 		pool.Put(buffer)
@@ -94,7 +92,7 @@ func (s *counted) Context() context.Context { return s.ctx }
 
 // SendMsg implements grpc.ServerStream.
 func (s *counted) SendMsg(m any) error {
-	a, err := encode(s.call, m, s.maxSize)
+	a, err := encode(s.ctx, s.call, m, s.maxSize)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/stats"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -24,10 +25,11 @@ func TestEncode_CountsUntilItIsRead(t *testing.T) {
 	_, call, err := budget.New(limits, func(string) {}).Unary(t.Context(), &net.TCPAddr{}, "", 0)
 	require.NoError(t, err)
 	defer call.End()
+	ctx := connectionWatch{}.TagConn(t.Context(), nil)
 	message := wrapperspb.Bytes(make([]byte, 1<<20-100))
 	var unread []answer // the garbage collector would free them, and so end their count
 	send := func() (answer, error) {
-		out, err := encode(call, message, 2<<20)
+		out, err := encode(ctx, call, message, 2<<20)
 		if err != nil {
 			return answer{}, err
 		}
@@ -50,13 +52,26 @@ func TestEncode_CountsUntilItIsRead(t *testing.T) {
 	require.NoError(t, err)
 	_, err = send()
 	require.Error(t, err)
-	clear(unread) // the connection breaks
+	clear(unread) // gRPC drops the buffers
 	require.Eventually(t, func() bool {
 		runtime.GC()
 		_, err := send()
 		return err == nil
 	}, 10*time.Second, time.Millisecond)
 
-	_, err = encode(call, message, 1<<10)
+	for err = nil; err == nil; {
+		_, err = send()
+	}
+	connectionWatch{}.HandleConn(ctx, new(stats.ConnEnd))
+	require.Eventually(t, func() bool {
+		release, err := call.Send(len(unread) << 20)
+		if err == nil {
+			release()
+		}
+		return err == nil
+	}, 10*time.Second, time.Millisecond, "the end of the connection needs no garbage collection")
+	runtime.KeepAlive(unread)
+
+	_, err = encode(ctx, call, message, 1<<10)
 	require.ErrorContains(t, err, "trying to send message larger than max")
 }

@@ -20,6 +20,7 @@ import (
 // observe returns the interceptors of every call.
 func observe(o Options) []grpc.ServerOption {
 	return []grpc.ServerOption{
+		grpc.StatsHandler(connectionWatch{}),
 		grpc.ForceServerCodecV2(newCodec()),
 		grpc.ChainUnaryInterceptor(observeUnary(o)),
 		grpc.ChainStreamInterceptor(observeStream(o)),
@@ -55,7 +56,7 @@ func observeUnary(o Options) grpc.UnaryServerInterceptor {
 		if resp, err = handler(ctx, req); err != nil {
 			return nil, err
 		}
-		return encode(call, resp, o.Limits.Send)
+		return encode(ctx, call, resp, o.Limits.Send)
 	}
 }
 
