@@ -115,7 +115,7 @@ func (c *Conn) resubscribe(ctx context.Context) error {
 		}
 		_ = c.nc.ForceReconnect() // fails only if it is closed
 	}
-	return nil
+	return nil //nolint:nilerr // cancelled
 }
 
 // Closed receives when the connection has ended for good, for one receiver. Without a call of Close, that means that
