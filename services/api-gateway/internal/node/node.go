@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"golang.org/x/sync/singleflight"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -186,6 +187,8 @@ func Failed(err error) error {
 		return status.Error(codes.Canceled, "canceled")
 	case errors.Is(err, context.DeadlineExceeded):
 		return status.Error(codes.DeadlineExceeded, "the query takes too long")
+	case errors.As(err, new(*pgconn.ConnectError)): // its text has the addresses and the role, and the API is public
+		return status.Error(codes.Internal, "query failed: the node cannot connect to its database")
 	}
 	return status.Error(codes.Internal, fmt.Sprintf("query failed: %v", err))
 }
