@@ -52,7 +52,7 @@ func TestEncode_CountsUntilItIsRead(t *testing.T) {
 	require.NoError(t, err)
 	_, err = send()
 	require.Error(t, err)
-	clear(unread) // gRPC drops the buffers
+	unread = nil // gRPC drops the buffers
 	require.Eventually(t, func() bool {
 		runtime.GC()
 		_, err := send()
