@@ -129,7 +129,8 @@ func TestStreamResults_FollowsARevertAndEndsAtAMissingLayer(t *testing.T) {
 	results := g.followResults(t, &v1.TransactionResultsRequest{Id: tx.ID})
 	layer := wire.LayerID(receive(t, results).GetLayer())
 
-	g.publish(t, state, "which the client has", &events.LayerExecuted{Layer: layer})
+	// The gateway has not seen the first execution of the layer, as after the loss of NATS's volume.
+	g.publish(t, state, "revert", &events.LayersReverted{To: layer - 1})
 	g.publish(t, state, "after a revert", &events.LayerExecuted{Layer: layer})
 	g.publish(t, state, "after a gap", &events.LayerExecuted{Layer: layer + 2})
 	require.EqualValues(t, layer, receive(t, results).GetLayer())

@@ -46,11 +46,10 @@ type Accounts struct{ Addresses []wire.Address }
 type Rewards struct{ Rewards []wire.Reward }
 
 // Results has the results of the transactions that a layer executed.
-type Results struct {
-	Results []state.Result
-	// Again is set if the layer was executed before, and then reverted. It may have other results now.
-	Again bool
-}
+type Results struct{ Results []state.Result }
+
+// Reverted says that the layers after To will be executed again, perhaps with other results.
+type Reverted struct{ To wire.LayerID }
 
 // Layer is a layer with its new status.
 type Layer struct {
@@ -110,6 +109,9 @@ func (Rewards) Kind() Kind { return KindRewards }
 func (Results) Kind() Kind { return KindResults }
 
 // Kind implements Event.
+func (Reverted) Kind() Kind { return KindResults }
+
+// Kind implements Event.
 func (Layer) Kind() Kind { return KindLayers }
 
 // Kind implements Event.
@@ -153,6 +155,9 @@ func (Layer) Items() int { return 1 }
 
 // Items implements Event.
 func (e Members) Items() int { return len(e.Transactions) }
+
+// Items implements Event.
+func (Reverted) Items() int { return 1 }
 
 // Items implements Event.
 func (e Overtaken) Items() int { return len(e.Transactions) }

@@ -87,16 +87,8 @@ func (h *Hub) receive(ctx context.Context, d bus.Delivery[contract.Event], lastS
 	return nil
 }
 
-// executedLayers follows the events of executed layers, which carry the payments. The zero value has seen none.
-type executedLayers struct{ last, highest wire.LayerID }
-
-func (e *executedLayers) add(layer wire.LayerID) {
-	e.last = layer
-	e.highest = max(e.highest, layer)
-}
-
 // hasGapBefore reports whether the event of an earlier layer is missing. No sequence number shows that if NATS has lost
 // the event in a power cut, before the hub has read it.
-func (e *executedLayers) hasGapBefore(layer wire.LayerID) bool {
-	return e.last != 0 && layer > e.last+1
+func (h *Hub) hasGapBefore(layer wire.LayerID) bool {
+	return h.lastExecuted != 0 && layer > h.lastExecuted+1
 }

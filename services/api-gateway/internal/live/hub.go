@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // ringSize is how many past user events a new subscriber gets (spec 09 §8).
@@ -39,8 +40,8 @@ type Hub struct {
 	log   *slog.Logger
 	ready atomic.Bool
 	seen  atomic.Uint64
-	// executed belongs to the goroutine that follows the events.
-	executed executedLayers
+	// lastExecuted is 0 before the first layer. It belongs to the goroutine that follows the events.
+	lastExecuted wire.LayerID
 
 	mu   sync.Mutex
 	subs [kinds]map[*Subscription]struct{}
@@ -134,7 +135,7 @@ func (h *Hub) interrupt() {
 
 // forget drops what the hub has learned from the stream of events, before it replays that.
 func (h *Hub) forget() {
-	h.executed.last = 0 // highest stays, because those layers were executed whatever NATS has lost
+	h.lastExecuted = 0
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.ring = nil

@@ -61,7 +61,7 @@ func (h *Hub) handle(ctx context.Context, d bus.Delivery[contract.Event], replay
 		}
 	}
 	if executed, ok := body.(*events.LayerExecuted); ok {
-		h.executed.add(executed.Layer)
+		h.lastExecuted = executed.Layer
 	}
 	for _, e := range userEvents {
 		h.Emit(User{Sequence: d.Sequence, Event: e})
@@ -76,6 +76,8 @@ func (h *Hub) emitRows(ctx context.Context, body events.Body) error {
 		return h.emitTransactions(ctx, e)
 	case *events.LayerExecuted:
 		return h.emitExecuted(ctx, e.Layer)
+	case *events.LayersReverted:
+		h.Emit(Reverted{e.To})
 	case *events.LayerUpdate:
 		return h.emitLayer(ctx, e)
 	case *events.ActivationStored:
@@ -130,7 +132,7 @@ func (h *Hub) emitTransactions(ctx context.Context, e *events.Transactions) erro
 
 // emitExecuted emits the effects of a layer, and then a change of the status.
 func (h *Hub) emitExecuted(ctx context.Context, layer wire.LayerID) error {
-	if h.executed.hasGapBefore(layer) {
+	if h.hasGapBefore(layer) {
 		h.interrupt()
 	}
 	effects, err := h.effectsOf(ctx, layer)
@@ -161,7 +163,7 @@ func (h *Hub) effectsOf(ctx context.Context, layer wire.LayerID) ([]Event, error
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, Results{Results: results, Again: layer <= h.executed.highest})
+		out = append(out, Results{results})
 	}
 	if h.hasSubscribers(KindAccounts) {
 		versions, err := state.AccountVersions(ctx, h.deps.DB, layer, layer)

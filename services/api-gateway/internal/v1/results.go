@@ -162,13 +162,20 @@ func (s *transactionService) StreamResults(
 		return past()
 	}
 	sub := s.Live.Subscribe(live.BufferV2, filter.matchAny, live.KindResults)
-	results := feed[live.Results]{Subscription: sub, sendHeader: true, sendPast: past}
-	return results.follow(stream, func(e live.Results) error {
-		return s.newResults(stream.Context(), e, filter, last, stream.Send)
+	results := feed[live.Event]{Subscription: sub, sendHeader: true, sendPast: past}
+	return results.follow(stream, func(e live.Event) error {
+		if reverted, ok := e.(live.Reverted); ok {
+			last = min(last, reverted.To)
+			return nil
+		}
+		return s.newResults(stream.Context(), e.(live.Results), filter, last, stream.Send)
 	})
 }
 
 func (f *resultFilter) matchAny(e live.Event) bool {
+	if _, ok := e.(live.Reverted); ok {
+		return true
+	}
 	return slices.ContainsFunc(e.(live.Results).Results, func(r state.Result) bool { return f.match(r.ID, &r.Result) })
 }
 
@@ -224,7 +231,7 @@ func (s *transactionService) resultsAfter(
 	return page, len(page) == resultPage, err
 }
 
-// newResults sends the results of an event that are newer than the past ones, or replace them after a revert.
+// newResults sends the results of an event that are newer than the past ones.
 func (s *transactionService) newResults(
 	ctx context.Context, e live.Results, f *resultFilter, last wire.LayerID, send func(*pb.TransactionResult) error,
 ) error {
@@ -232,7 +239,7 @@ func (s *transactionService) newResults(
 	byID := make(map[wire.TransactionID]*state.Result)
 	for i := range e.Results {
 		r := &e.Results[i]
-		isNew := e.Again || r.Result.Layer > last
+		isNew := r.Result.Layer > last
 		if isNew && f.match(r.ID, &r.Result) {
 			ids = append(ids, r.ID)
 			byID[r.ID] = r
