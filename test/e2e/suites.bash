@@ -90,7 +90,7 @@ suite_soak() { ## run 200 short epochs in half an hour, and report the growth of
 	scripts/setup
 	rm -rf "$profiles"
 	mkdir -p "$profiles"
-	go_test_verbose -timeout 0 -artifacts -outputdir "$profiles" ./test/e2e/soak
+	go_test_verbose -timeout 0 -artifacts -outputdir "$profiles" ./test/e2e/soak -epochs "${EPOCHS:-200}"
 }
 
 suite_pause() { ## stop a standalone network for a night, a month and a year
