@@ -16,7 +16,6 @@ import (
 )
 
 const (
-	heap       = "go_memstats_heap_alloc_bytes"
 	goroutines = "go_goroutines"
 	openFiles  = "process_open_fds"
 
@@ -24,7 +23,7 @@ const (
 )
 
 // allowedGrowth is by how much a metric may grow in an epoch, from the third quarter of the soak to the fourth.
-var allowedGrowth = map[string]float64{heap: 15_000, goroutines: 0.5, openFiles: 0.5}
+var allowedGrowth = map[string]float64{otherHeap: 15_000, goroutines: 0.5, openFiles: 0.5}
 
 // sample has the values of metrics in one epoch.
 type sample map[string]float64
@@ -34,15 +33,17 @@ func (s *soak) sample(epoch int) sample {
 	address := s.node.Metrics + "/debug/pprof/heap?gc=1"
 	s.get(address)
 	profile := s.get(address)
-	values := make(sample)
-	for _, metric := range []string{heap, goroutines, openFiles} {
+	values := liveHeap(s.t, profile)
+	for _, metric := range []string{goroutines, openFiles} {
 		values[metric] = s.node.Metric(metric)
 	}
 	if epoch == 1 || epoch%profileInterval == 0 {
 		file := filepath.Join(s.t.ArtifactDir(), fmt.Sprintf("heap-%03d.pprof", epoch))
 		require.NoError(s.t, os.WriteFile(file, profile, 0o600))
-		s.t.Logf("epoch %3d: heap %.1f MB, %.0f goroutines, %.0f files; %d ATXs, %d blocks, %d transactions",
-			epoch, values[heap]/1e6, values[goroutines], values[openFiles],
+		s.t.Logf("epoch %3d: %.1f MB in buffers of NATS, %.1f MB in caches, %.1f MB of other heap",
+			epoch, values[streamBuffers]/1e6, values[caches]/1e6, values[otherHeap]/1e6)
+		s.t.Logf("epoch %3d: %.0f goroutines, %.0f files; %d ATXs, %d blocks, %d transactions",
+			epoch, values[goroutines], values[openFiles],
 			s.count("activation.atxs"), s.count("state.blocks"), s.count("state.results"))
 	}
 	return values
