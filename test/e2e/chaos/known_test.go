@@ -86,10 +86,14 @@ func (w *world) withHistory() (*farm, string) {
 	return f, w.snapshot(w.t)
 }
 
+// awaitEndOfRegistration waits until the PoET's round is about to begin. A later backup could already contain the next
+// ATX, which a restored node would only publish again.
+func (w *world) awaitEndOfRegistration() { w.awaitMoment(w.period/2 - time.Second) }
+
 func restoreWithStalePeer(w *world) {
 	f := w.newFarm(1, 1)
 	f.settle()
-	w.awaitMoment(w.period/2 + layer) // the identities have registered
+	w.awaitEndOfRegistration()
 	f.backUp()
 	f.settle()
 	f.restoreBesideStalePeer()
@@ -99,7 +103,7 @@ func restoreWithStalePeer(w *world) {
 func restoreReplicas(w *world) {
 	c := w.newCluster()
 	c.awaitATXs(1)
-	w.awaitMoment(w.period/2 + layer) // the identities have registered
+	w.awaitEndOfRegistration()
 	c.backUp()
 	c.startMachines()
 	lost := w.epoch() + 1
