@@ -77,6 +77,59 @@ func (ScheduleCost) EnumDescriptor() ([]byte, []int) {
 	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{0}
 }
 
+// WorkerRole is what a worker's certificate permits.
+type WorkerRole int32
+
+const (
+	WorkerRole_WORKER_ROLE_UNSPECIFIED WorkerRole = 0
+	WorkerRole_WORKER_ROLE_STORAGE     WorkerRole = 1
+	WorkerRole_WORKER_ROLE_GPU         WorkerRole = 2
+	WorkerRole_WORKER_ROLE_K2POW       WorkerRole = 3
+)
+
+// Enum value maps for WorkerRole.
+var (
+	WorkerRole_name = map[int32]string{
+		0: "WORKER_ROLE_UNSPECIFIED",
+		1: "WORKER_ROLE_STORAGE",
+		2: "WORKER_ROLE_GPU",
+		3: "WORKER_ROLE_K2POW",
+	}
+	WorkerRole_value = map[string]int32{
+		"WORKER_ROLE_UNSPECIFIED": 0,
+		"WORKER_ROLE_STORAGE":     1,
+		"WORKER_ROLE_GPU":         2,
+		"WORKER_ROLE_K2POW":       3,
+	}
+)
+
+func (x WorkerRole) Enum() *WorkerRole {
+	p := new(WorkerRole)
+	*p = x
+	return p
+}
+
+func (x WorkerRole) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (WorkerRole) Descriptor() protoreflect.EnumDescriptor {
+	return file_smeshery_v1_actions_proto_enumTypes[1].Descriptor()
+}
+
+func (WorkerRole) Type() protoreflect.EnumType {
+	return &file_smeshery_v1_actions_proto_enumTypes[1]
+}
+
+func (x WorkerRole) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use WorkerRole.Descriptor instead.
+func (WorkerRole) EnumDescriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{1}
+}
+
 // Action is an entry of the audit.
 type Action struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1186,7 +1239,9 @@ type Change struct {
 	// The bytes of labels that PruneData deletes.
 	Deletable uint64 `protobuf:"varint,4,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	// The command line of InviteWorker. It has a secret, which is shown only this once.
-	Command       string `protobuf:"bytes,5,opt,name=command,proto3" json:"command,omitempty"`
+	Command string `protobuf:"bytes,5,opt,name=command,proto3" json:"command,omitempty"`
+	// The token in that command line.
+	Token         string `protobuf:"bytes,6,opt,name=token,proto3" json:"token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1252,6 +1307,13 @@ func (x *Change) GetDeletable() uint64 {
 func (x *Change) GetCommand() string {
 	if x != nil {
 		return x.Command
+	}
+	return ""
+}
+
+func (x *Change) GetToken() string {
+	if x != nil {
+		return x.Token
 	}
 	return ""
 }
@@ -1696,8 +1758,11 @@ func (x *ForgetDiskRequest) GetDryRun() bool {
 }
 
 type InviteWorkerRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the server, which has at most one worker of each role.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The default is WORKER_ROLE_STORAGE.
+	Role          WorkerRole `protobuf:"varint,2,opt,name=role,proto3,enum=smeshery.v1.WorkerRole" json:"role,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1739,6 +1804,65 @@ func (x *InviteWorkerRequest) GetName() string {
 	return ""
 }
 
+func (x *InviteWorkerRequest) GetRole() WorkerRole {
+	if x != nil {
+		return x.Role
+	}
+	return WorkerRole_WORKER_ROLE_UNSPECIFIED
+}
+
+type AdmitWorkerRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	DryRun        bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AdmitWorkerRequest) Reset() {
+	*x = AdmitWorkerRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AdmitWorkerRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AdmitWorkerRequest) ProtoMessage() {}
+
+func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AdmitWorkerRequest.ProtoReflect.Descriptor instead.
+func (*AdmitWorkerRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *AdmitWorkerRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *AdmitWorkerRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
 type RevokeWorkerRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -1749,7 +1873,7 @@ type RevokeWorkerRequest struct {
 
 func (x *RevokeWorkerRequest) Reset() {
 	*x = RevokeWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1761,7 +1885,7 @@ func (x *RevokeWorkerRequest) String() string {
 func (*RevokeWorkerRequest) ProtoMessage() {}
 
 func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1774,7 +1898,7 @@ func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeWorkerRequest.ProtoReflect.Descriptor instead.
 func (*RevokeWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *RevokeWorkerRequest) GetName() string {
@@ -1799,7 +1923,7 @@ type ListWorkersRequest struct {
 
 func (x *ListWorkersRequest) Reset() {
 	*x = ListWorkersRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1811,7 +1935,7 @@ func (x *ListWorkersRequest) String() string {
 func (*ListWorkersRequest) ProtoMessage() {}
 
 func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1824,20 +1948,24 @@ func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersRequest.ProtoReflect.Descriptor instead.
 func (*ListWorkersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
 }
 
 type ListWorkersResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Sorted by name.
-	Workers       []*StorageWorker `protobuf:"bytes,1,rep,name=workers,proto3" json:"workers,omitempty"`
+	Workers []*StorageWorker `protobuf:"bytes,1,rep,name=workers,proto3" json:"workers,omitempty"`
+	// The workers of all roles that have a certificate or an open invitation, sorted by name.
+	Enrollments []*Enrollment `protobuf:"bytes,2,rep,name=enrollments,proto3" json:"enrollments,omitempty"`
+	// The names of the revoked servers, sorted.
+	Revoked       []string `protobuf:"bytes,3,rep,name=revoked,proto3" json:"revoked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListWorkersResponse) Reset() {
 	*x = ListWorkersResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1849,7 +1977,7 @@ func (x *ListWorkersResponse) String() string {
 func (*ListWorkersResponse) ProtoMessage() {}
 
 func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1862,12 +1990,97 @@ func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersResponse.ProtoReflect.Descriptor instead.
 func (*ListWorkersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ListWorkersResponse) GetWorkers() []*StorageWorker {
 	if x != nil {
 		return x.Workers
+	}
+	return nil
+}
+
+func (x *ListWorkersResponse) GetEnrollments() []*Enrollment {
+	if x != nil {
+		return x.Enrollments
+	}
+	return nil
+}
+
+func (x *ListWorkersResponse) GetRevoked() []string {
+	if x != nil {
+		return x.Revoked
+	}
+	return nil
+}
+
+// Enrollment is the access of one server in one role.
+type Enrollment struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Role  WorkerRole             `protobuf:"varint,2,opt,name=role,proto3,enum=smeshery.v1.WorkerRole" json:"role,omitempty"`
+	// When it has last joined with a token. Not set if it has no certificate.
+	Joined *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=joined,proto3" json:"joined,omitempty"`
+	// When its open invitation expires. Not set if it has none.
+	InvitedUntil  *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=invited_until,json=invitedUntil,proto3" json:"invited_until,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Enrollment) Reset() {
+	*x = Enrollment{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Enrollment) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Enrollment) ProtoMessage() {}
+
+func (x *Enrollment) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Enrollment.ProtoReflect.Descriptor instead.
+func (*Enrollment) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *Enrollment) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Enrollment) GetRole() WorkerRole {
+	if x != nil {
+		return x.Role
+	}
+	return WorkerRole_WORKER_ROLE_UNSPECIFIED
+}
+
+func (x *Enrollment) GetJoined() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Joined
+	}
+	return nil
+}
+
+func (x *Enrollment) GetInvitedUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.InvitedUntil
 	}
 	return nil
 }
@@ -1887,7 +2100,7 @@ type ImportKeyRequest struct {
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1899,7 +2112,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1912,7 +2125,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -1959,7 +2172,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1971,7 +2184,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1984,7 +2197,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -2029,7 +2242,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2041,7 +2254,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2054,7 +2267,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -2089,7 +2302,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2101,7 +2314,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2114,7 +2327,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -2143,7 +2356,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2155,7 +2368,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2168,7 +2381,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -2195,7 +2408,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2207,7 +2420,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2220,7 +2433,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -2240,7 +2453,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2252,7 +2465,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2265,7 +2478,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -2287,7 +2500,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2299,7 +2512,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2312,7 +2525,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -2337,7 +2550,7 @@ type TestWebhookRequest struct {
 
 func (x *TestWebhookRequest) Reset() {
 	*x = TestWebhookRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2349,7 +2562,7 @@ func (x *TestWebhookRequest) String() string {
 func (*TestWebhookRequest) ProtoMessage() {}
 
 func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2362,7 +2575,7 @@ func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
 func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
 }
 
 type ListActionsRequest struct {
@@ -2375,7 +2588,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2387,7 +2600,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2400,7 +2613,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -2420,7 +2633,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2432,7 +2645,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2445,7 +2658,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -2546,13 +2759,14 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\rwithout_space\x18\x04 \x01(\rR\fwithoutSpace\x12\x1a\n" +
 	"\bobstacle\x18\x05 \x01(\tR\bobstacle\x12\x18\n" +
 	"\aeffects\x18\x06 \x03(\tR\aeffects\x12-\n" +
-	"\x12needs_confirmation\x18\a \x01(\bR\x11needsConfirmation\"\xb6\x01\n" +
+	"\x12needs_confirmation\x18\a \x01(\bR\x11needsConfirmation\"\xcc\x01\n" +
 	"\x06Change\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
 	"\aeffects\x18\x02 \x03(\tR\aeffects\x12-\n" +
 	"\x12needs_confirmation\x18\x03 \x01(\bR\x11needsConfirmation\x12\x1c\n" +
 	"\tdeletable\x18\x04 \x01(\x04R\tdeletable\x12\x18\n" +
-	"\acommand\x18\x05 \x01(\tR\acommand\"\x86\x01\n" +
+	"\acommand\x18\x05 \x01(\tR\acommand\x12\x14\n" +
+	"\x05token\x18\x06 \x01(\tR\x05token\"\x86\x01\n" +
 	"\x15MoveIdentitiesRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
@@ -2589,15 +2803,27 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"@\n" +
 	"\x11ForgetDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x17\n" +
-	"\adry_run\x18\x02 \x01(\bR\x06dryRun\")\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"V\n" +
 	"\x13InviteWorkerRequest\x12\x12\n" +
-	"\x04name\x18\x01 \x01(\tR\x04name\"B\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12+\n" +
+	"\x04role\x18\x02 \x01(\x0e2\x17.smeshery.v1.WorkerRoleR\x04role\"A\n" +
+	"\x12AdmitWorkerRequest\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x17\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"B\n" +
 	"\x13RevokeWorkerRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x17\n" +
 	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\x14\n" +
-	"\x12ListWorkersRequest\"K\n" +
+	"\x12ListWorkersRequest\"\xa0\x01\n" +
 	"\x13ListWorkersResponse\x124\n" +
-	"\aworkers\x18\x01 \x03(\v2\x1a.smeshery.v1.StorageWorkerR\aworkers\"\xa4\x01\n" +
+	"\aworkers\x18\x01 \x03(\v2\x1a.smeshery.v1.StorageWorkerR\aworkers\x129\n" +
+	"\venrollments\x18\x02 \x03(\v2\x17.smeshery.v1.EnrollmentR\venrollments\x12\x18\n" +
+	"\arevoked\x18\x03 \x03(\tR\arevoked\"\xc2\x01\n" +
+	"\n" +
+	"Enrollment\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12+\n" +
+	"\x04role\x18\x02 \x01(\x0e2\x17.smeshery.v1.WorkerRoleR\x04role\x122\n" +
+	"\x06joined\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x06joined\x12?\n" +
+	"\rinvited_until\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\finvitedUntil\"\xa4\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\a \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x124\n" +
@@ -2636,7 +2862,13 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x19SCHEDULE_COST_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12SCHEDULE_COST_FREE\x10\x01\x12\x17\n" +
 	"\x13SCHEDULE_COST_TIGHT\x10\x02\x12\x1d\n" +
-	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x032\xee\r\n" +
+	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x03*n\n" +
+	"\n" +
+	"WorkerRole\x12\x1b\n" +
+	"\x17WORKER_ROLE_UNSPECIFIED\x10\x00\x12\x17\n" +
+	"\x13WORKER_ROLE_STORAGE\x10\x01\x12\x13\n" +
+	"\x0fWORKER_ROLE_GPU\x10\x02\x12\x15\n" +
+	"\x11WORKER_ROLE_K2POW\x10\x032\xb3\x0e\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -2655,7 +2887,8 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\n" +
 	"ForgetDisk\x12\x1e.smeshery.v1.ForgetDiskRequest\x1a\x13.smeshery.v1.Change\x12E\n" +
 	"\fInviteWorker\x12 .smeshery.v1.InviteWorkerRequest\x1a\x13.smeshery.v1.Change\x12E\n" +
-	"\fRevokeWorker\x12 .smeshery.v1.RevokeWorkerRequest\x1a\x13.smeshery.v1.Change\x12P\n" +
+	"\fRevokeWorker\x12 .smeshery.v1.RevokeWorkerRequest\x1a\x13.smeshery.v1.Change\x12C\n" +
+	"\vAdmitWorker\x12\x1f.smeshery.v1.AdmitWorkerRequest\x1a\x13.smeshery.v1.Change\x12P\n" +
 	"\vListWorkers\x12\x1f.smeshery.v1.ListWorkersRequest\x1a .smeshery.v1.ListWorkersResponse\x12J\n" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
 	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
@@ -2676,119 +2909,129 @@ func file_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 	return file_smeshery_v1_actions_proto_rawDescData
 }
 
-var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 39)
 var file_smeshery_v1_actions_proto_goTypes = []any{
 	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
-	(*Action)(nil),                 // 1: smeshery.v1.Action
-	(*StartSmeshingRequest)(nil),   // 2: smeshery.v1.StartSmeshingRequest
-	(*StopSmeshingRequest)(nil),    // 3: smeshery.v1.StopSmeshingRequest
-	(*AddIdentitiesRequest)(nil),   // 4: smeshery.v1.AddIdentitiesRequest
-	(*SetCoinbaseRequest)(nil),     // 5: smeshery.v1.SetCoinbaseRequest
-	(*SetScheduleRequest)(nil),     // 6: smeshery.v1.SetScheduleRequest
-	(*SetScheduleResponse)(nil),    // 7: smeshery.v1.SetScheduleResponse
-	(*ScheduleChange)(nil),         // 8: smeshery.v1.ScheduleChange
-	(*InitializeDataRequest)(nil),  // 9: smeshery.v1.InitializeDataRequest
-	(*CheckDataRequest)(nil),       // 10: smeshery.v1.CheckDataRequest
-	(*SetUnitsRequest)(nil),        // 11: smeshery.v1.SetUnitsRequest
-	(*SetUnitsResponse)(nil),       // 12: smeshery.v1.SetUnitsResponse
-	(*SizeChange)(nil),             // 13: smeshery.v1.SizeChange
-	(*DrainDiskRequest)(nil),       // 14: smeshery.v1.DrainDiskRequest
-	(*DrainDiskResponse)(nil),      // 15: smeshery.v1.DrainDiskResponse
-	(*Change)(nil),                 // 16: smeshery.v1.Change
-	(*MoveIdentitiesRequest)(nil),  // 17: smeshery.v1.MoveIdentitiesRequest
-	(*AddDiskRequest)(nil),         // 18: smeshery.v1.AddDiskRequest
-	(*FillDiskRequest)(nil),        // 19: smeshery.v1.FillDiskRequest
-	(*ReplaceDiskRequest)(nil),     // 20: smeshery.v1.ReplaceDiskRequest
-	(*PruneDataRequest)(nil),       // 21: smeshery.v1.PruneDataRequest
-	(*ForgetDiskRequest)(nil),      // 22: smeshery.v1.ForgetDiskRequest
-	(*InviteWorkerRequest)(nil),    // 23: smeshery.v1.InviteWorkerRequest
-	(*RevokeWorkerRequest)(nil),    // 24: smeshery.v1.RevokeWorkerRequest
-	(*ListWorkersRequest)(nil),     // 25: smeshery.v1.ListWorkersRequest
-	(*ListWorkersResponse)(nil),    // 26: smeshery.v1.ListWorkersResponse
-	(*ImportKeyRequest)(nil),       // 27: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),            // 28: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),      // 29: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),  // 30: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil), // 31: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),  // 32: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil), // 33: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),     // 34: smeshery.v1.SetLogLevelRequest
-	(*TestWebhookRequest)(nil),     // 35: smeshery.v1.TestWebhookRequest
-	(*ListActionsRequest)(nil),     // 36: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 37: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 38: google.protobuf.Timestamp
-	(*StorageWorker)(nil),          // 39: smeshery.v1.StorageWorker
-	(*IdentityOptions)(nil),        // 40: smeshery.v1.IdentityOptions
+	(WorkerRole)(0),                // 1: smeshery.v1.WorkerRole
+	(*Action)(nil),                 // 2: smeshery.v1.Action
+	(*StartSmeshingRequest)(nil),   // 3: smeshery.v1.StartSmeshingRequest
+	(*StopSmeshingRequest)(nil),    // 4: smeshery.v1.StopSmeshingRequest
+	(*AddIdentitiesRequest)(nil),   // 5: smeshery.v1.AddIdentitiesRequest
+	(*SetCoinbaseRequest)(nil),     // 6: smeshery.v1.SetCoinbaseRequest
+	(*SetScheduleRequest)(nil),     // 7: smeshery.v1.SetScheduleRequest
+	(*SetScheduleResponse)(nil),    // 8: smeshery.v1.SetScheduleResponse
+	(*ScheduleChange)(nil),         // 9: smeshery.v1.ScheduleChange
+	(*InitializeDataRequest)(nil),  // 10: smeshery.v1.InitializeDataRequest
+	(*CheckDataRequest)(nil),       // 11: smeshery.v1.CheckDataRequest
+	(*SetUnitsRequest)(nil),        // 12: smeshery.v1.SetUnitsRequest
+	(*SetUnitsResponse)(nil),       // 13: smeshery.v1.SetUnitsResponse
+	(*SizeChange)(nil),             // 14: smeshery.v1.SizeChange
+	(*DrainDiskRequest)(nil),       // 15: smeshery.v1.DrainDiskRequest
+	(*DrainDiskResponse)(nil),      // 16: smeshery.v1.DrainDiskResponse
+	(*Change)(nil),                 // 17: smeshery.v1.Change
+	(*MoveIdentitiesRequest)(nil),  // 18: smeshery.v1.MoveIdentitiesRequest
+	(*AddDiskRequest)(nil),         // 19: smeshery.v1.AddDiskRequest
+	(*FillDiskRequest)(nil),        // 20: smeshery.v1.FillDiskRequest
+	(*ReplaceDiskRequest)(nil),     // 21: smeshery.v1.ReplaceDiskRequest
+	(*PruneDataRequest)(nil),       // 22: smeshery.v1.PruneDataRequest
+	(*ForgetDiskRequest)(nil),      // 23: smeshery.v1.ForgetDiskRequest
+	(*InviteWorkerRequest)(nil),    // 24: smeshery.v1.InviteWorkerRequest
+	(*AdmitWorkerRequest)(nil),     // 25: smeshery.v1.AdmitWorkerRequest
+	(*RevokeWorkerRequest)(nil),    // 26: smeshery.v1.RevokeWorkerRequest
+	(*ListWorkersRequest)(nil),     // 27: smeshery.v1.ListWorkersRequest
+	(*ListWorkersResponse)(nil),    // 28: smeshery.v1.ListWorkersResponse
+	(*Enrollment)(nil),             // 29: smeshery.v1.Enrollment
+	(*ImportKeyRequest)(nil),       // 30: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),            // 31: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),      // 32: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),  // 33: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil), // 34: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),  // 35: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil), // 36: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),     // 37: smeshery.v1.SetLogLevelRequest
+	(*TestWebhookRequest)(nil),     // 38: smeshery.v1.TestWebhookRequest
+	(*ListActionsRequest)(nil),     // 39: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 40: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 41: google.protobuf.Timestamp
+	(*StorageWorker)(nil),          // 42: smeshery.v1.StorageWorker
+	(*IdentityOptions)(nil),        // 43: smeshery.v1.IdentityOptions
 }
 var file_smeshery_v1_actions_proto_depIdxs = []int32{
-	38, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
-	1,  // 1: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
-	8,  // 2: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
+	41, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	2,  // 1: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
+	9,  // 2: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
 	0,  // 3: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	38, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
-	1,  // 5: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
-	13, // 6: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
-	1,  // 7: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
-	1,  // 8: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
-	39, // 9: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
-	28, // 10: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	40, // 11: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
-	38, // 12: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	1,  // 13: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	2,  // 14: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	3,  // 15: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	4,  // 16: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	5,  // 17: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	6,  // 18: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	9,  // 19: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	10, // 20: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	11, // 21: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
-	14, // 22: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
-	17, // 23: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
-	18, // 24: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
-	19, // 25: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
-	20, // 26: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
-	21, // 27: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
-	22, // 28: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
-	23, // 29: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
-	24, // 30: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
-	25, // 31: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
-	27, // 32: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	30, // 33: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	32, // 34: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	34, // 35: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	35, // 36: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	36, // 37: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	1,  // 38: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	1,  // 39: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	1,  // 40: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	1,  // 41: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	7,  // 42: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	1,  // 43: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	1,  // 44: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	12, // 45: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	15, // 46: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	16, // 47: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
-	16, // 48: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
-	16, // 49: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
-	16, // 50: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
-	16, // 51: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
-	16, // 52: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
-	16, // 53: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
-	16, // 54: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
-	26, // 55: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
-	29, // 56: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	31, // 57: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	33, // 58: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	1,  // 59: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	1,  // 60: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	37, // 61: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	38, // [38:62] is the sub-list for method output_type
-	14, // [14:38] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	41, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	2,  // 5: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
+	14, // 6: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
+	2,  // 7: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
+	2,  // 8: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
+	1,  // 9: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
+	42, // 10: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
+	29, // 11: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
+	1,  // 12: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
+	41, // 13: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
+	41, // 14: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
+	31, // 15: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	43, // 16: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	41, // 17: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	2,  // 18: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	3,  // 19: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	4,  // 20: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	5,  // 21: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	6,  // 22: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	7,  // 23: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	10, // 24: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	11, // 25: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	12, // 26: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	15, // 27: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	18, // 28: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
+	19, // 29: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
+	20, // 30: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
+	21, // 31: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
+	22, // 32: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
+	23, // 33: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
+	24, // 34: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
+	26, // 35: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
+	25, // 36: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
+	27, // 37: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
+	30, // 38: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	33, // 39: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	35, // 40: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	37, // 41: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	38, // 42: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	39, // 43: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	2,  // 44: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	2,  // 45: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	2,  // 46: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	2,  // 47: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	8,  // 48: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	2,  // 49: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	2,  // 50: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	13, // 51: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	16, // 52: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	17, // 53: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
+	17, // 54: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
+	17, // 55: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
+	17, // 56: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
+	17, // 57: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
+	17, // 58: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
+	17, // 59: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
+	17, // 60: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
+	17, // 61: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
+	28, // 62: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
+	32, // 63: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	34, // 64: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	36, // 65: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	2,  // 66: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	2,  // 67: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	40, // 68: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	44, // [44:69] is the sub-list for method output_type
+	19, // [19:44] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_actions_proto_init() }
@@ -2802,8 +3045,8 @@ func file_smeshery_v1_actions_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   37,
+			NumEnums:      2,
+			NumMessages:   39,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

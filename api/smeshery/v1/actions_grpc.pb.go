@@ -36,6 +36,7 @@ const (
 	ActionService_ForgetDisk_FullMethodName     = "/smeshery.v1.ActionService/ForgetDisk"
 	ActionService_InviteWorker_FullMethodName   = "/smeshery.v1.ActionService/InviteWorker"
 	ActionService_RevokeWorker_FullMethodName   = "/smeshery.v1.ActionService/RevokeWorker"
+	ActionService_AdmitWorker_FullMethodName    = "/smeshery.v1.ActionService/AdmitWorker"
 	ActionService_ListWorkers_FullMethodName    = "/smeshery.v1.ActionService/ListWorkers"
 	ActionService_ImportKey_FullMethodName      = "/smeshery.v1.ActionService/ImportKey"
 	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
@@ -92,11 +93,15 @@ type ActionServiceClient interface {
 	// ForgetDisk takes a disk from its worker and from the inventory, and changes none of its files.
 	// FAILED_PRECONDITION: an identity uses it.
 	ForgetDisk(ctx context.Context, in *ForgetDiskRequest, opts ...grpc.CallOption) (*Change, error)
-	// InviteWorker returns the command with which a machine joins as a storage worker. Its token works once.
+	// InviteWorker returns the command with which a machine joins as a worker. Its token works once.
+	// FAILED_PRECONDITION: the server is revoked, or the node has no worker listener.
 	InviteWorker(ctx context.Context, in *InviteWorkerRequest, opts ...grpc.CallOption) (*Change, error)
-	// RevokeWorker disconnects a storage worker at once, and refuses its certificate from then on.
+	// RevokeWorker disconnects all workers of a server at once. Until AdmitWorker, it cannot be invited in any role.
 	RevokeWorker(ctx context.Context, in *RevokeWorkerRequest, opts ...grpc.CallOption) (*Change, error)
-	// ListWorkers returns the storage workers that are invited, have a certificate, or have disks.
+	// AdmitWorker ends the revocation of a server, whose workers then need new invitations. It is for people: a
+	// program that invites workers must not call it.
+	AdmitWorker(ctx context.Context, in *AdmitWorkerRequest, opts ...grpc.CallOption) (*Change, error)
+	// ListWorkers returns the workers that are invited, have a certificate, or have disks, and the revoked servers.
 	ListWorkers(ctx context.Context, in *ListWorkersRequest, opts ...grpc.CallOption) (*ListWorkersResponse, error)
 	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
 	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
@@ -295,6 +300,16 @@ func (c *actionServiceClient) RevokeWorker(ctx context.Context, in *RevokeWorker
 	return out, nil
 }
 
+func (c *actionServiceClient) AdmitWorker(ctx context.Context, in *AdmitWorkerRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_AdmitWorker_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) ListWorkers(ctx context.Context, in *ListWorkersRequest, opts ...grpc.CallOption) (*ListWorkersResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListWorkersResponse)
@@ -412,11 +427,15 @@ type ActionServiceServer interface {
 	// ForgetDisk takes a disk from its worker and from the inventory, and changes none of its files.
 	// FAILED_PRECONDITION: an identity uses it.
 	ForgetDisk(context.Context, *ForgetDiskRequest) (*Change, error)
-	// InviteWorker returns the command with which a machine joins as a storage worker. Its token works once.
+	// InviteWorker returns the command with which a machine joins as a worker. Its token works once.
+	// FAILED_PRECONDITION: the server is revoked, or the node has no worker listener.
 	InviteWorker(context.Context, *InviteWorkerRequest) (*Change, error)
-	// RevokeWorker disconnects a storage worker at once, and refuses its certificate from then on.
+	// RevokeWorker disconnects all workers of a server at once. Until AdmitWorker, it cannot be invited in any role.
 	RevokeWorker(context.Context, *RevokeWorkerRequest) (*Change, error)
-	// ListWorkers returns the storage workers that are invited, have a certificate, or have disks.
+	// AdmitWorker ends the revocation of a server, whose workers then need new invitations. It is for people: a
+	// program that invites workers must not call it.
+	AdmitWorker(context.Context, *AdmitWorkerRequest) (*Change, error)
+	// ListWorkers returns the workers that are invited, have a certificate, or have disks, and the revoked servers.
 	ListWorkers(context.Context, *ListWorkersRequest) (*ListWorkersResponse, error)
 	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
 	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
@@ -495,6 +514,9 @@ func (UnimplementedActionServiceServer) InviteWorker(context.Context, *InviteWor
 }
 func (UnimplementedActionServiceServer) RevokeWorker(context.Context, *RevokeWorkerRequest) (*Change, error) {
 	return nil, status.Error(codes.Unimplemented, "method RevokeWorker not implemented")
+}
+func (UnimplementedActionServiceServer) AdmitWorker(context.Context, *AdmitWorkerRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method AdmitWorker not implemented")
 }
 func (UnimplementedActionServiceServer) ListWorkers(context.Context, *ListWorkersRequest) (*ListWorkersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListWorkers not implemented")
@@ -844,6 +866,24 @@ func _ActionService_RevokeWorker_Handler(srv interface{}, ctx context.Context, d
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_AdmitWorker_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AdmitWorkerRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).AdmitWorker(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_AdmitWorker_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).AdmitWorker(ctx, req.(*AdmitWorkerRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_ListWorkers_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ListWorkersRequest)
 	if err := dec(in); err != nil {
@@ -1044,6 +1084,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "RevokeWorker",
 			Handler:    _ActionService_RevokeWorker_Handler,
+		},
+		{
+			MethodName: "AdmitWorker",
+			Handler:    _ActionService_AdmitWorker_Handler,
 		},
 		{
 			MethodName: "ListWorkers",
