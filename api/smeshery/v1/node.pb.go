@@ -303,9 +303,11 @@ type Status struct {
 	// Not set if the node is synced, or if that is unknown.
 	Sync *Sync `protobuf:"bytes,23,opt,name=sync,proto3" json:"sync,omitempty"`
 	// The configured ones, "default" first.
-	Schedules     []*Schedule `protobuf:"bytes,30,rep,name=schedules,proto3" json:"schedules,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Schedules []*Schedule `protobuf:"bytes,30,rep,name=schedules,proto3" json:"schedules,omitempty"`
+	// As in Work.
+	StorageWorkers []*StorageWorker `protobuf:"bytes,70,rep,name=storage_workers,json=storageWorkers,proto3" json:"storage_workers,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Status) Reset() {
@@ -509,6 +511,13 @@ func (x *Status) GetSync() *Sync {
 func (x *Status) GetSchedules() []*Schedule {
 	if x != nil {
 		return x.Schedules
+	}
+	return nil
+}
+
+func (x *Status) GetStorageWorkers() []*StorageWorker {
+	if x != nil {
+		return x.StorageWorkers
 	}
 	return nil
 }
@@ -3508,6 +3517,12 @@ type StorageWorker struct {
 	Bytes       uint64  `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	FreeForData uint64  `protobuf:"varint,6,opt,name=free_for_data,json=freeForData,proto3" json:"free_for_data,omitempty"`
 	Income      *Income `protobuf:"bytes,7,opt,name=income,proto3" json:"income,omitempty"`
+	// The proofs that a reboot would put at risk now. Proofs on dead disks, and proofs whose gap has closed, are left out.
+	ProofsDue uint32 `protobuf:"varint,20,opt,name=proofs_due,json=proofsDue,proto3" json:"proofs_due,omitempty"`
+	// The current or next period in which proofs are due: from shortly before a cycle gap until its end. It moves on to
+	// the next gap as soon as the proofs are made. Not set if no identity proves there.
+	BusyFrom  *timestamppb.Timestamp `protobuf:"bytes,21,opt,name=busy_from,json=busyFrom,proto3" json:"busy_from,omitempty"`
+	BusyUntil *timestamppb.Timestamp `protobuf:"bytes,22,opt,name=busy_until,json=busyUntil,proto3" json:"busy_until,omitempty"`
 	// Only ListWorkers sets these: when it got its certificate, and when its open invitation expires.
 	Joined        *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=joined,proto3" json:"joined,omitempty"`
 	InvitedUntil  *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=invited_until,json=invitedUntil,proto3" json:"invited_until,omitempty"`
@@ -3590,6 +3605,27 @@ func (x *StorageWorker) GetFreeForData() uint64 {
 func (x *StorageWorker) GetIncome() *Income {
 	if x != nil {
 		return x.Income
+	}
+	return nil
+}
+
+func (x *StorageWorker) GetProofsDue() uint32 {
+	if x != nil {
+		return x.ProofsDue
+	}
+	return 0
+}
+
+func (x *StorageWorker) GetBusyFrom() *timestamppb.Timestamp {
+	if x != nil {
+		return x.BusyFrom
+	}
+	return nil
+}
+
+func (x *StorageWorker) GetBusyUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.BusyUntil
 	}
 	return nil
 }
@@ -4483,6 +4519,196 @@ func (x *GapForecast) GetAdvice() string {
 	return ""
 }
 
+type GetCapacityRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The size of each new identity.
+	Units uint32 `protobuf:"varint,1,opt,name=units,proto3" json:"units,omitempty"`
+	// The name of their PoET schedule, or auto; empty is the node's.
+	Schedule string `protobuf:"bytes,2,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	// A storage worker, the name of disks, or a Disk.place. Empty is all disks.
+	Placement     string `protobuf:"bytes,3,opt,name=placement,proto3" json:"placement,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetCapacityRequest) Reset() {
+	*x = GetCapacityRequest{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetCapacityRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetCapacityRequest) ProtoMessage() {}
+
+func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetCapacityRequest.ProtoReflect.Descriptor instead.
+func (*GetCapacityRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *GetCapacityRequest) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *GetCapacityRequest) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
+func (x *GetCapacityRequest) GetPlacement() string {
+	if x != nil {
+		return x.Placement
+	}
+	return ""
+}
+
+// Capacity is what fits beside all identities that the node has, including those that still wait for their data.
+type Capacity struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The sum over the disks. It rests on what workers report, and assumes a speed for disks that are not measured yet.
+	Identities uint32 `protobuf:"varint,1,opt,name=identities,proto3" json:"identities,omitempty"`
+	// The disks that can get new data.
+	Disks []*DiskCapacity `protobuf:"bytes,2,rep,name=disks,proto3" json:"disks,omitempty"`
+	// The placements of the identities that a program should create now, one for each. More follow when these have made
+	// their first proofs. So a worker that overstates its free space gets only a few identities.
+	Next          []string `protobuf:"bytes,3,rep,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Capacity) Reset() {
+	*x = Capacity{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Capacity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Capacity) ProtoMessage() {}
+
+func (x *Capacity) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Capacity.ProtoReflect.Descriptor instead.
+func (*Capacity) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *Capacity) GetIdentities() uint32 {
+	if x != nil {
+		return x.Identities
+	}
+	return 0
+}
+
+func (x *Capacity) GetDisks() []*DiskCapacity {
+	if x != nil {
+		return x.Disks
+	}
+	return nil
+}
+
+func (x *Capacity) GetNext() []string {
+	if x != nil {
+		return x.Next
+	}
+	return nil
+}
+
+type DiskCapacity struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// WORKER:DISK, which is valid as a placement.
+	Place string `protobuf:"bytes,1,opt,name=place,proto3" json:"place,omitempty"`
+	// How many fit, and how many would fit if their proofs took no time. Both are at most 1,000.
+	Identities    uint32 `protobuf:"varint,2,opt,name=identities,proto3" json:"identities,omitempty"`
+	BySpace       uint32 `protobuf:"varint,3,opt,name=by_space,json=bySpace,proto3" json:"by_space,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DiskCapacity) Reset() {
+	*x = DiskCapacity{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DiskCapacity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DiskCapacity) ProtoMessage() {}
+
+func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DiskCapacity.ProtoReflect.Descriptor instead.
+func (*DiskCapacity) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *DiskCapacity) GetPlace() string {
+	if x != nil {
+		return x.Place
+	}
+	return ""
+}
+
+func (x *DiskCapacity) GetIdentities() uint32 {
+	if x != nil {
+		return x.Identities
+	}
+	return 0
+}
+
+func (x *DiskCapacity) GetBySpace() uint32 {
+	if x != nil {
+		return x.BySpace
+	}
+	return 0
+}
+
 type ListCoinbasesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Offset        uint32                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
@@ -4492,7 +4718,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4504,7 +4730,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4517,7 +4743,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -4538,7 +4764,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4550,7 +4776,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4563,7 +4789,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -4593,7 +4819,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4605,7 +4831,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4618,7 +4844,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -4665,7 +4891,7 @@ type ExportRewardsRequest struct {
 
 func (x *ExportRewardsRequest) Reset() {
 	*x = ExportRewardsRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4677,7 +4903,7 @@ func (x *ExportRewardsRequest) String() string {
 func (*ExportRewardsRequest) ProtoMessage() {}
 
 func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4690,7 +4916,7 @@ func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportRewardsRequest.ProtoReflect.Descriptor instead.
 func (*ExportRewardsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ExportRewardsRequest) GetIdentities() []string {
@@ -4732,7 +4958,7 @@ type PaidRewards struct {
 
 func (x *PaidRewards) Reset() {
 	*x = PaidRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4744,7 +4970,7 @@ func (x *PaidRewards) String() string {
 func (*PaidRewards) ProtoMessage() {}
 
 func (x *PaidRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4757,7 +4983,7 @@ func (x *PaidRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidRewards.ProtoReflect.Descriptor instead.
 func (*PaidRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *PaidRewards) GetRewards() []*PaidReward {
@@ -4786,7 +5012,7 @@ type PaidReward struct {
 
 func (x *PaidReward) Reset() {
 	*x = PaidReward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4798,7 +5024,7 @@ func (x *PaidReward) String() string {
 func (*PaidReward) ProtoMessage() {}
 
 func (x *PaidReward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4811,7 +5037,7 @@ func (x *PaidReward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidReward.ProtoReflect.Descriptor instead.
 func (*PaidReward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *PaidReward) GetTime() *timestamppb.Timestamp {
@@ -4871,7 +5097,7 @@ type ListPeersRequest struct {
 
 func (x *ListPeersRequest) Reset() {
 	*x = ListPeersRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4883,7 +5109,7 @@ func (x *ListPeersRequest) String() string {
 func (*ListPeersRequest) ProtoMessage() {}
 
 func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4896,7 +5122,7 @@ func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersRequest.ProtoReflect.Descriptor instead.
 func (*ListPeersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
 }
 
 type ListPeersResponse struct {
@@ -4911,7 +5137,7 @@ type ListPeersResponse struct {
 
 func (x *ListPeersResponse) Reset() {
 	*x = ListPeersResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4923,7 +5149,7 @@ func (x *ListPeersResponse) String() string {
 func (*ListPeersResponse) ProtoMessage() {}
 
 func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4936,7 +5162,7 @@ func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersResponse.ProtoReflect.Descriptor instead.
 func (*ListPeersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ListPeersResponse) GetAddresses() []string {
@@ -4975,7 +5201,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4987,7 +5213,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5000,7 +5226,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Peer) GetId() string {
@@ -5072,7 +5298,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x16smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xe5\a\n" +
+	"\x12WatchStatusRequest\"\xaa\b\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -5102,7 +5328,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x14 \x03(\v2\x19.smeshery.v1.IdentityStepR\n" +
 	"identities\x12%\n" +
 	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\x123\n" +
-	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\"\xb8\x02\n" +
+	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\x12C\n" +
+	"\x0fstorage_workers\x18F \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xb8\x02\n" +
 	"\bSchedule\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12:\n" +
 	"\vphase_shift\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\n" +
@@ -5362,7 +5589,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
 	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
 	"\ftotal_copies\x18\f \x01(\rR\vtotalCopies\x12C\n" +
-	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xcf\x02\n" +
+	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xe2\x03\n" +
 	"\rStorageWorker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -5372,7 +5599,12 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x12\x14\n" +
 	"\x05bytes\x18\x05 \x01(\x04R\x05bytes\x12\"\n" +
 	"\rfree_for_data\x18\x06 \x01(\x04R\vfreeForData\x12+\n" +
-	"\x06income\x18\a \x01(\v2\x13.smeshery.v1.IncomeR\x06income\x122\n" +
+	"\x06income\x18\a \x01(\v2\x13.smeshery.v1.IncomeR\x06income\x12\x1d\n" +
+	"\n" +
+	"proofs_due\x18\x14 \x01(\rR\tproofsDue\x127\n" +
+	"\tbusy_from\x18\x15 \x01(\v2\x1a.google.protobuf.TimestampR\bbusyFrom\x129\n" +
+	"\n" +
+	"busy_until\x18\x16 \x01(\v2\x1a.google.protobuf.TimestampR\tbusyUntil\x122\n" +
 	"\x06joined\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06joined\x12?\n" +
 	"\rinvited_until\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\finvitedUntil\"\x89\x02\n" +
 	"\x04Copy\x12\x1a\n" +
@@ -5459,7 +5691,23 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x06nonces\x18\x05 \x01(\rR\x06nonces\x126\n" +
 	"\bexpected\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\x121\n" +
 	"\x06margin\x18\a \x01(\v2\x19.google.protobuf.DurationR\x06margin\x12\x16\n" +
-	"\x06advice\x18\b \x01(\tR\x06advice\".\n" +
+	"\x06advice\x18\b \x01(\tR\x06advice\"d\n" +
+	"\x12GetCapacityRequest\x12\x14\n" +
+	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
+	"\bschedule\x18\x02 \x01(\tR\bschedule\x12\x1c\n" +
+	"\tplacement\x18\x03 \x01(\tR\tplacement\"o\n" +
+	"\bCapacity\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x01 \x01(\rR\n" +
+	"identities\x12/\n" +
+	"\x05disks\x18\x02 \x03(\v2\x19.smeshery.v1.DiskCapacityR\x05disks\x12\x12\n" +
+	"\x04next\x18\x03 \x03(\tR\x04next\"_\n" +
+	"\fDiskCapacity\x12\x14\n" +
+	"\x05place\x18\x01 \x01(\tR\x05place\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x02 \x01(\rR\n" +
+	"identities\x12\x19\n" +
+	"\bby_space\x18\x03 \x01(\rR\abySpace\".\n" +
 	"\x14ListCoinbasesRequest\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\rR\x06offset\"b\n" +
 	"\x15ListCoinbasesResponse\x123\n" +
@@ -5533,14 +5781,15 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x14SIGNING_STATE_ACTIVE\x10\x01\x12\x1b\n" +
 	"\x17SIGNING_STATE_LISTENING\x10\x02\x12\x18\n" +
 	"\x14SIGNING_STATE_HALTED\x10\x03\x12\x19\n" +
-	"\x15SIGNING_STATE_RETIRED\x10\x042\xc5\x05\n" +
+	"\x15SIGNING_STATE_RETIRED\x10\x042\x8c\x06\n" +
 	"\vNodeService\x12?\n" +
 	"\tGetStatus\x12\x1d.smeshery.v1.GetStatusRequest\x1a\x13.smeshery.v1.Status\x12E\n" +
 	"\vWatchStatus\x12\x1f.smeshery.v1.WatchStatusRequest\x1a\x13.smeshery.v1.Status0\x01\x12Y\n" +
 	"\x0eListIdentities\x12\".smeshery.v1.ListIdentitiesRequest\x1a#.smeshery.v1.ListIdentitiesResponse\x12V\n" +
 	"\x0fWatchIdentities\x12#.smeshery.v1.WatchIdentitiesRequest\x1a\x1c.smeshery.v1.IdentityChanges0\x01\x12L\n" +
 	"\vGetIdentity\x12\x1f.smeshery.v1.GetIdentityRequest\x1a\x1c.smeshery.v1.IdentityHistory\x129\n" +
-	"\aGetWork\x12\x1b.smeshery.v1.GetWorkRequest\x1a\x11.smeshery.v1.Work\x12V\n" +
+	"\aGetWork\x12\x1b.smeshery.v1.GetWorkRequest\x1a\x11.smeshery.v1.Work\x12E\n" +
+	"\vGetCapacity\x12\x1f.smeshery.v1.GetCapacityRequest\x1a\x15.smeshery.v1.Capacity\x12V\n" +
 	"\rListCoinbases\x12!.smeshery.v1.ListCoinbasesRequest\x1a\".smeshery.v1.ListCoinbasesResponse\x12N\n" +
 	"\rExportRewards\x12!.smeshery.v1.ExportRewardsRequest\x1a\x18.smeshery.v1.PaidRewards0\x01\x12J\n" +
 	"\tListPeers\x12\x1d.smeshery.v1.ListPeersRequest\x1a\x1e.smeshery.v1.ListPeersResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
@@ -5558,7 +5807,7 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 58)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 61)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
@@ -5610,21 +5859,24 @@ var file_smeshery_v1_node_proto_goTypes = []any{
 	(*Disk)(nil),                   // 47: smeshery.v1.Disk
 	(*Drive)(nil),                  // 48: smeshery.v1.Drive
 	(*GapForecast)(nil),            // 49: smeshery.v1.GapForecast
-	(*ListCoinbasesRequest)(nil),   // 50: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 51: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 52: smeshery.v1.Coinbase
-	(*ExportRewardsRequest)(nil),   // 53: smeshery.v1.ExportRewardsRequest
-	(*PaidRewards)(nil),            // 54: smeshery.v1.PaidRewards
-	(*PaidReward)(nil),             // 55: smeshery.v1.PaidReward
-	(*ListPeersRequest)(nil),       // 56: smeshery.v1.ListPeersRequest
-	(*ListPeersResponse)(nil),      // 57: smeshery.v1.ListPeersResponse
-	(*Peer)(nil),                   // 58: smeshery.v1.Peer
-	nil,                            // 59: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 60: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 61: google.protobuf.Duration
+	(*GetCapacityRequest)(nil),     // 50: smeshery.v1.GetCapacityRequest
+	(*Capacity)(nil),               // 51: smeshery.v1.Capacity
+	(*DiskCapacity)(nil),           // 52: smeshery.v1.DiskCapacity
+	(*ListCoinbasesRequest)(nil),   // 53: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 54: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 55: smeshery.v1.Coinbase
+	(*ExportRewardsRequest)(nil),   // 56: smeshery.v1.ExportRewardsRequest
+	(*PaidRewards)(nil),            // 57: smeshery.v1.PaidRewards
+	(*PaidReward)(nil),             // 58: smeshery.v1.PaidReward
+	(*ListPeersRequest)(nil),       // 59: smeshery.v1.ListPeersRequest
+	(*ListPeersResponse)(nil),      // 60: smeshery.v1.ListPeersResponse
+	(*Peer)(nil),                   // 61: smeshery.v1.Peer
+	nil,                            // 62: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 63: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 64: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	60,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	63,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	10,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	11,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	11,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
@@ -5638,114 +5890,120 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	9,   // 11: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
 	6,   // 12: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
 	5,   // 13: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	61,  // 14: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	61,  // 15: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	61,  // 16: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	31,  // 17: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	33,  // 18: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	60,  // 19: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	61,  // 20: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	0,   // 21: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	60,  // 22: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	60,  // 23: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	11,  // 24: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
-	60,  // 25: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	14,  // 26: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	15,  // 27: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 28: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	60,  // 29: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	16,  // 30: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	18,  // 31: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	60,  // 32: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	26,  // 33: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	26,  // 34: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	0,   // 35: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	60,  // 36: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	33,  // 37: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	15,  // 38: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	21,  // 39: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	17,  // 40: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
-	10,  // 41: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	27,  // 42: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	28,  // 43: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	29,  // 44: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	31,  // 45: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	32,  // 46: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	1,   // 47: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	30,  // 48: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	60,  // 49: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	60,  // 50: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	60,  // 51: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	60,  // 52: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	26,  // 53: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	38,  // 54: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	37,  // 55: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	45,  // 56: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	39,  // 57: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	21,  // 58: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	36,  // 59: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	60,  // 60: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	61,  // 61: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	61,  // 62: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	38,  // 63: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	15,  // 64: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 65: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	60,  // 66: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	60,  // 67: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	45,  // 68: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	45,  // 69: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	46,  // 70: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	47,  // 71: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	44,  // 72: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	43,  // 73: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	42,  // 74: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
-	17,  // 75: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	60,  // 76: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
-	60,  // 77: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
-	60,  // 78: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	60,  // 79: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	33,  // 80: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	60,  // 81: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	60,  // 82: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	60,  // 83: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	59,  // 84: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	33,  // 85: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	48,  // 86: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
-	33,  // 87: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
-	17,  // 88: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	60,  // 89: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	49,  // 90: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	31,  // 91: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	60,  // 92: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	61,  // 93: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	52,  // 94: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	55,  // 95: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	60,  // 96: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
-	58,  // 97: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	61,  // 98: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	2,   // 99: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 100: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	22,  // 101: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	24,  // 102: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	34,  // 103: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	40,  // 104: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	50,  // 105: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	53,  // 106: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	56,  // 107: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 108: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 109: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	23,  // 110: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	25,  // 111: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	35,  // 112: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	41,  // 113: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	51,  // 114: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	54,  // 115: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	57,  // 116: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	108, // [108:117] is the sub-list for method output_type
-	99,  // [99:108] is the sub-list for method input_type
-	99,  // [99:99] is the sub-list for extension type_name
-	99,  // [99:99] is the sub-list for extension extendee
-	0,   // [0:99] is the sub-list for field type_name
+	42,  // 14: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
+	64,  // 15: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	64,  // 16: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	64,  // 17: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	31,  // 18: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	33,  // 19: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	63,  // 20: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	64,  // 21: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	0,   // 22: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
+	63,  // 23: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	63,  // 24: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	11,  // 25: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
+	63,  // 26: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	14,  // 27: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	15,  // 28: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 29: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
+	63,  // 30: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	16,  // 31: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	18,  // 32: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	63,  // 33: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	26,  // 34: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	26,  // 35: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	0,   // 36: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
+	63,  // 37: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	33,  // 38: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	15,  // 39: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	21,  // 40: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	17,  // 41: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	10,  // 42: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	27,  // 43: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	28,  // 44: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	29,  // 45: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	31,  // 46: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	32,  // 47: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	1,   // 48: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	30,  // 49: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	63,  // 50: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	63,  // 51: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	63,  // 52: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	63,  // 53: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	26,  // 54: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	38,  // 55: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	37,  // 56: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	45,  // 57: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	39,  // 58: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	21,  // 59: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	36,  // 60: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	63,  // 61: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	64,  // 62: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	64,  // 63: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	38,  // 64: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	15,  // 65: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 66: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	63,  // 67: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	63,  // 68: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	45,  // 69: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	45,  // 70: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	46,  // 71: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	47,  // 72: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	44,  // 73: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	43,  // 74: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	42,  // 75: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
+	17,  // 76: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
+	63,  // 77: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
+	63,  // 78: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
+	63,  // 79: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
+	63,  // 80: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
+	63,  // 81: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	63,  // 82: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	33,  // 83: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	63,  // 84: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	63,  // 85: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	63,  // 86: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	62,  // 87: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	33,  // 88: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	48,  // 89: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	33,  // 90: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	17,  // 91: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	63,  // 92: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	49,  // 93: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	31,  // 94: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	63,  // 95: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	64,  // 96: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	52,  // 97: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
+	55,  // 98: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	58,  // 99: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	63,  // 100: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	61,  // 101: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	64,  // 102: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	2,   // 103: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 104: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	22,  // 105: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	24,  // 106: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	34,  // 107: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	40,  // 108: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	50,  // 109: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	53,  // 110: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	56,  // 111: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	59,  // 112: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 113: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 114: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	23,  // 115: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	25,  // 116: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	35,  // 117: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	41,  // 118: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	51,  // 119: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	54,  // 120: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	57,  // 121: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	60,  // 122: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	113, // [113:123] is the sub-list for method output_type
+	103, // [103:113] is the sub-list for method input_type
+	103, // [103:103] is the sub-list for extension type_name
+	103, // [103:103] is the sub-list for extension extendee
+	0,   // [0:103] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -5755,14 +6013,14 @@ func file_smeshery_v1_node_proto_init() {
 	}
 	file_smeshery_v1_node_proto_msgTypes[7].OneofWrappers = []any{}
 	file_smeshery_v1_node_proto_msgTypes[12].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[51].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[54].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   58,
+			NumMessages:   61,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

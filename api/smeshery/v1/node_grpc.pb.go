@@ -28,6 +28,7 @@ const (
 	NodeService_WatchIdentities_FullMethodName = "/smeshery.v1.NodeService/WatchIdentities"
 	NodeService_GetIdentity_FullMethodName     = "/smeshery.v1.NodeService/GetIdentity"
 	NodeService_GetWork_FullMethodName         = "/smeshery.v1.NodeService/GetWork"
+	NodeService_GetCapacity_FullMethodName     = "/smeshery.v1.NodeService/GetCapacity"
 	NodeService_ListCoinbases_FullMethodName   = "/smeshery.v1.NodeService/ListCoinbases"
 	NodeService_ExportRewards_FullMethodName   = "/smeshery.v1.NodeService/ExportRewards"
 	NodeService_ListPeers_FullMethodName       = "/smeshery.v1.NodeService/ListPeers"
@@ -55,6 +56,8 @@ type NodeServiceClient interface {
 	GetIdentity(ctx context.Context, in *GetIdentityRequest, opts ...grpc.CallOption) (*IdentityHistory, error)
 	// GetWork returns PoST tasks, workers and disks, with a forecast.
 	GetWork(ctx context.Context, in *GetWorkRequest, opts ...grpc.CallOption) (*Work, error)
+	// GetCapacity returns how many more identities fit, by the free space of the disks and the forecast of their proofs.
+	GetCapacity(ctx context.Context, in *GetCapacityRequest, opts ...grpc.CallOption) (*Capacity, error)
 	// ListCoinbases returns the accounts that the node's identities earn for, the node's own first.
 	ListCoinbases(ctx context.Context, in *ListCoinbasesRequest, opts ...grpc.CallOption) (*ListCoinbasesResponse, error)
 	// ExportRewards sends rewards in the order of their layers, and then ends. After an error, rewards are missing.
@@ -149,6 +152,16 @@ func (c *nodeServiceClient) GetWork(ctx context.Context, in *GetWorkRequest, opt
 	return out, nil
 }
 
+func (c *nodeServiceClient) GetCapacity(ctx context.Context, in *GetCapacityRequest, opts ...grpc.CallOption) (*Capacity, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Capacity)
+	err := c.cc.Invoke(ctx, NodeService_GetCapacity_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *nodeServiceClient) ListCoinbases(ctx context.Context, in *ListCoinbasesRequest, opts ...grpc.CallOption) (*ListCoinbasesResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListCoinbasesResponse)
@@ -210,6 +223,8 @@ type NodeServiceServer interface {
 	GetIdentity(context.Context, *GetIdentityRequest) (*IdentityHistory, error)
 	// GetWork returns PoST tasks, workers and disks, with a forecast.
 	GetWork(context.Context, *GetWorkRequest) (*Work, error)
+	// GetCapacity returns how many more identities fit, by the free space of the disks and the forecast of their proofs.
+	GetCapacity(context.Context, *GetCapacityRequest) (*Capacity, error)
 	// ListCoinbases returns the accounts that the node's identities earn for, the node's own first.
 	ListCoinbases(context.Context, *ListCoinbasesRequest) (*ListCoinbasesResponse, error)
 	// ExportRewards sends rewards in the order of their layers, and then ends. After an error, rewards are missing.
@@ -243,6 +258,9 @@ func (UnimplementedNodeServiceServer) GetIdentity(context.Context, *GetIdentityR
 }
 func (UnimplementedNodeServiceServer) GetWork(context.Context, *GetWorkRequest) (*Work, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetWork not implemented")
+}
+func (UnimplementedNodeServiceServer) GetCapacity(context.Context, *GetCapacityRequest) (*Capacity, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetCapacity not implemented")
 }
 func (UnimplementedNodeServiceServer) ListCoinbases(context.Context, *ListCoinbasesRequest) (*ListCoinbasesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListCoinbases not implemented")
@@ -368,6 +386,24 @@ func _NodeService_GetWork_Handler(srv interface{}, ctx context.Context, dec func
 	return interceptor(ctx, in, info, handler)
 }
 
+func _NodeService_GetCapacity_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetCapacityRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(NodeServiceServer).GetCapacity(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: NodeService_GetCapacity_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(NodeServiceServer).GetCapacity(ctx, req.(*GetCapacityRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _NodeService_ListCoinbases_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ListCoinbasesRequest)
 	if err := dec(in); err != nil {
@@ -437,6 +473,10 @@ var NodeService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "GetWork",
 			Handler:    _NodeService_GetWork_Handler,
+		},
+		{
+			MethodName: "GetCapacity",
+			Handler:    _NodeService_GetCapacity_Handler,
 		},
 		{
 			MethodName: "ListCoinbases",
