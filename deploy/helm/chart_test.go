@@ -245,17 +245,6 @@ func entry(t *testing.T, secret object, key string) []byte {
 	return raw
 }
 
-func TestChart_WorkerPools(t *testing.T) {
-	m := render(t, "smeshery", installations["worker-pools"])
-	require.Equal(t, 4, m["StatefulSet/n-post-worker-amd"].at("spec", "replicas"))
-	require.Contains(t, m["ConfigMap/n-post-worker-amd"].at("data", "config.json"), `"smeshing-opts-provider":0`)
-	gpu, cpu := m.pods()["post-worker-amd"].list("containers")[0], m.pods()["post-worker-cpu"].list("containers")[0]
-	require.Contains(t, gpu["image"], "smeshery-opencl:")
-	require.Equal(t, 1, gpu.at("resources", "limits", "amd.com/gpu"))
-	require.Contains(t, cpu["image"], "smeshery:")
-	require.Nil(t, cpu.at("resources", "limits"))
-}
-
 func TestChart_HostPort(t *testing.T) {
 	for _, p := range render(t, "smeshery", "--set p2p.hostPort=7000").pods()["node"].list("containers")[0].list(
 		"ports") {

@@ -15,16 +15,8 @@ import (
 
 // A quota refuses a pod if one container lacks a request or a limit that it counts.
 func TestChart_QuotaAdmitsEveryContainer(t *testing.T) {
-	limited := []string{
-		"single", "services.gossip", "services.consensus", "services.state", "services.activation",
-		"services.api-gateway", "services.post-worker", "services.bootstrap", "postgres.server", "nats.server",
-		"operator", "operator.storageWorkers", "operator.gpuWorkers", "operator.k2powWorkers",
-		"networkServices.bootnodes", "networkServices.poets", "networkServices.certifier",
-	}
 	for _, flags := range everything {
-		for _, path := range limited {
-			flags += fmt.Sprintf(" --set %[1]s.resources.limits.cpu=4,%[1]s.resources.limits.memory=8Gi", path)
-		}
+		flags += " --set resources.limits.cpu=4,resources.limits.memory=8Gi"
 		for name, pod := range render(t, "smeshery", flags).pods() {
 			for _, c := range pod.containers() {
 				require.Subset(t, c.at("resources", "limits"), object{"cpu": 4, "memory": "8Gi"}, name)
@@ -95,7 +87,7 @@ func TestChart_OverridesChangeEveryName(t *testing.T) {
 
 func TestChart_LongestNamesAreValid(t *testing.T) {
 	const instance = "abcdefghijklmno"
-	flags := fmt.Sprintf("%s --set workerPools.%[2]s.replicas=1,networkServices.poets.instances.%[2]s.storage=1Gi"+
+	flags := fmt.Sprintf("%s --set networkServices.poets.instances.%[2]s.storage=1Gi"+
 		",networkServices.bootnodes.instances.%[2]s.advertise=/dns4/a,namespace=a", everything["split"], instance)
 	var prefixes []string
 	longest := strings.Repeat("r", 52)

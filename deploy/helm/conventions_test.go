@@ -29,9 +29,9 @@ func checkPodConventions(t *testing.T, name string, template object) {
 	require.Subset(t, template.at("metadata", "labels"), object{"team": "a", "tier": "b"})
 	require.Equal(t, "c", template.at("metadata", "annotations", "note"))
 	pod := template["spec"].(object)
-	require.Subset(t, pod["nodeSelector"], object{"zone": "a", "rack": "7"})
+	require.Subset(t, pod["nodeSelector"], object{"rack": "7"})
 	require.Subset(t, pod, object{
-		"priorityClassName": "high", "runtimeClassName": "sandbox", "dnsPolicy": "None",
+		"priorityClassName": "high", "runtimeClassName": "sandbox", "dnsPolicy": "None", "hostUsers": false,
 		"imagePullSecrets": []any{object{"name": "mirror"}, object{"name": "registry"}},
 	})
 	for _, key := range []string{"tolerations", "dnsConfig", "hostAliases"} {
@@ -120,10 +120,10 @@ func namesOf(objects []object) (names []any) {
 
 func TestChart_EachKindOfPodHasItsOwnValues(t *testing.T) {
 	paths := map[string]string{
-		"state": "services.state", "post-worker-cpu": "workerPools.cpu", "postgres": "postgres.server",
+		"state": "services.state", "postgres": "postgres.server",
 		"nats": "nats.server", "operator": "operator", "storage-workers": "operator.storageWorkers",
 		"gpu-workers": "operator.gpuWorkers", "k2pow-workers": "operator.k2powWorkers", "migrate": "migration",
-		"test": "test", "toolbox": "toolboxPod", "certifier": "networkServices.certifier",
+		"test": "test", "certifier": "networkServices.certifier",
 		"poet-main": "networkServices.poets.instances.main", "bootnode-1": "networkServices.bootnodes.instances.1",
 	}
 	flags := everything["split"] + " -f testdata/cluster/conventions.yaml"
@@ -139,7 +139,7 @@ func TestChart_EachKindOfPodHasItsOwnValues(t *testing.T) {
 		require.Equal(t, hasOwn, main.at("resources", "limits", "cpu") == 3, name)
 		require.Equal(t, "1G", main.at("resources", "limits", "memory"), name)
 		require.Equal(t, hasOwn, strings.HasSuffix(main["image"].(string), ":own"), name)
-		require.Equal(t, hasOwn && name != "toolbox", strings.Contains(fmt.Sprint(main), "--own"), name)
+		require.Equal(t, hasOwn, strings.Contains(fmt.Sprint(main), "--own"), name)
 		require.Equal(t, hasOwn, slices.Contains(namesOf(template.list("spec", "volumes")), "own"), name)
 		require.Contains(t, namesOf(template.list("spec", "volumes")), "trust", name)
 	}

@@ -76,7 +76,7 @@ var kindLine = regexp.MustCompile(`(?m)^kind: (\w+)$`)
 func TestChart_MarksWhatMustBeKept(t *testing.T) {
 	rendered := make(map[string]bool)
 	for _, flags := range everything {
-		m := render(t, "smeshery", flags+" --include-crds")
+		m := render(t, "smeshery", flags)
 		checkKept(t, m)
 		for _, o := range m {
 			rendered[o["kind"].(string)] = true

@@ -40,7 +40,7 @@ var everything = func() map[string]string {
 		"config.recovery.recovery-uri=http://a.example/checkpoint.json#sha256=" + strings.Repeat("a", 64)
 	return map[string]string{
 		"single": flags + ",mode=single,stopped=true --api-versions cert-manager.io/v1",
-		"split":  flags + ",operator.enabled=true -f testdata/worker-pools.yaml",
+		"split":  flags + ",operator.enabled=true",
 	}
 }()
 

@@ -38,7 +38,7 @@ type schema struct {
 }
 
 func resources(p *page, tree fs.FS) error {
-	files, err := fs.Glob(tree, "deploy/helm/smeshery/crds/*.yaml")
+	files, err := fs.Glob(tree, "deploy/helm/smeshery/definitions/*.yaml")
 	if err != nil {
 		return err
 	}

@@ -48,7 +48,7 @@ image:
 # Stops all services of the node, for restores and imports. Postgres and NATS of mode split, bootnodes, PoETs and the certifier continue.
 stopped: false
 # Starts a pod with a shell, the keys and the credentials of the database's owner, for `smeshery identity`.
-# Mode single has it only while it is stopped: its own pod has all of that.
+# Mode single has it only while it is stopped: its own pod has all of that. It is placed like services.activation or single.
 toolbox: false
 
 # As in other charts. A parent chart passes these on.
@@ -59,10 +59,6 @@ global:
   imagePullSecrets: []
   # More labels of all objects and pods.
   commonLabels: {}
-  # The priority class of all pods, also of the workers. See priorityClassName.
-  priorityClassName: ""
-  # nodeSelector is merged over it. global also accepts runtimeClassName, revisionHistoryLimit and hostUsers.
-  nodeSelector: {}
   # Without create, you provide the operator's roles and their bindings.
   rbac: {create: true}
 
@@ -76,8 +72,8 @@ namespace: ""
 clusterDomain: ""
 
 # The values from here to storageClass apply to all pods, also to the Job, the test and the operator's workers. Each kind
-# of pod accepts them too, and its own image and priorityClassName. Its maps are merged over these, and its lists replace these.
-# This one has the requests and limits of every container. Requests that are not named here or for a kind of pod are in defaultRequests.
+# of pod accepts them too, and its own image. Its maps are merged over these, and its lists replace these.
+# This one has the requests and limits of every container. The default requests fit a network of mainnet's size: see "Sizing" in the guide.
 resources: {}
 # More labels of the pods.
 podLabels: {}
@@ -97,6 +93,10 @@ affinity: {}
 topologySpreadConstraints: []
 # As in a pod's spec.
 runtimeClassName: ""
+# Empty creates a class with the value 1000. The pods of a WorkerPool do not get that class, so that they are evicted first.
+priorityClassName: ""
+# As in a pod's spec; null is the default of Kubernetes.
+hostUsers: null
 # Of the pods; null removes an entry. The operator's workers get no fsGroup. Without OnRootMismatch, each mount would open
 # keys and databases to the group, and the node would refuse them.
 securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532, fsGroupChangePolicy: OnRootMismatch, seccompProfile: {type: RuntimeDefault}}
@@ -140,9 +140,6 @@ podDisruptionBudget: {}
 # Of the volumes; empty is the cluster's default. Use block storage with a file system.
 storageClass: ""
 
-# The priority class of all pods but the chart's post-workers and the pods of a WorkerPool. Without it and without
-# global.priorityClassName, the chart creates a class with the value 1000, so that workers are evicted first.
-priorityClassName: ""
 # The replicas of each of services but post-worker, of the operator and of the certifier. Each can have its own replicas, or replicaCount.
 replicaCount: 2
 
@@ -180,59 +177,10 @@ ingressClassName: ""
 # More objects, as maps or as text. They can use the functions and the values of Helm's templates.
 extraObjects: []
 
-# What each kind of pod requests, unless resources names another amount or a lower limit. These are for a network of
-# mainnet's size. A small network needs far less: see "Sizing" in the guide.
-defaultRequests:
-  # The pod of mode single.
-  single: {cpu: 1, memory: 6Gi, ephemeral-storage: 2200Mi}
-  # Its temporary files have the lists of ATXs.
-  gossip: {cpu: 100m, memory: 512Mi, ephemeral-storage: 2200Mi}
-  # For the leader; a standby uses about half.
-  consensus: {cpu: 250m, memory: 3Gi}
-  # Each replica.
-  state: {cpu: 50m, memory: 256Mi}
-  # With the dataset of RandomX.
-  activation: {cpu: 500m, memory: 2560Mi}
-  # Each replica.
-  api-gateway: {cpu: 20m, memory: 256Mi}
-  # Also for workerPools. It has no room for the dataset of RandomX.
-  post-worker: {cpu: 20m, memory: 384Mi}
-  # Each replica.
-  bootstrap: {cpu: 10m, memory: 128Mi}
-  # On a busy Kubernetes node it needs the largest share: leases last only seconds.
-  postgres: {cpu: 500m, memory: 1Gi}
-  # The chart's own server.
-  nats: {cpu: 50m, memory: 256Mi}
-  # For a thousand identities.
-  operator: {cpu: 20m, memory: 96Mi}
-  # With the dataset of RandomX.
-  storage-workers: {cpu: 500m, memory: 3Gi}
-  # With the dataset of RandomX.
-  k2pow-workers: {cpu: 500m, memory: 3Gi}
-  # A WorkerPool adds the GPU.
-  gpu-workers: {cpu: 500m, memory: 1Gi}
-  # For a small network. A bootnode of a large one needs as much as single.
-  bootnode: {cpu: 100m, memory: 640Mi, ephemeral-storage: 16Mi}
-  # A round takes one whole core, and a slower core lowers the weight of all its members.
-  poet: {cpu: 1, memory: 384Mi}
-  # RandomX needs 256 MiB.
-  certifier: {cpu: 50m, memory: 320Mi}
-  # The Job of migration.
-  migrate: {cpu: 10m, memory: 32Mi}
-  # The container of that Job that imports a snapshot.
-  snapshot: {cpu: 1, memory: 1Gi}
-  # The pod of `helm test`.
-  test: {cpu: 10m, memory: 32Mi}
-  # Its commands may use more.
-  toolbox: {cpu: 10m, memory: 32Mi}
-
-# Values of the Job that migrates the database in mode split, and imports a snapshot. Without limits of CPU and memory
-# here or in resources, it has those of services.consensus, so that a quota admits it.
+# Values of the Job that migrates the database in mode split, and imports a snapshot.
 migration: {}
-# Values of the pod of `helm test`. Its default limits are as for migration, and in mode single those of single.
+# Values of the pod of `helm test`.
 test: {}
-# Values of the toolbox, where they differ from services.activation or single. Its default limits are as for test.
-toolboxPod: {}
 
 # The pod of mode single.
 single:
@@ -257,8 +205,10 @@ services:
   # Only with networkServices.bootstrap.enabled. All replicas serve the same documents, which are in the database.
   bootstrap: {}
 
-# More post-workers of mode split, by name, with what differs from services.post-worker. A farm uses the operator instead.
-workerPools: {}
+# The definitions of the operator's resources. All releases of a cluster share them.
+crds:
+  # With the operator: installs and upgrades them, unless another release with this version or a newer one does. They are never deleted.
+  enabled: true
 
 # Of mode split: identities and machines with disks as resources, and GPU and k2pow workers only while there is
 # work. See docs/operations/operator.md.

@@ -68,7 +68,7 @@ func (s surface) addSchema(path string, j, top *jsonSchema) {
 
 func resourcesOf(t *testing.T, tree fs.FS) surface {
 	t.Helper()
-	paths, err := fs.Glob(tree, "deploy/helm/smeshery/crds/*.yaml")
+	paths, err := fs.Glob(tree, "deploy/helm/smeshery/definitions/*.yaml")
 	require.NoError(t, err)
 	s := newSurface()
 	for _, path := range paths {

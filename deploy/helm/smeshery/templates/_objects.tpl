@@ -56,7 +56,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- $annotations := $values.deploymentAnnotations | default dict -}}
 metadata: {{- include "smeshery.metadata" (merge (dict "annotations" $annotations) .) | nindent 2 }}
 spec:
-  {{- if hasKey $values "revisionHistoryLimit" }}
+  {{- if kindIs "float64" $values.revisionHistoryLimit }}
   revisionHistoryLimit: {{ int $values.revisionHistoryLimit }}
   {{- end }}
   selector:
@@ -73,7 +73,7 @@ strategy: {{ (include "smeshery.podValues" . | fromJson).strategy | default $def
 {{- define "smeshery.claim" -}}
 accessModes: [{{ and (not .copy) .w.accessMode | default "ReadWriteOnce" }}]
 resources: {requests: {storage: {{ .w.storage }}}}
-{{- with .w.storageClass | default (include "smeshery.podValues" (pick . "root") | fromJson).storageClass }}
+{{- with .w.storageClass | default .root.Values.storageClass }}
 storageClassName: {{ . }}
 {{- end }}
 {{- end }}

@@ -48,7 +48,7 @@ serviceAccountName: {{ quote $account }}
 automountServiceAccountToken: {{ $hasToken | default false }}
 enableServiceLinks: {{ $values.enableServiceLinks | default false }}
 securityContext: {{ toJson $security }}
-{{- if hasKey $values "hostUsers" }}
+{{- if kindIs "bool" $values.hostUsers }}
 hostUsers: {{ $values.hostUsers }}
 {{- end }}
 {{- include "smeshery.placement" (omit . "copy") }}
@@ -64,13 +64,11 @@ hostUsers: {{ $values.hostUsers }}
 {{- end }}
 {{- end }}
 
-{{/* Workers that hold up no layer get only the class of all pods, so that they are evicted first. */}}
+{{/* Workers that hold up no layer do not get the chart's own class, so that they are evicted first. */}}
 {{- define "smeshery.priorityClass" -}}
-{{- $v := .root.Values }}
-{{- $class := $v.global.priorityClassName }}
-{{- $yields := or (hasPrefix "post-worker" .name) (has (.w).role (list "gpu" "k2pow")) }}
-{{- if not $yields }}{{ $class = coalesce $v.priorityClassName $class (include "smeshery.clusterName" .root) }}{{ end }}
-{{- (.w).priorityClassName | default $class | default "" }}
+{{- $yields := or (eq .name "post-worker") (has (.w).role (list "gpu" "k2pow")) }}
+{{- $ofChart := ternary "" (include "smeshery.clusterName" .root) $yields }}
+{{- coalesce (.w).priorityClassName .root.Values.priorityClassName | default $ofChart }}
 {{- end }}
 
 {{/* As JSON. Charts differ in whether they expect names or references, so both are accepted. */}}

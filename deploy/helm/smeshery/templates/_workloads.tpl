@@ -1,7 +1,7 @@
 {{/*
 The workloads that run services, as YAML by name. Each has its values, and:
   service   what it runs; "all" in mode single
-  kind      its key in defaultRequests
+  kind      its key in smeshery.requests
   replicas  the number of its pods
   ports     its listeners for clients, by name
 */}}
@@ -21,11 +21,6 @@ The workloads that run services, as YAML by name. Each has its values, and:
     {{- $fixed := dict "service" $name "kind" $name "ports" (get $ports $name | default dict) }}
     {{- $_ := set $fixed "replicas" (include "smeshery.replicas" (dict "root" $ "w" $s) | int) }}
     {{- $_ := set $out $name (merge $fixed (omit $s "replicas" "replicaCount")) }}
-  {{- end }}
-  {{- range $name, $pool := $v.workerPools }}
-    {{- $w := mergeOverwrite (deepCopy (get $out "post-worker")) $pool }}
-    {{- $_ := set $w "replicas" (include "smeshery.replicas" (dict "root" $ "w" $w) | int) }}
-    {{- $_ := set $out (print "post-worker-" $name) $w }}
   {{- end }}
 {{- end }}
 {{- toYaml $out }}

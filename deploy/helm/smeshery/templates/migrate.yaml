@@ -5,7 +5,7 @@ wait for the migration. A Job cannot be changed, so its name changes with the va
 */}}
 {{- $suffix := print (toJson .Values) .Chart.Version .Chart.AppVersion .Release.Revision | sha256sum | trunc 8 | print "-" }}
 {{- $prefix := include "smeshery.fullname" . }}
-{{- $c := dict "root" . "name" "migrate" "suffix" $suffix "image" "smeshery" "w" .Values.migration "auxiliary" true "ends" true }}
+{{- $c := dict "root" . "name" "migrate" "suffix" $suffix "image" "smeshery" "w" .Values.migration "ends" true }}
 {{- $_ := set $c "checkpoint" (include "smeshery.checkpointFile" .) }}
 {{- $_ := set $c "affinity" (include "smeshery.checkpointAffinity" $c) }}
 {{- $recovery := dig "recovery" "recovery-uri" "" .Values.config }}

@@ -1,7 +1,6 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "smeshery.selector" (dict "root" .) | fromYaml | toJson }}
 {{- $workers := list "post-worker" "storage-workers" "k2pow-workers" }}
-{{- range $pool, $_ := .Values.workerPools }}{{ $workers = append $workers (print "post-worker-" $pool) }}{{ end }}
 {{- $others := include "smeshery.networkServices" . | fromYaml | keys | sortAlpha }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -1,4 +1,4 @@
-{{- if not (or .Values.priorityClassName .Values.global.priorityClassName) }}
+{{- if not .Values.priorityClassName }}
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata: {{- include "smeshery.metadata" (dict "root" . "objectName" (include "smeshery.clusterName" .) "namespace" "") | nindent 2 }}

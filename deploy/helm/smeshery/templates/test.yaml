@@ -1,5 +1,5 @@
 {{- $c := dict "root" . "name" "test" "image" (eq .Values.mode "split" | ternary "smeshery" "smeshery-full") }}
-{{- $_ := merge $c (dict "w" .Values.test "auxiliary" true "ends" true) }}
+{{- $_ := merge $c (dict "w" .Values.test "ends" true) }}
 {{- $annotations := merge (dict "helm.sh/hook" "test") ((include "smeshery.podValues" $c | fromJson).podAnnotations | default dict) }}
 {{- $labels := include "smeshery.podLabels" $c | fromJson }}
 apiVersion: v1

@@ -3,8 +3,7 @@
 {{- $prefix := include "smeshery.fullname" . }}
 {{- /* It shares a volume with these pods, so it needs their place and their user. */}}
 {{- $w := omit (ternary .Values.services.activation .Values.single $split) "resources" "image" "extraContainers" }}
-{{- $w = mergeOverwrite (deepCopy $w) .Values.toolboxPod }}
-{{- $c := dict "root" . "name" "toolbox" "w" $w "image" "smeshery-full" "auxiliary" true }}
+{{- $c := dict "root" . "name" "toolbox" "w" $w "image" "smeshery-full" }}
 {{- $_ := set $c "affinity" (include "smeshery.keysAffinity" $c) }}
 apiVersion: apps/v1
 kind: Deployment

@@ -9,6 +9,12 @@
 {{- if not (regexMatch "^[a-z][a-z0-9-]*$" $prefix) }}
   {{- fail (printf "%q would begin the names of Services: expected a letter, and then letters, digits and dashes; set fullnameOverride" $prefix) }}
 {{- end }}
+{{- /* A parent chart may have these for its other charts. */}}
+{{- if .Chart.IsRoot }}
+  {{- range $key, $_ := pick $v.global "nodeSelector" "priorityClassName" "runtimeClassName" "hostUsers" "revisionHistoryLimit" }}
+    {{- fail (printf "global.%s has no effect: set %s, which applies to all pods" $key $key) }}
+  {{- end }}
+{{- end }}
 {{- $hrp := dig "main" "network-hrp" (get (dict "mainnet" "sm" "standalone" "standalone") $v.network | default "stest") $v.config }}
 {{- if and (or $v.coinbase (include "smeshery.smeshes" .)) (not (hasPrefix (print $hrp "1") $v.coinbase)) }}
   {{- $exception := ternary "the operator requires it, as the default of its identities" "a node with identities.count: 0 needs none" $v.operator.enabled }}
@@ -20,8 +26,8 @@
 {{- with dig "genesis" "genesis-time" "" $v.config }}
   {{- if (toDate "2006-01-02T15:04:05Z07:00" (toString .)).IsZero }}{{ fail (printf "config.genesis.genesis-time: %v, expected a time such as 2030-01-02T03:04:05Z" .) }}{{ end }}
 {{- end }}
-{{- if and (not $split) (or $v.postgres.url $v.nats.url $v.workerPools $v.operator.enabled) }}
-  {{- fail "postgres.url, nats.url, workerPools and operator.enabled require mode: split" }}
+{{- if and (not $split) (or $v.postgres.url $v.nats.url $v.operator.enabled) }}
+  {{- fail "postgres.url, nats.url and operator.enabled require mode: split" }}
 {{- end }}
 {{- $units := get (dict "mainnet" (list 4 4294967295) "testnet" (list 2 4294967295) "fastnet" (list 2 4) "standalone" (list 1 2)) $v.network }}
 {{- $low := int (dig "post" "post-min-numunits" (first $units) $v.config) }}{{ $high := int (dig "post" "post-max-numunits" (last $units) $v.config) }}

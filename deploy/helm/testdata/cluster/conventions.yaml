@@ -3,9 +3,9 @@ global:
   imageRegistry: mirror.example
   imagePullSecrets: [{name: mirror}]
   commonLabels: {team: a}
-  priorityClassName: high
-  nodeSelector: {zone: a}
-  revisionHistoryLimit: 0
+priorityClassName: high
+revisionHistoryLimit: 0
+hostUsers: false
 imagePullSecrets: [registry]
 resources: {requests: {cpu: 7m}, limits: {cpu: 2, memory: 1G}}
 podLabels: {tier: b}

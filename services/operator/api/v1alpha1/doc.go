@@ -5,4 +5,4 @@
 // +groupName=smeshery.io
 package v1alpha1
 
-//go:generate go tool controller-gen object crd paths=. output:crd:dir=../../../../deploy/helm/smeshery/crds
+//go:generate go tool controller-gen object crd paths=. output:crd:dir=../../../../deploy/helm/smeshery/definitions
