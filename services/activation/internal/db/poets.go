@@ -40,15 +40,17 @@ func StorePoets(ctx context.Context, db store.Execer, rows []PoetProof) error {
 	return store.Exec(ctx, db, statement("insert_poets"), poetColumns(rows))
 }
 
-// StoreFetchedPoets stores the proofs of peers until an ATX claims them, or until newer ones evict them.
-func StoreFetchedPoets(ctx context.Context, db store.Execer, rows []PoetProof) error {
+// StoreFetchedPoets stores the proofs of peers until an ATX claims them, or until newer ones evict them. A batch is
+// one transaction, so MaxUnclaimedBytes holds at every moment, also if the call is interrupted.
+func StoreFetchedPoets(ctx context.Context, db Batcher, rows []PoetProof) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	if err := store.Exec(ctx, db, statement("insert_fetched_poets"), poetColumns(rows)); err != nil {
-		return err
-	}
-	return store.Exec(ctx, db, statement("evict_poets"), MaxUnclaimedBytes)
+	batch := new(pgx.Batch)
+	batch.Queue(statement("lock_fetched_poets"))
+	batch.Queue(statement("insert_fetched_poets"), poetColumns(rows))
+	batch.Queue(statement("evict_poets"), MaxUnclaimedBytes)
+	return db.SendBatch(ctx, batch).Close()
 }
 
 // ClaimPoets keeps stored proofs for good. It fails with ErrPoetEvicted if one of them is no longer stored.

@@ -10,6 +10,10 @@ SELECT ref, leaves, statement
 FROM poet_proofs
 WHERE ref = ANY ($1::bytea[])
 
+-- name: lock_fetched_poets
+-- Without the lock, an eviction would not count the proofs that a concurrent transaction inserts.
+INSERT INTO locks VALUES ('fetched poets') ON CONFLICT (name) DO UPDATE SET name = excluded.name WHERE false
+
 -- name: insert_fetched_poets
 -- A proof that was stored before keeps its state, because an ATX may name it.
 WITH new AS (

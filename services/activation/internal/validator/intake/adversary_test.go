@@ -93,3 +93,22 @@ func TestPoets_OnlyClaimedProofsOutlastAFlood(t *testing.T) {
 	fetch(evicted)
 	require.Equal(t, validation.Accept, handle(secondATXs).Action)
 }
+
+func TestPoets_ConcurrentFloodsNeverExceedTheLimit(t *testing.T) {
+	t.Parallel()
+	database := storetest.DB(t, schema)
+	junk := make([]byte, db.MaxUnclaimedBytes/8)
+	results := make(chan error, 12)
+	for i := range cap(results) {
+		proof := db.PoetProof{Ref: wire.PoetProofRef{byte(i)}, Bytes: junk}
+		go func() { results <- db.StoreFetchedPoets(t.Context(), database, []db.PoetProof{proof}) }()
+	}
+	stored := func() int { return texts[int](t, database, "SELECT count(*) FROM poet_proofs")[0] }
+	for len(results) < cap(results) {
+		require.LessOrEqual(t, stored(), 8)
+	}
+	for range cap(results) {
+		require.NoError(t, <-results)
+	}
+	require.Equal(t, 8, stored())
+}
