@@ -86,9 +86,11 @@ func (s *Service) reloadMempool(ctx context.Context) {
 func (s *Service) followLateCommits(ctx context.Context) {
 	for s.txs.StoreFailed.Sleep(ctx, actor.Never) == nil {
 		for range actor.Every(ctx, s.cfg.Repair) {
-			if db.AwaitWriters(ctx, s.deps.DB) == nil {
+			err := db.AwaitWriters(ctx, s.deps.DB)
+			if err == nil || ctx.Err() != nil {
 				break
 			}
+			s.log.Warn("waiting for the outcome of a failed write failed", "err", err)
 		}
 		s.pool.Invalidate()
 	}

@@ -3,6 +3,7 @@ package intake
 import (
 	"cmp"
 	"context"
+	"hash/maphash"
 	"slices"
 	"time"
 
@@ -42,10 +43,13 @@ func (t *Transactions) Republish(ctx context.Context, pendingFor time.Duration) 
 	return store.InTx(ctx, t.DB, func(tx pgx.Tx) error { return outbox.AddTx(ctx, tx, messages...) })
 }
 
-// overdue returns the oldest of the transactions that were received before a time.
+// overdue returns at most maxRepublished of the transactions that were received before a time. It takes the accounts in
+// a random order, so that stuck ones cannot starve the others, and keeps the order of nonces in each account.
 func overdue(txs []*mempool.Tx, before time.Time) []wire.TransactionID {
 	txs = slices.DeleteFunc(txs, func(tx *mempool.Tx) bool { return tx.Received >= before.UnixNano() })
-	slices.SortStableFunc(txs, func(a, b *mempool.Tx) int { return cmp.Compare(a.Received, b.Received) })
+	seed := maphash.MakeSeed()
+	rank := func(tx *mempool.Tx) uint64 { return maphash.Comparable(seed, tx.Header.Principal) }
+	slices.SortStableFunc(txs, func(a, b *mempool.Tx) int { return cmp.Compare(rank(a), rank(b)) })
 	txs = txs[:min(len(txs), maxRepublished)]
 	return slicesx.Map(txs, func(tx **mempool.Tx) wire.TransactionID { return (*tx).ID })
 }
