@@ -19,9 +19,14 @@ import (
 // frees its buffer then. The end of the connection ends the count, too.
 type answer struct{ data mem.BufferSlice }
 
+// account counts a response of some bytes until release is called.
+type account interface {
+	Send(bytes int) (release func(), err error)
+}
+
 // encode marshals a response into a pooled buffer. The buffer counts against the call's budget until gRPC has sent it
 // and returns it to the pool.
-func encode(ctx context.Context, call *budget.Call, m any, maxSize int) (any, error) {
+func encode(ctx context.Context, call account, m any, maxSize int) (any, error) {
 	message, ok := m.(proto.Message)
 	if !ok {
 		return m, nil
@@ -85,6 +90,34 @@ type counted struct {
 	ctx     context.Context //nolint:containedctx // as every stream has one
 	call    *budget.Call
 	maxSize int
+	unread  chan struct{} // has an element for each message that gRPC has not sent yet
+}
+
+// maxUnread limits the messages of a stream that wait for its client. gRPC's own limit counts their bytes, but the
+// smallest one occupies 4 KiB. Stalled streams would thus use up the budget that their address needs for other calls.
+const maxUnread = 4
+
+func newCounted(ctx context.Context, stream grpc.ServerStream, call *budget.Call, maxSize int) *counted {
+	unread := make(chan struct{}, maxUnread)
+	return &counted{ServerStream: stream, ctx: ctx, call: call, maxSize: maxSize, unread: unread}
+}
+
+// Send implements account. It waits while the stream has maxUnread messages.
+func (s *counted) Send(bytes int) (func(), error) {
+	select {
+	case s.unread <- struct{}{}:
+	case <-s.ctx.Done():
+		return nil, status.FromContextError(s.ctx.Err()).Err()
+	}
+	release, err := s.call.Send(bytes)
+	if err != nil {
+		<-s.unread
+		return nil, err
+	}
+	return func() {
+		release()
+		<-s.unread
+	}, nil
 }
 
 // Context implements grpc.ServerStream.
@@ -92,7 +125,7 @@ func (s *counted) Context() context.Context { return s.ctx }
 
 // SendMsg implements grpc.ServerStream.
 func (s *counted) SendMsg(m any) error {
-	a, err := encode(s.ctx, s.call, m, s.maxSize)
+	a, err := encode(s.ctx, s, m, s.maxSize)
 	if err != nil {
 		return err
 	}

@@ -4,9 +4,11 @@ import (
 	"net"
 	"runtime"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/stats"
 	"google.golang.org/grpc/status"
@@ -74,4 +76,40 @@ func TestEncode_CountsUntilItIsRead(t *testing.T) {
 
 	_, err = encode(ctx, call, message, 1<<10)
 	require.ErrorContains(t, err, "trying to send message larger than max")
+}
+
+// stalledStream keeps its messages, as gRPC does for a client that reads nothing.
+type stalledStream struct {
+	grpc.ServerStream
+	kept []answer
+}
+
+func (s *stalledStream) SendMsg(m any) error {
+	s.kept = append(s.kept, m.(answer))
+	return nil
+}
+
+func TestCounted_StalledStreamsLeaveRoomForTheirAddress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		limits := budget.Limits(config.Defaults().Smeshery.Budget)
+		shared := budget.New(limits, func(reason string) { t.Errorf("rejected for %s", reason) })
+		streams := make([]stalledStream, limits.Streams/2) // all that one address may have
+		for i := range streams {
+			ctx, call, err := shared.Stream(connectionWatch{}.TagConn(t.Context(), nil), &net.TCPAddr{}, "")
+			require.NoError(t, err)
+			t.Cleanup(connectionOf(ctx).end) // the garbage collector must not release anything in the bubble
+			stream := newCounted(ctx, &streams[i], call, 1<<20)
+			go func() {
+				for err == nil {
+					err = stream.SendMsg(wrapperspb.Bool(true))
+				}
+			}()
+		}
+		synctest.Wait()
+		require.Len(t, streams[0].kept, maxUnread)
+
+		streams[0].kept[0].data.Free()
+		synctest.Wait()
+		require.Len(t, streams[0].kept, maxUnread+1, "a stream goes on when its client reads")
+	})
 }

@@ -74,7 +74,7 @@ func observeStream(o Options) grpc.StreamServerInterceptor {
 			return err
 		}
 		defer call.End()
-		return handler(srv, &counted{stream, ctx, call, o.Limits.Send})
+		return handler(srv, newCounted(ctx, stream, call, o.Limits.Send))
 	}
 }
 
