@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/platform/tracing/otlp"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -98,6 +100,8 @@ type Node struct {
 	watchdog *actor.Group
 	// stages run the services, in the order of their stop.
 	stages []stage
+	// stopTracing sends the remaining spans.
+	stopTracing func()
 
 	mu      sync.Mutex
 	running map[string]running
@@ -146,6 +150,7 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	n.supervisor = actor.Supervisor{Log: n.log, Backoff: actor.Backoff{
 		Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute,
 	}}
+	n.stopTracing = otlp.Start(ctx, cfg.nameInTraces(), n.log)
 	n.pow, n.proofs = sharedPost(&cfg)
 	watchdog, untilStopped := actor.NewGroup(context.WithoutCancel(ctx))
 	n.watchdog = watchdog
@@ -167,6 +172,11 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 		return nil, err
 	}
 	return n, nil
+}
+
+// nameInTraces returns smeshery for a whole node, and a name such as smeshery-state for a part of one.
+func (c *Config) nameInTraces() string {
+	return strings.Join(append([]string{"smeshery"}, c.Targets...), "-")
 }
 
 // prepare tests RandomX while the database starts, because each of them takes a core for about a second.
@@ -281,6 +291,7 @@ func (n *Node) Gather() (prometheus.Gatherers, error) {
 // stopped immediately and runs crash recovery at its next start.
 func (n *Node) Stop(ctx context.Context) {
 	defer n.watchdog.Stop()
+	defer n.stopTracing()
 	for _, s := range n.stages {
 		s.stop()
 	}

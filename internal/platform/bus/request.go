@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 )
 
 // budgetHeader has the time until the deadline in microseconds.
@@ -20,7 +22,9 @@ const budgetHeader = "Smeshery-Budget-Us"
 // Request sends a request and returns the reply; ctx is its deadline. Errors of the bus and of
 // the service unwrap to a Code.
 func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req, Rep], req Req) (rep Rep, err error) {
+	span := c.startSpan(ctx, trace.SpanKindClient, e.Subject())
 	defer func() {
+		span.End(errorCode(err))
 		if !errors.Is(err, errStarting) {
 			c.metrics.called(e.Subject(), err)
 		}
@@ -31,6 +35,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 	ctx, cancel := c.deadline(ctx)
 	defer cancel()
 	m := &nats.Msg{Subject: e.Subject(), Header: make(nats.Header, 1)}
+	putTraceparent(m, tracing.Traceparent(span.Attach(ctx)))
 	if m.Data, err = e.Request.Encode(&req); err != nil {
 		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
 	}

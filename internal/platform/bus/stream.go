@@ -80,6 +80,8 @@ func (c *Conn) createLostStreams(ctx context.Context) error {
 type StreamMessage struct {
 	// ID is the message id by which JetStream drops duplicates.
 	ID string
+	// Traceparent names the span that has caused the message; optional.
+	Traceparent string
 	contract.Outgoing
 }
 
@@ -134,6 +136,7 @@ func (c natsTransport) store(ctx context.Context, messages []StreamMessage) []er
 		}
 		m := &nats.Msg{Subject: messages[i].Subject, Data: messages[i].Body, Header: nats.Header{}}
 		if errs[i] = c.storePieces(ctx, m); errs[i] == nil {
+			putTraceparent(m, messages[i].Traceparent)
 			acks[i], errs[i] = c.js.PublishMsgAsync(m, jetstream.WithMsgID(messages[i].ID))
 		}
 	}

@@ -13,10 +13,12 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 )
 
 // inbound is a received message.
@@ -24,6 +26,8 @@ type inbound struct {
 	msg      *nats.Msg
 	arrived  time.Time
 	deadline time.Time
+	// span lasts until the reply, so it includes the time in the queue.
+	span tracing.Span
 }
 
 // Subscription is a served endpoint or a subscribed topic.
@@ -98,6 +102,7 @@ func (s *Subscription) receive(m *nats.Msg) {
 		return
 	}
 	in := &inbound{msg: m, arrived: time.Now()}
+	in.span = s.conn.continueTrace(trace.SpanKindServer, s.subject, m.Header)
 	budget := s.conn.timeout
 	if us, err := strconv.ParseInt(firstHeader(m.Header, budgetHeader), 10, 64); err == nil {
 		budget = min(time.Duration(us)*time.Microsecond, time.Hour)
@@ -157,6 +162,7 @@ func (s *Subscription) handle(batch []*inbound) {
 	now := time.Now()
 	pending := batch[:0:0]
 	latestDeadline := now
+	var spans tracing.Batch
 	for _, in := range batch {
 		if !in.deadline.After(now) {
 			s.fail(in, &Error{DeadlineExceeded, "expired in the queue"})
@@ -166,6 +172,7 @@ func (s *Subscription) handle(batch []*inbound) {
 			latestDeadline = in.deadline
 		}
 		pending = append(pending, in)
+		spans.Add(in.span)
 	}
 	if len(pending) == 0 {
 		return
@@ -174,7 +181,7 @@ func (s *Subscription) handle(batch []*inbound) {
 	defer cancel()
 	end := s.conn.work.Begin(s.subject, latestDeadline.Sub(now))
 	defer end()
-	s.process(ctx, pending)
+	s.process(spans.Parent.Attach(ctx), pending)
 }
 
 // Drain unsubscribes and returns when all queued messages are handled, and large replies are
@@ -198,6 +205,7 @@ func (s *Subscription) Drain(ctx context.Context) {
 func (s *Subscription) fail(in *inbound, e *Error) {
 	m := &nats.Msg{Subject: in.msg.Reply}
 	putError(m, e)
+	in.span.End(string(e.Code))
 	s.send(in, m, e.Code)
 }
 
@@ -208,6 +216,7 @@ func (s *Subscription) reply(in *inbound, m *nats.Msg) {
 			return
 		}
 	}
+	in.span.End("")
 	s.send(in, m, "ok")
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -268,7 +269,9 @@ func (c *Conn) settleDelivery(
 	ctx context.Context, m jetstream.Msg, o ConsumerConfig, h func(context.Context, jetstream.Msg) error,
 ) {
 	started := time.Now()
-	err := actor.Safely(func() error { return h(ctx, m) })
+	span := c.continueTrace(trace.SpanKindConsumer, m.Subject(), m.Headers())
+	err := actor.Safely(func() error { return h(span.Attach(ctx), m) })
+	span.End(errorCode(err))
 	code := Code("ok")
 	switch {
 	case err == nil:

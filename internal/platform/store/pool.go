@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/multitracer"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
@@ -70,10 +71,12 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	pc.BeforeConnect = connector.beforeConnect
 	pc.AfterConnect = session.start
 	pc.ShouldPing = shouldPing
+	service := cmp.Or(cfg.Service, cfg.Schema)
+	pc.ConnConfig.Tracer = spans{service}
 	var measured *metrics
 	if cfg.Registry != nil {
-		measured = newMetrics(cmp.Or(cfg.Service, cfg.Schema))
-		pc.ConnConfig.Tracer = measured
+		measured = newMetrics(service)
+		pc.ConnConfig.Tracer = multitracer.New(pc.ConnConfig.Tracer, measured)
 	}
 	pool, err := pgxpool.NewWithConfig(ctx, pc)
 	if err != nil {

@@ -72,9 +72,10 @@ func (l *lane) flush(ctx context.Context) (int, error) {
 }
 
 type row struct {
-	id      int64
-	subject string
-	body    []byte
+	id          int64
+	subject     string
+	body        []byte
+	traceparent string
 }
 
 // messageID includes a checksum, because a database that was restored or has failed over uses its last ids again. The
@@ -85,15 +86,16 @@ func (r row) messageID(schema string) string {
 
 func (l *lane) read(ctx context.Context, after int64) ([]row, error) {
 	return store.Query[row](ctx, l.db, statement("unsent"), after, l.subjects, l.batch, l.others).
-		Into(func(r *row) []any { return []any{&r.id, &r.subject, &r.body} }).All()
+		Into(func(r *row) []any { return []any{&r.id, &r.subject, &r.body, &r.traceparent} }).All()
 }
 
 func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
 	messages := make([]bus.StreamMessage, len(rows))
 	for i, m := range rows {
 		messages[i] = bus.StreamMessage{
-			ID:       m.messageID(l.db.Schema()),
-			Outgoing: contract.Outgoing{Subject: m.subject, Body: m.body},
+			ID:          m.messageID(l.db.Schema()),
+			Traceparent: m.traceparent,
+			Outgoing:    contract.Outgoing{Subject: m.subject, Body: m.body},
 		}
 	}
 	errs := l.to.Publish(ctx, messages)

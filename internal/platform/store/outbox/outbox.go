@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 )
 
 //go:embed sql/*.up.sql
@@ -37,7 +38,8 @@ func AddTx(ctx context.Context, tx pgx.Tx, messages ...contract.Outgoing) error 
 				return []byte{}
 			}
 			return m.Body
-		}))
+		}),
+		tracing.Traceparent(ctx))
 }
 
 // DiscardTx deletes the messages that were not published yet.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/tracing/listeners"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 )
@@ -82,7 +83,7 @@ const removedPath = "/v1/globalstate/smesherdataquery"
 // Handler returns the handler of all requests.
 func Handler(ctx context.Context, o Options, services []serve.Service) (http.Handler, error) {
 	mux := runtime.NewServeMux(runtime.WithMarshalerOption(runtime.MIMEWildcard, newMarshaler(o.MaxAnswer)),
-		runtime.WithMiddlewares(nameRoute))
+		runtime.WithMiddlewares(nameRoute, traceRoute))
 	for _, s := range services {
 		if s.JSON == nil {
 			continue
@@ -101,6 +102,13 @@ func Handler(ctx context.Context, o Options, services []serve.Service) (http.Han
 	handler := recovering(withBudget(mux, o), mux, o)
 	handler = o.Metrics.instrument(handler)
 	return cors.New(cors.Options{AllowedOrigins: o.Origins}).Handler(handler), nil
+}
+
+func traceRoute(next runtime.HandlerFunc) runtime.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request, params map[string]string) {
+		route, _ := runtime.HTTPPattern(r.Context())
+		listeners.ServeHTTP(w, r, route.String(), func(w http.ResponseWriter, r *http.Request) { next(w, r, params) })
+	}
 }
 
 // recovering replies to a handler's panic as to any internal error.

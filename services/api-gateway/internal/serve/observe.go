@@ -14,12 +14,14 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/smeshery/smeshery/internal/platform/tracing/listeners"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 )
 
 // observe returns the interceptors of every call.
 func observe(o Options) []grpc.ServerOption {
 	return []grpc.ServerOption{
+		listeners.GRPC(),
 		grpc.StatsHandler(connectionWatch{}),
 		grpc.ForceServerCodecV2(newCodec()),
 		grpc.ChainUnaryInterceptor(observeUnary(o)),
