@@ -6,7 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"sync"
+
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 )
 
 // Errors of Load. They wrap the error of the operating system or the parser.
@@ -26,11 +27,11 @@ type Files struct {
 // Load returns the configuration of a server that requires client certificates of the CA. It reads the files again for
 // each connection, so that a renewal needs no restart.
 func (f Files) Load() (*tls.Config, error) {
-	currentPair, err := lastValid(f.readPair)
+	currentPair, err := diskwatch.LastValid(f.readPair)
 	if err != nil {
 		return nil, err
 	}
-	currentCAs, err := lastValid(func() (*x509.CertPool, error) { return CertPool(f.CA) })
+	currentCAs, err := diskwatch.LastValid(func() (*x509.CertPool, error) { return CertPool(f.CA) })
 	if err != nil {
 		return nil, err
 	}
@@ -46,24 +47,6 @@ func (f Files) Load() (*tls.Config, error) {
 		return current, nil
 	}
 	return config, nil
-}
-
-// lastValid returns a function that calls read, and returns its last result without an error. Reading fails for a
-// moment during each renewal, such as while a certificate is replaced and its key is not. The first read must succeed.
-func lastValid[T any](read func() (T, error)) (func() T, error) {
-	last, err := read()
-	if err != nil {
-		return nil, err
-	}
-	var mu sync.Mutex // it also keeps a flood of connections from opening a file for each of them
-	return func() T {
-		mu.Lock()
-		defer mu.Unlock()
-		if current, err := read(); err == nil {
-			last = current
-		}
-		return last
-	}, nil
 }
 
 func (f Files) readPair() (tls.Certificate, error) {
