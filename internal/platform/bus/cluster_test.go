@@ -2,7 +2,9 @@ package bus_test
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -103,6 +105,13 @@ func TestReplicated_ServerLost(t *testing.T) {
 	}
 	whole := func(t *assert.CollectT) { require.NoError(t, gateway.Replicated(ctx)) }
 	await(whole)
+	t.Run("copies of a message that is being replicated are acknowledged", func(t *testing.T) {
+		copies := slices.Repeat([]bus.StreamMessage{event(t, 2)}, 100)
+		require.NoError(t, errors.Join(state.Publish(ctx, copies)...))
+		stream, err := js.Stream(ctx, contract.EventsStream)
+		require.NoError(t, err)
+		require.EqualValues(t, 1, stream.CachedInfo().State.Msgs)
+	})
 	stop()
 	await(func(t *assert.CollectT) {
 		require.EqualError(t, gateway.Replicated(ctx), `1 of 3 servers lost: ["server-2"]`)

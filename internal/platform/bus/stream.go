@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"golang.org/x/time/rate"
@@ -109,6 +110,13 @@ func (c *Conn) store(ctx context.Context, messages []StreamMessage, timeout time
 	return c.storeAgain(ctx, messages, errs, min(2*timeout, time.Minute))
 }
 
+// errBeingStored means that a cluster is still replicating another copy of the message, which the relay of another
+// replica or an earlier attempt has sent. That copy may yet be lost, so the message counts as not acknowledged.
+var errBeingStored error = &Error{DeadlineExceeded, "another copy of the message is still being stored"}
+
+// replicationShare is the part of an attempt's timeout for which it first waits for such a copy.
+const replicationShare = 100
+
 // storeAgain stores the messages that were not acknowledged, and replaces their errors.
 func (c *Conn) storeAgain(ctx context.Context, messages []StreamMessage, errs []error, timeout time.Duration) []error {
 	var again []StreamMessage
@@ -118,6 +126,9 @@ func (c *Conn) storeAgain(ctx context.Context, messages []StreamMessage, errs []
 			again = append(again, messages[i])
 			at = append(at, i)
 		}
+	}
+	if errors.Is(errors.Join(errs...), errBeingStored) {
+		_ = actor.Sleep(ctx, timeout/replicationShare) // ctx is checked below
 	}
 	if len(again) > 0 && ctx.Err() == nil {
 		for n, err := range c.store(ctx, again, timeout) {
@@ -161,6 +172,9 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 		}
 		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) || errors.Is(err, nats.ErrDisconnected) {
 			return &Error{DeadlineExceeded, err.Error()}
+		}
+		if errors.Is(err, &jetstream.APIError{ErrorCode: jetstream.ErrorCode(natsd.JSStreamDuplicateMessageConflict)}) {
+			return errBeingStored
 		}
 		return err
 	case <-ctx.Done():
