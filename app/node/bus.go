@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errtext"
 	"github.com/smeshery/smeshery/internal/post/storageport"
 )
 
@@ -74,7 +75,7 @@ func (n *Node) startServer() (err error) {
 	n.server, err = bus.StartServer(bus.ServerConfig{
 		Name: "smeshery", StoreDir: streams, Log: n.log,
 	})
-	if err != nil && strings.Contains(err.Error(), "insufficient storage") {
+	if errtext.NoSpaceForStreams(err) {
 		err = fmt.Errorf("not enough disk space for streams in %s; at least 1.2 GiB must be free: %w",
 			n.cfg.DataDir, err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errtext"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/consensus"
@@ -175,8 +176,7 @@ func permanent(err error) bool {
 // Full reports whether an error means a full disk: Postgres's disk_full, or the system's
 // text for ENOSPC in an error that came over the bus.
 func Full(err error) bool {
-	return err != nil && (store.Code(err) == "53100" || strings.Contains(err.Error(), "No space left on device") ||
-		strings.Contains(err.Error(), "no space left on device"))
+	return store.Code(err) == "53100" || errtext.DiskFull(err)
 }
 
 // unavailable reports whether an error means that Postgres cannot be reached at present.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/errtext"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -61,7 +61,7 @@ func reconnectDelay(round int) time.Duration {
 func (c *Conn) onError(nc *nats.Conn, sub *nats.Subscription, err error) {
 	if errors.Is(err, nats.ErrPermissionViolation) {
 		c.metrics.denied.Inc()
-		if strings.Contains(err.Error(), "for Subscription to") {
+		if errtext.SubscriptionDenied(err) {
 			c.denied.Notify()
 		}
 	}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/smeshery/smeshery/internal/platform/errtext"
 )
 
 // Code returns the SQLSTATE of an error of the server; empty for other errors.
@@ -57,11 +59,10 @@ func hasRefusal(err error) bool {
 	const invalidAuthorization, protocolViolation = "28", "08P01"
 	switch err := err.(type) { //nolint:errorlint // it unwraps the errors itself
 	case *pgconn.PgError:
-		// PgBouncer has one code for all its errors.
-		refusedByPooler := err.Code == protocolViolation && strings.Contains(err.Message, "authentication failed")
+		refusedByPooler := err.Code == protocolViolation && errtext.PoolerRefusedLogin(err)
 		return refusedByPooler || strings.HasPrefix(err.Code, invalidAuthorization)
 	case *net.OpError:
-		return err.Op == "remote error" // an alert of TLS
+		return errtext.TLSAlert(err)
 	case *tls.CertificateVerificationError, x509.UnknownAuthorityError, x509.CertificateInvalidError,
 		*pgconn.ParseConfigError:
 		return true

@@ -185,3 +185,25 @@ func TestTests_NoSleep(t *testing.T) {
 		})
 	}
 }
+
+var searchInError = regexp.MustCompile(`strings\.(Contains|HasPrefix|HasSuffix)\([\w.(]*\.(Error\(\)|Message\b)`)
+
+func TestErrors_ToldApartByTextInOnePlace(t *testing.T) {
+	require.Regexp(t, searchInError, `strings.Contains(strings.ToLower(err.Error()), "full")`)
+	for _, f := range sources(t) {
+		if f.isProgram() && f.dir() != "internal/platform/errtext" && searchInError.MatchString(f.text) {
+			t.Errorf("%s searches the text of an error; use its type, or internal/platform/errtext", f.path)
+		}
+	}
+}
+
+func TestOpenTelemetry_OnlyInThePlatform(t *testing.T) {
+	for _, f := range sources(t) {
+		if !f.isProgram() || under(f.dir(), []string{"internal/platform"}) {
+			continue
+		}
+		for _, path := range f.imports() {
+			require.False(t, under(path, []string{"go.opentelemetry.io"}), "%s imports %s", f.path, path)
+		}
+	}
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/errtext"
 )
 
 // Supervised is a private server that is restarted, on the same socket, whenever it exits or refuses connections.
@@ -104,7 +105,7 @@ func needsRestart(err error) bool {
 	case !ok:
 		return errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ECONNREFUSED)
 	case refusal.Code == "57P03": // after SIGTERM it waits for the end of the node's sessions
-		return strings.Contains(refusal.Message, "shutting down")
+		return errtext.PostgresShutsDown(refusal)
 	}
 	// Errors of the system, internal errors, and shared memory that cannot be attached.
 	return strings.HasPrefix(refusal.Code, "58") || strings.HasPrefix(refusal.Code, "XX") || refusal.Code == "55000"
@@ -137,7 +138,7 @@ func (s *Supervised) restart(ctx context.Context) error {
 		s.failures = 0
 		s.cfg.Log.Info("database restarted")
 		return nil
-	case full(err):
+	case errtext.DiskFull(err):
 		return fmt.Errorf("no space left for the database in %s: %w", s.cfg.Dir, err)
 	}
 	s.failures++
@@ -145,12 +146,6 @@ func (s *Supervised) restart(ctx context.Context) error {
 		return fmt.Errorf("%w: %w", errGivenUp, err)
 	}
 	return err
-}
-
-// full reports whether a start failed for lack of space, by the text of the system or the
-// end of the server's log.
-func full(err error) bool {
-	return strings.Contains(strings.ToLower(err.Error()), "no space left on device")
 }
 
 // Stop ends the server; Supervise must have returned.

@@ -1,0 +1,36 @@
+package errtext
+
+import (
+	"errors"
+	"net"
+	"strings"
+)
+
+// SubscriptionDenied reports whether a violation of NATS's permissions concerns a subscription. The protocol has only a
+// text for it, and the client has one sentinel for subscribing and publishing.
+func SubscriptionDenied(err error) bool { return contains(err, "violation for subscription to") }
+
+// NoSpaceForStreams reports whether an embedded NATS server could not reserve its storage. The server and its client
+// have different types for that error.
+func NoSpaceForStreams(err error) bool { return contains(err, "insufficient storage") }
+
+// PoolerRefusedLogin reports whether PgBouncer has refused a password. It has one SQLSTATE for all its errors.
+func PoolerRefusedLogin(err error) bool { return contains(err, "authentication failed") }
+
+// PostgresShutsDown reports whether Postgres refuses connections because it stops. It has the same SQLSTATE for
+// starting and recovering.
+func PostgresShutsDown(err error) bool { return contains(err, "shutting down") }
+
+// DiskFull reports whether an error quotes ENOSPC. Logs of other programs and replies on the bus have no errno.
+func DiskFull(err error) bool { return contains(err, "no space left on device") }
+
+// TLSAlert reports whether the other side has ended a TLS connection with an alert. Package tls exports the type of
+// alerts only for QUIC.
+func TLSAlert(err error) bool {
+	failed, ok := errors.AsType[*net.OpError](err)
+	return ok && failed.Op == "remote error"
+}
+
+func contains(err error, text string) bool {
+	return err != nil && strings.Contains(strings.ToLower(err.Error()), text)
+}
