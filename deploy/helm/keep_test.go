@@ -20,6 +20,8 @@ var keptKinds = map[string]bool{
 	"Namespace": true, "Secret": true, "Certificate": true, "PersistentVolume": true, "PersistentVolumeClaim": true,
 	"CustomResourceDefinition": true, "Cluster": true,
 
+	"ObjectStore": false, "ScheduledBackup": false, "Backup": false, // the bucket keeps their files
+
 	"Deployment": false, "StatefulSet": false, "Job": false, "Pod": false, "PodTemplate": false, "ConfigMap": false,
 	"Service": false, "Ingress": false, "NetworkPolicy": false, "PodDisruptionBudget": false, "PriorityClass": false,
 	"ServiceAccount": false, "Role": false, "RoleBinding": false, "ClusterRole": false, "ClusterRoleBinding": false,

@@ -21,7 +21,7 @@ import (
 var installations = func() map[string]string {
 	out := map[string]string{
 		"standalone": "-f smeshery/examples/standalone.yaml",
-		"datacenter": "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca",
+		"datacenter": "-f smeshery/examples/datacenter.yaml",
 		"split with options": "-f testdata/options.yaml --set " +
 			"mode=split,operator.enabled=true,services.activation.accessMode=ReadWriteMany",
 	}

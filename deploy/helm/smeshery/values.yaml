@@ -13,8 +13,8 @@ coinbase: ""
 config: {}
 
 identities:
-  # Keys are created until there are this many. A lower number removes none. It may be 0, for the operator or for a node that only serves the API.
-  count: 1
+  # Keys are created until there are this many. A lower number removes none. null is 1 in mode single, and 0 in mode split.
+  count: null
   # Size of new PoST data for each; on mainnet a unit has 64 GiB.
   units: 4
   # Key files whose data this node initializes. The others wait for remote post-services.
@@ -140,7 +140,7 @@ podDisruptionBudget: {}
 # Of the volumes; empty is the cluster's default. Use block storage with a file system.
 storageClass: ""
 
-# The replicas of each of services but post-worker, of the operator and of the certifier. Each can have its own replicas, or replicaCount.
+# The replicas of each of services, of the operator and of the certifier. Each can have its own replicas, or replicaCount.
 replicaCount: 2
 
 # HTTP_PROXY of all containers. Peers connect directly.
@@ -199,9 +199,6 @@ services:
   activation: {storage: 1Gi, accessMode: ReadWriteOnce}
   # Without state.
   api-gateway: {}
-  # Each replica has a volume, and proves the data that it initialized there: never remove one that has data.
-  # With openclProvider, an id of `smeshery post providers`, it initializes on that device.
-  post-worker: {replicas: 1, storage: 512Gi}
   # Only with networkServices.bootstrap.enabled. All replicas serve the same documents, which are in the database.
   bootstrap: {}
 
@@ -228,6 +225,11 @@ operator:
   gpuWorkers: {}
   # Values of the k2pow workers of all WorkerPools.
   k2powWorkers: {}
+
+workers:
+  # RELEASE-workers, on 9097, where storage, GPU and k2pow workers join. With ClusterIP it is only for the operator's workers.
+  # Another type also admits the machines that you invite with `kubectl smeshery worker invite`.
+  service: {type: ClusterIP, nodePort: 0, annotations: {}}
 
 p2p:
   # Each peer has its own Service, RELEASE-p2p-N. Its node port is nodePort + N; 0 is any. Like every value named service, it also
@@ -359,8 +361,6 @@ postgres:
   owner: smeshery
   # A Secret with the owner's password, as a line of a password file in the key pgpass. It is required with url.
   ownerSecret: ""
-  # The server gets the first version of the services' passwords, and pods try all. Rotate by [1, 2], [2, 1] and [2].
-  passwordVersions: [1]
   # A Secret with the ca.crt of the server's certificate, which is then required and verified.
   caSecret: ""
   # The chart's own server. Its extraArgs are flags of postgres.
@@ -368,23 +368,26 @@ postgres:
 
 # Of mode split.
 nats:
-  # External servers, with commas between: nats://HOST:4222. Empty runs one server.
+  # External servers, with commas between: nats://HOST:4222. Empty runs the chart's own servers, with TLS.
   url: ""
   # With url: a Secret with the files of `smeshery config generate nats-accounts`.
   keySecret: ""
   # A Secret with the ca.crt of the servers' certificates, which are then required and verified.
   caSecret: ""
-  # Servers of a cluster that store each stream.
+  # With url: the servers of a cluster that store each stream.
   streamReplicas: 1
-  # The chart's own server restarts with the permissions of a new release, which can cost a layer.
+  # The chart's own servers restart with the permissions of a new release. With one server, that can cost a layer.
   # Turn it off for releases with the same output of `smeshery config generate nats-accounts`.
   restartOnUpgrade: true
-  # The chart's own server.
-  server: {storage: 4Gi}
+  # The chart's own servers. With 3 or 5 replicas they form a cluster. Change that number only while the node is stopped.
+  server: {replicas: 1, storage: 4Gi}
 
 # Generates the services' passwords, keys and certificates once, in the Secret RELEASE-credentials. Tools that render
 # without a cluster, such as Argo CD, would generate them each time: turn it off, and provide that Secret.
 generateCredentials: true
+# The versions of those credentials. Pods use the first version, and accept all. To rotate them without a restart, upgrade
+# to [1, 2], [2, 1] and [2]: see docs/operations/rotation.md.
+credentialVersions: [1]
 
 networkPolicy:
   # Closes all ports to everything outside of the release, except for the ports of the Services above.
@@ -393,8 +396,8 @@ networkPolicy:
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
   # More rules for all pods, as `ingress` of a NetworkPolicy.
   ingress: []
-  # State, API gateways and servers connect only to DNS, Postgres and NATS; post-workers not to Postgres, and storage
-  # workers also to GPU workers. These are more rules for them, as `egress` of a NetworkPolicy: for a k2pow service,
+  # State, API gateways and servers connect only to DNS, Postgres and NATS, and the operator's workers only to DNS,
+  # activation and each other. These are more rules for them, as `egress` of a NetworkPolicy: for a k2pow service,
   # or [{}] for everything.
   egress: []
 

@@ -1,4 +1,3 @@
 mode: split
 operator: {enabled: true}
-identities: {count: 0}
-services: {post-worker: {replicas: 0}, activation: {accessMode: ReadWriteMany}}
+services: {activation: {accessMode: ReadWriteMany}}

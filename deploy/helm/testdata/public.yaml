@@ -1,2 +1,3 @@
 p2p: {service: {type: LoadBalancer}, advertise: [/dns4/a.example/tcp/7513]}
 api: {service: {type: LoadBalancer}}
+workers: {service: {type: NodePort}}

@@ -5,9 +5,20 @@
 {{- if .Values.postgres.caSecret }}&sslmode=verify-full&sslrootcert=/secrets/postgres-ca.crt{{ end }}
 {{- end }}
 
+{{/* The number of identities whose keys the chart's pods create. Mode split has no disk of its own for their data. */}}
+{{- define "smeshery.identityCount" -}}
+{{- $count := .Values.identities.count }}
+{{- if kindIs "invalid" $count }}{{ eq .Values.mode "single" | ternary 1 0 }}{{ else }}{{ int $count }}{{ end }}
+{{- end }}
+
+{{/* Not empty if machines outside of the cluster can join as workers. */}}
+{{- define "smeshery.workersPublished" -}}
+{{- if ne .Values.workers.service.type "ClusterIP" }}true{{ end }}
+{{- end }}
+
 {{/* Not empty if the node has identities, or can get them from the operator. */}}
 {{- define "smeshery.smeshes" -}}
-{{- if or (int .Values.identities.count) .Values.operator.enabled }}true{{ end }}
+{{- if or (include "smeshery.identityCount" . | int) .Values.operator.enabled }}true{{ end }}
 {{- end }}
 
 {{/* All other listeners have no host, and so accept both families. A peer starts if it can open one of these. */}}
@@ -27,10 +38,11 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
   {{- $_ := set $own "log-file" "/dev/stderr" }}
 {{- else }}
   {{- $_ := set $own "targets" (list .w.service) }}
-  {{- if ne .w.service "post-worker" }}{{ $_ := set $own "database" (include "smeshery.database" .root) }}{{ end }}
+  {{- $_ := set $own "database" (include "smeshery.database" .root) }}
   {{- $_ := set $own "nats" ($v.nats.url | default (printf "nats://%s:4222" (include "smeshery.host" (list .root "nats")))) }}
-  {{- $_ := merge $own (dict "nats-credentials" "/secrets" "nats-replicas" $v.nats.streamReplicas) }}
-  {{- if $v.nats.caSecret }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
+  {{- $streamReplicas := empty $v.nats.url | ternary $v.nats.server.replicas $v.nats.streamReplicas }}
+  {{- $_ := merge $own (dict "nats-credentials" "/secrets" "nats-replicas" $streamReplicas) }}
+  {{- if or $v.nats.caSecret (not $v.nats.url) }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
 {{- end }}
 {{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) (include "smeshery.webhookSettings" . | fromJson) }}
 {{- if $ports.bootstrap }}{{ $_ := set $own "bootstrap-listener" ":8080" }}{{ end }}
@@ -40,6 +52,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- if or $ports.post $ports.private }}
   {{- $_ := merge $api (dict "grpc-tls-cert" "/secrets/tls.crt" "grpc-tls-key" "/secrets/tls.key") }}
 {{- end }}
+{{- if $ports.workers }}{{ $_ := set $own "worker-listener" ":9097" }}{{ end }}
 {{- if $ports.post }}
   {{- $_ := merge $api (dict "grpc-tls-listener" ":9095" "grpc-tls-ca-cert" "/secrets/post-services-ca.crt") }}
 {{- end }}
@@ -51,7 +64,6 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- if and $ports.p2p $v.p2p.keySecret }}{{ $_ := set $p2p "datadir" "/tmp" }}{{ end }}
 {{- if and $ports.p2p $v.p2p.serveBandwidth }}{{ $_ := set $own "serve-bandwidth" (int64 $v.p2p.serveBandwidth) }}{{ end }}
 {{- with .advertise }}{{ $_ := set $p2p "advertise-address" (list .) }}{{ end }}
-{{- if hasKey .w "openclProvider" }}{{ $_ := set $data "smeshing-opts-provider" .w.openclProvider }}{{ end }}
 
 {{- $smeshes := not (empty (include "smeshery.smeshes" .root)) }}
 {{- if not $smeshes }}{{ $_ := set $own "identities" 0 }}{{ end }}
@@ -61,7 +73,6 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- include "smeshery.disjoint" (list "config" $v.config $chart) }}
 {{- $defaults := dict "p2p" (include "smeshery.peerListeners" . | fromYaml) }}
 {{- with include "smeshery.poetServers" .root | fromJsonArray }}{{ $_ := set $defaults "main" (dict "poet-servers" .) }}{{ end }}
-{{- if eq (.w.role | default "") "storage" }}{{ $_ := set $defaults "smeshery" (dict "remote-k2pow" "cluster") }}{{ end }}
 {{- /* Behind a proxy all clients would share the limit of one address. Another type of Service bypasses the proxy. */}}
 {{- if and $ports.bootstrap ($v.networkServices.bootstrap.ingress).host (eq $v.networkServices.bootstrap.service.type "ClusterIP") }}{{ $_ := set $defaults "smeshery" (dict "bootstrap-bandwidth" 0) }}{{ end }}
 {{- include "smeshery.completeAddresses" (list .root (mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson)) }}
@@ -91,12 +102,11 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- $v := .root.Values }}{{ $generated := print (include "smeshery.fullname" .root) "-credentials" }}
 {{- if eq $v.mode "split" }}
   {{- $key := print .w.service ".nk" }}
-  {{- if ne .w.service "post-worker" }}
-    {{- include "smeshery.secretFile" (list $generated (print .w.service ".pgpass") "pgpass") }}
-    {{- include "smeshery.secretFile" (list $v.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
-  {{- end }}
+  {{- include "smeshery.secretFile" (list $generated (print .w.service ".pgpass") "pgpass") }}
+  {{- include "smeshery.secretFile" (list $v.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
   {{- include "smeshery.secretFile" (list ($v.nats.keySecret | default $generated) $key $key) }}
   {{- include "smeshery.secretFile" (list $v.nats.caSecret "ca.crt" "nats-ca.crt") }}
+  {{- if not $v.nats.url }}{{ include "smeshery.secretFile" (list $generated "nats-ca.crt" "nats-ca.crt") }}{{ end }}
 {{- end }}
 {{- include "smeshery.consoleSecrets" . }}
 {{- include "smeshery.webhookSecrets" . }}

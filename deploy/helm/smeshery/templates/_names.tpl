@@ -80,3 +80,7 @@ as JSON.
 {{- define "smeshery.operatorAccount" -}}
 {{ .Values.operator.serviceAccount.name | default (print (include "smeshery.fullname" .) "-operator") }}
 {{- end }}
+
+{{- define "smeshery.workerNamespace" -}}
+{{ include "smeshery.namespace" . }}-{{ .Release.Name }}-workers
+{{- end }}

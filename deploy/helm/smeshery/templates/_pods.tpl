@@ -66,7 +66,7 @@ hostUsers: {{ $values.hostUsers }}
 
 {{/* Workers that hold up no layer do not get the chart's own class, so that they are evicted first. */}}
 {{- define "smeshery.priorityClass" -}}
-{{- $yields := or (eq .name "post-worker") (has (.w).role (list "gpu" "k2pow")) }}
+{{- $yields := has (.w).role (list "gpu" "k2pow") }}
 {{- $ofChart := ternary "" (include "smeshery.clusterName" .root) $yields }}
 {{- coalesce (.w).priorityClassName .root.Values.priorityClassName | default $ofChart }}
 {{- end }}

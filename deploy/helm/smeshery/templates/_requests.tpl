@@ -9,8 +9,6 @@ state: {cpu: 50m, memory: 256Mi}
 # With the dataset of RandomX.
 activation: {cpu: 500m, memory: 2560Mi}
 api-gateway: {cpu: 20m, memory: 256Mi}
-# It has no room for the dataset of RandomX.
-post-worker: {cpu: 20m, memory: 384Mi}
 bootstrap: {cpu: 10m, memory: 128Mi}
 # On a busy Kubernetes node it needs the largest share: leases last only seconds.
 postgres: {cpu: 500m, memory: 1Gi}

@@ -7,9 +7,10 @@ The workloads that run services, as YAML by name. Each has its values, and:
 */}}
 {{- define "smeshery.workloads" -}}
 {{- $v := .Values }}
-{{- $ports := dict "gossip" (dict "p2p" 7513) "api-gateway" (dict "grpc" 9092 "json" 9070) }}
+{{- $ports := dict "activation" dict "gossip" (dict "p2p" 7513) "api-gateway" (dict "grpc" 9092 "json" 9070) }}
 {{- if $v.networkServices.bootstrap.enabled }}{{ $_ := set $ports "bootstrap" (dict "bootstrap" 8080) }}{{ end }}
-{{- if $v.postServices.caSecret }}{{ $_ := set $ports "activation" (dict "post" 9095) }}{{ end }}
+{{- if $v.postServices.caSecret }}{{ $_ := set $ports.activation "post" 9095 }}{{ end }}
+{{- if or $v.operator.enabled (include "smeshery.workersPublished" .) }}{{ $_ := set $ports.activation "workers" 9097 }}{{ end }}
 {{- if or $v.privateAPI.caSecret $v.operator.enabled }}{{ $_ := set (get $ports "api-gateway") "private" 9093 }}{{ end }}
 {{- $out := dict }}
 {{- if eq $v.mode "single" }}
@@ -108,9 +109,7 @@ topologySpreadConstraints:
     {{- if .root.Values.snapshot.url }}
     - --timeout=48h
     {{- end }}
-    {{- if ne .w.service "post-worker" }}
     - {{ include "smeshery.database" .root | quote }}
-    {{- end }}
     {{- if not .root.Values.nats.url }}
     - tcp://{{ include "smeshery.host" (list .root "nats") }}:4222
     {{- end }}

@@ -1,6 +1,8 @@
 {{- define "smeshery.natsProbes" -}}
 startupProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 1, failureThreshold: 600}
-livenessProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 20, timeoutSeconds: 10}
+{{- /* These two do not depend on the other servers: requests need no quorum, and a restart would not bring one. */}}
+livenessProbe: {httpGet: {path: "/healthz?js-enabled-only=true", port: 8222}, periodSeconds: 20, timeoutSeconds: 10}
+readinessProbe: {httpGet: {path: "/healthz?js-enabled-only=true", port: 8222}, periodSeconds: 5, timeoutSeconds: 4}
 {{- end }}
 
 {{- define "smeshery.natsConfig" -}}
@@ -9,11 +11,28 @@ max_pending: 256MB
 ping_interval: "2s"
 ping_max: 2
 jetstream { store_dir: /data }
+tls { cert_file: /secrets/nats.crt, key_file: /secrets/nats.key }
+{{- if gt (int .Values.nats.server.replicas) 1 }}
+server_name: $POD
+cluster {
+  name: smeshery
+  port: 6222
+  no_advertise: true
+  {{- /* A route needs a certificate of this CA, which only the servers have. */}}
+  tls { cert_file: /secrets/nats.crt, key_file: /secrets/nats.key, ca_file: /secrets/nats-ca.crt }
+  routes: [
+    {{- range until (int .Values.nats.server.replicas) }}
+    "nats://{{ include "smeshery.fullname" $ }}-nats-{{ . }}.{{ include "smeshery.host" (list $ "nats-routes") }}:6222"
+    {{- end }}
+  ]
+}
+{{- end }}
 {{ end }}
 
 {{- if and (eq .Values.mode "split") (not .Values.nats.url) }}
 {{- $c := dict "root" . "name" "nats" "w" .Values.nats.server "image" "smeshery-full" "probes" (include "smeshery.natsProbes" .) }}
 {{- $_ := set $c "checksum" (include "smeshery.natsConfig" . | sha256sum) }}
+{{- $_ := merge $c (dict "affinity" (include "smeshery.spread" $c) "separate" true "serviceSuffix" "-routes") }}
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -25,16 +44,26 @@ kind: Service
   selector: {{- include "smeshery.selector" $c | nindent 4 }}
   ports: [{name: nats, port: 4222}]
 ---
+apiVersion: v1
+kind: Service
+{{ include "smeshery.service" (merge (dict "suffix" "-routes") $c) }}
+  clusterIP: None
+  {{- /* A server is ready only when it has found the others. */}}
+  publishNotReadyAddresses: true
+  selector: {{- include "smeshery.selector" $c | nindent 4 }}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "smeshery.controller" $c }}
   {{- include "smeshery.stateful" $c | nindent 2 }}
+  replicas: {{ int $c.w.replicas }}
   updateStrategy: {type: {{ ternary "RollingUpdate" "OnDelete" .Values.nats.restartOnUpgrade }}}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
       containers:
         - name: nats
           {{- include "smeshery.container" $c | nindent 10 }}
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           {{- /* Debian's server never drops a lost Kubernetes node's client while it has messages for it. */}}
           args:
             - run
@@ -43,7 +72,7 @@ kind: StatefulSet
             {{- /* The image's release decides the permissions. The server follows the changes of the Secret. */}}
             - --keys=/secrets
             {{- include "smeshery.items" $c.w.extraArgs | indent 12 }}
-          ports: [{name: nats, containerPort: 4222}]
+          ports: [{name: nats, containerPort: 4222}, {name: routes, containerPort: 6222}]
           {{- include "smeshery.probes" $c | indent 10 }}
           {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: data, mountPath: /data}
@@ -56,8 +85,11 @@ kind: StatefulSet
             secretName: {{ include "smeshery.fullname" . }}-credentials
             defaultMode: 0440
             items:
+              {{- range list "nats.crt" "nats.key" "nats-ca.crt" }}
+              - {key: {{ . }}, path: {{ . }}}
+              {{- end }}
               {{- range $service, $_ := .Values.services }}
               - {key: {{ $service }}.nk, path: {{ $service }}.nk}
               {{- end }}
-{{- include "smeshery.disruptionBudget" (set $c "pods" 1) }}
+{{- include "smeshery.disruptionBudget" (set $c "pods" $c.w.replicas) }}
 {{- end }}

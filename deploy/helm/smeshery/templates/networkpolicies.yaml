@@ -1,6 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "smeshery.selector" (dict "root" .) | fromYaml | toJson }}
-{{- $workers := list "post-worker" "storage-workers" "k2pow-workers" }}
 {{- $others := include "smeshery.networkServices" . | fromYaml | keys | sortAlpha }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -12,13 +11,8 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{ $release }}
-            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: {{ concat $workers $others (list "gpu-workers" "operator") | toJson }}}]
+            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: {{ append $others "operator" | toJson }}}]
       ports: [{port: 4222}, {port: 5432}, {port: 9090}]
-    - from:
-        - podSelector:
-            matchLabels: {{ $release }}
-            matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $workers }}}]
-      ports: [{port: 4222}]
     {{- with .Values.networkPolicy.metricsFrom }}
     - from: {{ toJson . }}
       ports: [{port: 9090}]
@@ -28,18 +22,15 @@ spec:
 {{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap, API and snapshot servers. */}}
 {{- $internal := list "state" "api-gateway" "bootstrap" "postgres" "nats" }}
 {{- if not (or .Values.snapshot.url (dig "recovery" "recovery-uri" "" .Values.config)) }}{{ $internal = append $internal "migrate" }}{{ end }}
-{{- $closed := dict "egress" $internal "workers-egress" $workers }}
-{{- range $name, $components := $closed }}
-{{- $servers := dict "4222" $.Values.nats.url }}
-{{- if eq $name "egress" }}{{ $_ := set $servers "5432" $.Values.postgres.url }}{{ end }}
+{{- $servers := dict "4222" .Values.nats.url "5432" .Values.postgres.url }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: {{- include "smeshery.metadata" (dict "root" $ "name" $name) | nindent 2 }}
+metadata: {{- include "smeshery.metadata" (dict "root" . "name" "egress") | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{ $release }}
-    matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $components }}}]
+    matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $internal }}}]
   policyTypes: [Egress]
   egress:
     - ports: [{port: 53, protocol: UDP}, {port: 53}]
@@ -53,42 +44,20 @@ spec:
       to: [{podSelector: {matchLabels: {{ $release }}}}]
       {{- end }}
     {{- end }}
-    {{- range $.Values.networkPolicy.egress }}
-    - {{ toJson . }}
-    {{- end }}
-{{- end }}
-{{- end }}
-{{- if .Values.operator.enabled }}
-{{- $gpu := dict "root" . "name" "gpu-workers" }}{{ $storage := dict "root" . "name" "storage-workers" }}
+    {{- include "smeshery.items" .Values.networkPolicy.egress | indent 4 }}
+{{- if not .Values.nats.url }}
+{{- $c := dict "root" . "name" "nats" "suffix" "-routes" }}
+{{- $nats := dict "matchLabels" (include "smeshery.selector" $c | fromYaml) | toJson }}
 ---
-# GPU workers connect to nothing.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: {{- include "smeshery.metadata" $gpu | nindent 2 }}
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 spec:
-  podSelector:
-    matchLabels: {{- include "smeshery.selector" $gpu | nindent 6 }}
+  podSelector: {{ $nats }}
   policyTypes: [Ingress, Egress]
-  ingress:
-    - from: [{podSelector: {matchLabels: {{ include "smeshery.selector" $storage | fromYaml | toJson }}}}]
-      ports: [{port: 9096}]
----
-# Storage workers get labels from GPU workers, and copy them from each other.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata: {{- include "smeshery.metadata" $storage | nindent 2 }}
-spec:
-  podSelector:
-    matchLabels: {{- include "smeshery.selector" $storage | nindent 6 }}
-  policyTypes: [Ingress, Egress]
-  ingress:
-    - from: [{podSelector: {matchLabels: {{ include "smeshery.selector" $storage | fromYaml | toJson }}}}]
-      ports: [{port: 9098}]
-  egress:
-    - to: [{podSelector: {matchLabels: {{ include "smeshery.selector" $gpu | fromYaml | toJson }}}}]
-      ports: [{port: 9096}]
-    - to: [{podSelector: {matchLabels: {{ include "smeshery.selector" $storage | fromYaml | toJson }}}}]
-      ports: [{port: 9098}]
+  ingress: [{from: [{podSelector: {{ $nats }}}], ports: [{port: 6222}]}]
+  egress: [{to: [{podSelector: {{ $nats }}}], ports: [{port: 6222}]}]
+{{- end }}
 {{- end }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
 {{- if $w.ports }}
@@ -106,6 +75,8 @@ spec:
     - ports: [{port: {{ $number }}}]
       {{- if and (eq $port "private") (not $.Values.privateAPI.caSecret) }}
       from: [{podSelector: {matchLabels: {{ include "smeshery.selector" (dict "root" $ "name" "operator") | fromYaml | toJson }}}}]
+      {{- else if and (eq $port "workers") (not (include "smeshery.workersPublished" $)) }}
+      from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: {{ include "smeshery.workerNamespace" $ | quote }}}}}]
       {{- end }}
     {{- end }}
 {{- end }}

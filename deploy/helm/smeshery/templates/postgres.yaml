@@ -6,7 +6,7 @@ startupProbe: {exec: {command: [pg_isready]}, periodSeconds: 1, timeoutSeconds: 
 {{- $c := dict "root" . "name" "postgres" "w" .Values.postgres.server "image" "smeshery-full" "probes" (include "smeshery.postgresProbes" .) }}
 {{- /* A process has two pools of 8, and one more replica during a rollout. */}}
 {{- $connections := 20 }}
-{{- range omit .Values.services "post-worker" }}
+{{- range .Values.services }}
   {{- $connections = add $connections (mul 16 (include "smeshery.replicas" (dict "root" $ "w" .) | add1)) }}
 {{- end }}
 apiVersion: v1

@@ -7,7 +7,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 spec:
-  namespaceSelector: {matchNames: [{{ quote $namespace }}]}
+  namespaceSelector: {matchNames: [{{ quote $namespace }}{{ if .Values.operator.enabled }}, {{ include "smeshery.workerNamespace" . | quote }}{{ end }}]}
   selector:
     matchLabels: {{- include "smeshery.selector" (dict "root" .) | nindent 6 }}
   endpoints:

@@ -18,7 +18,7 @@ kind: Service
   {{- $s := $v.api.service }}
   {{- $_ := set $services "api" (dict "values" $s "ports" (dict "grpc" $s.nodePort "json" $s.jsonNodePort)) }}
 {{- end }}
-{{- range list (list "bootstrap-api" "bootstrap" $v.networkServices.bootstrap) (list "post-services" "post" $v.postServices) (list "private-api" "private" $v.privateAPI) }}
+{{- range list (list "bootstrap-api" "bootstrap" $v.networkServices.bootstrap) (list "post-services" "post" $v.postServices) (list "private-api" "private" $v.privateAPI) (list "workers" "workers" $v.workers) }}
   {{- $port := index . 1 }}{{ $s := (index . 2).service }}
   {{- if hasKey $w.ports $port }}{{ $_ := set $services (index . 0) (dict "values" $s "ports" (dict $port $s.nodePort)) }}{{ end }}
 {{- end }}

@@ -37,6 +37,10 @@
 {{- if and (eq $v.network "standalone") (not (include "smeshery.smeshes" .)) }}
   {{- fail "identities.count: 0, but a standalone network without identities makes no blocks" }}
 {{- end }}
+{{- $hasDisks := or (not $split) $v.operator.enabled $v.postServices.caSecret (include "smeshery.workersPublished" .) }}
+{{- if and (include "smeshery.smeshes" .) (not $hasDisks) }}
+  {{- fail "identities.count: mode split has no disk of its own; set operator.enabled, or workers.service.type for machines outside of the cluster" }}
+{{- end }}
 {{- if and $v.operator.enabled (not $v.identities.initialize) }}
   {{- fail "operator.enabled requires a pattern in identities.initialize, even one that matches no key file" }}
 {{- end }}
@@ -59,7 +63,7 @@
   {{- fail "postgres.caSecret requires postgres.url: the chart's own server has no TLS" }}
 {{- end }}
 {{- if and (or $v.nats.caSecret (gt (int $v.nats.streamReplicas) 1)) (not $v.nats.url) }}
-  {{- fail "nats.caSecret and nats.streamReplicas require nats.url: the chart runs one server, without TLS" }}
+  {{- fail "nats.caSecret and nats.streamReplicas require nats.url: the chart's own servers have a generated certificate, and each of nats.server.replicas stores all streams" }}
 {{- end }}
 {{- if and (or $v.postServices.caSecret $v.privateAPI.caSecret) (not $v.certificateSecret) }}
   {{- fail "certificateSecret is missing: postServices.caSecret and privateAPI.caSecret require it" }}

@@ -1,6 +1,6 @@
 {{- $v := .Values }}{{ $prefix := include "smeshery.fullname" . }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
-{{- $image := eq $w.service "all" | ternary "smeshery-full" (hasKey $w "openclProvider" | ternary "smeshery-opencl" "smeshery") }}
+{{- $image := eq $w.service "all" | ternary "smeshery-full" "smeshery" }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" $image }}
 {{- $graceful := has $w.service (list "all" "gossip" "consensus" "state" "activation") }}
 {{- $advertise := and $w.ports.p2p $v.p2p.advertise | default list }}
@@ -49,13 +49,13 @@ kind: {{ $kind }}
       terminationGracePeriodSeconds: {{ ternary 345 45 $graceful }}
       initContainers:
         {{- include "smeshery.awaitCheckpoint" $c | indent 8 }}
-        {{- if and (eq $v.mode "split") (not (and (eq $w.service "post-worker") $v.nats.url)) }}
+        {{- if eq $v.mode "split" }}
         {{- include "smeshery.wait" $c | nindent 8 }}
         {{- end }}
         {{- if or $first (eq $w.service "all") }}
         - name: keys
           {{- include "smeshery.container" $c | nindent 10 }}
-          args: [identity, create, --total, --count={{ int $v.identities.count }}, --data-dir=/data/node
+          args: [identity, create, --total, --count={{ include "smeshery.identityCount" $ }}, --data-dir=/data/node
             {{- if $first }}, {{ print "--database=" (include "smeshery.database" $c.root) | quote }}{{ end }}]
           {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: secrets, mountPath: /secrets, readOnly: true}

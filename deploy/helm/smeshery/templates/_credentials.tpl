@@ -1,0 +1,44 @@
+{{/*
+A new version of the credentials, as JSON. It has a seed for passwords and keys, and the files of certificates. The
+keys of their CAs are not stored. It takes a list of the context and the version.
+*/}}
+{{- define "smeshery.newCredentials" -}}
+{{- $root := first . }}{{ $days := 3650 }}
+{{- $prefix := include "smeshery.fullname" $root }}{{ $namespace := include "smeshery.namespace" $root }}
+{{- $apiHosts := list (print $prefix "-private-api") (include "smeshery.host" (list $root "private-api")) "localhost" }}
+{{- $natsHosts := list }}
+{{- range list "svc" "svc.cluster.local" (include "smeshery.serviceDomain" $root) | uniq }}
+  {{- $natsHosts = append $natsHosts (printf "%s-nats.%s.%s" $prefix $namespace .) }}
+  {{- $natsHosts = append $natsHosts (printf "*.%s-nats-routes.%s.%s" $prefix $namespace .) }}
+{{- end }}
+{{- $loopback := list "127.0.0.1" "::1" }}
+
+{{- $apiCA := genCAWithKey (printf "CA %d of the private API" (last .)) $days (genPrivateKey "ecdsa") }}
+{{- $natsCA := genCAWithKey (printf "CA %d of NATS" (last .)) $days (genPrivateKey "ecdsa") }}
+{{- $api := genSignedCertWithKey "api-gateway" $loopback $apiHosts $days $apiCA (genPrivateKey "ecdsa") }}
+{{- $operator := genSignedCertWithKey "kubernetes-operator" nil nil $days $apiCA (genPrivateKey "ecdsa") }}
+{{- $nats := genSignedCertWithKey "nats" $loopback $natsHosts $days $natsCA (genPrivateKey "ecdsa") }}
+
+{{- $pairs := dict }}
+{{- range $name, $pair := dict "api" $api "operator" $operator "nats" $nats }}
+  {{- $_ := set $pairs (print $name ".crt") $pair.Cert }}
+  {{- $_ := set $pairs (print $name ".key") $pair.Key }}
+{{- end }}
+{{- $authorities := dict "api-ca.crt" $apiCA.Cert "nats-ca.crt" $natsCA.Cert }}
+{{- dict "seed" (randAlphaNum 48) "pairs" $pairs "authorities" $authorities | toJson }}
+{{- end }}
+
+{{/*
+Fails if an upgrade skips a step of a rotation. Pods get their files at different times, so they would refuse each
+other meanwhile. It takes a list of the context and the data of the installed Secret.
+*/}}
+{{- define "smeshery.checkRotation" -}}
+{{- $versions := toStrings (first .).Values.credentialVersions }}
+{{- with get (last .) "versions" | b64dec | splitList "," | compact }}
+  {{- $isNextAccepted := has (first $versions) . }}
+  {{- $isCurrentKept := has (first .) $versions }}
+  {{- if not (and $isNextAccepted $isCurrentKept) }}
+    {{- fail (printf "credentialVersions: [%s] cannot follow [%s]; keep that value, or rotate in three upgrades, such as [1,2], [2,1] and [2]" (join "," $versions) (join "," .)) }}
+  {{- end }}
+{{- end }}
+{{- end }}
