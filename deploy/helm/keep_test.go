@@ -113,3 +113,15 @@ func TestExamples_MarkWhatMustBeKept(t *testing.T) {
 		}
 	}
 }
+
+func TestExamples_RestoreTheSameClusterFromItsArchive(t *testing.T) {
+	files := readFiles(t, "smeshery/examples/cloudnative-pg*.yaml")
+	lost := decode(t, files["smeshery/examples/cloudnative-pg.yaml"])["Cluster/db"]["spec"].(object)
+	restored := decode(t, files["smeshery/examples/cloudnative-pg-restore.yaml"])["Cluster/db"]["spec"].(object)
+	archive := lost.list("plugins")[0]["parameters"]
+	require.Equal(t, archive, restored.list("externalClusters")[0].at("plugin", "parameters"))
+	require.NotEqual(t, archive, restored.list("plugins")[0]["parameters"], "a cluster needs an empty archive")
+	delete(lost, "bootstrap")
+	delete(lost, "plugins")
+	require.Subset(t, restored, lost)
+}

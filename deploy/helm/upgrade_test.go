@@ -39,6 +39,13 @@ func serve(t *testing.T, installed manifests) string {
 	replies["/api/v1/namespaces/default/persistentvolumeclaims"] = object{
 		"apiVersion": "v1", "kind": "PersistentVolumeClaimList", "items": installed.kind("PersistentVolumeClaim"),
 	}
+	const extensions = "/apis/apiextensions.k8s.io/v1"
+	replies[extensions] = object{"resources": []object{{"kind": definitionKind, "name": plural(definitionKind)}}}
+	for kind, path := range map[string]string{"Secret": "/api/v1/namespaces/default", definitionKind: extensions} {
+		for _, o := range installed.kind(kind) {
+			replies[path+"/"+plural(kind)+"/"+o.at("metadata", "name").(string)] = o
+		}
+	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		reply, found := replies[r.URL.Path]
 		if !found {
