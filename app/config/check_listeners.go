@@ -39,7 +39,7 @@ func (c *checker) listeners() {
 		"smeshery.poet-listener": s.PoET.Listen, "smeshery.poet-config-listener": s.PoET.ListenConfig,
 		"smeshery.poet-rpc-listener": s.PoET.ListenRPC, "smeshery.metrics-listener": s.MetricsListener,
 		"smeshery.console-listener": s.Console.Listener, "smeshery.bootstrap-listener": s.BootstrapListener,
-		"smeshery.storage-listener": s.StorageListener, "smeshery.copy-listener": s.CopyListener,
+		"smeshery.worker-listener": s.WorkerListener, "smeshery.copy-listener": s.CopyListener,
 	} {
 		if text != "" && !listenable(text) {
 			c.add(path, "%q, expected an address such as 127.0.0.1:9092", text)

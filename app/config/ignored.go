@@ -53,7 +53,7 @@ func (c *Config) disabled(s Setting) bool {
 	case s.Path == "main.metrics", s.Path == "main.metrics-port":
 		return !c.Main.Metrics || c.Smeshery.MetricsListener != c.publicMetrics()
 	case strings.HasPrefix(s.Path, "smeshery.copy-"): // no other worker could read from this one
-		return c.Smeshery.NATS == "" && c.Smeshery.StorageListener == ""
+		return c.Smeshery.NATS == "" && c.Smeshery.WorkerListener == ""
 	case s.Path == "p2p.autoscale-peers":
 		return c.P2P.DisableResourceManager
 	case s.Path == "p2p.p2p-metrics":

@@ -354,7 +354,7 @@ type Smeshery struct {
 	NATSTLSCACert            string        `mapstructure:"nats-tls-ca-cert"`
 	NATSTLSCert              string        `mapstructure:"nats-tls-cert"`
 	NATSTLSKey               string        `mapstructure:"nats-tls-key"`
-	StorageListener          string        `mapstructure:"storage-listener"`
+	WorkerListener           string        `mapstructure:"worker-listener"`
 	NATSReplicas             int           `mapstructure:"nats-replicas"`
 	LeaseTTL                 time.Duration `mapstructure:"lease-ttl"`
 	Database                 string        `mapstructure:"database"`

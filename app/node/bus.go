@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/errtext"
-	"github.com/smeshery/smeshery/internal/post/storageport"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
 // bus returns the NATS configuration of a service or the supervisor.
@@ -26,16 +26,16 @@ func (c *Config) bus(service string, embedded *bus.Server) bus.Config {
 	return cfg
 }
 
-// nodeAddress returns the storage listener to which a storage worker connects in place of NATS.
+// nodeAddress returns the worker listener to which a storage worker connects in place of NATS.
 func (c *Config) nodeAddress() (_ string, isStorageWorker bool) {
-	return strings.CutPrefix(c.NATS.URL, storageport.Scheme)
+	return strings.CutPrefix(c.NATS.URL, workerport.Scheme)
 }
 
 // connect returns the connection of a service.
 func (n *Node) connect(service string, deps bus.Deps) (_ *bus.Conn, err error) {
 	cfg := n.cfg.bus(service, n.server)
 	if address, isStorageWorker := n.cfg.nodeAddress(); isStorageWorker {
-		if cfg.Proxy, err = storageport.NewClient(address, n.cfg.DataDir, deps.Log); err != nil {
+		if cfg.Proxy, err = workerport.NewClient(address, n.cfg.DataDir, deps.Log); err != nil {
 			return nil, err
 		}
 	}

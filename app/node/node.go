@@ -44,8 +44,8 @@ type Config struct {
 	// NATS configures connections to an external NATS server. Without a URL, an embedded one
 	// is started.
 	NATS bus.Config
-	// StorageListener is the address at which activation admits storage workers; optional.
-	StorageListener string
+	// WorkerListener is the address at which activation admits storage workers; optional.
+	WorkerListener string
 	// Targets are the services to run, by name; empty is all.
 	Targets []string
 	// Settings make the node participate in its network; see Configure. Without them it only

@@ -64,9 +64,9 @@ func Configure(s *config.Config, log *slog.Logger) (Config, error) {
 			return cfg, err
 		}
 	}
-	if cfg.StorageListener != "" {
+	if cfg.WorkerListener != "" {
 		if cfg.workerSettings, _, err = s.Public(); err != nil {
-			return cfg, fmt.Errorf("--storage-listener: %w", err)
+			return cfg, fmt.Errorf("--worker-listener: %w", err)
 		}
 	}
 	if s.Runs(contract.APIService) && cfg.needsToken() {
@@ -81,7 +81,7 @@ func configOf(s *config.Config) (Config, error) {
 	params.Name = s.NetworkName()
 	own := &s.Smeshery
 	return Config{
-		Settings: s, Network: params, Targets: own.Targets, StorageListener: own.StorageListener,
+		Settings: s, Network: params, Targets: own.Targets, WorkerListener: own.WorkerListener,
 		DataDir: s.Main.DataFolder, DatabaseURL: own.Database, AdminURL: own.DatabaseAdmin,
 		NATS: bus.Config{
 			URL: own.NATS, Credentials: own.NATSCredentials, Replicas: own.NATSReplicas,

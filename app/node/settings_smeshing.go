@@ -36,8 +36,8 @@ func (c *Config) activation() activation.Config {
 		PostServices: activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
 	out.LeaseTTL = c.identityLeaseTTL()
-	out.StorageListener = activation.StorageListener{
-		Address: c.StorageListener, Dir: filepath.Join(c.DataDir, storageWorkersDir),
+	out.WorkerListener = activation.WorkerListener{
+		Address: c.WorkerListener, Dir: filepath.Join(c.DataDir, storageWorkersDir),
 		Settings: c.workerSettings, OwnWorker: c.workerName(),
 	}
 	if c.DatabaseURL == "" {
@@ -69,7 +69,7 @@ func (c *Config) worker() postworker.Config {
 	if _, isStorageWorker := c.nodeAddress(); isStorageWorker && len(own.Disks) == 0 {
 		out.Disks = nil // the default directory would fill the disk of the system
 	}
-	if isOnlyWorker := c.NATS.URL == "" && c.StorageListener == ""; isOnlyWorker {
+	if isOnlyWorker := c.NATS.URL == "" && c.WorkerListener == ""; isOnlyWorker {
 		out.CopyListener = ""
 	}
 	if id, ok := data.Provider.ID(); ok && id != provider.CPU {

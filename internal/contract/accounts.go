@@ -54,7 +54,7 @@ func contracts() map[string]contract {
 			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*"), GossipChanged()},
 		},
 		ActivationService: {
-			// Its storage listener passes on the requests and the problems of storage workers.
+			// Its worker listener passes on the requests and the problems of storage workers.
 			calls: append(workerCalls(), GossipStatus()),
 			publishes: append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"),
 				Events(ActivationService, "*"), Problems(PostWorkerService)),

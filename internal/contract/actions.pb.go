@@ -153,7 +153,7 @@ func (m *WorkerName) Fields(c *protobuf.Coder) {
 
 // Invitation lets a machine join as a storage worker, once.
 type Invitation struct {
-	// Address is the HOST:PORT of the node's storage listener.
+	// Address is the HOST:PORT of the node's worker listener.
 	Address string    `json:"address,omitzero"`
 	Token   string    `json:"token,omitzero"`
 	Expires time.Time `json:"expires,omitzero"`
@@ -176,7 +176,7 @@ func (m *Enrollments) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "workers", MaxCount: 65536}, &m.Workers, protobuf.Nested)
 }
 
-// Enrollment is the access of a storage worker to the storage listener.
+// Enrollment is the access of a storage worker to the worker listener.
 type Enrollment struct {
 	Name string `json:"name,omitzero"`
 	// Joined is when it got its certificate. InvitedUntil is when its open invitation expires. Either may be zero.

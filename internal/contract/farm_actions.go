@@ -22,7 +22,7 @@ func ForgetDisk() Endpoint[ForgetRequest, None] {
 	return farmAction[ForgetRequest, None]("forget_disk")
 }
 
-// InviteWorker replaces the open invitation of a name. Conflict: the node has no storage listener.
+// InviteWorker replaces the open invitation of a name. Conflict: the node has no worker listener.
 func InviteWorker() Endpoint[WorkerName, Invitation] {
 	return farmAction[WorkerName, Invitation]("invite_worker")
 }
@@ -30,7 +30,7 @@ func InviteWorker() Endpoint[WorkerName, Invitation] {
 // RevokeWorker replies when the worker is disconnected. NotFound: it has neither a certificate nor an invitation.
 func RevokeWorker() Endpoint[WorkerName, None] { return farmAction[WorkerName, None]("revoke_worker") }
 
-// ListEnrollments returns no workers if the node has no storage listener.
+// ListEnrollments returns no workers if the node has no worker listener.
 func ListEnrollments() Endpoint[None, Enrollments] {
 	return farmAction[None, Enrollments]("enrollments")
 }

@@ -54,8 +54,8 @@ type Deps struct {
 	Proving func() bool
 }
 
-// StorageListener configures the listener for storage workers on other machines.
-type StorageListener = config.StorageListener
+// WorkerListener configures the listener for storage workers on other machines.
+type WorkerListener = config.WorkerListener
 
 // PostServices configures the listeners for post-services on other machines.
 type PostServices = postservice.Config

@@ -17,7 +17,7 @@ import (
 // Worker returns the command worker.
 func Worker(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "worker", "invite, drain and revoke the machines with disks",
-		`Manages the storage workers of a running node. To invite one, the node needs a --storage-listener.
+		`Manages the storage workers of a running node. To invite one, the node needs a --worker-listener.
 A node in one process has a worker of its own, whose name is sole.`,
 		workerList(ui), workerTasks(ui), workerInvite(ui), workerDrain(ui), workerRevoke(ui))
 }

@@ -178,9 +178,9 @@ func printNetwork(out io.Writer, dir *datadir.Dir, nodeCfg *node.Config, log str
 	if dir.Wallet != "" {
 		fmt.Fprintf(out, "wallet     %s (no password)\n", dir.Wallet)
 	}
-	if nodeCfg.StorageListener != "" {
+	if nodeCfg.WorkerListener != "" {
 		fmt.Fprintf(out, "storage    %s; admit each machine with disks with \"smeshery worker invite NAME\"\n",
-			nodeCfg.StorageListener)
+			nodeCfg.WorkerListener)
 	}
 	fmt.Fprintf(out, "logs       %s\n", log)
 }

@@ -51,7 +51,7 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 		{"smeshery.poet-rpc-listener", cfg.Smeshery.PoET.ListenRPC},
 		{"smeshery.poet-config-listener", cfg.Smeshery.PoET.ListenConfig},
 		{"smeshery.bootstrap-listener", cfg.Smeshery.BootstrapListener},
-		{"smeshery.storage-listener", cfg.Smeshery.StorageListener},
+		{"smeshery.worker-listener", cfg.Smeshery.WorkerListener},
 		{"smeshery.metrics-listener", cfg.Smeshery.MetricsListener},
 	}
 	if !cfg.DefaultConsole() {

@@ -23,7 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
-	"github.com/smeshery/smeshery/internal/post/storageport"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -37,7 +37,7 @@ const settingsTimeout = 5 * time.Second
 func StorageWorker(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "storage-worker HOST:PORT [flags]", Short: "give this machine's disks to a node",
-		Long: `Initializes and proves PoST data for the node whose --storage-listener is at
+		Long: `Initializes and proves PoST data for the node whose --worker-listener is at
 HOST:PORT. "smeshery worker invite NAME" on the node prints this command with
 a token. Only the first start needs that token; it gets the worker's certificate.
 Add disks with "smeshery disk add" on the node, or with --disk.
@@ -55,7 +55,7 @@ the other flags of smeshery run. See docs/tutorials/storage.md.`,
 	token := c.Flags().String("token", "", "`token` of the invitation; it is ignored once it has been used")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if host, port, _ := net.SplitHostPort(args[0]); host == "" || port == "" {
-			return command.Usagef("%q, expected the HOST:PORT of the node's --storage-listener", args[0])
+			return command.Usagef("%q, expected the HOST:PORT of the node's --worker-listener", args[0])
 		}
 		dir := cmp.Or(lastValue(flags, "data-dir", "data-folder"), os.Getenv("SMESHERY_MAIN_DATA_FOLDER"), defaultDir)
 		worker := &storageWorker{ui: ui, node: args[0], dir: dir}
@@ -71,7 +71,7 @@ the other flags of smeshery run. See docs/tutorials/storage.md.`,
 		}
 		resolve := nodeconfig.ResolveFrom(config.Input{Path: filepath.Join(dir, workerSettingsFile)})
 		cfg, err := resolve(append(flags, "--target="+contract.PostWorkerService, "--smeshing-start=false",
-			"--nats="+storageport.Scheme+worker.node, "--data-dir="+dir, "--name="+name))
+			"--nats="+workerport.Scheme+worker.node, "--data-dir="+dir, "--name="+name))
 		if err != nil {
 			return err
 		}
@@ -92,7 +92,7 @@ func lastValue(recorded []string, names ...string) (value string) {
 // storageWorker prepares the data directory of a worker.
 type storageWorker struct {
 	ui *terminal.UI
-	// node is the address of the storage listener.
+	// node is the address of the worker listener.
 	node, dir string
 }
 
@@ -118,7 +118,7 @@ func (w *storageWorker) logIn(ctx context.Context, tokenText string) (name strin
 	if hasCredentials && credentials.IsFrom(token) {
 		return credentials.Name(), nil
 	}
-	joined, err := storageport.Join(ctx, w.node, token, w.dir)
+	joined, err := workerport.Join(ctx, w.node, token, w.dir)
 	switch {
 	case err == nil:
 		fmt.Fprintf(w.ui.Stderr, "joined as %s; the certificate is in %s\n", joined.Name(), w.dir)
@@ -133,7 +133,7 @@ func (w *storageWorker) logIn(ctx context.Context, tokenText string) (name strin
 
 // updateSettings fetches the network's settings. If the node is down, the worker starts with the last ones.
 func (w *storageWorker) updateSettings(ctx context.Context) error {
-	client, err := storageport.NewClient(w.node, w.dir, slog.New(slog.DiscardHandler))
+	client, err := workerport.NewClient(w.node, w.dir, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
 	}

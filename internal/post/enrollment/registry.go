@@ -21,7 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
-// NodeName is in the certificate of the storage listener, which so is valid at any address.
+// NodeName is in the certificate of the worker listener, which so is valid at any address.
 const NodeName = "smeshery-node"
 
 // The files of a registry.

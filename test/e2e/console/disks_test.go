@@ -44,7 +44,7 @@ func TestConsole_Farm(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, os.RemoveAll(inMemory)) })
 	b := &barn{dirs: map[string]string{"first": t.TempDir(), "memory": inMemory, "last": t.TempDir()}}
 	b.watched = watch(t, "--config", harness.ConfigFile(t, unhurriedFarm),
-		"--storage-listener", porttest.Reserve(t), "--copy-listener", "127.0.0.1:0")
+		"--worker-listener", porttest.Reserve(t), "--copy-listener", "127.0.0.1:0")
 	token, err := os.ReadFile(filepath.Join(b.node.Dir, "private-api.token"))
 	require.NoError(t, err)
 	b.signIn(string(token))

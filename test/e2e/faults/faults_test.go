@@ -46,11 +46,11 @@ var faults = []fault{
 	{"The settings have fewer units than the data", standalone, requestFewerUnits,
 		"PostDataSizeDiffers", "larger than requested", "Set the size", ""},
 
-	{"A storage worker is killed", withStorageListener, killWorker, "WorkerLost", "rack", "Start the worker", ""},
-	{"A storage worker is frozen", withStorageListener, freezeWorker, "WorkerLost", "rack", "Start the worker", ""},
-	{"A storage worker is stopped", withStorageListener, stopWorker,
+	{"A storage worker is killed", withWorkerListener, killWorker, "WorkerLost", "rack", "Start the worker", ""},
+	{"A storage worker is frozen", withWorkerListener, freezeWorker, "WorkerLost", "rack", "Start the worker", ""},
+	{"A storage worker is stopped", withWorkerListener, stopWorker,
 		"DiskUnavailable", "its storage worker is not running", "start it", ""},
-	{"A firewall blocks copies between workers", withStorageListener, blockCopies,
+	{"A firewall blocks copies between workers", withWorkerListener, blockCopies,
 		"CopyFailing", "connection refused", "--copy-address", ""},
 
 	{"A key file is lost", standalone, loseKey, "KeyMissing", "1 identity", "Put the key files back", ""},
@@ -148,7 +148,7 @@ func TestHealthy(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, withStorageListener)
+			s := newSite(t, withWorkerListener)
 			defer s.watch()()
 			s.Await("the identities have weight", func() bool { return s.identity(s.firstIdentity()).GetWeight() > 0 })
 			play(s)

@@ -62,14 +62,14 @@ type site struct {
 	unmount func()
 
 	// The following are set only by the functions that prepare them.
-	poet            *poetProxy
-	system          *smalldisk.Disk
-	nats            *harness.NATS
-	postgres        *harness.Postgres
-	worker, peer    *harness.Node
-	clock           *harness.Clock
-	storageListener string
-	poetListener    string
+	poet           *poetProxy
+	system         *smalldisk.Disk
+	nats           *harness.NATS
+	postgres       *harness.Postgres
+	worker, peer   *harness.Node
+	clock          *harness.Clock
+	workerListener string
+	poetListener   string
 }
 
 // starting lets one site start at a time, so that the first PoET round of each is not spent on the starts of others.
@@ -141,11 +141,11 @@ func withSystemDisk(s *site) {
 	s.system.Bind(filepath.Dir(s.node.Dir))
 }
 
-// withStorageListener is standalone, and admits storage workers.
-func withStorageListener(s *site) {
+// withWorkerListener is standalone, and admits storage workers.
+func withWorkerListener(s *site) {
 	standalone(s)
-	s.storageListener = porttest.Reserve(s.T)
-	s.node.Args = append(s.node.Args, "--storage-listener", s.storageListener, "--copy-listener", "127.0.0.1:0")
+	s.workerListener = porttest.Reserve(s.T)
+	s.node.Args = append(s.node.Args, "--worker-listener", s.workerListener, "--copy-listener", "127.0.0.1:0")
 }
 
 // withPeer is a member of a network, whose founder has the PoET and most of the weight.

@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/postdata"
-	"github.com/smeshery/smeshery/internal/post/storageport"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
 // liar is an invited worker without any labels. It claims the data of an identity, and says that each task succeeded.
@@ -76,9 +76,9 @@ func (s *site) newLiar(claimed *disk) *liar {
 	token, err := enrollment.ParseToken(s.invite(l.name))
 	require.NoError(s, err)
 	state := s.TempDir()
-	_, err = storageport.Join(s.Context(), s.listener, token, state)
+	_, err = workerport.Join(s.Context(), s.listener, token, state)
 	require.NoError(s, err)
-	client, err := storageport.NewClient(s.listener, state, slog.New(slog.DiscardHandler))
+	client, err := workerport.NewClient(s.listener, state, slog.New(slog.DiscardHandler))
 	require.NoError(s, err)
 	l.conn, err = bus.Connect(bus.Config{Service: contract.PostWorkerService, Proxy: client}, bus.Deps{})
 	require.NoError(s, err)

@@ -77,7 +77,7 @@ func startLastRelease(t *testing.T) (node *harness.Node, disk string) {
 	program := lastRelease(t)
 	listener := porttest.Reserve(t)
 	node = harness.NewStandalone(t, "--config", harness.ConfigFile(t, settings),
-		"--identities", "2", "--storage-listener", listener)
+		"--identities", "2", "--worker-listener", listener)
 	node.Program = program
 	node.Start()
 

@@ -51,8 +51,8 @@ type Config struct {
 	Off bool
 	// Units is the size of the identities of InitKeys; 0 is the network's minimum.
 	Units uint32
-	// StorageListener admits workers that may outlive even a process with an ExclusiveID, and keep their tasks.
-	StorageListener StorageListener
+	// WorkerListener admits workers that may outlive even a process with an ExclusiveID, and keep their tasks.
+	WorkerListener WorkerListener
 	// DataRoots are the directories below which operators may place that data, also over the API.
 	// Post-workers check their own settings as well; empty allows all here.
 	DataRoots postdata.Roots
@@ -60,8 +60,8 @@ type Config struct {
 	Certifier settings.CertifierClient
 }
 
-// StorageListener configures the listener for the storage workers of other machines. An empty Address is off.
-type StorageListener struct {
+// WorkerListener configures the listener for the storage workers of other machines. An empty Address is off.
+type WorkerListener struct {
 	Address string
 	// Dir has the list of the workers, and the CA of their certificates.
 	Dir string

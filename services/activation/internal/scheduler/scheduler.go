@@ -23,8 +23,8 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/schedules"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storagelistener"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/workerlistener"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
@@ -77,7 +77,7 @@ type Scheduler struct {
 	// listeners serve post-services; nil if none is configured, and before Start.
 	listeners *postservice.Server
 	// storage admits the storage workers of other machines.
-	storage *storagelistener.Listener
+	storage *workerlistener.Listener
 	// settingsMu is held from reading or writing the settings until identities follow them.
 	settingsMu sync.Mutex
 	// changes wakes followChanges.
@@ -96,7 +96,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 		return nil, err
 	}
 	s.tasks = queue
-	s.storage = storagelistener.New(cfg, deps.DB, deps.Bus, deps.Log)
+	s.storage = workerlistener.New(cfg, deps.DB, deps.Bus, deps.Log)
 	s.provider = &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
 	s.poets, err = poets.New(cfg.Schedules.All, poets.Config{
@@ -152,7 +152,7 @@ func (s *Scheduler) storePoet(ctx context.Context, ref wire.PoetProofRef, encode
 // Start resumes from the rows, and opens the listeners for post-services. If it succeeds, Run must be
 // called.
 func (s *Scheduler) Start(ctx context.Context) error {
-	if s.cfg.ExclusiveID != "" && s.cfg.StorageListener.Address == "" {
+	if s.cfg.ExclusiveID != "" && s.cfg.WorkerListener.Address == "" {
 		// Where no other activation can run, none of its workers is left either.
 		if err := s.tasks.RequeueAll(ctx); err != nil {
 			return err

@@ -1,4 +1,4 @@
-package storagelistener
+package workerlistener
 
 import (
 	"context"
@@ -17,15 +17,15 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
-	"github.com/smeshery/smeshery/internal/post/storageport"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 )
 
-var errOff = bus.Errorf(bus.Conflict, "the node has no --storage-listener; each replica of activation needs one")
+var errOff = bus.Errorf(bus.Conflict, "the node has no --worker-listener; each replica of activation needs one")
 
-// Listener is a node's storage listener. Without an address it is off, and has no workers.
+// Listener is a node's worker listener. Without an address it is off, and has no workers.
 type Listener struct {
-	cfg config.StorageListener
+	cfg config.WorkerListener
 	// secret is empty unless it is configured, as it is for replicas.
 	secret keyfile.TransferSecret
 	db     *store.DB
@@ -33,7 +33,7 @@ type Listener struct {
 	log    *slog.Logger
 	// registry and server are nil while it is off.
 	registry *enrollment.Registry
-	server   *storageport.Server
+	server   *workerport.Server
 
 	// syncing guards the start and the result of the last merge.
 	syncing     sync.Mutex
@@ -45,7 +45,7 @@ type Listener struct {
 
 // New returns a listener; it does no I/O.
 func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger) *Listener {
-	return &Listener{cfg: cfg.StorageListener, secret: cfg.TransferSecret, db: db, bus: conn, log: log}
+	return &Listener{cfg: cfg.WorkerListener, secret: cfg.TransferSecret, db: db, bus: conn, log: log}
 }
 
 // Open reads the list of workers, and listens. If it succeeds, Run or Close must be called.
@@ -55,7 +55,7 @@ func (l *Listener) Open(ctx context.Context) error {
 	}
 	if err := l.open(ctx); err != nil {
 		l.Close()
-		return fmt.Errorf("--storage-listener: %w", err)
+		return fmt.Errorf("--worker-listener: %w", err)
 	}
 	return nil
 }
@@ -72,7 +72,7 @@ func (l *Listener) open(ctx context.Context) error {
 	for subject, handle := range handlers {
 		handlers[subject] = l.whileListIsFresh(handle)
 	}
-	l.server, err = storageport.Listen(ctx, storageport.Config{
+	l.server, err = workerport.Listen(ctx, workerport.Config{
 		Address: l.cfg.Address, Registry: l.registry, Sync: l.sync,
 		Settings: l.cfg.Settings, Handlers: handlers, Log: l.log,
 	})

@@ -1,4 +1,4 @@
-package storageport
+package workerport
 
 import (
 	"testing"

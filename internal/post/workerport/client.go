@@ -1,4 +1,4 @@
-package storageport
+package workerport
 
 import (
 	"bufio"
@@ -199,5 +199,5 @@ func (c connection) open(ctx context.Context, method, path string, body []byte) 
 }
 
 func (c connection) unavailable(err error) error {
-	return bus.Errorf(bus.Unavailable, "the node's --storage-listener at %s: %v", c.address, err)
+	return bus.Errorf(bus.Unavailable, "the node's --worker-listener at %s: %v", c.address, err)
 }

@@ -1,4 +1,4 @@
-package storagelistener
+package workerlistener
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
-	"github.com/smeshery/smeshery/internal/post/storageport"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
 //go:embed sql/*.sql
@@ -100,7 +100,7 @@ var errListOutdated = bus.Errorf(bus.Unavailable, "this replica cannot read the 
 
 // whileListIsFresh returns a handler that refuses requests while this replica could have missed a revocation. It would
 // otherwise pass them to the replicas that still have their database.
-func (l *Listener) whileListIsFresh(handle storageport.Handler) storageport.Handler {
+func (l *Listener) whileListIsFresh(handle workerport.Handler) workerport.Handler {
 	return func(ctx context.Context, worker string, request []byte) ([]byte, error) {
 		if merged := l.merged.Load(); merged == nil || time.Since(*merged) > 2*repairInterval {
 			return nil, errListOutdated

@@ -1,4 +1,4 @@
-package storagelistener
+package workerlistener
 
 import (
 	"log/slog"
@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
-	"github.com/smeshery/smeshery/internal/post/storageport"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
@@ -50,7 +50,7 @@ func (c *cluster) start(dir string) replica {
 	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: c.nats}, bus.Deps{})
 	require.NoError(c.t, err)
 	c.t.Cleanup(conn.Close)
-	cfg := &config.Config{StorageListener: config.StorageListener{Address: "127.0.0.1:0", Dir: dir}}
+	cfg := &config.Config{WorkerListener: config.WorkerListener{Address: "127.0.0.1:0", Dir: dir}}
 	cfg.TransferSecret = c.secret
 	listener := New(cfg, c.db, conn, quiet)
 	require.NoError(c.t, listener.Open(c.t.Context()))
@@ -71,12 +71,12 @@ func (c *cluster) invite(at replica, name string) enrollment.Token {
 // join returns the data directory of the new worker.
 func (c *cluster) join(at replica, token enrollment.Token) (dir string, _ error) {
 	dir = c.t.TempDir()
-	_, err := storageport.Join(c.t.Context(), at.address(), token, dir)
+	_, err := workerport.Join(c.t.Context(), at.address(), token, dir)
 	return dir, err
 }
 
-func (c *cluster) connect(to replica, workerDir string) *storageport.Client {
-	client, err := storageport.NewClient(to.address(), workerDir, quiet)
+func (c *cluster) connect(to replica, workerDir string) *workerport.Client {
+	client, err := workerport.NewClient(to.address(), workerDir, quiet)
 	require.NoError(c.t, err)
 	c.t.Cleanup(client.Close)
 	return client

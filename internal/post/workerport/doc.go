@@ -1,4 +1,4 @@
-// Package storageport is the protocol of a node's --storage-listener: both its Server and a worker's Client.
+// Package workerport is the protocol of a node's --worker-listener: both its Server and a worker's Client.
 //
 // A storage worker has no access to the node's bus. It sends the requests of package contract as HTTP/2 over mutual
 // TLS, and the Server hands each to the node together with the name in the worker's certificate (ADR 0093).
@@ -16,4 +16,4 @@
 //   - Each worker has limits of its own for connections, for the rate and the size of its requests, and for unread
 //     notifications. So it can neither exhaust the node's memory, nor take the place of other workers.
 //   - The connections of unknown clients give way to those of workers.
-package storageport
+package workerport

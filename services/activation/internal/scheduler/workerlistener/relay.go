@@ -1,4 +1,4 @@
-package storagelistener
+package workerlistener
 
 import (
 	"context"
@@ -6,12 +6,12 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/post/storageport"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
 // handlers returns a handler for each subject that workers use. Each replaces what a request says about its sender.
-func (l *Listener) handlers() map[string]storageport.Handler {
-	all := make(map[string]storageport.Handler)
+func (l *Listener) handlers() map[string]workerport.Handler {
+	all := make(map[string]workerport.Handler)
 	relay(l, all, contract.AcquireTasks(), func(r *contract.AcquireRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
 		r.Place = name
@@ -47,7 +47,7 @@ func processOf(name string, claimed contract.Worker) contract.Worker {
 }
 
 func relay[Req, Rep any](
-	l *Listener, handlers map[string]storageport.Handler, e contract.Endpoint[Req, Rep], setSender func(*Req, string),
+	l *Listener, handlers map[string]workerport.Handler, e contract.Endpoint[Req, Rep], setSender func(*Req, string),
 ) {
 	handlers[e.Subject()] = func(ctx context.Context, name string, encoded []byte) ([]byte, error) {
 		var request Req

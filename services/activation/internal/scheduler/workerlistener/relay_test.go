@@ -1,4 +1,4 @@
-package storagelistener
+package workerlistener
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package storageport
+package workerport
 
 import (
 	"context"
@@ -41,7 +41,7 @@ type Config struct {
 // Handler handles an encoded request of the worker with a name. A *bus.Error reaches the worker as it is.
 type Handler func(ctx context.Context, worker string, request []byte) (reply []byte, _ error)
 
-// Server is a storage listener.
+// Server is a worker listener.
 type Server struct {
 	cfg      Config
 	listener *connlimit.Listener

@@ -1,4 +1,4 @@
-package storageport
+package workerport
 
 import (
 	"bufio"
@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Scheme begins the address of a storage listener, where a process otherwise has the URL of NATS.
+// Scheme begins the address of a worker listener, where a process otherwise has the URL of NATS.
 const Scheme = "node://"
 
 const (
