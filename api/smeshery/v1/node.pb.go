@@ -4651,7 +4651,8 @@ type DiskCapacity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// WORKER:DISK, which is valid as a placement.
 	Place string `protobuf:"bytes,1,opt,name=place,proto3" json:"place,omitempty"`
-	// How many fit, and how many would fit if their proofs took no time. Both are at most 1,000.
+	// How many fit, and how many would fit if their proofs took no time. Both are at most 1,000, and less on a worker
+	// with many disks: at most 4,096 are counted for each worker.
 	Identities    uint32 `protobuf:"varint,2,opt,name=identities,proto3" json:"identities,omitempty"`
 	BySpace       uint32 `protobuf:"varint,3,opt,name=by_space,json=bySpace,proto3" json:"by_space,omitempty"`
 	unknownFields protoimpl.UnknownFields

@@ -45,6 +45,7 @@ func Overview(w io.Writer, status *pb.Status) {
 	for _, p := range status.Poets {
 		terminal.Row(w, "PoET", p.Poet+": "+p.Text())
 	}
+	showReboot(w, status)
 	for _, service := range status.Services {
 		if service.UnavailableSince != nil {
 			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, Time(service.UnavailableSince))

@@ -122,7 +122,7 @@ func endText(p *pb.Progress) string {
 
 // StorageWorkers writes a row for each machine with disks.
 func StorageWorkers(t *terminal.Table, r *pb.ListWorkersResponse) {
-	list := t.List("worker", "state", "disks", "identities", "data", "free", wide("joined"))
+	list := t.List("worker", "state", "disks", "identities", "data", "free", wide("joined"), wide("reboot"))
 	for _, worker := range r.Workers {
 		state := "not running"
 		switch {
@@ -132,7 +132,8 @@ func StorageWorkers(t *terminal.Table, r *pb.ListWorkersResponse) {
 			state = "invited until " + Time(worker.InvitedUntil)
 		}
 		list.Row(workerName(worker.Name), state, worker.Disks, worker.Identities,
-			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.FreeForData), Time(worker.Joined))
+			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.FreeForData), Time(worker.Joined), rebootText(worker))
+		list.Remark(rebootText(worker))
 	}
 }
 

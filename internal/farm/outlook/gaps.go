@@ -40,11 +40,17 @@ func (s *server) placeInWindow(p proof, w schedule.Window) proof {
 	return p
 }
 
-// forecast estimates each gap in which the server has proofs. Each measured device gets the next gap of each schedule
-// in which it proves.
-func (s *server) forecast() {
-	var proofs []proof
-	var windows []schedule.Window
+// NextWindow returns the first window that has not closed, and in which an identity still has to prove.
+func (n *Node) NextWindow(id *Identity, now time.Time) schedule.Window {
+	p := (&server{Node: n, now: now}).nextProof(id, 0)
+	if isOverdue := !p.Closes.After(now); isOverdue {
+		return n.Schedules.Window(n.Network, &id.State, p.publish+1)
+	}
+	return p.Window
+}
+
+// nextProofs returns the next proof of each identity, and their windows with the earliest end first.
+func (s *server) nextProofs() (proofs []proof, windows []schedule.Window) {
 	for n, d := range s.devices {
 		for i := range d.identities {
 			p := s.nextProof(&d.identities[i], n)
@@ -55,6 +61,13 @@ func (s *server) forecast() {
 		}
 	}
 	slices.SortStableFunc(windows, func(a, b schedule.Window) int { return a.Closes.Compare(b.Closes) })
+	return proofs, windows
+}
+
+// forecast estimates each gap in which the server has proofs. Each measured device gets the next gap of each schedule
+// in which it proves.
+func (s *server) forecast() {
+	proofs, windows := s.nextProofs()
 	for _, w := range windows {
 		g := s.newGap(proofs, w)
 		result := g.estimate(s.cpu, s.nonces)

@@ -14,6 +14,9 @@ import (
 // MaxPlannedSchedules is the most schedules that a plan has.
 const MaxPlannedSchedules = 8
 
+// anyFutureEpoch stands for an ordinary epoch, in forecasts that are made for the time of genesis.
+const anyFutureEpoch = 3
+
 // Hardware is a farm of equal servers with equal disks. Its counts must be positive, and Nonces may be 0.
 type Hardware struct {
 	// Disks is counted per server, Identities per disk, and Units per identity.
@@ -47,7 +50,6 @@ func (p *Plan) Fits() bool {
 func PlanWith(params *network.Params, h *Hardware, schedules []schedule.Schedule) Plan {
 	node := &Node{Network: params, Schedules: schedule.Set{All: slices.Clone(schedules)}}
 	node.Schedules.All[0].PoETs = []string{"any"} // otherwise it is not usable
-	const anyFutureEpoch = 3
 	identities := slices.Repeat([]Identity{{Units: h.Units, Pending: anyFutureEpoch}}, h.Identities)
 	rehearsal := contract.ProofCost{
 		ReadRate: uint64(h.DiskRate), Nonces: h.Nonces,

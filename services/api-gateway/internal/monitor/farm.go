@@ -42,6 +42,8 @@ type FarmView struct {
 	disks map[string]*diskView
 	// plannedDisks are the disks as they will be when all open PostInit tasks are done.
 	plannedDisks []activation.Disk
+	// unwritten has those tasks by the planned disk to which they write.
+	unwritten map[*activation.Disk][]*activation.Task
 	// devices have the forecasts for the proofs on the disks.
 	devices []*outlook.Device
 

@@ -23,6 +23,7 @@ func (v *FarmView) addMachines() {
 			disk.Income = sumIncomes(epoch, incomes[diskKey{row.Name, row.Place}])
 			machine.Income = sumIncomes(epoch, []*pb.Income{machine.Income, disk.Income})
 		}
+		v.addDueProofs(machine, row)
 		machine.Disks++
 		machine.Identities += disk.Identities
 		machine.Bytes += disk.Bytes

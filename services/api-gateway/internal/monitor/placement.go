@@ -39,7 +39,7 @@ func (v *FarmView) simulatePlacement() {
 	v.plannedDisks = rows.schedulableDisks()
 	v.unschedulable = make(map[int64]bool)
 	anyWorkerUp := slices.ContainsFunc(rows.disks, func(d activation.Disk) bool { return rows.isWorkerUp(d.Seen) })
-	unwritten := make(map[*activation.Disk][]*activation.Task)
+	v.unwritten = make(map[*activation.Disk][]*activation.Task)
 	for _, task := range v.initsInPlacementOrder() {
 		if v.waitsForItsDisk(task) {
 			continue
@@ -50,10 +50,10 @@ func (v *FarmView) simulatePlacement() {
 			continue
 		}
 		activation.Reserve(v.plannedDisks, target, uint64(v.unitsToReserve(task, target)))
-		unwritten[target] = append(unwritten[target], task)
+		v.unwritten[target] = append(v.unwritten[target], task)
 		v.work.LabelsToInitialize += v.labelsToCompute(task, target)
 	}
-	v.addFillings(unwritten)
+	v.addFillings(v.unwritten)
 	if rows.runningTaskMayNeedGPU() { // at 0 the GPU workers would be stopped
 		v.work.LabelsToInitialize = max(1, v.work.LabelsToInitialize)
 	}

@@ -66,6 +66,15 @@ func (s Server) GetWork(ctx context.Context, r *pb.GetWorkRequest) (*pb.Work, er
 	})
 }
 
+// GetCapacity implements NodeService. Its snapshot is fresh, so that it counts the identities that were just created.
+func (s Server) GetCapacity(ctx context.Context, r *pb.GetCapacityRequest) (*pb.Capacity, error) {
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return snapshot.Capacity(r)
+}
+
 // ListCoinbases implements NodeService.
 func (s Server) ListCoinbases(ctx context.Context, r *pb.ListCoinbasesRequest) (*pb.ListCoinbasesResponse, error) {
 	return withSnapshot(ctx, s.Monitor, func(ctx context.Context, recent *Snapshot) (*pb.ListCoinbasesResponse, error) {

@@ -56,6 +56,8 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 		Totals:       m.farm.totals,
 		Identities:   m.farm.steps,
 
+		StorageWorkers: m.farm.work.GetStorageWorkers(),
+
 		Rewards: m.earnings.perEpoch(),
 		Income:  m.earnings.income.total,
 		Poets:   m.earnings.income.poets,
