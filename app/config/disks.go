@@ -25,6 +25,17 @@ func (s *Settings) Disks() []settings.Disk {
 	return append(disks, settings.Disk{Path: dir, Create: true})
 }
 
+// DataRoots returns the directories below which this process's post-worker finds PoST data.
+func (s *Settings) DataRoots() (roots []string) {
+	for _, d := range s.Disks() {
+		roots = append(roots, d.Path)
+	}
+	if s.Smeshery.DiskRoot != "" {
+		roots = append(roots, filepath.Clean(s.Smeshery.DiskRoot))
+	}
+	return roots
+}
+
 func (s *Settings) listedDisks() (disks []settings.Disk) {
 	for _, text := range s.Smeshery.Disks {
 		name, path, named := strings.Cut(text, "=")
@@ -67,10 +78,8 @@ func (c *checker) disks() {
 }
 
 func (c *checker) storage() {
-	for _, root := range c.Smeshery.DiskRoots {
-		if !filepath.IsAbs(root) {
-			c.add("smeshery.disk-roots", "%q is not an absolute path", root)
-		}
+	if root := c.Smeshery.DiskRoot; root != "" && !filepath.IsAbs(root) {
+		c.add("smeshery.disk-root", "%q is not an absolute path", root)
 	}
 	for _, address := range c.Smeshery.CopyAddresses {
 		if host, port, _ := net.SplitHostPort(address); host == "" || port == "" {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -32,7 +31,7 @@ func (c *Config) activation() activation.Config {
 		Schedules: s.Schedules(), Coinbase: coinbase, Poet: s.Poet.PoetClient, Certifier: s.Certifier.Client,
 		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits,
 		Activation: s.Smeshery.Activation, Retention: s.Smeshery.Retention, Pruning: s.Main.Pruning,
-		DataRoots:    slicesx.Map(s.Disks(), func(d *settings.Disk) string { return d.Path }),
+		DataRoots:    s.DataRoots(),
 		PostServices: activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
 	out.LeaseTTL = c.identityLeaseTTL()
@@ -64,10 +63,11 @@ func (c *Config) worker() postworker.Config {
 		Disks: c.Settings.Disks(), StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
 	}
 	if c.Settings.HasNoDisks() {
-		out.DiskRoots = nil
+		out.DiskRoot = ""
 	}
 	if _, isStorageWorker := c.nodeAddress(); isStorageWorker && len(own.Disks) == 0 {
 		out.Disks = nil // the default directory would fill the disk of the system
+		out.DiskRoot = cmp.Or(out.DiskRoot, settings.WorkerDiskRoot)
 	}
 	if isOnlyWorker := c.NATS.URL == "" && c.WorkerListener == ""; isOnlyWorker {
 		out.CopyListener = ""

@@ -436,6 +436,8 @@ type AnnounceRequest struct {
 	Pending []wire.NodeID `json:"pending,omitzero"`
 	Status  DiskStatus    `json:"status,omitzero"`
 	Copies  []Copy        `json:"copies,omitzero"`
+	// Vacant: nothing is mounted at the place, and the worker expects nothing there. Only Place and Worker count.
+	Vacant bool `json:"vacant,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -446,6 +448,7 @@ func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "pending", MaxCount: 65536}, &m.Pending, protobuf.IDs)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "status"}, &m.Status, protobuf.Nested)
 	protobuf.Repeated(c, protobuf.Field{Number: 8, Name: "copies", MaxCount: 65536}, &m.Copies, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 9, Name: "vacant"}, &m.Vacant, protobuf.Bool)
 }
 
 // AnnounceReply tells a worker about announced data that it cannot use alone.
@@ -796,35 +799,30 @@ func (m *ReportRequest) Fields(c *protobuf.Coder) {
 // ReportReply has what operators request of the worker.
 type ReportReply struct {
 	Requests []DiskRequest `json:"requests,omitzero"`
+	// Occupied are the paths at which the queue believes that the storage worker has something mounted. A worker stores
+	// no list of its disks, so this is how it learns of one that was unmounted while it did not run.
+	Occupied []string `json:"occupied,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *ReportReply) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "requests", MaxCount: 64}, &m.Requests, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "occupied", MaxCount: 512}, &m.Occupied, protobuf.String)
 }
 
-// DiskRequest adds a disk to a running worker, or takes it away. It changes no PoST data.
+// DiskRequest confirms that what is mounted at a place is a disk for PoST data. A dry run only has it scanned.
 type DiskRequest struct {
 	// ID is set by the queue.
 	ID int64 `json:"id,omitzero"`
 	// Place is WORKER:DISK.
-	Place string `json:"place,omitzero"`
-	// Path is the directory of the disk. Without it, the worker takes the directory that it has under that name.
-	Path string `json:"path,omitzero"`
-	// SystemDisk allows a new disk on the file system of the operating system.
-	SystemDisk bool `json:"system_disk,omitzero"`
-	// Forget takes the disk away.
-	Forget bool `json:"forget,omitzero"`
-	DryRun bool `json:"dry_run,omitzero"`
+	Place  string `json:"place,omitzero"`
+	DryRun bool   `json:"dry_run,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *DiskRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Int)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "path", MaxLen: 4096}, &m.Path, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "system_disk"}, &m.SystemDisk, protobuf.Bool)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "forget"}, &m.Forget, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "dry_run"}, &m.DryRun, protobuf.Bool)
 }
 
@@ -835,6 +833,8 @@ type DiskResult struct {
 	Error string `json:"error,omitzero"`
 	// Status describes an added disk.
 	Status DiskStatus `json:"status,omitzero"`
+	// Doubt is why the file system may have another purpose; empty if nothing suggests that.
+	Doubt string `json:"doubt,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -842,4 +842,5 @@ func (m *DiskResult) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Int)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "error", MaxLen: 512}, &m.Error, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "status"}, &m.Status, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "doubt", MaxLen: 512}, &m.Doubt, protobuf.String)
 }

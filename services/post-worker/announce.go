@@ -38,7 +38,7 @@ type watcher struct {
 // watch scans a disk and announces it until ctx ends: disks are mounted, unmounted and repaired while the worker runs.
 func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 	w := &watcher{Service: s, disk: d, log: s.deps.Log.With("dir", d.Path)}
-	defer func() { w.addToMetrics(&w.announced, subtract) }() // the disk may have been forgotten
+	defer func() { w.addToMetrics(&w.announced, subtract) }() // the disk may have been unmounted
 	failures := 0
 	var pause time.Duration
 	for {
@@ -135,16 +135,20 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 }
 
 func (w *watcher) isScanDue() bool {
+	if w.scan == nil {
+		return true
+	}
 	pause := scanPause(w.cfg.Scan, w.scanCost, w.running.isProving(w.disk))
-	if w.announced.Status.Error != "" { // an unavailable disk should be used again as soon as possible
+	// An unavailable disk should be used again as soon as possible, but one with other files should be left in peace.
+	if w.announced.Status.Error != "" && w.scan.doubt == "" {
 		pause = 20 * w.scanCost
 	}
-	return w.scan == nil || time.Since(w.scannedAt) >= pause
+	return time.Since(w.scannedAt) >= pause
 }
 
 // setUpNewDisk writes a secret to the disk, and scans and announces it again.
 func (w *watcher) setUpNewDisk(ctx context.Context) (*contract.AnnounceReply, error) {
-	err := w.disk.withHangTimeout(ctx, func() error { return createSecret(w.disk.Path) })
+	err := w.disk.writeSecret(ctx)
 	if err != nil && w.disk.secretWriteErr == nil {
 		w.log.Error("new disk cannot be written", "err", err)
 	}
@@ -174,7 +178,7 @@ func (w *watcher) isNewDisk(reply *contract.AnnounceReply) bool {
 	case reply.Lost > 0: // the queue misses data that was here
 		return false
 	}
-	return w.disk.Create || !w.everMounted
+	return w.disk.Create || w.disk.isDiscovered() || !w.everMounted
 }
 
 // announce sends the last scan to the queue. If there is nothing new to send, the reply is nil.

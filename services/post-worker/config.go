@@ -30,11 +30,11 @@ import (
 type Config struct {
 	// Network has the network's parameters.
 	Network network.Params
-	// Disks have the PoST data. Without any, and without DiskRoots, the worker only solves proofs of work.
+	// Disks have the PoST data. Without any, and without DiskRoot, the worker only solves proofs of work.
 	Disks []settings.Disk
 	settings.Storage
 	// StateDir has what cannot be written to read-only disks: their secrets and the work of their proofs. It also
-	// has the mount points of all disks, and the disks that were added or forgotten. Without it a restart loses these.
+	// has the mount points of Disks. Without it a restart loses these.
 	StateDir string
 	// Name is for operators; the hash of a secret makes it unique. Default "post-worker".
 	Name string
@@ -193,7 +193,7 @@ func (c *Config) setDefaults() {
 	}
 }
 
-func (c *Config) mayHaveDisks() bool { return len(c.Disks) > 0 || len(c.DiskRoots) > 0 }
+func (c *Config) mayHaveDisks() bool { return len(c.Disks) > 0 || c.DiskRoot != "" }
 
 func setDefault[T int | uint32 | uint64 | time.Duration](v *T, def T) {
 	if *v <= 0 {

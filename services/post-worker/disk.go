@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -29,6 +30,9 @@ type disk struct {
 	settings.Disk
 	at     contract.Place
 	params *post.Params
+	// mounted is its mount below the disk root; zero for a disk of the settings. removed is closed when that has ended.
+	mounted hostos.Mount
+	removed chan struct{}
 	// set has all disks of the worker, and health what smartctl says about their drives.
 	set    *diskSet
 	health *driveHealth
@@ -38,7 +42,7 @@ type disk struct {
 	watching *actor.Group
 	// copyRate limits the reads of all copies from this disk.
 	copyRate *rate.Limiter
-	// beingAdded is set while an operator adds the disk, and so has said that an empty directory is a new disk.
+	// beingAdded is set while an operator adds the disk, and so has said that what is there is meant for PoST data.
 	beingAdded atomic.Bool
 	// stateDir is the directory for what cannot be written to the disk; empty if there is none.
 	stateDir string
@@ -84,8 +88,8 @@ type mount struct {
 func (s *Service) newDisk(configured settings.Disk) *disk {
 	d := &disk{
 		Disk: configured, params: &s.params, timeout: s.cfg.DiskTimeout, set: s.disks, health: &s.health,
-		copyRate: rate.NewLimiter(rate.Inf, 0),
-		rescans:  make(chan chan struct{}, 1), firstAnnounced: make(chan struct{}), lastScan: new(scan),
+		copyRate: rate.NewLimiter(rate.Inf, 0), removed: make(chan struct{}),
+		rescans: make(chan chan struct{}, 1), firstAnnounced: make(chan struct{}), lastScan: new(scan),
 		checkedMetadata: make(map[string]string), located: make(map[wire.NodeID]postdata.Dir),
 		outdated: make(map[wire.NodeID]bool), hiding: make(map[wire.NodeID]int),
 	}
@@ -181,15 +185,17 @@ func (d *disk) requestScan() {
 	}
 }
 
-// rescan returns when the queue knows the current state of the disk, or ctx ends.
+// rescan returns when the queue knows the current state of the disk, the disk is removed, or ctx ends.
 func (d *disk) rescan(ctx context.Context) {
 	done := make(chan struct{})
 	select {
 	case d.rescans <- done:
+	case <-d.removed:
 	case <-ctx.Done():
 	}
 	select {
 	case <-done:
+	case <-d.removed:
 	case <-ctx.Done():
 	}
 }

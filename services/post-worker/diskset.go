@@ -1,24 +1,12 @@
 package postworker
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 
-	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 )
-
-// changesFile, in the state directory, has the diskChanges.
-const changesFile = "disks.json"
 
 // diskSet has the disks that a worker uses now. The zero value is empty.
 type diskSet struct {
@@ -62,73 +50,4 @@ func (s *Service) startWatching(ctx context.Context, work *actor.Group, d *disk,
 	d.watching.Spawn(func() { s.watch(ctx, d, lanes) })
 	d.watching.Spawn(func() { s.watchHealth(ctx, d) })
 	work.Spawn(d.watching.Join)
-}
-
-// diskChanges is how operators have changed the disks of the settings. It is on the worker's machine, so that it
-// outlasts the node's database.
-type diskChanges struct {
-	Added []addedDisk `json:"added"`
-	// Forgotten has the names of disks of the settings.
-	Forgotten []string `json:"forgotten"`
-}
-
-type addedDisk struct {
-	Name string `json:"name"`
-	Path string `json:"path"`
-}
-
-func nameInPlace(d settings.Disk) string { return cmp.Or(d.Name, d.Path) }
-
-// apply returns the disks that result from the settings. A disk of the settings goes before an added one.
-func (c *diskChanges) apply(configured []settings.Disk) []settings.Disk {
-	disks := slices.DeleteFunc(slices.Clone(configured), func(d settings.Disk) bool {
-		return slices.Contains(c.Forgotten, nameInPlace(d))
-	})
-	for _, added := range c.Added {
-		collides := func(d settings.Disk) bool { return nameInPlace(d) == added.Name || d.Path == added.Path }
-		if !slices.ContainsFunc(disks, collides) {
-			disks = append(disks, settings.Disk{Name: added.Name, Path: added.Path})
-		}
-	}
-	return disks
-}
-
-func loadDiskChanges(stateDir string) (changes diskChanges, _ error) {
-	if stateDir == "" {
-		return changes, nil
-	}
-	path := filepath.Join(stateDir, changesFile)
-	content, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return changes, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(content, &changes)
-	}
-	if err != nil {
-		return changes, fmt.Errorf("added disks in %s: %w", path, err)
-	}
-	return changes, nil
-}
-
-var errNoStateDir = errors.New("the worker has no data directory in which it could store its disks")
-
-// editDiskChanges changes the file. The caller runs one request at a time.
-func editDiskChanges(stateDir string, edit func(*diskChanges)) error {
-	if stateDir == "" {
-		return errNoStateDir
-	}
-	changes, err := loadDiskChanges(stateDir)
-	if err != nil {
-		return err
-	}
-	edit(&changes)
-	content, err := json.MarshalIndent(changes, "", "  ")
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(stateDir, 0o700); err != nil {
-		return err
-	}
-	return atomicfile.Replace(filepath.Join(stateDir, changesFile), content, 0o600)
 }

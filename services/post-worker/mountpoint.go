@@ -6,9 +6,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
@@ -36,9 +38,17 @@ func within(dir, path string) bool {
 	return err == nil && filepath.IsLocal(below)
 }
 
-// rememberMount stores the mount point of an available disk.
+// isDiscovered reports whether the disk was found below the disk root, and is not from the settings.
+func (d *disk) isDiscovered() bool { return d.mounted != hostos.Mount{} }
+
+// hasLostMount reports whether the path of a discovered disk now leads to its bare mount point, or to its successor.
+func (d *disk) hasLostMount() bool {
+	return d.isDiscovered() && !slices.Contains(hostos.MountsOf(d.Path), d.mounted)
+}
+
+// rememberMount stores the mount point of an available disk of the settings.
 func (d *disk) rememberMount(ctx context.Context) error {
-	if d.stateDir == "" {
+	if d.stateDir == "" || d.isDiscovered() {
 		return nil
 	}
 	return d.withHangTimeout(ctx, func() error {
@@ -55,6 +65,9 @@ func (d *disk) rememberMount(ctx context.Context) error {
 
 // isUnmounted reports whether the disk was on a file system that is not mounted now. In doubt it is true.
 func (d *disk) isUnmounted(ctx context.Context) bool {
+	if d.isDiscovered() {
+		return d.hasLostMount()
+	}
 	if d.stateDir == "" {
 		return false
 	}

@@ -39,6 +39,7 @@ func (s *Service) report(ctx context.Context, lanes []*lane, server func() contr
 			s.deps.Log.Debug("worker report failed", "err", err)
 		} else {
 			requests.setOpen(reply.Requests)
+			requests.mounts.occupied.Store(&reply.Occupied)
 		}
 		cancel()
 		_ = requests.reportNow.Sleep(ctx, actor.OnBeat(time.Now(), contract.WorkerReportInterval))

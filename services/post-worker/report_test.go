@@ -43,7 +43,7 @@ func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
 	require.Eventually(t, func() bool { return free.idle.Load() && !full.idle.Load() }, time.Minute, time.Millisecond)
 	group.Stop()
 	noServer := func() contract.LabelServer { return contract.LabelServer{} }
-	w.report(ctx, []*lane{free, full}, noServer, newConfigurer(w.Service, group, nil))
+	w.report(ctx, []*lane{free, full}, noServer, newConfigurer(w.Service, new(mountWatcher)))
 	last := <-reports
 	for !last.Stopped {
 		last = <-reports

@@ -67,11 +67,8 @@ func (s *Service) Run(ctx context.Context) error {
 
 // startDisks begins to watch the disks, to serve their labels, and to report the worker.
 func (s *Service) startDisks(ctx context.Context, work *actor.Group, lanes []*lane) error {
-	changes, err := loadDiskChanges(s.cfg.StateDir)
-	if err != nil {
-		return err
-	}
-	requests := newConfigurer(s, work, lanes)
+	mounts := s.newMountWatcher(ctx, work, lanes)
+	requests := newConfigurer(s, mounts)
 	if _, err := bus.Wake(ctx, s.deps.Bus, contract.DiskRequested(), requests.reportNow.Notify); err != nil {
 		return err
 	}
@@ -79,12 +76,15 @@ func (s *Service) startDisks(ctx context.Context, work *actor.Group, lanes []*la
 	if err != nil {
 		return err
 	}
-	for _, configured := range changes.apply(s.cfg.Disks) {
+	for _, configured := range s.cfg.Disks {
 		s.disks.add(s.newDisk(configured))
 	}
-	for _, d := range s.disks.list() { // each search must know all other disks
+	fromSettings := s.disks.list()
+	mounts.update(ctx)
+	for _, d := range fromSettings { // each search must know all other disks
 		s.startWatching(ctx, work, d, lanes)
 	}
+	work.Spawn(func() { mounts.run(ctx) })
 	work.Spawn(func() { requests.run(ctx) })
 	work.Spawn(func() { s.report(ctx, lanes, server, requests) })
 	return nil

@@ -26,7 +26,9 @@ type scan struct {
 	// secretOnDisk is the secret on the disk. secret is that, or the surrogate; empty if no disk is mounted.
 	secretOnDisk, secret string
 	// blank is set for a directory that has no secret, and may get one.
-	blank  bool
+	blank bool
+	// doubt is why a file system without a secret needs a confirmation; empty if it needs none.
+	doubt  string
 	status contract.DiskStatus
 	// all has each directory with data by its name, and bestOf the best one of each identity.
 	all    map[string]*finding
@@ -98,6 +100,9 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	if secretNow, err := d.ownSecret(ctx); secretNow != s.secretOnDisk {
 		return cmp.Or(err, errDiskChanged)
 	}
+	if d.hasLostMount() {
+		return errDiskChanged
+	}
 	s.summarize(root.device)
 	s.secret = s.secretOnDisk
 	if s.secretOnDisk == "" {
@@ -116,62 +121,6 @@ func (s *scan) summarize(rootDevice uint64) {
 			s.readable = append(s.readable, f)
 		}
 	}
-}
-
-// classifyWithoutSecret completes the scan of a directory without a secret. If it has data and cannot be written, it is
-// used read-only under a surrogate secret. Otherwise it is not available, but it is blank if it may get a secret.
-// foreign is set if files there belong to another user.
-func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool) {
-	mustNotWrite := foreign || s.status.ReadOnly
-	writeHasFailed := d.secretWriteErr != nil
-	mayBeNew := !mustNotWrite && (d.beingAdded.Load() || !d.isUnmounted(ctx))
-	wouldFillSystemDisk := mayBeNew && len(s.bestOf) == 0 && d.wouldFillSystemDisk(ctx)
-	s.blank = mayBeNew && !wouldFillSystemDisk // after a failed write, each announcement tries again
-	cannotGetSecret := mustNotWrite || writeHasFailed
-	switch {
-	case len(s.bestOf) > 0 && cannotGetSecret:
-		s.secret = d.surrogateSecret(ctx)
-		s.status.ReadOnly = true
-	case mustNotWrite:
-		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
-			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid()))
-	case s.blank && writeHasFailed:
-		s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.secretWriteErr))
-	case wouldFillSystemDisk:
-		s.status.Error = reason(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
-	default:
-		s.status.Error = reason(fmt.Errorf(`%s: no disk is mounted; to use the directory as a new disk, `+
-			`run "smeshery disk add"`, d.Path))
-	}
-}
-
-var errSystemDisk = errors.New(`no disk is mounted there, so the data would fill the disk of the system; ` +
-	`mount the disk, or run "smeshery disk add" with --system-disk`)
-
-// wouldFillSystemDisk reports whether an empty directory is on the disk of the system, and nobody has allowed that.
-func (d *disk) wouldFillSystemDisk(ctx context.Context) bool {
-	if d.mayBeOnSystemDisk || d.beingAdded.Load() {
-		return false
-	}
-	onSystemDisk, err := d.isOnSystemDisk(ctx)
-	return onSystemDisk || err != nil
-}
-
-func (d *disk) isOnSystemDisk(ctx context.Context) (bool, error) {
-	return diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
-		defer diskwatch.Call(d.Path)()
-		return hostos.OnSystemDisk(d.Path)
-	})
-}
-
-// hasForeignData reports whether another user owns the data of any identity on the disk.
-func (d *disk) hasForeignData(ctx context.Context, s *scan) bool {
-	for _, f := range s.all {
-		if !wire.IsZero(f.node) && d.isForeign(ctx, f) {
-			return true
-		}
-	}
-	return false
 }
 
 // fileSystem describes the file system at a disk's root.
@@ -214,17 +163,6 @@ func deviceOf(path string) (uint64, error) {
 	}
 	inode, _ := hostos.InodeOf(info) // Windows mounts disks as drives
 	return inode.Device, nil
-}
-
-// isForeign reports whether a directory is on this disk, and belongs to another user.
-func (d *disk) isForeign(ctx context.Context, f *finding) bool {
-	if !d.has(f.dir) {
-		return false
-	}
-	_, err := diskwatch.Run(ctx, f.dir.String(), d.timeout, func(context.Context) (contract.None, error) {
-		return contract.None{}, postdata.Changeable(f.dir)
-	})
-	return errors.Is(err, postdata.ErrForeign) || errors.Is(err, fs.ErrPermission)
 }
 
 // forgetDirs discards what is known of the directories of another disk.

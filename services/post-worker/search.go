@@ -70,6 +70,9 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 		return err
 	}
 	s.status.KeyFile = truncate(candidates.KeyFile, contract.MaxReason)
+	if s.secretOnDisk == "" {
+		s.doubt = truncate(d.doubtAbout(&candidates), maxDoubt)
+	}
 	s.all = make(map[string]*finding)
 	s.bestOf = make(map[wire.NodeID]*finding)
 	expected := d.expectedDirs(ctx, s, candidates.Named)

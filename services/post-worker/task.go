@@ -132,9 +132,9 @@ func finishRequest(t *contract.Task, result protobuf.Message, err, cause error) 
 	case errors.Is(cause, errStopping):
 		end.Outcome = contract.TaskRetry
 		err = errStopping
-	case errors.Is(cause, errResized):
+	case errors.Is(cause, errResized), errors.Is(cause, errDiskChanged):
 		end.Outcome = contract.TaskRetry
-		err = errResized
+		err = cause
 	case isRetry:
 		end.Outcome = contract.TaskRetry
 		end.Delay = uint64(retry.after.Milliseconds())

@@ -1391,12 +1391,8 @@ func (x *MoveIdentitiesRequest) GetDryRun() bool {
 type AddDiskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// WORKER:NAME, or NAME for the node's own worker.
-	Disk string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
-	// The directory on the worker's machine. Empty is the one that the worker has under that name.
-	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
-	// Allows an empty directory on the file system of the operating system.
-	SystemDisk    bool `protobuf:"varint,3,opt,name=system_disk,json=systemDisk,proto3" json:"system_disk,omitempty"`
-	DryRun        bool `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	Disk          string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1436,20 +1432,6 @@ func (x *AddDiskRequest) GetDisk() string {
 		return x.Disk
 	}
 	return ""
-}
-
-func (x *AddDiskRequest) GetPath() string {
-	if x != nil {
-		return x.Path
-	}
-	return ""
-}
-
-func (x *AddDiskRequest) GetSystemDisk() bool {
-	if x != nil {
-		return x.SystemDisk
-	}
-	return false
 }
 
 func (x *AddDiskRequest) GetDryRun() bool {
@@ -2773,12 +2755,9 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"identities\x12 \n" +
 	"\vdestination\x18\x02 \x01(\tR\vdestination\x12\x12\n" +
 	"\x04rate\x18\x03 \x01(\x04R\x04rate\x12\x17\n" +
-	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"r\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"=\n" +
 	"\x0eAddDiskRequest\x12\x12\n" +
-	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x12\n" +
-	"\x04path\x18\x02 \x01(\tR\x04path\x12\x1f\n" +
-	"\vsystem_disk\x18\x03 \x01(\bR\n" +
-	"systemDisk\x12\x17\n" +
+	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x17\n" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\xba\x01\n" +
 	"\x0fFillDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x14\n" +

@@ -81,7 +81,7 @@ type ActionServiceClient interface {
 	// MoveIdentities copies the PoST data of identities to a place. They prove from their old copies until the new ones
 	// are verified. FAILED_PRECONDITION: not all of them fit; nothing was changed.
 	MoveIdentities(ctx context.Context, in *MoveIdentitiesRequest, opts ...grpc.CallOption) (*Change, error)
-	// AddDisk gives a running storage worker another disk, within the directories that its settings allow.
+	// AddDisk confirms a mounted file system that its worker does not use by itself, such as one with other files.
 	AddDisk(ctx context.Context, in *AddDiskRequest, opts ...grpc.CallOption) (*Change, error)
 	// FillDisk creates identities for the free space of a disk. FAILED_PRECONDITION: they do not fit; nothing was
 	// changed.
@@ -90,8 +90,8 @@ type ActionServiceClient interface {
 	ReplaceDisk(ctx context.Context, in *ReplaceDiskRequest, opts ...grpc.CallOption) (*Change, error)
 	// PruneData has unused copies deleted, each after the copy in use was verified without it.
 	PruneData(ctx context.Context, in *PruneDataRequest, opts ...grpc.CallOption) (*Change, error)
-	// ForgetDisk takes a disk from its worker and from the inventory, and changes none of its files.
-	// FAILED_PRECONDITION: an identity uses it.
+	// ForgetDisk takes a disk that is gone out of the inventory.
+	// FAILED_PRECONDITION: an identity uses it, or it is still mounted.
 	ForgetDisk(ctx context.Context, in *ForgetDiskRequest, opts ...grpc.CallOption) (*Change, error)
 	// InviteWorker returns the command with which a machine joins as a worker. Its token works once.
 	// FAILED_PRECONDITION: the server is revoked, or the node has no worker listener.
@@ -415,7 +415,7 @@ type ActionServiceServer interface {
 	// MoveIdentities copies the PoST data of identities to a place. They prove from their old copies until the new ones
 	// are verified. FAILED_PRECONDITION: not all of them fit; nothing was changed.
 	MoveIdentities(context.Context, *MoveIdentitiesRequest) (*Change, error)
-	// AddDisk gives a running storage worker another disk, within the directories that its settings allow.
+	// AddDisk confirms a mounted file system that its worker does not use by itself, such as one with other files.
 	AddDisk(context.Context, *AddDiskRequest) (*Change, error)
 	// FillDisk creates identities for the free space of a disk. FAILED_PRECONDITION: they do not fit; nothing was
 	// changed.
@@ -424,8 +424,8 @@ type ActionServiceServer interface {
 	ReplaceDisk(context.Context, *ReplaceDiskRequest) (*Change, error)
 	// PruneData has unused copies deleted, each after the copy in use was verified without it.
 	PruneData(context.Context, *PruneDataRequest) (*Change, error)
-	// ForgetDisk takes a disk from its worker and from the inventory, and changes none of its files.
-	// FAILED_PRECONDITION: an identity uses it.
+	// ForgetDisk takes a disk that is gone out of the inventory.
+	// FAILED_PRECONDITION: an identity uses it, or it is still mounted.
 	ForgetDisk(context.Context, *ForgetDiskRequest) (*Change, error)
 	// InviteWorker returns the command with which a machine joins as a worker. Its token works once.
 	// FAILED_PRECONDITION: the server is revoked, or the node has no worker listener.

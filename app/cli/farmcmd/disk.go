@@ -22,21 +22,14 @@ func Disk(ui *terminal.UI) *cobra.Command {
 
 func diskAdd(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "add WORKER:NAME [PATH] [flags]", Short: "give a running storage worker another disk",
-		Long: `PATH is the disk's mount point on the worker's machine, below the worker's --disk-root. The worker finds
-the PoST data that is there, and keeps the disk after a restart. For the node's own worker, leave out WORKER.
-Without PATH, the worker takes what is mounted at the path that it has under this name as a new disk.`,
+		Use: "add WORKER:NAME [flags]", Short: "confirm a disk that has other files",
+		Long: `A storage worker uses each empty file system that is mounted below its --disk-root, without any command.
+This command confirms one that has other files than PoST data, or that is a bind mount of a directory. It changes none
+of these files. NAME is the mount point below the --disk-root. For the node's own worker, leave out WORKER.`,
 	}
-	r := new(pb.AddDiskRequest)
-	c.Flags().BoolVar(&r.SystemDisk, "system-disk", false, "allow an empty directory on the disk of the system")
-	return nodeapi.WithChange(ui, c, 1, 2,
+	return nodeapi.WithChange(ui, c, 1, 1,
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
-			r.Disk = args[0]
-			if len(args) > 1 {
-				r.Path = args[1]
-			}
-			r.DryRun = dryRun
-			return c.AddDisk(ctx, r)
+			return c.AddDisk(ctx, &pb.AddDiskRequest{Disk: args[0], DryRun: dryRun})
 		})
 }
 
@@ -100,9 +93,9 @@ succeeds. Otherwise it puts them back. "smeshery disk copies" shows what is left
 
 func diskForget(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "forget DISK [flags]", Short: "stop using a disk that is drained",
-		Long: `The worker stops using the disk, also after a restart, and the node no longer lists it. No file on it is
-changed. The command refuses a disk that an identity uses, and asks if the disk may have labels that no other has.`,
+		Use: "forget DISK [flags]", Short: "stop listing a disk that is gone",
+		Long: `Takes a disk that is no longer mounted out of the node's lists. No file on it is changed.
+The command refuses a disk that an identity uses, and asks if the disk may have labels that no other has.`,
 	}
 	return nodeapi.WithChange(ui, c, 1, 1,
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {

@@ -20,7 +20,6 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
-	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/poet/poetclient"
@@ -197,8 +196,8 @@ func poetAddresses(cfg *config.Config) (addresses []string, _ error) {
 // onDisk reports whether the node finds data by itself. Then nothing is written to that disk, which may be read-only.
 func onDisk(cfg *config.Config, data *importer.Data) bool {
 	target, err := filepath.EvalSymlinks(data.Dir)
-	return err == nil && slices.ContainsFunc(cfg.Disks(), func(d settings.Disk) bool {
-		root, _ := filepath.EvalSymlinks(d.Path) // no data is below a disk that is missing
+	return err == nil && slices.ContainsFunc(cfg.DataRoots(), func(dir string) bool {
+		root, _ := filepath.EvalSymlinks(dir) // no data is below a disk that is missing
 		_, err := postdata.Roots{root}.Dir(target)
 		return err == nil
 	})

@@ -40,7 +40,7 @@ func StorageWorker(ui *terminal.UI) *cobra.Command {
 		Long: `Initializes and proves PoST data for the node whose --worker-listener is at
 HOST:PORT. "smeshery worker invite NAME" on the node prints this command with
 a token. Only the first start needs that token; it gets the worker's certificate.
-Add disks with "smeshery disk add" on the node, or with --disk.
+Each file system that is mounted below --disk-root is a disk.
 The worker needs no database, and gets no keys of identities. It also accepts
 the other flags of smeshery run. See docs/tutorials/storage.md.`,
 	}
@@ -50,7 +50,7 @@ the other flags of smeshery run. See docs/tutorials/storage.md.`,
 	c.Flags().AddFlagSet(nodeconfig.Record(&flags))
 	nodeconfig.Show(c.Flags(), network.MainnetName, "disk", "disk-root", "data-dir", "copy-listener",
 		"copy-address", "allow-system-disk", "gpu-workers", "gpu-certs", "metrics-listener")
-	c.Flag("data-dir").Usage = "`DIRECTORY` for the worker's certificate and its list of disks (default " +
+	c.Flag("data-dir").Usage = "`DIRECTORY` for the worker's certificate (default " +
 		defaultDir + ")"
 	token := c.Flags().String("token", "", "`token` of the invitation; it is ignored once it has been used")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {

@@ -156,7 +156,7 @@ var (
 			"allows for the data that is placed on it and for the data that waits before them.",
 		Diagnosis: "`smeshery disk list` has the free space of each disk. The placement in an identity's options may " +
 			"name a disk that is full, read-only or unknown.",
-		Resolution: "Add a disk with `smeshery disk add`, or free space with `smeshery disk prune`. Name another " +
+		Resolution: "Mount a disk below `--disk-root`, or free space with `smeshery disk prune`. Name another " +
 			"place for the identity with `smeshery identity move`.",
 	}
 	ProofsLate = &Problem{

@@ -64,11 +64,15 @@ type Disk struct {
 	Create bool
 }
 
+// WorkerDiskRoot is the DiskRoot of a storage worker that was given no disks. A node has no such default, so that a
+// test network cannot take the disks of a farm.
+const WorkerDiskRoot = "/mnt/smeshery"
+
 // Storage has what a storage worker allows for its disks.
 type Storage struct {
-	// DiskRoots are the directories below which operators may add disks to the running worker.
-	DiskRoots []string `mapstructure:"disk-roots"`
-	// AllowSystemDisk lets a configured directory become a new disk, although it is on the disk of the system.
+	// DiskRoot is the directory below which each mounted file system is a disk; empty is none.
+	DiskRoot string `mapstructure:"disk-root"`
+	// AllowSystemDisk lets a directory become a new disk, although it may be on the disk of the system.
 	AllowSystemDisk bool `mapstructure:"allow-system-disk"`
 	// CopyListener is the address at which other workers copy labels; empty is off. CopyAddresses replace the addresses
 	// of the machine's interfaces in what those workers are told.

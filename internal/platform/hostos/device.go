@@ -111,6 +111,8 @@ func (m Mount) pool() string {
 // Mount is a mounted file system.
 type Mount struct {
 	ID, Point, Type, Source string
+	// Parent is the ID of the mount that has its mount point.
+	Parent string
 	// Device is MAJOR:MINOR of the file system. It is the same for all its mounts and subvolumes.
 	Device string
 	// Root is the directory of the file system that is mounted. It is "/" unless this is a bind mount or a subvolume.
@@ -144,7 +146,7 @@ func (k kernel) mounts() (mounts []Mount) {
 		}
 		mounts = append(mounts, Mount{
 			ID: mount[0], Device: mount[2], Root: unescape.Replace(mount[3]), Point: unescape.Replace(mount[4]),
-			Type: system[0], Source: unescape.Replace(system[1]),
+			Parent: mount[1], Type: system[0], Source: unescape.Replace(system[1]),
 		})
 	}
 	return mounts

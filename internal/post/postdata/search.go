@@ -46,6 +46,8 @@ type Candidates struct {
 	Named []wire.NodeID
 	// KeyFile is the path of a file that is named like a private key; empty if there is none.
 	KeyFile string
+	// OtherFile is the path of a file that is no PoST data; empty if there is none.
+	OtherFile string
 	// Missed is the first reason why the search may have missed data.
 	Missed error
 }
@@ -53,7 +55,7 @@ type Candidates struct {
 // listing is what a search needs of a directory.
 type listing struct {
 	data, truncated bool
-	key             string
+	key, other      string
 	dirs            []string
 	named           []wire.NodeID
 }
@@ -80,6 +82,9 @@ func (s *Search) Run(ctx context.Context) (found Candidates, _ error) {
 		}
 		if l.key != "" && found.KeyFile == "" {
 			found.KeyFile = filepath.Join(dir.String(), l.key)
+		}
+		if l.other != "" && found.OtherFile == "" {
+			found.OtherFile = filepath.Join(dir.String(), l.other)
 		}
 		if l.data {
 			found.Dirs = append(found.Dirs, dir)
@@ -160,6 +165,9 @@ func (l *listing) add(e fs.DirEntry) {
 	namedLikeKey := name == "key.bin" || name == "wallet.json" || filepath.Ext(name) == ".key"
 	if namedLikeKey && !e.IsDir() {
 		l.key = max(l.key, name) // the same one in each search, whatever the order of the entries
+	}
+	if !e.IsDir() && !strings.HasPrefix(name, "postdata_") {
+		l.other = max(l.other, name)
 	}
 	visibleName := strings.TrimSuffix(name, hiddenSuffix)
 	isLabelFile := strings.HasPrefix(name, "postdata_") && filepath.Ext(visibleName) == ".bin"

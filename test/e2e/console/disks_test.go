@@ -135,8 +135,9 @@ func (b *barn) invite(t *testing.T) {
 	args := strings.Fields(b.eval(`command.innerText`).(string))[1:]
 	token := args[len(args)-1]
 	args = append(args, "--copy-listener", "127.0.0.1:0", "--metrics-listener", "127.0.0.1:0")
-	for _, dir := range b.dirs {
-		args = append(args, "--disk-root", filepath.Dir(dir))
+	args = append(args, "--allow-system-disk")
+	for name, dir := range b.dirs {
+		args = append(args, "--disk", name+"="+dir)
 	}
 	b.worker = harness.NewNode(t, filepath.Join(t.TempDir(), "worker"), args...)
 	b.worker.Launch()
@@ -148,10 +149,10 @@ func (b *barn) invite(t *testing.T) {
 }
 
 func (b *barn) addDisks() {
-	b.enter("add-disk", "disk", "shed:first", "path", b.dirs["first"])
+	b.enter("add-disk", "disk", "shed:first")
 	b.submit("#preview", "#failure", "no storage worker runs")
 	for name, dir := range b.dirs {
-		b.enter("add-disk", "disk", "barn:"+name, "path", dir, "system-disk", "yes")
+		b.enter("add-disk", "disk", "barn:"+name)
 		b.preview(dir + " on the device")
 		b.confirm("Add disk")
 		b.open("/work")
@@ -208,6 +209,8 @@ func (b *barn) forget() {
 	b.confirm("Drain disk")
 	b.open("/work")
 	b.shows("#disks", "it can be removed")
+	require.NoError(b.tb, os.Rename(b.dirs["first"], b.dirs["first"]+"-pulled"))
+	b.shows("#disks", "there is no such directory")
 	b.enter("forget-disk", "disk", "barn:first")
 	b.preview("No file on it is changed")
 	b.confirm("Forget disk")

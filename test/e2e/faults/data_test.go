@@ -55,7 +55,9 @@ func fillDisk(s *site) (repair func()) {
 
 func createTooMuch(s *site) (repair func()) {
 	s.cli.Run("identity", "create", "large.key", "--units", "16")
-	return func() { s.cli.Run("disk", "add", "second", smalldisk.New(s.T, 4*diskMiB).Dir) }
+	bay := filepath.Join(s.diskRoot, "second")
+	require.NoError(s, os.Mkdir(bay, 0o755))
+	return func() { smalldisk.New(s.T, 4*diskMiB).Bind(bay) }
 }
 
 func bringForeignData(s *site) (repair func()) {

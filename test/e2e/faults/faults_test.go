@@ -40,7 +40,7 @@ var faults = []fault{
 	{"A disk fills up while labels are written", standalone, fillDisk,
 		"DataDiskFull", "no space left on device", "Delete other files", "PostDataUnavailable"},
 	{"A new identity fits on no disk", standalone, createTooMuch,
-		"NoSpaceForData", "free space for 16 units", "smeshery disk add", ""},
+		"NoSpaceForData", "free space for 16 units", "Mount a disk", ""},
 	{"A disk has data of an unknown identity", standalone, bringForeignData,
 		"PostDataWithoutKey", "foreign", "move it out", ""},
 	{"The settings have fewer units than the data", standalone, requestFewerUnits,

@@ -3,7 +3,6 @@ package faults
 import (
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -70,6 +69,8 @@ type site struct {
 	clock          *harness.Clock
 	workerListener string
 	poetListener   string
+	// diskRoot has no disk at first.
+	diskRoot string
 }
 
 // starting lets one site start at a time, so that the first PoET round of each is not spent on the starts of others.
@@ -96,7 +97,8 @@ func (s *site) start(prepare func(*site)) {
 	starting.Lock()
 	defer starting.Unlock()
 	prepare(s)
-	s.node.Args = append(s.node.Args, "--disk", "own="+s.bay, "--disk-root", os.TempDir(),
+	s.diskRoot = s.TempDir()
+	s.node.Args = append(s.node.Args, "--disk", "own="+s.bay, "--disk-root", s.diskRoot,
 		"--grpc-private-listener", porttest.Reserve(s.T)) // it stays the same after a restart
 	s.node.Start()
 }

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -48,7 +49,9 @@ type disk struct {
 func (d *disk) place() string { return strings.TrimPrefix(d.machine.name+":"+d.bay, ":") }
 
 // path is where the machine sees the disk.
-func (d *disk) path() string { return filepath.Join(systemDisk, d.machine.name, d.bay) }
+func (d *disk) path() string { return filepath.Join(diskRoot(d.machine.name), d.bay) }
+
+func diskRoot(machine string) string { return filepath.Join(systemDisk, cmp.Or(machine, "own")) }
 
 // find returns the files in the directories of the disk whose names match a pattern.
 func (d *disk) find(pattern string) []string {
@@ -88,18 +91,22 @@ func (s *site) emptyBay(m *machine, bay, root string) *disk {
 	return d
 }
 
-// plug mounts a file system in a bay. It does not tell the node.
+// plug mounts a file system in a bay.
 func (s *site) plug(m *machine, bay, root string) *disk {
 	d := s.emptyBay(m, bay, root)
 	d.unplug = s.bind(root, d.path())
 	return d
 }
 
+// add waits until the node has found a disk, and confirms the disk if the node asks for that.
 func (s *site) add(d *disk) *disk {
-	s.cli.Run("disk", "add", d.place(), d.path())
 	s.keepNumber(d)
 	s.Await(d.place()+" is available", func() bool {
 		status := s.statusOf(d)
+		if strings.Contains(status.GetError()+status.GetWarning(), "smeshery disk add "+d.place()) {
+			s.requireRefusal("--yes", "disk", "add", d.place())
+			s.cli.Run("disk", "add", d.place(), "--yes")
+		}
 		return status != nil && status.Error == ""
 	})
 	return d

@@ -118,7 +118,9 @@ func moveThroughNode(s *site) {
 		s.followAdvice("the old copy is deleted", func() bool { return len(from.find("postdata_*")) == 0 })
 		s.awaitAllOn(to)
 	}
-	s.cli.Run("disk", "forget", own.place(), "--yes")
+	s.requireRefusal("unmount it first", "disk", "forget", own.place(), "--yes")
+	own.unplug()
+	s.Await("the empty disk is no longer listed", func() bool { return s.statusOf(own) == nil })
 }
 
 // replaceDeadDisk loses all labels. The same ones must be computed again, although the placement names the dead disk.
@@ -126,8 +128,16 @@ func replaceDeadDisk(s *site, inSameBay bool) {
 	m := s.join("a")
 	dead := s.addNew(m, "d1")
 	s.fill(dead, 2)
-	s.remove(dead)
-	s.Await("the disk is missed", func() bool { return s.statusOf(dead).GetError() != "" })
+	if inSameBay {
+		s.remove(dead)
+	} else { // the next process has never seen the disk
+		m.Interrupt()
+		s.remove(dead)
+		m.Launch()
+	}
+	s.Await("the disk is missed", func() bool {
+		return strings.Contains(s.statusOf(dead).GetError(), "no disk is mounted")
+	})
 	s.requireRefusal("move them first", "disk", "forget", dead.place(), "--yes")
 
 	command := []string{"disk", "replace", dead.place()}
@@ -175,13 +185,13 @@ func shareFileSystem(s *site) {
 func addUnmountedDisk(s *site) {
 	m := s.join("a")
 	d := s.emptyBay(m, "d1", s.newFileSystem(8))
-	s.requireRefusal("--system-disk", "disk", "add", d.place(), d.path())
-	s.requireRefusal("--disk-root", "disk", "add", d.place(), d.root)
+	s.requireRefusal("no disk is mounted", "disk", "add", d.place(), "--yes")
 
 	m.Args = append(m.Args, "--disk", d.bay+"="+d.path())
 	s.killAndStart(m.Node)
 	s.Await("the bay is listed", func() bool { return s.statusOf(d).GetError() != "" })
 	require.Contains(s, s.statusOf(d).GetError(), "disk of the system")
+	s.requireRefusal("--allow-system-disk", "disk", "add", d.place(), "--yes")
 	s.cli.Run("identity", "create", s.name+"-1.key", "--units", "1", "--placement", d.place())
 	s.Await("the identity exists", func() bool { return len(s.identities()) == 1 })
 

@@ -27,9 +27,13 @@ func meetSecondPath(s *site, arrange secondPath) {
 		m = s.join("b")
 	}
 	id := s.identities()[0].Id
-	first.machine.Interrupt()
+	for _, stopped := range s.machines {
+		stopped.Interrupt()
+	}
 	second := arrange(s, first, m, id)
-	first.machine.Launch()
+	for _, stopped := range s.machines {
+		stopped.Launch()
+	}
 	s.Await("the first disk is back", func() bool {
 		_, err := s.cli.Try("disk", "add", first.place(), "--dry-run")
 		return err == nil

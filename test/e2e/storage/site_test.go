@@ -87,7 +87,7 @@ func (s *site) invite(name string) string {
 func (s *site) newMachine(name, token string) *machine {
 	worker := harness.NewNode(s.T, filepath.Join(s.TempDir(), "worker"), "run", "storage-worker", s.listener,
 		"--token", token, "--copy-listener", "127.0.0.1:0", "--metrics-listener", "127.0.0.1:0",
-		"--smeshing-opts-maxfilesize", fmt.Sprint(fileSize))
+		"--disk-root", diskRoot(name), "--smeshing-opts-maxfilesize", fmt.Sprint(fileSize))
 	return &machine{Node: worker, name: name, token: token}
 }
 

@@ -53,7 +53,7 @@ func startFarm(t *testing.T) *farm {
 
 	f := &farm{atEnd: t.Cleanup, listener: porttest.Reserve(t)}
 	f.node = harness.NewStandalone(t, "--config", harness.ConfigFile(t, settings),
-		"--worker-listener", f.listener, "--copy-listener", "127.0.0.1:0",
+		"--worker-listener", f.listener, "--copy-listener", "127.0.0.1:0", "--disk-root", diskRoot(""),
 		"--grpc-private-listener", porttest.Reserve(t)) // it stays the same after a kill
 	f.node.Start()
 	f.api = pb.NewNodeServiceClient(f.node.Operator())

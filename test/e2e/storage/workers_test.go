@@ -1,7 +1,6 @@
 package storage
 
 import (
-	"path/filepath"
 	"strings"
 
 	"github.com/stretchr/testify/require"
@@ -25,6 +24,9 @@ func joinWithEqualNames(s *site) {
 
 	s.move("worker", "drain", first.machine.name, "--to", second.machine.name)
 	s.followAdvice("the first machine is empty", func() bool { return first.removed })
+	s.Await("the disk is missed", func() bool {
+		return strings.Contains(s.statusOf(first).GetError(), "no disk is mounted")
+	})
 	s.cli.Run("disk", "forget", first.place())
 	s.Await("the disk is forgotten", func() bool { return s.statusOf(first) == nil })
 	s.revoke(first.machine)
@@ -43,6 +45,5 @@ func (s *site) requireOneUse(joined *machine) {
 func (s *site) revoke(m *machine) {
 	s.cli.Run("worker", "revoke", m.name)
 	s.Await(m.name+" knows that it is revoked", func() bool { return strings.Contains(m.Output(), "revoked") })
-	bay := filepath.Join(systemDisk, m.name, "d9")
-	s.requireRefusal("no storage worker runs", "disk", "add", m.name+":d9", bay)
+	s.requireRefusal("no storage worker runs", "disk", "add", m.name+":d9")
 }

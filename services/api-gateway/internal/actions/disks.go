@@ -28,7 +28,7 @@ func (s *Server) AddDisk(ctx context.Context, r *pb.AddDiskRequest) (*pb.Change,
 	if err != nil {
 		return nil, err
 	}
-	addition := contract.DiskRequest{Place: place.String(), Path: r.Path, SystemDisk: r.SystemDisk, DryRun: true}
+	addition := contract.DiskRequest{Place: place.String(), DryRun: true}
 	preview, err := request(ctx, s.Node, contract.ConfigureDisk(), addition)
 	if err != nil {
 		return nil, statusOf(err).Err()
@@ -39,9 +39,20 @@ func (s *Server) AddDisk(ctx context.Context, r *pb.AddDiskRequest) (*pb.Change,
 			humanize.IBytes(disk.Size)),
 		"PoST data that is there is found, and new data may be placed there.",
 	}}
+	addDoubt(change, &preview)
 	addition.DryRun = false
 	description := fmt.Sprintf("Add disk %.512q at %.512q", r.Disk, disk.Path)
 	return s.apply(ctx, change, r.DryRun, description, send(s, contract.ConfigureDisk(), addition))
+}
+
+// addDoubt makes a change ask before it uses a file system that may have another purpose.
+func addDoubt(change *pb.Change, preview *contract.DiskResult) {
+	if preview.Doubt == "" {
+		return
+	}
+	change.NeedsConfirmation = true
+	change.Effects = append(change.Effects, fmt.Sprintf("PoST data may take all free space of %s, although %s. "+
+		"No other file is changed.", preview.Status.Path, preview.Doubt))
 }
 
 // placeForDisk returns the place of a disk that may not exist yet. Its worker must run.
@@ -51,8 +62,6 @@ func placeForDisk(snapshot *monitor.Snapshot, r *pb.AddDiskRequest) (contract.Pl
 		place = contract.Place{Worker: contract.SoleProcess, Disk: r.Disk}
 	}
 	switch {
-	case r.Path != "" && !contract.ValidDiskName(place.Disk):
-		return place, invalid("the disk's name is %.80q, expected letters, digits, dots, - and _", place.Disk)
 	case snapshot.IsWorkerRunning(place.Worker):
 		return place, nil
 	case place.Worker == contract.SoleProcess:
@@ -141,35 +150,22 @@ func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.C
 		return nil, refused(`%d identities have their data on %.512s; move them first with "smeshery disk drain"`,
 			disk.Identities, r.Disk)
 	}
+	if snapshot.IsServed(disk) {
+		return nil, refused("%.512s is still mounted, so its worker would announce it again; unmount it first, "+
+			"or take it out of the worker's --disk", r.Disk)
+	}
 	datasets, err := s.Monitor.Datasets(ctx, []*activation.Disk{disk})
 	if err != nil {
 		return nil, err
 	}
-	change := &pb.Change{Effects: []string{"The node no longer uses or lists the disk. No file on it is changed."}}
+	change := &pb.Change{Effects: []string{
+		"The node no longer lists the disk, unless its worker announces it again. No file on it is changed.",
+	}}
 	if snapshot.MayHaveOnlyCopies(disk, datasets) {
 		change.NeedsConfirmation = true
 		change.Effects = append(change.Effects,
 			"Do not wipe it: the node has not verified that other disks have all its labels and keys.")
 	}
-	// A repeated command would otherwise take the replacement of the disk that it has forgotten.
-	if disk.Available() && !disk.Draining {
-		change.NeedsConfirmation = true
-		change.Effects = append(change.Effects, "The disk is mounted and works, and it is not drained.")
-	}
-	workerRuns := snapshot.IsWorkerRunning(disk.Place.Worker)
-	if !workerRuns {
-		change.Effects = append(change.Effects,
-			"Its worker does not run, and may announce the disk again when it starts.")
-	}
-	freesPlace := workerRuns && snapshot.SuccessorOf(disk) == nil
-	description := fmt.Sprintf("Forget disk %.512q", disk.Place)
-	return s.apply(ctx, change, r.DryRun, description, func(ctx context.Context) error {
-		if freesPlace {
-			removal := contract.DiskRequest{Place: disk.Place.String(), Forget: true}
-			if err := send(s, contract.ConfigureDisk(), removal)(ctx); err != nil {
-				return err
-			}
-		}
-		return send(s, contract.ForgetDisk(), contract.ForgetRequest{Disk: disk.Name, Place: disk.Place.String()})(ctx)
-	})
+	forget := send(s, contract.ForgetDisk(), contract.ForgetRequest{Disk: disk.Name, Place: disk.Place.String()})
+	return s.apply(ctx, change, r.DryRun, fmt.Sprintf("Forget disk %.512q", disk.Place), forget)
 }

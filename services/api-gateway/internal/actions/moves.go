@@ -121,61 +121,6 @@ func (s *Server) drain(ctx context.Context, disks []*activation.Disk, options co
 	return send(s, contract.DrainDisk(), options)(ctx)
 }
 
-// ReplaceDisk implements ActionService.
-func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb.Change, error) {
-	snapshot, err := s.Monitor.Complete(ctx)
-	if err = cmp.Or(err, checkRate(r.Rate), s.checkPlacement(ctx, r.Destination)); err != nil {
-		return nil, err
-	}
-	old, err := findRealDisk(snapshot, r.Disk, monitor.AwaitsDrain, monitor.IsMissing)
-	if err != nil {
-		return nil, err
-	}
-	var added []activation.Disk
-	if r.Destination == "" && snapshot.SuccessorOf(old) == nil {
-		if added, err = s.previewSuccessor(ctx, old); err != nil {
-			return nil, err
-		}
-	}
-	disks := []*activation.Disk{old}
-	options := contract.DrainRequest{Destination: cmp.Or(r.Destination, old.Place.String()), Rate: r.Rate}
-	moves, err := s.planDrain(ctx, snapshot, disks, options, added...)
-	if err = cmp.Or(err, checkAllFit(moves, options.Destination)); err != nil {
-		return nil, err
-	}
-
-	change := &pb.Change{Effects: moves.Effects(), NeedsConfirmation: moves.Initialized > 0}
-	description := fmt.Sprintf("Replace disk %.512q, moving its identities", old.Place) +
-		describeRoute(options.Destination, r.Rate)
-	return s.apply(ctx, change, r.DryRun, description, func(ctx context.Context) error {
-		if len(added) > 0 {
-			addition := contract.DiskRequest{Place: old.Place.String()}
-			if err := send(s, contract.ConfigureDisk(), addition)(ctx); err != nil {
-				return err
-			}
-		}
-		return s.drain(ctx, disks, options)
-	})
-}
-
-// previewSuccessor asks the worker what is mounted in the place of a missing disk, and returns that as a new disk.
-func (s *Server) previewSuccessor(ctx context.Context, old *activation.Disk) ([]activation.Disk, error) {
-	if old.Mounted {
-		return nil, refused(
-			"%.512s is still mounted; mount the new disk in its place, or name another disk with --with",
-			old.Place)
-	}
-	preview := contract.DiskRequest{Place: old.Place.String(), DryRun: true}
-	result, err := request(ctx, s.Node, contract.ConfigureDisk(), preview)
-	if err != nil {
-		return nil, statusOf(err).Err()
-	}
-	return []activation.Disk{{
-		Name: "successor", Place: old.Place, Mounted: true, Listed: true, Seen: s.Node.Now(),
-		Status: result.Status, Capacity: result.Status.FreeForData,
-	}}, nil
-}
-
 // checkAllFit refuses a destination at which some identities would wait for ever. moves may be nil.
 func checkAllFit(moves *monitor.Moves, destination string) error {
 	if moves == nil || moves.WithoutSpace == 0 {

@@ -41,17 +41,13 @@ func (r *request) rate() uint64 {
 
 func (c *Console) diskForms() []form {
 	return []form{{
-		Name: "add-disk", Title: "Add a disk", Summary: "Give a running storage worker another disk.", HasPreview: true,
-		Effects: []string{"The worker finds the PoST data that is there, and new data may be placed there."},
+		Name: "add-disk", Title: "Add a disk", Summary: "Confirm a disk that has other files.", HasPreview: true,
+		Effects: []string{"New PoST data may be placed there. An empty disk only has to be mounted."},
 		Fields: []field{
 			{Name: "disk", Label: "Disk", Help: "WORKER:NAME, or only a name for the node's own worker."},
-			{Name: "path", Label: "Directory", Help: "Its mount point, below the worker's --disk-root."},
-			question("system-disk", "Allow a directory on the disk of the system"),
 		},
 		do: submitChange(c.Actions.AddDisk, func(r *request, in *pb.AddDiskRequest) {
 			in.Disk = r.text("disk")
-			in.Path = r.text("path")
-			in.SystemDisk = r.isYes("system-disk")
 			in.DryRun = r.dryRun
 		}),
 	}, {
@@ -86,8 +82,8 @@ func (c *Console) diskForms() []form {
 			in.DryRun = r.dryRun
 		}),
 	}, {
-		Name: "forget-disk", Title: "Forget a disk", Summary: "Stop using a disk that is drained.", HasPreview: true,
-		Effects: []string{"The node no longer uses or lists the disk. No file on it is changed."},
+		Name: "forget-disk", Title: "Forget a disk", Summary: "Stop listing a disk that is gone.", HasPreview: true,
+		Effects: []string{"The node no longer lists the disk. No file on it is changed."},
 		Fields:  []field{diskField},
 		do: submitChange(c.Actions.ForgetDisk, func(r *request, in *pb.ForgetDiskRequest) {
 			in.Disk = r.text("disk")

@@ -64,6 +64,11 @@ func (v *FarmView) IsInUse(disk *activation.Disk) bool {
 	return disk.Identities > 0 && v.isNeeded(disk)
 }
 
+// IsServed reports whether a running worker has a disk mounted.
+func (v *FarmView) IsServed(disk *activation.Disk) bool {
+	return disk.Mounted && v.rows.isWorkerUp(disk.Seen)
+}
+
 // MayHaveOnlyCopies reports whether a disk may have labels or keys that no other disk has.
 func (v *FarmView) MayHaveOnlyCopies(disk *activation.Disk, datasets []activation.Dataset) bool {
 	farm := v.rows.farmOf(v.rows.disks)
@@ -72,8 +77,12 @@ func (v *FarmView) MayHaveOnlyCopies(disk *activation.Disk, datasets []activatio
 
 // SuccessorOf returns the disk that is mounted in the place of another; nil if there is none.
 func (v *FarmView) SuccessorOf(disk *activation.Disk) *activation.Disk {
-	for i := range v.rows.disks {
-		if other := &v.rows.disks[i]; other != disk && other.Place == disk.Place && other.Mounted {
+	return v.rows.successorOf(disk)
+}
+
+func (r *farmRows) successorOf(disk *activation.Disk) *activation.Disk {
+	for i := range r.disks {
+		if other := &r.disks[i]; other != disk && other.Place == disk.Place && other.Mounted {
 			return other
 		}
 	}

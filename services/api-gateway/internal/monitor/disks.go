@@ -65,7 +65,10 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 	}
 	switch {
 	case !row.Mounted && reported.Error == "":
-		disk.Error = "another disk is mounted in its place"
+		disk.Error = "no disk is mounted in its place"
+		if r.successorOf(row) != nil {
+			disk.Error = "another disk is mounted in its place"
+		}
 	case !r.isWorkerUp(row.Seen):
 		disk.Error = "its storage worker is not running, or was started without it"
 		disk.FreeForData = 0

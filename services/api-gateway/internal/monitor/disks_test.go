@@ -32,7 +32,7 @@ func TestDisks_UnavailableOneIsAProblem(t *testing.T) {
 	for detail, change := range map[string]func(*activation.Disk){
 		"rack1:b (it hangs)":    func(d *activation.Disk) { d.Status.Error = "it hangs" },
 		"worker is not running": func(d *activation.Disk) { d.Seen = d.Seen.Add(-30 * time.Second) },
-		"another disk":          func(d *activation.Disk) { d.Mounted = false },
+		"no disk is mounted":    func(d *activation.Disk) { d.Mounted = false },
 	} {
 		t.Run(detail, func(t *testing.T) {
 			f := onDisks()

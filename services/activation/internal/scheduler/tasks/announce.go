@@ -51,6 +51,9 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 // normalize makes an announcement safe to store. The disk's secret becomes its name, texts are sanitized, and a copy
 // stays complete only if it is valid and has a nonce.
 func normalize(r *contract.AnnounceRequest) {
+	if r.Vacant {
+		*r = contract.AnnounceRequest{Place: r.Place, Worker: r.Worker, Vacant: true}
+	}
 	r.Disk = contract.DiskName(r.Disk)
 	r.Place = contract.ParsePlace(cmp.Or(sanitize(r.Place), r.Disk)).String()
 	sanitizeStatus(&r.Status)
@@ -114,9 +117,12 @@ func (r *reconciliation) storeAnnouncement(
 	if err != nil {
 		return reply, err
 	}
-	if wasScanned(announced) {
+	switch {
+	case announced.Vacant:
+		err = store.Exec(ctx, r, statement("forget_empty_place"), announced.Place)
+	case wasScanned(announced):
 		err = r.storeScannedDisk(ctx, announced)
-	} else {
+	default:
 		err = r.storeDisk(ctx, announced)
 	}
 	if err != nil {

@@ -272,3 +272,33 @@ func TestDisks_ShowWhatIsMissing(t *testing.T) {
 	q.clock.Advance(time.Minute)
 	require.Equal(t, []string{"w:/a "}, errorsOf(), "without a worker, only disks with data matter")
 }
+
+func TestAnnounce_VacantPlaceKeepsOnlyADiskThatIsNeeded(t *testing.T) {
+	q := queue(t, Config{})
+	announce := func(r contract.AnnounceRequest) {
+		r.Worker = worker("w")
+		_, err := q.Announce(t.Context(), r)
+		require.NoError(t, err)
+	}
+	occupied := func() []string {
+		report := contract.ReportRequest{Worker: worker("w"), Report: contract.WorkerReport{Place: "w"}}
+		reply, err := q.ReportWorker(t.Context(), report)
+		require.NoError(t, err)
+		return reply.Occupied
+	}
+	q.mount(t, "w:needed", contract.DiskStatus{Path: "/needed"}, data(1))
+	q.submitInit(t, 1, contract.PostInitInput{Units: 1}, time.Now())
+	q.mount(t, "w:empty", contract.DiskStatus{Path: "/empty"})
+	q.mount(t, "w2:other", contract.DiskStatus{Path: "/other"})
+	announce(contract.AnnounceRequest{Place: "w:photos", Status: contract.DiskStatus{Path: "/photos", Error: "x"}})
+	require.ElementsMatch(t, []string{"/needed", "/empty", "/photos"}, occupied())
+
+	for _, place := range []string{"w:needed", "w:empty", "w:photos"} {
+		announce(contract.AnnounceRequest{Place: place, Vacant: true})
+	}
+	require.Empty(t, occupied())
+	disks, err := read.Disks(t.Context(), q.db, nil)
+	require.NoError(t, err)
+	require.Equal(t, []string{"needed", "other"}, slicesx.Map(disks, func(d *read.Disk) string { return d.Place.Disk }))
+	require.False(t, disks[0].Mounted)
+}

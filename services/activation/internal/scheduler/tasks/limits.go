@@ -45,6 +45,9 @@ type usage struct {
 // error is Conflict if the disk is refused. A disk that the name has already is accepted from any process, because a
 // worker that was killed must be able to start again at once.
 func (q *Queue) admit(ctx context.Context, r *contract.AnnounceRequest) (isCutShort bool, _ error) {
+	if r.Vacant { // it adds no row
+		return false, nil
+	}
 	name := contract.ParsePlace(r.Place).Worker
 	used, err := store.Query[usage](ctx, q.db, statement("worker_usage"), pgx.StrictNamedArgs{
 		"place_prefix": name + ":", "disk": r.Disk, "place": r.Place, "worker": r.Worker.Name(), "pending": r.Pending,

@@ -46,6 +46,7 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (rep
 	batch.Queue(statement("forget_excess_workers"), report.Place, maxProcessesPerWorker)
 	for _, result := range r.Results {
 		result.Error = sanitize(result.Error)
+		result.Doubt = sanitize(result.Doubt)
 		sanitizeStatus(&result.Status)
 		batch.Queue(statement("store_disk_result"), result.ID, report.Place, result)
 	}
@@ -53,9 +54,14 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (rep
 		return reply, fmt.Errorf("store report of worker: %w", err)
 	}
 	requests, err := store.Query[*contract.DiskRequest](ctx, q.db, statement("open_disk_requests"), report.Place).All()
+	if err != nil {
+		return reply, err
+	}
 	for _, request := range requests {
 		reply.Requests = append(reply.Requests, *request)
 	}
+	occupied := store.Query[string](ctx, q.db, statement("occupied_paths"), report.Place+":", maxDisksPerWorker)
+	reply.Occupied, err = occupied.All()
 	return reply, err
 }
 

@@ -223,6 +223,17 @@ DELETE FROM disks
 WHERE place = $2
 	AND name IN ($1, '')
 
+-- name: forget_empty_place
+DELETE FROM disks WHERE name = '' AND place = $1
+
+-- name: occupied_paths
+-- The places with the prefix $1 that have a disk, or something that is no disk yet.
+SELECT coalesce(status->>'path', '')
+FROM disks
+WHERE starts_with(place, $1)
+	AND (present OR name = '')
+LIMIT $2
+
 -- name: unneeded_disks_of_worker
 -- The disks of the places with a prefix on which no identity of the node has its data.
 SELECT name AS disk, place

@@ -1,0 +1,134 @@
+package postworker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// maxDoubt leaves room for the advice that follows a doubt.
+const maxDoubt = contract.MaxReason / 2
+
+var errSystemDisk = errors.New(`no disk is mounted there, so the data would fill the disk of the system; ` +
+	`mount the disk, or start the worker with --allow-system-disk`)
+
+// classifyWithoutSecret completes the scan of a directory without a secret. If it has data and cannot be written, it is
+// used read-only under a surrogate secret. Otherwise it is not available, but it is blank if it may get a secret.
+// foreign is set if files there belong to another user.
+func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool) {
+	isConfirmed := d.beingAdded.Load()
+	isUnconfirmed := s.doubt != "" && !isConfirmed
+	isReadOnly := foreign || s.status.ReadOnly
+	mustNotWrite := isReadOnly || isUnconfirmed
+	writeHasFailed := d.secretWriteErr != nil
+	mayBeNew := !mustNotWrite && (isConfirmed || !d.isUnmounted(ctx))
+	wouldFillSystemDisk := mayBeNew && len(s.bestOf) == 0 && d.wouldFillSystemDisk(ctx)
+	s.blank = mayBeNew && !wouldFillSystemDisk // after a failed write, each announcement tries again
+	cannotGetSecret := mustNotWrite || writeHasFailed
+	switch {
+	case len(s.bestOf) > 0 && cannotGetSecret:
+		s.secret = d.surrogateSecret(ctx)
+		s.status.ReadOnly = true
+		if isUnconfirmed && !isReadOnly {
+			s.status.Warning = d.askForConfirmation(s)
+		}
+	case isUnconfirmed:
+		s.status.Error = d.askForConfirmation(s)
+	case isReadOnly:
+		s.status.Error = reason(d.notWritableError())
+	case s.blank && writeHasFailed:
+		s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.secretWriteErr))
+	case wouldFillSystemDisk:
+		s.status.Error = reason(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
+	case d.isDiscovered(): // this lasts only while identities wait for another disk there
+		s.status.Error = reason(fmt.Errorf(`%s has an empty file system; to use it as a new disk for the identities `+
+			`that were there, run "smeshery disk replace %s"`, d.Path, d.nameInCommands()))
+	default:
+		s.status.Error = reason(fmt.Errorf(`%s: no disk is mounted; to use the directory as a new disk, `+
+			`run "smeshery disk add"`, d.Path))
+	}
+}
+
+// doubtAbout returns why a file system may have another purpose than PoST data; empty if nothing suggests that.
+func (d *disk) doubtAbout(found *postdata.Candidates) string {
+	switch {
+	case !d.isDiscovered(): // the settings are its confirmation
+		return ""
+	case found.OtherFile != "":
+		return "it has other files than PoST data, such as " + found.OtherFile
+	case found.Missed != nil:
+		return "it may have other files than PoST data: " + found.Missed.Error()
+	case d.mounted.IsPartial() && !d.mayBeOnSystemDisk:
+		return fmt.Sprintf("it is only the directory %s of %s, which may be the disk of the system",
+			d.mounted.Root, d.mounted.Source)
+	default:
+		return ""
+	}
+}
+
+func (d *disk) askForConfirmation(s *scan) string {
+	return reason(fmt.Errorf(`%s; to place new data there, run "smeshery disk add %s"`, s.doubt, d.nameInCommands()))
+}
+
+func (d *disk) nameInCommands() string {
+	return strings.TrimPrefix(d.at.String(), contract.SoleProcess+":")
+}
+
+func (d *disk) notWritableError() error {
+	if !d.isDiscovered() {
+		return fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
+			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid())
+	}
+	return fmt.Errorf(`user %d cannot write to %s; unless it is mounted read-only, run "chown %d:%d %s" on its machine`,
+		os.Geteuid(), d.Path, os.Geteuid(), os.Getegid(), d.Path)
+}
+
+// wouldFillSystemDisk reports whether an empty directory is on the disk of the system, and nobody has allowed that.
+func (d *disk) wouldFillSystemDisk(ctx context.Context) bool {
+	if d.mayBeOnSystemDisk {
+		return false
+	}
+	onSystemDisk, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
+		defer diskwatch.Call(d.Path)()
+		return hostos.OnSystemDisk(d.Path)
+	})
+	return onSystemDisk || err != nil
+}
+
+// writeSecret makes a blank directory a disk. The node may have taken long to reply since the scan.
+func (d *disk) writeSecret(ctx context.Context) error {
+	if d.hasLostMount() {
+		return errDiskChanged
+	}
+	return d.withHangTimeout(ctx, func() error { return createSecret(d.Path) })
+}
+
+// hasForeignData reports whether another user owns the data of any identity on the disk.
+func (d *disk) hasForeignData(ctx context.Context, s *scan) bool {
+	for _, f := range s.all {
+		if !wire.IsZero(f.node) && d.isForeign(ctx, f) {
+			return true
+		}
+	}
+	return false
+}
+
+// isForeign reports whether a directory is on this disk, and belongs to another user.
+func (d *disk) isForeign(ctx context.Context, f *finding) bool {
+	if !d.has(f.dir) {
+		return false
+	}
+	_, err := diskwatch.Run(ctx, f.dir.String(), d.timeout, func(context.Context) (contract.None, error) {
+		return contract.None{}, postdata.Changeable(f.dir)
+	})
+	return errors.Is(err, postdata.ErrForeign) || errors.Is(err, fs.ErrPermission)
+}
