@@ -48,7 +48,7 @@ type visitor struct {
 	tokenFile string
 }
 
-func visit(t testing.TB, g *gateway, c settings.Console) *visitor {
+func visit(t testing.TB, g *gateway, c settings.Console, change ...func(*apigateway.Config)) *visitor {
 	dir := t.TempDir()
 	c.Listener, c.OperatorTokenFile, c.ViewerTokenFile = cmp.Or(c.Listener, "127.0.0.1:0"), filepath.Join(dir, "o"),
 		filepath.Join(dir, "v")
@@ -61,6 +61,9 @@ func visit(t testing.TB, g *gateway, c settings.Console) *visitor {
 	return &visitor{t, g.another(t, func(cfg *apigateway.Config) {
 		cfg.Console, cfg.ConsoleAnyPort = c, true
 		cfg.Standalone = cfg.Standalone || c.Auth == "forwarded"
+		for _, f := range change {
+			f(cfg)
+		}
 	}), &http.Client{
 		Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}, c.OperatorTokenFile}

@@ -32,7 +32,7 @@ type Service struct {
 	node    *node.Node
 	hub     *live.Hub
 	monitor *monitor.Monitor
-	actions *actions.Server
+	actions actions.API
 	metrics *serve.Metrics
 	json    *jsongw.Metrics
 	// connections counts the connections of all listeners.
@@ -84,7 +84,8 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	s.background = append(s.background, s.hub.Run)
 	s.monitor = monitor.New(s.node, monitor.Process{Setup: cfg.Setup, Replica: cfg.Replica, Starting: deps.Starting})
 	s.monitor.Register(deps.Registry)
-	s.actions = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
+	s.actions.HasOperator = cfg.KubernetesOperator
+	s.actions.Server = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
 	s.actions.Webhook = s.addWebhook()
 	s.background = append(s.background, s.monitor.Run)
 	s.catalogue = s.services()

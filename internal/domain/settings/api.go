@@ -22,12 +22,13 @@ type API struct {
 
 // Gateway has the settings of the gateway that go-spacemesh does not have.
 type Gateway struct {
-	PublicReceiveSize int     `mapstructure:"api-request-bytes"`
-	PrivateAuth       string  `mapstructure:"private-api-auth"`
-	PrivateCA         string  `mapstructure:"private-api-ca-cert"`
-	Budget            Budget  `mapstructure:",squash"`
-	Console           Console `mapstructure:",squash"`
-	Webhook           Webhook `mapstructure:",squash"`
+	PublicReceiveSize  int     `mapstructure:"api-request-bytes"`
+	PrivateAuth        string  `mapstructure:"private-api-auth"`
+	PrivateCA          string  `mapstructure:"private-api-ca-cert"`
+	KubernetesOperator bool    `mapstructure:"kubernetes-operator"`
+	Budget             Budget  `mapstructure:",squash"`
+	Console            Console `mapstructure:",squash"`
+	Webhook            Webhook `mapstructure:",squash"`
 }
 
 // Budget limits all calls of the public API together.

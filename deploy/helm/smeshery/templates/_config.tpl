@@ -57,6 +57,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
   {{- $_ := merge $api (dict "grpc-tls-listener" ":9095" "grpc-tls-ca-cert" "/secrets/post-services-ca.crt") }}
 {{- end }}
 {{- if $ports.private }}
+  {{- if $v.operator.enabled }}{{ $_ := set $own "kubernetes-operator" true }}{{ end }}
   {{- $_ := set $api "grpc-private-listener" ":9093" }}
   {{- $_ := merge $own (dict "private-api-auth" "mtls" "private-api-ca-cert" "/secrets/operators-ca.crt") }}
 {{- end }}

@@ -36,7 +36,9 @@ func (c *Console) functions() template.FuncMap {
 		"startOf": func(layer any) *timestamppb.Timestamp {
 			return timestamppb.New(clock.Start(wire.LayerID(unsigned(layer))))
 		},
-		"nanos": func(n int64) *timestamppb.Timestamp { return timestamppb.New(time.Unix(0, n)) },
+		"nanos":       func(n int64) *timestamppb.Timestamp { return timestamppb.New(time.Unix(0, n)) },
+		"createsKeys": func() bool { return !c.Actions.HasOperator },
+		"resourceOf":  c.Actions.ResourceOf,
 		"sizeOf": func(units uint32) string {
 			return humanize.IBytes(uint64(units) * c.Node.Network.Post.LabelsPerUnit * post.LabelSize)
 		},

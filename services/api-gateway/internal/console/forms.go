@@ -26,7 +26,9 @@ type form struct {
 	Risky bool
 	// HasPreview is set if the form can be submitted as a dry run.
 	HasPreview bool
-	do         func(context.Context, *request) (*pb.Change, error)
+	// changesResources is set if Kubernetes resources own what the form changes, on a node that has an operator.
+	changesResources bool
+	do               func(context.Context, *request) (*pb.Change, error)
 }
 
 type field struct {
@@ -82,6 +84,11 @@ func (c *Console) forms(now *pb.Status) []form {
 		[]form{c.scheduleForm(), c.logForm(), c.webhookForm()})
 }
 
+// offeredForms returns the forms that the page of actions lists.
+func (c *Console) offeredForms(now *pb.Status) []form {
+	return slices.DeleteFunc(c.forms(now), func(f form) bool { return f.changesResources && c.Actions.HasOperator })
+}
+
 func (c *Console) smeshingForms(now *pb.Status) []form {
 	all := "All identities (" + count(now.Totals.Identities) + ")"
 	return []form{{
@@ -131,6 +138,7 @@ func (c *Console) dataForms() []form {
 	units := fmt.Sprintf("At least %d, of %s each. ", p.MinNumUnits, humanize.IBytes(p.LabelsPerUnit*post.LabelSize))
 	return []form{{
 		Name: "add-identities", Title: "Add identities", Summary: "Create keys, and initialize their PoST data.",
+		changesResources: true,
 		Effects: []string{
 			"The node creates key files in its directory `identities`. They never reach this page: back them up there.",
 			"Post-workers start to fill their disks with the PoST data.",
@@ -211,6 +219,7 @@ func (c *Console) scheduleForm() form {
 	}
 	return form{
 		Name: "schedule", Title: "Change schedule", Summary: "Register with the PoETs of another phase.", Risky: true,
+		changesResources: true,
 		Effects: []string{
 			"Each identity finishes its pending ATX first. A change to an earlier phase usually costs an epoch.",
 			"With `auto`, the node divides each disk among the schedules so that every gap fits.",

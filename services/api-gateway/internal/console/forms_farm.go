@@ -52,8 +52,9 @@ func (c *Console) diskForms() []form {
 		}),
 	}, {
 		Name: "fill-disk", Title: "Fill a disk", Summary: "Create identities for the free space of a disk.",
-		HasPreview: true,
-		Effects:    []string{"The node creates key files in its directory `identities`. Back them up there."},
+		changesResources: true,
+		HasPreview:       true,
+		Effects:          []string{"The node creates key files in its directory `identities`. Back them up there."},
 		Fields: []field{
 			diskField,
 			{Name: "units", Label: "Units of each"},

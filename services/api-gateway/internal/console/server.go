@@ -42,7 +42,7 @@ type Options struct {
 	Config      Config
 	Node        *node.Node
 	Monitor     *monitor.Monitor
-	Actions     *actions.Server
+	Actions     actions.API
 	Log         *slog.Logger
 	Registry    prometheus.Registerer
 	ConnLimits  connlimit.Limits

@@ -29,7 +29,7 @@ var operatorMethods = []string{
 // confineOperator rejects other calls with its certificate, such as those that change the node's coinbase.
 func confineOperator(o Options) tap.ServerInHandle {
 	return func(ctx context.Context, call *tap.Info) (context.Context, error) {
-		if commonName(ctx) != kubernetesOperator || slices.Contains(operatorMethods, call.FullMethodName) {
+		if !IsKubernetesOperator(ctx) || slices.Contains(operatorMethods, call.FullMethodName) {
 			return ctx, nil
 		}
 		o.Metrics.calls.WithLabelValues(o.Name, "", codes.PermissionDenied.String()).Inc()
@@ -37,6 +37,9 @@ func confineOperator(o Options) tap.ServerInHandle {
 			"the certificate of the Kubernetes operator does not permit this method; use another certificate")
 	}
 }
+
+// IsKubernetesOperator reports whether the client of a call has the certificate of the Kubernetes operator.
+func IsKubernetesOperator(ctx context.Context) bool { return commonName(ctx) == kubernetesOperator }
 
 // commonName returns the common name in a client's certificate; empty if it has none.
 func commonName(ctx context.Context) string {

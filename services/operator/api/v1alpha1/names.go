@@ -4,6 +4,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 )
 
 // GroupVersion is the API group and the version of all resources.
@@ -53,7 +55,7 @@ const (
 
 // KeyFileSuffix follows the name of an identity in the name of its key file on the node. The operator never retires
 // an identity with another name.
-const KeyFileSuffix = ".k8s.key"
+const KeyFileSuffix = keyfile.ResourceSuffix
 
 // KeyFile returns the name of the key on the node.
 func (i *Identity) KeyFile() string { return i.Name + KeyFileSuffix }
