@@ -28,9 +28,31 @@ builds:
     targets: [linux_arm64_v8.0]
     env: [CGO_ENABLED=1, 'CC={{ if ne .Runtime.Goarch "arm64" }}aarch64-linux-gnu-{{ end }}gcc']
     skip: '{{ not (contains .Env.ARCHES "arm64") }}'
+  # The plugin for kubectl runs on workstations.
+  - &plugin
+    id: plugin-amd64
+    main: ./cmd/kubectl-smeshery
+    binary: kubectl-smeshery
+    targets: [linux_amd64_v1]
+    env: [CGO_ENABLED=0]
+    skip: '{{ not (contains .Env.ARCHES "amd64") }}'
+    flags: [-trimpath]
+    ldflags: [-s]
+    mod_timestamp: "{{ .CommitTimestamp }}"
+  - <<: *plugin
+    id: plugin-arm64
+    targets: [linux_arm64_v8.0, darwin_arm64_v8.0]
+    skip: '{{ not (contains .Env.ARCHES "arm64") }}'
 
 archives:
-  - formats: [tar.gz]
+  - id: plugin
+    ids: [plugin-amd64, plugin-arm64]
+    formats: [tar.gz]
+    name_template: "kubectl-smeshery_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
+    builds_info: {owner: root, group: root}
+    files: [LICENSE]
+  - ids: [amd64, arm64]
+    formats: [tar.gz]
     wrap_in_directory: true
     builds_info: {owner: root, group: root}
     files:
@@ -40,7 +62,8 @@ archives:
       - {src: "deploy/release/debian/*.service", strip_parent: true}
 
 nfpms:
-  - formats: [deb]
+  - ids: [amd64, arm64]
+    formats: [deb]
     description: |-
       Spacemesh full node for thousands of identities
       It runs as one process with a private PostgreSQL, or as a cluster of services.

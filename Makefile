@@ -32,9 +32,9 @@ help: ## show the targets
 setup: ## install a C compiler, PostgreSQL and RandomX, which a node and go test need
 	@scripts/setup
 
-build: setup ## build bin/smeshery
+build: setup ## build bin/smeshery and bin/kubectl-smeshery
 	@$(THRIFTY) scripts/compile ./cmd/smeshery
-	@$(THRIFTY) go build -ldflags "$(GO_LDFLAGS)" -o $(BIN)/smeshery ./cmd/smeshery
+	@$(THRIFTY) go build -ldflags "$(GO_LDFLAGS)" -o $(BIN)/ ./cmd/smeshery ./cmd/kubectl-smeshery
 
 cross: ## build for GOOS and GOARCH with the C compiler CC; see docs/operations/platforms.md
 	CGO_ENABLED=$(if $(filter default,$(origin CC)),0,1) go build -ldflags "$(GO_LDFLAGS)" \

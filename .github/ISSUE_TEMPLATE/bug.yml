@@ -52,3 +52,10 @@ body:
       label: Status and log
       description: Paste the output of `smeshery status`, and the lines of the log around the fault.
       render: text
+  - type: textarea
+    id: bundle
+    attributes:
+      label: Support bundle
+      description: >-
+        Attach the file of `smeshery node support-bundle support.zip`, if you can. It has no secret, but it names your
+        identities, coinbases and machines.

@@ -22,6 +22,9 @@ func Main(args []string, stdout, stderr *os.File) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second signal kills the process
+	if isKubectl(args) {
+		cancelOnDisconnect(stop)
+	}
 	return run(ctx, terminal.New(stdout, stderr), args)
 }
 
@@ -54,6 +57,9 @@ func run(ctx context.Context, ui *terminal.UI, args []string) int {
 // execute returns the command that has run, and its result.
 func execute(ctx context.Context, ui *terminal.UI, args []string) (*cobra.Command, error) {
 	root := rootCommand(ui)
+	if isKubectl(args) {
+		return executeForKubectl(ctx, root, args[1], args[2:])
+	}
 	args, err := withRunCommand(root, args)
 	if err != nil {
 		return root, err

@@ -30,7 +30,7 @@ func helpPage(c *cobra.Command) string {
 		var list string
 		for _, sub := range c.Commands() {
 			if sub.GroupID == g.ID && sub.IsAvailableCommand() {
-				list += command.Entry(" "+strings.TrimPrefix(sub.CommandPath(), c.Root().Name()), sub.Short)
+				list += command.Entry(" "+strings.TrimPrefix(sub.CommandPath(), c.Root().DisplayName()), sub.Short)
 			}
 		}
 		page += command.Section(g.Title, list)
@@ -52,7 +52,7 @@ func examplesOf(c *cobra.Command) string {
 			continue
 		}
 		isNextSubcommand := owner != lastLender && strings.HasPrefix(owner.CommandPath(), c.CommandPath()+" ")
-		if isNextSubcommand && len(borrowed) < maxBorrowed {
+		if isNextSubcommand && !owner.Hidden && len(borrowed) < maxBorrowed {
 			borrowed = append(borrowed, indented)
 			lastLender = owner
 		}

@@ -18,7 +18,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
-	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -90,7 +89,7 @@ func live() []module {
 		{name: contract.APIService, build: func(cfg Config, w wiring) (service, error) {
 			return apigateway.New(cfg.api(), apigateway.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Levels: w.levels, Stop: cfg.Stop,
-				Starting: w.starting,
+				Starting: w.starting, Diagnostics: w.diagnostics,
 			})
 		}},
 		{name: contract.BootstrapService, schema: bootstrap.Schema(), optional: true, stage: 3,
@@ -114,7 +113,7 @@ func (c *Config) admin() adminConfig {
 }
 
 // serveAdmin starts the admin server of the process.
-func (n *Node) serveAdmin(ctx, running context.Context, checked prometheus.Gatherer) error {
+func (n *Node) serveAdmin(ctx, running context.Context, metrics prometheus.Gatherer) error {
 	cfg := n.cfg.admin()
 	if cfg.listener == "" {
 		return nil
@@ -128,9 +127,8 @@ func (n *Node) serveAdmin(ctx, running context.Context, checked prometheus.Gathe
 		return fmt.Errorf("cannot listen for metrics: %w", err)
 	}
 	n.admin = l.Addr()
-	build := version.Get()
 	admin := telemetry.Admin{
-		Metrics: n.gatherer(checked, telemetry.NewProcessRegistry(build.Version, build.Commit)),
+		Metrics: metrics,
 		Ready:   make(map[string]func() error), Alive: n.alive, Profiles: cfg.profiles, Log: n.log,
 	}
 	admin.UntilGracefulShutdown = func() time.Duration { return n.cfg.Network.UntilGracefulShutdown(n.cfg.Now()) }

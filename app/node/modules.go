@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/diagnostics"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -42,7 +43,8 @@ type wiring struct {
 	levels   *telemetry.Levels
 	registry prometheus.Registerer
 	// starting returns the services of the process that were not ready yet, with the reasons.
-	starting func() map[string]string
+	starting    func() map[string]string
+	diagnostics *diagnostics.Process
 }
 
 // module is a service of the process.

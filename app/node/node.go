@@ -19,11 +19,14 @@ import (
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/node/recovery"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/diagnostics"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/tracing/otlp"
+	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -90,6 +93,8 @@ type Node struct {
 	reader   *store.DB
 	watch    *databaseWatch
 	client   *bus.Conn
+	// diagnostics is nil without Settings.
+	diagnostics *diagnostics.Process
 	// cutOff is set while Postgres does not reply.
 	cutOff atomic.Bool
 
@@ -223,7 +228,10 @@ func (n *Node) startServices(ctx context.Context) error {
 			check.process.MustRegister(refused)
 			n.spawn(func() { n.monitorLogins(running, refused) })
 		}
-		if err := n.serveAdmin(ctx, running, check.process); err != nil {
+		build := version.Get()
+		metrics := n.gatherer(check.process, telemetry.NewProcessRegistry(build.Version, build.Commit))
+		n.diagnostics = n.newDiagnostics(metrics)
+		if err := n.serveAdmin(ctx, running, metrics); err != nil {
 			return err
 		}
 	}

@@ -60,7 +60,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 	registry := telemetry.NewRegistry()
 	deps := wiring{
 		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: registry,
-		pow: n.pow, proofs: n.proofs, starting: n.startingReasons,
+		pow: n.pow, proofs: n.proofs, starting: n.startingReasons, diagnostics: n.diagnostics,
 	}
 	if n.cfg.Observe != nil {
 		deps.registry = n.cfg.Observe(registry)
@@ -88,7 +88,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 		return err
 	}
 	defer deps.bus.Close()
-	if err := followLogLevels(serving, deps); err != nil {
+	if err := cmp.Or(followLogLevels(serving, deps), n.serveDiagnostics(serving, deps.bus)); err != nil {
 		return err
 	}
 	watch, watching := actor.NewGroup(ctx)

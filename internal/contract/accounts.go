@@ -57,7 +57,7 @@ func contracts() map[string]contract {
 			// Its worker listener passes on the requests and the problems of storage workers.
 			calls: append(workerCalls(), GossipStatus()),
 			publishes: append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"),
-				Events(ActivationService, "*"), Problems(PostWorkerService)),
+				Events(ActivationService, "*"), Problems(PostWorkerService), Diagnostics(PostWorkerService)),
 			subscribes: []subject{NewRows(ActivationService, "*"), Work("*"), GossipChanged()},
 		},
 		StateService: {
@@ -84,9 +84,10 @@ func contracts() map[string]contract {
 				DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
 				InviteWorker(), RevokeWorker(), ListEnrollments(),
 			},
-			publishes:  []subject{LogLevels(), WebhookStates()},
-			subscribes: append(each(Services(), Problems), LayerTick(), WebhookStates()),
-			consumes:   []subject{AllEvents()},
+			publishes: []subject{LogLevels(), DiagnosticsRequests(), WebhookStates()},
+			subscribes: slices.Concat(each(Services(), Problems), each(Services(), Diagnostics),
+				[]subject{LayerTick(), WebhookStates()}),
+			consumes: []subject{AllEvents()},
 		},
 		PoetService:      {},
 		BootstrapService: {calls: []subject{GossipStatus()}},
@@ -211,13 +212,13 @@ func (c contract) clientAccount(service string) Account {
 		a.Publish = append(a.Publish, s.Subject())
 	}
 	if slices.Contains(Services(), service) {
-		a.Publish = append(a.Publish, Problems(service).Subject())
+		a.Publish = append(a.Publish, Problems(service).Subject(), Diagnostics(service).Subject())
 	}
 	if slices.Contains(DatabaseWriters(), service) {
 		a.Publish = append(a.Publish, Databases().Subject())
 		a.Subscribe = append(a.Subscribe, Databases().Subject())
 	}
-	for _, s := range append(c.subscribes, LogLevels()) { // every process has log levels
+	for _, s := range append(c.subscribes, LogLevels(), DiagnosticsRequests()) { // these are for every process
 		a.Subscribe = append(a.Subscribe, s.Subject())
 	}
 	for _, s := range c.consumes {

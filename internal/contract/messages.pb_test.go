@@ -108,6 +108,8 @@ var messages = map[string]protobuf.Message{
 	"ProblemFinding":           new(contract.ProblemFinding),
 	"WebhookState":             new(contract.WebhookState),
 	"SentProblem":              new(contract.SentProblem),
+	"DiagnosticsRequest":       new(contract.DiagnosticsRequest),
+	"DiagnosticFile":           new(contract.DiagnosticFile),
 	"SetScheduleRequest":       new(contract.SetScheduleRequest),
 	"SetScheduleReply":         new(contract.SetScheduleReply),
 	"ScheduleChange":           new(contract.ScheduleChange),

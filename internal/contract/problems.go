@@ -15,3 +15,15 @@ func Problems(service string) Topic[ProblemReport] {
 func WebhookStates() Topic[WebhookState] {
 	return Topic[WebhookState]{subject: "gateway.webhook", owner: APIService, Form: message[WebhookState]()}
 }
+
+// DiagnosticsRequests notifies all processes that a gateway collects a support bundle, best-effort.
+func DiagnosticsRequests() Topic[DiagnosticsRequest] {
+	return Topic[DiagnosticsRequest]{
+		subject: "gateway.diagnose", owner: APIService, Form: message[DiagnosticsRequest](),
+	}
+}
+
+// Diagnostics sends that gateway the files of a process, with the credentials of one of its services, best-effort.
+func Diagnostics(service string) Topic[DiagnosticFile] {
+	return Topic[DiagnosticFile]{subject: service + ".diagnostics", owner: service, Form: message[DiagnosticFile]()}
+}

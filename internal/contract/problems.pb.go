@@ -81,3 +81,32 @@ func (m *SentProblem) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "size"}, &m.Size, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "due_critical"}, &m.DueCritical, protobuf.Uint)
 }
+
+// DiagnosticsRequest asks each process for its files of a support bundle.
+type DiagnosticsRequest struct {
+	// Bundle is random, and never 0.
+	Bundle uint64 `json:"bundle,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *DiagnosticsRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "bundle"}, &m.Bundle, protobuf.Uint)
+}
+
+// DiagnosticFile is one of the files of a process.
+type DiagnosticFile struct {
+	// Bundle repeats the number in the request.
+	Bundle  uint64 `json:"bundle,omitzero"`
+	Process string `json:"process,omitzero"`
+	Name    string `json:"name,omitzero"`
+	// Content is compressed with gzip.
+	Content []byte `json:"content,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *DiagnosticFile) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "bundle"}, &m.Bundle, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "process", MaxLen: 512}, &m.Process, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "name", MaxLen: 64}, &m.Name, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "content"}, &m.Content, protobuf.Bytes)
+}

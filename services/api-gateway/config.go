@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/diagnostics"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
@@ -78,6 +79,8 @@ type Deps struct {
 	Stop func()
 	// Starting returns the services of this process that were not ready yet, with the reasons; may be nil.
 	Starting func() map[string]string
+	// Diagnostics are those of this process; if nil, there is no SupportService.
+	Diagnostics *diagnostics.Process
 
 	backends *backends
 }

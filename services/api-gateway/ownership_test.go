@@ -39,9 +39,9 @@ var commands = []string{
 func withOperator(cfg *apigateway.Config) { cfg.KubernetesOperator = true }
 
 func (g *gateway) act(t *testing.T, name, request string) *status.Status {
-	m := lookup(t, "smeshery.v1.ActionService/"+name)
-	in := decode(t, json.RawMessage(request), m.in())
-	return status.Convert(g.conn.Invoke(t.Context(), "/smeshery.v1.ActionService/"+name, in, m.out()))
+	m := lookup(t, "smeshery.v1.ActionService."+name)
+	in := decode(t, json.RawMessage(request), m.request())
+	return status.Convert(g.conn.Invoke(t.Context(), m.path, in, m.response()))
 }
 
 func TestOwnership_IsDecidedForEveryAction(t *testing.T) {
@@ -78,6 +78,7 @@ func TestOwnership_RefusesWhatAResourceOwns(t *testing.T) {
 			require.NotContains(t, body, "/actions/"+form, page)
 		}
 	}
+	managed.expect(404, "no action", "GET /actions/fill-disk")
 	managed.expect(200, "/actions/drain", "GET /actions")
 }
 

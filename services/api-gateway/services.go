@@ -40,6 +40,9 @@ func (s *Service) services() serve.Catalogue {
 		[]serve.Service{{Name: ownAPI, GRPC: func(r grpc.ServiceRegistrar) {
 			pb.RegisterNodeServiceServer(r, monitor.Server{Monitor: s.monitor})
 			pb.RegisterActionServiceServer(r, s.actions)
+			if s.deps.Diagnostics != nil {
+				pb.RegisterSupportServiceServer(r, supportServer{process: s.deps.Diagnostics, bus: s.deps.Bus})
+			}
 		}}, {Name: StatusAPI, PartOf: ownAPI, GRPC: func(r grpc.ServiceRegistrar) {
 			pb.RegisterNodeServiceServer(r, monitor.StatusServer{Monitor: s.monitor})
 		}}},

@@ -4,3 +4,4 @@ package smesheryv1
 
 //go:generate ../../../scripts/protoc api/smeshery/v1/node.proto
 //go:generate ../../../scripts/protoc api/smeshery/v1/actions.proto
+//go:generate ../../../scripts/protoc api/smeshery/v1/support.proto

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
@@ -21,7 +22,7 @@ import (
 func New(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "identity", "manage identities, their keys and their PoST data",
 		"Commands use the API of a running node. Only for a stopped node do they use its files and its database.",
-		identityList(ui), identityInfo(ui), identityCreate(ui), identityInitialize(ui), identityCheckData(ui),
+		identityList(ui), identityInfo(ui), nodeapi.OfferToKubectl(identityCreate(ui)), identityInitialize(ui), identityCheckData(ui),
 		identitySchedule(ui), identityExport(ui), identityImport(ui), identityPack(ui), identityUnits(ui),
 		identityMove(ui), identityResume(ui))
 }

@@ -10,7 +10,6 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
-	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
@@ -26,7 +25,7 @@ node's setting. IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'
 Each identity finishes its pending ATX first. If the change may cost an epoch, as one to an
 earlier phase does, the command asks before it changes anything.`,
 	}
-	client := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	client := nodeapi.ClientFor(ui, c)
 	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
 	yes := c.Flags().Bool("yes", false, "accept the loss of an epoch without a question")

@@ -12,7 +12,6 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
-	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
@@ -28,7 +27,7 @@ loses no epoch. The network counts the new size from the second ATX that has it.
 
 Fewer units than the disk has labels for delete those, also during a growth. The command asks first.`,
 	}
-	client := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	client := nodeapi.ClientFor(ui, c)
 	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
 	yes := c.Flags().Bool("yes", false, "delete labels without a question")

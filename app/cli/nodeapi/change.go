@@ -12,7 +12,6 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
-	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
@@ -31,7 +30,7 @@ type ChangeMethod func(ctx context.Context, c pb.ActionServiceClient, args []str
 // WithChange completes a command that has the flags --dry-run and --yes. It begins with a dry run, and asks before a
 // change that the node says needs a confirmation.
 func WithChange(ui *terminal.UI, c *cobra.Command, least, most int, call ChangeMethod) *cobra.Command {
-	client := NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	client := ClientFor(ui, c)
 	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
 	onlyDryRun := c.Flags().Bool("dry-run", false, "only show what it would do")
 	yes := c.Flags().Bool("yes", false, "do it without a question")

@@ -95,7 +95,7 @@ func CommandOrStopped[T proto.Message](
 	stopped func(*Client, []string) error,
 ) *cobra.Command {
 	c := &cobra.Command{Use: use, Short: summary}
-	n := NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	n := ClientFor(ui, c)
 	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
 	// Each word of the usage after the command's name is an argument, and brackets mark the optional ones.
 	most := strings.Count(use, " ")
@@ -188,6 +188,9 @@ func DialSocket(ctx context.Context, set *pflag.FlagSet, dir *string) (*grpc.Cli
 		return nil, err
 	}
 	conn, err := client.DialSocket(ctx, datadir.Socket(*dir), largestReply)
+	if err != nil && IsKubectl(ctx) {
+		return nil, errNoGateway
+	}
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf("%w; run the command as the node's user", err)
 	}

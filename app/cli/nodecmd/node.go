@@ -11,5 +11,5 @@ import (
 func New(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "node", "manage a node as a whole, and its database",
 		"Manages a node as a whole. \"smeshery run\" starts a node, and \"smeshery status\" shows its state.",
-		append(nodeActions(ui), nodeAudit(ui), nodeSchedules(ui))...)
+		append(nodeActions(ui), nodeAudit(ui), nodeSchedules(ui), supportBundle(ui))...)
 }

@@ -15,7 +15,6 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
-	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
@@ -39,7 +38,7 @@ type export struct {
 func rewardExport(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{Use: "export [IDENTITY …] [flags]", Short: "print each reward as CSV", Long: exportText}
 	set := c.Flags()
-	e := &export{client: nodeapi.NewClient(ui, set, nodeconfig.DataDirFlag(set))}
+	e := &export{client: nodeapi.ClientFor(ui, c)}
 	set.BoolVar(&e.client.AsJSON, "json", false, "print each reward as a line of JSON")
 	set.StringVar(&e.coinbase, "coinbase", "", "export all rewards for this `address`, also those of other nodes")
 	set.Func("from", "first `POINT` in time; default is the beginning", e.from.parse)

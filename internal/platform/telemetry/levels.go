@@ -150,6 +150,7 @@ type leveled struct {
 	slog.Handler
 	levels  *Levels
 	repeats *Repeats
+	recent  *recentLog
 	// service is the value of the attribute KeyService.
 	service string
 }

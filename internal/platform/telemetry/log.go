@@ -47,13 +47,15 @@ func DefaultLogConfig() LogConfig { return LogConfig{Level: slog.LevelInfo, Form
 
 // NewLogger returns a logger that adds attrs to each record.
 func NewLogger(w io.Writer, cfg LogConfig, attrs ...slog.Attr) *slog.Logger {
+	recent := new(recentLog)
+	w = io.MultiWriter(recent, w)
 	opts := &slog.HandlerOptions{Level: slog.Level(math.MinInt)} // Levels decide
 	var h slog.Handler = slog.NewTextHandler(w, opts)
 	if cfg.Format == "json" {
 		h = slog.NewJSONHandler(w, opts)
 	}
 	limited := &leveled{
-		Handler: h, levels: newLevels(cfg.Level, cfg.Modules),
+		Handler: h, levels: newLevels(cfg.Level, cfg.Modules), recent: recent,
 		repeats: &Repeats{events: make(map[event]*history)}, service: "process",
 	}
 	return slog.New(limited.WithAttrs(attrs))

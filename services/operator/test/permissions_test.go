@@ -20,7 +20,8 @@ func TestPermissions(t *testing.T) {
 	operator, err := client.New(w.operatorUser().Config(), client.Options{})
 	require.NoError(t, err)
 	for name, test := range map[string]func(*testing.T, *world, client.Client){
-		"Secrets": testSecrets, "Pods": testPods, "Claims": testClaims, "KubernetesNodes": testKubernetesNodes,
+		"Commands": testCommands,
+		"Secrets":  testSecrets, "Pods": testPods, "Claims": testClaims, "KubernetesNodes": testKubernetesNodes,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, w, operator) })
 	}

@@ -9,10 +9,12 @@ import (
 	"math"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -64,6 +66,9 @@ func actorOf(ctx context.Context) string {
 		return "unknown"
 	}
 	if client.Addr.Network() == "unix" {
+		if users := metadata.ValueFromIncomingContext(ctx, pb.KubectlUserKey); len(users) > 0 {
+			return fmt.Sprintf("%.200s (kubectl)", strings.ToValidUTF8(users[0], "?"))
+		}
 		return "operator (API, socket)"
 	}
 	name := "operator"

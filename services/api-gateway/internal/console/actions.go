@@ -25,7 +25,7 @@ func (c *Console) audit(ctx context.Context, r *request) (any, error) {
 		Before: int64(r.numberUpTo("before", math.MaxInt64)),
 	})
 	v := auditView{
-		Forms: c.offeredForms(r.snapshot.Status), Actions: found.GetActions(),
+		Forms: c.forms(r.snapshot.Status), Actions: found.GetActions(),
 		Done: int64(r.numberUpTo("done", math.MaxInt64)),
 	}
 	if len(v.Actions) == actions.PageSize {

@@ -80,13 +80,9 @@ func submitChange[T any](
 }
 
 func (c *Console) forms(now *pb.Status) []form {
-	return slices.Concat(c.smeshingForms(now), c.dataForms(), c.diskForms(), c.moveForms(), c.workerForms(),
+	all := slices.Concat(c.smeshingForms(now), c.dataForms(), c.diskForms(), c.moveForms(), c.workerForms(),
 		[]form{c.scheduleForm(), c.logForm(), c.webhookForm()})
-}
-
-// offeredForms returns the forms that the page of actions lists.
-func (c *Console) offeredForms(now *pb.Status) []form {
-	return slices.DeleteFunc(c.forms(now), func(f form) bool { return f.changesResources && c.Actions.HasOperator })
+	return slices.DeleteFunc(all, func(f form) bool { return f.changesResources && c.Actions.HasOperator })
 }
 
 func (c *Console) smeshingForms(now *pb.Status) []form {

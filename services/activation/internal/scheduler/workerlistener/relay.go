@@ -38,6 +38,7 @@ func (l *Listener) handlers() map[string]workerport.Handler {
 	})
 	relay(l, all, contract.PermitCopy(), func(*contract.CopyPermitRequest, string) {}) // it needs the disk's secret
 	all[contract.Problems(contract.PostWorkerService).Subject()] = l.relayProblems
+	all[contract.Diagnostics(contract.PostWorkerService).Subject()] = l.relayDiagnostics
 	return all
 }
 
@@ -73,12 +74,23 @@ func (l *Listener) relayProblems(_ context.Context, name string, encoded []byte)
 	return nil, bus.Notify(l.bus, topic, report)
 }
 
+func (l *Listener) relayDiagnostics(_ context.Context, name string, encoded []byte) ([]byte, error) {
+	topic := contract.Diagnostics(contract.PostWorkerService)
+	var file contract.DiagnosticFile
+	if err := topic.Form.Decode(encoded, &file); err != nil {
+		return nil, bus.Errorf(bus.BadRequest, "%v", err)
+	}
+	file.Process = name
+	return nil, bus.Notify(l.bus, topic, file)
+}
+
 // relayNotifications sends the workers all that they would subscribe to on the bus, until ctx ends.
 func (l *Listener) relayNotifications(ctx context.Context) error {
 	errs := []error{
 		broadcast(ctx, l, contract.K2PowSolved()),
 		broadcast(ctx, l, contract.DiskRequested()),
 		broadcast(ctx, l, contract.LogLevels()),
+		broadcast(ctx, l, contract.DiagnosticsRequests()),
 	}
 	for _, kind := range contract.TaskKinds() {
 		errs = append(errs, broadcast(ctx, l, contract.Work(kind.String())))
