@@ -101,7 +101,7 @@ func TestIdentityPack_RealDirectory(t *testing.T) {
 	var list struct{ Items []struct{ Kind string } }
 	require.NoError(t, json.Unmarshal(raw, &list))
 	require.Equal(t, []struct{ Kind string }{
-		{"PersistentVolume"}, {"PersistentVolumeClaim"}, {"StorageWorker"}, {"Secret"}, {"Secret"}, {"Identity"},
+		{"PersistentVolume"}, {"PersistentVolumeClaim"}, {"StoragePool"}, {"Secret"}, {"Secret"}, {"Identity"},
 	}, list.Items)
 	packed, err := importer.Unpack(raw)
 	require.NoError(t, err)

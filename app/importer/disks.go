@@ -19,15 +19,15 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// maxDiskName is the longest name of a disk of a StorageWorker.
+// maxDiskName is the longest name of a disk of a StoragePool.
 const maxDiskName = 20
 
 // Storage describes the storage worker that uses the data where it is.
 type Storage struct {
 	Disks []Disk
-	// User and Group own the data. They are 0 if it has several owners.
+	// User and Group are the worker's: the owner of the data, unless that is root.
 	User, Group uint32
-	// Notes are what the search could not read.
+	// Notes are what the search or the worker cannot read.
 	Notes []string
 }
 
@@ -38,7 +38,7 @@ type Disk struct {
 	Size uint64
 }
 
-// maxDisks is the limit of the resource StorageWorker.
+// maxDisks is the limit of the resource StoragePool.
 const maxDisks = 128
 
 // FindStorage searches disks as a storage worker does, and sets the Data of the identities. A disk that is marked with
@@ -65,7 +65,7 @@ func FindStorage(ctx context.Context, identities []*Identity, disks []settings.D
 		}
 	}
 	if len(s.Disks) > maxDisks {
-		return nil, fmt.Errorf("the PoST data is in %d places, and a StorageWorker has at most %d disks; "+
+		return nil, fmt.Errorf("the PoST data is in %d places, and a StoragePool has at most %d disks; "+
 			"name the mount points of the disks with --disk", len(s.Disks), maxDisks)
 	}
 	s.setOwner(identities)
@@ -109,7 +109,10 @@ func (s *Storage) add(name, path string) {
 	s.Disks = append(s.Disks, d)
 }
 
-// setOwner sets the owner of the data, or 0 if there are several.
+// defaultUser is the default user and group of a StoragePool.
+const defaultUser = 65532
+
+// setOwner sets the first owner of data who is not root, and notes if other data needs that owner too.
 // It uses the owner of the keys if no data was found: the same node has written both.
 func (s *Storage) setOwner(identities []*Identity) {
 	var paths []string
@@ -121,17 +124,20 @@ func (s *Storage) setOwner(identities []*Identity) {
 	if len(paths) == 0 && len(identities) > 0 {
 		paths = []string{filepath.Join(identities[0].Dir, keyfile.Dir)}
 	}
+	owners := make([]hostos.Inode, len(paths))
 	for n, path := range paths {
-		var owner hostos.Inode
 		if info, err := os.Stat(path); err == nil {
-			owner, _ = hostos.InodeOf(info)
+			owners[n], _ = hostos.InodeOf(info)
 		}
-		if n > 0 && owner.UID != s.User {
-			s.User = 0
-			s.Group = 0
-			return
-		}
-		s.User = owner.UID
-		s.Group = owner.GID
+	}
+	s.User = defaultUser
+	s.Group = defaultUser
+	if n := slices.IndexFunc(owners, func(o hostos.Inode) bool { return o.UID != 0 }); n >= 0 {
+		s.User = owners[n].UID
+		s.Group = owners[n].GID
+	}
+	if slices.ContainsFunc(owners, func(o hostos.Inode) bool { return o.UID != s.User }) {
+		s.Notes = append(s.Notes, fmt.Sprintf(
+			"in Kubernetes, user %d must own the PoST data: run chown -R %[1]d for its directories", s.User))
 	}
 }

@@ -29,7 +29,7 @@ var ErrNoManifest = errors.New(`not a file of "identity pack"`)
 // Manifest is a list of Kubernetes objects with which a node continues the work of old ones.
 type Manifest struct {
 	Namespace, Release string
-	// Name is the name of the StorageWorker, and KubernetesNode the machine with its disks.
+	// Name is the name of the StoragePool, and KubernetesNode the machine with its disks.
 	Name, KubernetesNode string
 	Storage              *Storage
 	Identities           []Packed
@@ -37,6 +37,8 @@ type Manifest struct {
 
 // KeyNamespace returns the namespace of the Secrets.
 func (m *Manifest) KeyNamespace() string { return m.Namespace + "-" + m.Release + "-keys" }
+
+func (m *Manifest) workerNamespace() string { return m.Namespace + "-" + m.Release + "-workers" }
 
 type (
 	list struct {
@@ -104,12 +106,12 @@ func (m *Manifest) secret(identity, suffix, entry string, content []byte) object
 	return o
 }
 
-// storage returns a local volume and its claim for each disk, and their StorageWorker.
+// storage returns a local volume and its claim for each disk, and their StoragePool.
 func (m *Manifest) storage() (objects []object) {
 	var disks []fields
 	access := []string{"ReadWriteOnce"}
 	for _, d := range m.Storage.Disks {
-		claim := m.Name + "-" + d.Name + "-data"
+		claim := m.Name + "-" + d.Name
 		volume := m.Namespace + "-" + claim
 		size := fields{"storage": strconv.FormatUint(max(d.Size>>30, 1), 10) + "Gi"}
 		objects = append(objects, m.object("v1", "PersistentVolume", "", volume, fields{
@@ -118,17 +120,17 @@ func (m *Manifest) storage() (objects []object) {
 			"nodeAffinity": fields{"required": fields{"nodeSelectorTerms": []fields{{"matchExpressions": []fields{{
 				"key": "kubernetes.io/hostname", "operator": "In", "values": []string{m.KubernetesNode},
 			}}}}}},
-		}), m.object("v1", "PersistentVolumeClaim", m.Namespace, claim, fields{
+		}), m.object("v1", "PersistentVolumeClaim", m.workerNamespace(), claim, fields{
 			"accessModes": access, "storageClassName": "", "volumeName": volume,
 			"resources": fields{"requests": fields{"storage": "1Gi"}},
 		}))
-		disks = append(disks, fields{"name": d.Name, "claim": claim})
+		disks = append(disks, fields{"name": claim})
 	}
 	if len(disks) == 0 {
 		return nil
 	}
-	return append(objects, m.object(operatorAPI, "StorageWorker", m.Namespace, m.Name, fields{
-		"release": m.Release, "disks": disks, "user": m.Storage.User, "group": m.Storage.Group,
+	return append(objects, m.object(operatorAPI, "StoragePool", m.Namespace, m.Name, fields{
+		"release": m.Release, "claims": disks, "user": m.Storage.User, "group": m.Storage.Group,
 	}))
 }
 

@@ -25,7 +25,7 @@ var keptKinds = map[string]bool{
 	"Deployment": false, "StatefulSet": false, "Job": false, "Pod": false, "PodTemplate": false, "ConfigMap": false,
 	"Service": false, "Ingress": false, "NetworkPolicy": false, "PodDisruptionBudget": false, "PriorityClass": false,
 	"ServiceAccount": false, "Role": false, "RoleBinding": false, "ClusterRole": false, "ClusterRoleBinding": false,
-	"ServiceMonitor": false, "Issuer": false, "IdentitySet": false, "StorageWorker": false, "WorkerPool": false,
+	"ServiceMonitor": false, "Issuer": false, "IdentitySet": false, "StoragePool": false, "WorkerPool": false,
 }
 
 // mustBeKept decides by the kind, except for an admission policy and its binding. Those must be kept if the policy

@@ -11,7 +11,7 @@ import (
 
 // config has the flags, which the chart sets.
 type config struct {
-	namespace, keyNamespace, release, namePrefix, transferSecret, listener string
+	namespace, keyNamespace, workerNamespace, release, namePrefix, transferSecret, listener string
 
 	node         node.Node
 	certificates []string
@@ -25,6 +25,7 @@ func parseFlags() (*config, error) {
 	}{
 		{&c.namespace, "namespace", "namespace of the node and its resources"},
 		{&c.keyNamespace, "key-namespace", "namespace of the identities' Secrets, and of no others"},
+		{&c.workerNamespace, "worker-namespace", "namespace of the workers' pods"},
 		{&c.release, "release", "spec.release of the resources to reconcile"},
 		{&c.namePrefix, "name-prefix", "start of the names of the chart's objects"},
 		{&c.node.Address, "api", "address of the node's private API, as HOST:PORT"},

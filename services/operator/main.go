@@ -5,11 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 
 	"github.com/go-logr/logr"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/klog/v2"
@@ -53,11 +56,11 @@ func run(ctx context.Context, cfg *config) error {
 	c := &cluster.Client{
 		Client: m.GetClient(), Events: m.GetEventRecorder("smeshery-operator"),
 		Namespace: cfg.namespace, KeyNamespace: cfg.keyNamespace, Release: api.Release(cfg.release),
-		NamePrefix: cfg.namePrefix,
+		WorkerNamespace: cfg.workerNamespace, NamePrefix: cfg.namePrefix,
 	}
 	err = errors.Join(
 		identity.Register(m, c, n, keyfile.TransferSecret(cfg.transferSecret)),
-		identityset.Register(m, c, n.Interval/2),
+		identityset.Register(m, c, n),
 		workers.Register(m, c, n, cfg.certificates),
 		m.Add(cluster.Metrics{Client: c}),
 	)
@@ -80,6 +83,7 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, err
 	}
+	ofWorkers := map[string]cache.Config{cfg.workerNamespace: {}}
 	api.AddToScheme(scheme.Scheme)
 	return ctrl.NewManager(rest, ctrl.Options{
 		LeaderElection: true, LeaderElectionID: cfg.namePrefix + "-operator",
@@ -87,11 +91,16 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 		Cache: cache.Options{
 			DefaultNamespaces: map[string]cache.Config{cfg.namespace: {}}, DefaultTransform: cluster.Trim,
 			ByObject: map[client.Object]cache.ByObject{
-				&corev1.Pod{}:    {Label: pods},
+				&corev1.Pod{}:                   {Namespaces: maps.Clone(ofWorkers), Label: pods},
+				&corev1.PodTemplate{}:           {Namespaces: maps.Clone(ofWorkers)},
+				&corev1.PersistentVolumeClaim{}: {Namespaces: maps.Clone(ofWorkers)},
+				&policyv1.PodDisruptionBudget{}: {Namespaces: maps.Clone(ofWorkers)},
+				&batchv1.Job{}:                  {Namespaces: maps.Clone(ofWorkers)},
+
 				&corev1.Secret{}: {Label: keys, Namespaces: map[string]cache.Config{cfg.keyNamespace: {}}},
 			},
 		},
-		// Keys are read only for a key transfer.
+		// Keys are read only for a key transfer, and tokens only for a pod that has not joined.
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		Metrics: server.Options{BindAddress: cfg.listener, ExtraHandlers: map[string]http.Handler{
 			"/healthz": healthz.CheckHandler{Checker: healthz.Ping}, "/readyz": healthz.CheckHandler{Checker: ready},

@@ -37,7 +37,7 @@ cannot sign again. The command can be repeated.
 Name the settings of the old nodes with --config, or with the flags of smeshery run, such as
 --preset and --smeshing-coinbase. See "Moving a farm" in docs/operations/importing.md.`
 
-// maxWorkerName is the longest name of a StorageWorker.
+// maxWorkerName is the longest name of a StoragePool.
 const maxWorkerName = 40
 
 // packFlags are the flags of identity pack.
@@ -62,7 +62,7 @@ func identityPack(ui *terminal.UI) *cobra.Command {
 		"`name` of their PoET schedule on the new node, or auto; default is the one with their phase shift")
 	set.StringVar(&m.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
 	set.StringVar(&m.Release, "release", "smeshery", "`name` of the node's Helm release")
-	set.StringVar(&m.Name, "name", "", "`name` of the StorageWorker; default is the name of this machine")
+	set.StringVar(&m.Name, "name", "", "`name` of the StoragePool; default is the name of this machine")
 	set.StringVar(&m.KubernetesNode, "kubernetes-node", "",
 		"`name` of the Kubernetes node with the disks; default is the name of this machine")
 	p.add(set)

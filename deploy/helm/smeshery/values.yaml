@@ -219,7 +219,10 @@ operator:
   interval: 5s
   # Its own account, as serviceAccount. An empty name is RELEASE-operator.
   serviceAccount: {create: true, name: "", annotations: {}, labels: {}}
-  # Values of the pods of all StorageWorkers. The spec of each resource adds to them.
+  # The only directories of Kubernetes nodes that a StoragePool may name. The workers run in the namespace NAMESPACE-RELEASE-workers.
+  # With an empty list, that namespace has the Pod Security level "restricted", and the disks must be claims.
+  hostDirectories: [/mnt/smeshery]
+  # Values of the pods of all StoragePools. The spec of each resource adds to them.
   storageWorkers: {}
   # Values of the GPU workers of all WorkerPools, and of their probes.
   gpuWorkers: {}

@@ -157,7 +157,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'smeshery_operator_resources{kind="WorkerPool",reason="Probing"}', values: '16x15 stale'}
-      - {series: 'smeshery_operator_resources{kind="StorageWorker",reason="KubernetesNodeLost"}', values: '3x15 stale'}
+      - {series: 'smeshery_operator_resources{kind="StoragePool",reason="KubernetesNodeLost"}', values: '3x15 stale'}
     promql_expr_test:
       - expr: count by (alertname, reason) (ALERTS{alertname=~"OperatorMissing|ResourcesNotReady", alertstate="firing"})
         eval_time: 12m

@@ -84,7 +84,7 @@ func adviseOnFullDisk(s Setup, _ Place) string {
 
 func adviseOnMissingWorker(s Setup, _ Place) string {
 	if s.Manager == Kubernetes {
-		return "`kubectl get smeshery` shows each StorageWorker and WorkerPool, and `kubectl describe` says why " +
+		return "`kubectl get smeshery` shows each StoragePool and WorkerPool, and `kubectl describe` says why " +
 			"one has no running pod."
 	}
 	return ""

@@ -44,7 +44,7 @@ func testDeletions(w *world) {
 	}
 	require.Zero(t, w.count(retired, all[0].Status.ID), "an orphan is not retired")
 
-	claim := newClaim("rack-a-data")
+	claim := newClaim("rack-a")
 	w.create(claim)
 	w.remove(newPool())
 	definition := &metav1.PartialObjectMetadata{
@@ -54,7 +54,7 @@ func testDeletions(w *world) {
 	w.remove(definition)
 	w.awaitGone(definition)
 	w.run("helm", "uninstall", release, "--kubeconfig", w.kubeconfig, "--namespace", namespace)
-	for _, name := range []string{namespace, keyNamespace} {
+	for _, name := range []string{workerNamespace, keyNamespace} {
 		space := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
 		w.remove(space)
 		w.await(space, func() bool {

@@ -19,35 +19,37 @@ import (
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-// A machine has a disk with the data of another user, and one whose claim is missing at first.
+// A server gets its disks while its worker runs. One of them has the data of another user.
 func TestDisks(t *testing.T) {
 	needs.Root(t)
-	w, rack, old := newWorld(t), newStorageWorker("rack", "old", "new"), newIdentity("old")
-	labels := w.bringData(old, "rack-old-data/any/layout", w.startNetwork())
+	w := newWorld(t)
+	genesis := w.startNetwork()
+	rack := w.addServer()
+	w.awaitReason(rack, "NoDisk")
+	pod := &corev1.Pod{ObjectMeta: inWorkers(api.StoragePod("rack"))}
+	w.await(pod, func() bool { return pod.Spec.NodeName == "rack" })
+	first := pod.UID
+	fresh := newIdentity("fresh")
+	fresh.Spec.Placement = "new"
+	w.create(fresh)
+	w.awaitReason(fresh, "NotPlaced")
+	w.mount("new")
+	w.await(fresh, func() bool { return fresh.Status.Initialized == api.Complete && fresh.Status.Disk == "rack:new" })
+
+	old := newIdentity("old")
+	w.mount("old")
+	labels := w.bringData(old, "mnt/old/any/layout", genesis)
 	before, err := os.Stat(labels)
 	require.NoError(t, err)
-	w.create(kubernetesNode("rack", 64, 0))
-	w.create(newClaim("rack-old-data"))
-	w.create(rack)
-	require.Contains(t, w.awaitReason(rack, "VolumeLost"), "rack-new-data")
-	w.await(rack, func() bool { return rack.Status.Available == "1/2" && rack.Status.Disks[0].ReadOnly })
-
 	w.create(old)
 	w.confirm(old)
 	w.await(old, func() bool { return old.Status.Initialized == api.Complete && old.Status.Disk == "rack:old" })
-	fresh := newIdentity("fresh")
-	w.create(fresh)
-	w.await(fresh, func() bool { return fresh.Status.Phase == "initializing" && fresh.Status.Disk == "" })
-	w.awaitReason(fresh, "NotPlaced")
-
-	w.create(newClaim("rack-new-data"))
-	w.await(fresh, func() bool { return fresh.Status.Initialized == api.Complete && fresh.Status.Disk == "rack:new" })
-	w.awaitReason(rack, api.Ready)
-	w.await(rack, func() bool { return rack.Status.Available == "2/2" && rack.Status.Identities == 2 })
+	w.await(rack, func() bool { return rack.Status.Disks == "2/2" && rack.Status.Identities == 2 })
 	require.Positive(t, rack.Status.FreeForData.Value())
 	after, err := os.Stat(labels)
 	require.NoError(t, err)
 	require.Equal(t, before.ModTime(), after.ModTime())
+	w.await(pod, func() bool { return pod.UID == first })
 
 	const shrinks = "activation.identity_options WHERE units = 1 AND shrink"
 	w.patch(fresh, `{"spec": {"units": 1}}`)
@@ -62,14 +64,14 @@ func TestDisks(t *testing.T) {
 		require.Empty(c, now.Annotations)
 	}, patience, tick)
 
-	w.patch(rack, `{"spec": {"disks": [{"name": "old", "claim": "rack-old-data", "drain": true,
-		"drainOptions": {"destination": "rack:new", "rate": "100Mi", "keepDevice": true}},
-		{"name": "new", "claim": "rack-new-data"}]}}`)
+	w.command("worker", "revoke", "rack", "--yes")
+	w.awaitReason(rack, "Revoked")
+	w.awaitGone(pod)
+	w.command("worker", "admit", "rack", "--yes")
+	w.awaitReason(rack, api.Ready)
+
+	w.command("disk", "drain", "rack:old", "--yes")
 	w.await(old, func() bool { return old.Status.Disk == "rack:new" })
-	// The files of another user cannot be hidden, so the node verifies the new copy only without that disk.
-	w.await(rack, func() bool { return strings.Contains(rack.Status.Disks[0].Warning, "cannot be hidden") })
-	require.NotEqual(t, api.Complete, rack.Status.Disks[0].Drained)
-	w.moveAndPrune(rack, old)
 
 	for _, c := range [][2]string{{"Unknown", "KubernetesNodeLost"}, {"True", api.Ready}} {
 		require.NoError(t, w.Status().Patch(t.Context(), kubernetesNode("rack", 0, 0),
@@ -78,19 +80,22 @@ func TestDisks(t *testing.T) {
 	}
 }
 
-// moveAndPrune gives a machine the disks new and next, moves an identity from new to next, and deletes the old copy.
-func (w *world) moveAndPrune(rack *api.StorageWorker, i *api.Identity) {
-	const disks = `{"spec": {"disks": [{"name": "new", "claim": "rack-new-data", "prune": %d},
-		{"name": "next", "claim": "rack-next-data"}]}}`
-	w.create(newClaim("rack-next-data"))
-	w.patch(rack, disks, 0)
-	w.await(rack, func() bool { return rack.Status.Disks[1].Name == "next" && rack.Status.Available == "2/2" })
-	w.patch(i, `{"spec": {"move": {"destination": "rack:next", "rate": "100Mi"}}}`)
-	w.await(i, func() bool { return i.Status.Disk == "rack:next" && i.Status.AcceptedMove == i.Spec.Move })
+// addServer returns a pool for the directory of a new Kubernetes node, rack.
+func (w *world) addServer() *api.StoragePool {
+	require.NoError(w.t, os.Mkdir(w.diskRoot(), 0o755))
+	pool := newStoragePool("rack")
+	pool.Spec.Directory = w.diskRoot()
+	w.create(kubernetesNode("rack", 64, 0))
+	w.create(pool)
+	return pool
+}
 
-	w.await(rack, func() bool { return rack.Status.Disks[0].UnusedBytes > 0 })
-	w.patch(rack, disks, rack.Status.Disks[0].UnusedBytes)
-	w.await(rack, func() bool { return rack.Status.Disks[0].UnusedBytes == 0 && rack.Status.Available == "2/2" })
+// mount gives the server an empty disk.
+func (w *world) mount(name string) {
+	dir := filepath.Join(w.diskRoot(), name)
+	require.NoError(w.t, os.Mkdir(dir, 0o755))
+	w.run("mount", "-t", "tmpfs", "-o", "size=8g", name, dir)
+	w.t.Cleanup(func() { w.run("umount", "-l", dir) })
 }
 
 // bringData creates a key's Secret, and its PoST data, which belongs to another user. It returns a file of labels.

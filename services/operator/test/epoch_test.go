@@ -20,17 +20,17 @@ func TestEpoch(t *testing.T) {
 	w := newWorld(t)
 	w.startNetwork()
 
-	pool, rack, i := newPool(), newStorageWorker("rack", "a"), newIdentity("one")
+	pool, rack, i := newPool(), newStoragePool("rack", "a"), newIdentity("one")
 	pool.Spec.GPU, pool.Spec.K2Pow.WarmUpSeconds = new(api.GPUWorkers), 8
 	i.Spec.Coinbase = address.Text("standalone", coinbase)
 	w.create(pool)
 	w.awaitReason(pool, "NoKubernetesNode")
-	for _, o := range []client.Object{kubernetesNode("rack", 64, 0), newClaim("rack-a-data"), rack, i} {
+	for _, o := range []client.Object{kubernetesNode("rack", 64, 0), newClaim("rack-a"), rack, i} {
 		w.create(o)
 	}
 	w.awaitReason(pool, "NoDevice")
 	w.awaitReason(rack, api.Ready)
-	storage := &corev1.Pod{ObjectMeta: named(rack.Pod())}
+	storage := &corev1.Pod{ObjectMeta: inWorkers(api.StoragePod("rack"))}
 	w.await(storage, func() bool { return storage.Spec.NodeName == "rack" })
 	permanent := storage.UID
 	w.await(i, func() bool { return i.Status.Phase == "initializing" && i.Status.Disk != "" })
@@ -42,12 +42,12 @@ func TestEpoch(t *testing.T) {
 	w.await(device, func() bool { return device.Labels["pool.farm.opencl.smeshery.io/vendor"] != "" })
 	w.await(i, func() bool { return i.Status.Phase == "waiting_for_poet" && i.Status.State == "waiting for PoET" })
 	require.Equal(t, api.Complete, i.Status.Initialized)
-	require.Equal(t, "rack:a", i.Status.Disk)
+	require.Equal(t, "rack:rack-a", i.Status.Disk)
 	w.awaitEvent("pool-gpu-0", "Scheduled")
-	w.awaitGone(&corev1.Pod{ObjectMeta: named("pool-gpu-0")})
+	w.awaitGone(&corev1.Pod{ObjectMeta: inWorkers("pool-gpu-0")})
 
 	w.await(pool, func() bool { return pool.Status.NextGap != nil })
-	k2pow := &corev1.Pod{ObjectMeta: named("pool-k2pow-0")}
+	k2pow := &corev1.Pod{ObjectMeta: inWorkers("pool-k2pow-0")}
 	w.await(k2pow, func() bool { return k2pow.Spec.NodeName != "" })
 	require.False(t, k2pow.CreationTimestamp.Time.Before(pool.Status.NextGap.Add(-8*time.Second)))
 	w.awaitEvent(i.Name, "ATXPublished")
@@ -55,7 +55,7 @@ func TestEpoch(t *testing.T) {
 	w.awaitGone(k2pow)
 
 	// Missing data shows between the gaps.
-	data := w.dir + "/rack-a-data/" + i.Status.ID
+	data := w.dir + "/rack-a/" + i.Status.ID
 	require.NoError(t, os.Rename(data, w.dir+"/away"))
 	w.awaitReason(i, "DataUnavailable")
 	require.NoError(t, os.Rename(w.dir+"/away", data))

@@ -190,10 +190,15 @@ func testMistakes(w *world) {
 	w.patch(i, `{"spec": {"schedule": "auto"}}`)
 	w.awaitReason(i, api.Ready)
 	require.ErrorContains(t, w.Patch(t.Context(), i, merge(`{"spec": {"release": "other"}}`)), "cannot be changed")
-	keys, twice := newStorageWorker("keys", "a"), newStorageWorker("twice", "a", "b")
-	keys.Spec.Disks[0].Claim, twice.Spec.Disks[0].Claim = release+"-keys", twice.Spec.Disks[1].Claim
-	require.ErrorContains(t, w.Create(t.Context(), keys), "-data")
-	require.ErrorContains(t, w.Create(t.Context(), twice), "a claim of its own")
+	require.ErrorContains(t, w.Create(t.Context(), newStoragePool("empty")), "either directory or claims")
+	pool := newStoragePool("wrong")
+	pool.Spec.Directory = "/etc"
+	w.create(kubernetesNode("wrong", 1, 0))
+	w.create(pool)
+	require.Contains(t, w.awaitReason(pool, "RequestFailed"), "operator.hostDirectories")
+	require.ErrorContains(t, w.Patch(t.Context(), pool, merge(`{"spec": {"user": 0}}`)), "spec.user")
+	require.ErrorContains(t, w.Patch(t.Context(), pool, merge(`{"spec": {"nodeSelector": null}}`)), "a nodeSelector")
+	w.remove(pool)
 	w.await(foreign, func() bool { return foreign.Finalizers == nil && foreign.Status.Phase == "" })
 
 	examples, err := os.ReadFile(chart + "/examples/farm.yaml")

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,14 +21,14 @@ const realNode = "../../../testdata/go-spacemesh"
 func TestImport(t *testing.T) {
 	w := newWorld(t)
 	w.configureAs(realNode + "/config.json")
-	w.startServices("activation", "keys")
+	w.startServices("activation", "keys", "--worker-listener", w.listener)
 	w.awaitRows(1, "activation.members")
 	w.startGateway("gateway")
 	w.startOperator("300ms")
 	w.startKubelet()
 	w.create(kubernetesNode("m", 64, 0))
 
-	dir, file := w.dir+"/old-d1-data", w.dir+"/farm.json"
+	dir, file := w.dir+"/old-d1", w.dir+"/farm.json"
 	require.NoError(t, os.Mkdir(dir, 0o700))
 	w.run("tar", "-x", "--no-same-owner", "-f", realNode+"/killed.tar.zst", "-C", dir)
 	w.run(bin+"smeshery", "identity", "pack", dir, "--config", realNode+"/config.json", "--namespace", namespace,
@@ -39,9 +37,6 @@ func TestImport(t *testing.T) {
 	require.NoError(t, err)
 	var objects unstructured.UnstructuredList
 	require.NoError(t, objects.UnmarshalJSON(raw))
-	// The files may belong to root.
-	w.patch(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}},
-		`{"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "baseline"}}}`)
 	var i *api.Identity
 	for _, o := range objects.Items {
 		require.NoError(t, w.Create(t.Context(), &o, client.FieldValidation("Strict")))
@@ -56,8 +51,8 @@ func TestImport(t *testing.T) {
 	w.await(i, func() bool {
 		return i.Status.Signing == "listening (imported)" && i.Status.Initialized == api.Complete
 	})
-	require.Equal(t, "old:d1", i.Status.Disk)
-	w.awaitReason(newStorageWorker("old"), api.Ready)
+	require.Equal(t, "old:old-d1", i.Status.Disk)
+	w.awaitReason(newStoragePool("old"), api.Ready)
 }
 
 // configureAs writes the settings of the network in a file.

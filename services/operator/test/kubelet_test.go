@@ -79,7 +79,7 @@ func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeCla
 	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Name},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: claim.Spec.Resources.Requests, AccessModes: claim.Spec.AccessModes, StorageClassName: "local",
-			ClaimRef: &corev1.ObjectReference{Namespace: namespace, Name: claim.Name, UID: claim.UID},
+			ClaimRef: &corev1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name, UID: claim.UID},
 			PersistentVolumeSource: corev1.PersistentVolumeSource{
 				Local: &corev1.LocalVolumeSource{Path: "/" + claim.Name},
 			},
@@ -131,37 +131,52 @@ func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 		out, err := cmd.Output()
 		assert.NoError(k.t, err)
 		return k.succeed(ctx, pod, string(out))
-	case p == nil && role == "gpu":
-		k.workers[pod.UID] = k.start(bin+"smeshery", append(k.args(pod), "--admin=", "--listen", k.gpuWorker)...)
 	case p == nil:
-		// A real kubelet mounts each claim, and all pods here have one address.
-		args := slices.Concat(k.args(pod)[2:], []string{"--allow-system-disk", "--copy-listener=127.0.0.1:0"})
-		k.workers[pod.UID] = k.startServices("post-worker", string(pod.UID), args...)
+		token, err := k.mountToken(ctx, pod)
+		if err != nil {
+			return err
+		}
+		k.workers[pod.UID] = k.start(bin+"smeshery", k.args(pod, token)...)
 	}
 	return k.markReady(ctx, pod)
 }
 
-// args provides the volumes of a pod, and returns its arguments with their paths here.
-func (k *kubelet) args(pod *corev1.Pod) (args []string) {
-	secrets := filepath.Join(k.dir, string(pod.UID)+"-secrets")
-	assert.NoError(k.t, os.Mkdir(secrets, 0o700))
-	paths := []string{"/secrets", secrets, release + "-gpu-workers", k.gpuWorker}
+// mountToken returns the file with a pod's token. It fails until the operator has created the Secret.
+func (k *kubelet) mountToken(ctx context.Context, pod *corev1.Pod) (string, error) {
+	n := slices.IndexFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Secret != nil })
+	secret := &corev1.Secret{ObjectMeta: inWorkers(pod.Spec.Volumes[n].Secret.SecretName)}
+	if err := k.Get(ctx, client.ObjectKeyFromObject(secret), secret); err != nil {
+		return "", err
+	}
+	path := filepath.Join(k.dir, secret.Name)
+	return path, os.WriteFile(path, secret.Data["token"], 0o600)
+}
+
+// args returns the arguments of a pod with the paths and addresses of this machine.
+func (k *kubelet) args(pod *corev1.Pod, token string) (args []string) {
+	here := strings.NewReplacer(
+		"/token/token", token,
+		"/data/worker", filepath.Join(k.dir, string(pod.UID)),
+		"/mnt/smeshery", k.diskRoot(),
+		release+"-gpu-workers", k.gpuWorker,
+		"=:9090", "=127.0.0.1:0",
+		"=:9098", "=127.0.0.1:0",
+	)
+	for _, arg := range pod.Spec.Containers[0].Args {
+		if strings.HasSuffix(arg, ":9097") {
+			arg = k.listener
+		}
+		args = append(args, here.Replace(arg))
+	}
+	if pod.Labels[api.LabelRole] == "gpu" {
+		args = append(args, "--listen", k.gpuWorker)
+	}
 	for _, v := range pod.Spec.Volumes {
-		if claim := v.PersistentVolumeClaim; claim != nil {
+		if claim := v.PersistentVolumeClaim; claim != nil { // a real kubelet mounts it, which needs root
 			dir := filepath.Join(k.dir, claim.ClaimName)
 			assert.NoError(k.t, os.MkdirAll(dir, 0o755))
-			paths = append(paths, "/disks/"+strings.TrimPrefix(v.Name, "disk-"), dir)
+			args = append(args, "--disk="+claim.ClaimName+"="+dir)
 		}
-		if v.Projected == nil {
-			continue
-		}
-		for _, source := range v.Projected.Sources {
-			item := source.Secret.Items[0]
-			assert.NoError(k.t, os.Symlink(filepath.Join(k.dir, item.Key), filepath.Join(secrets, item.Path)))
-		}
-	}
-	for _, arg := range pod.Spec.Containers[0].Args {
-		args = append(args, strings.NewReplacer(paths...).Replace(arg))
 	}
 	return args
 }

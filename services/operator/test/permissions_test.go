@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -45,6 +46,9 @@ func testSecrets(t *testing.T, w *world, operator client.Client) {
 	} {
 		require.True(t, apierrors.IsForbidden(err), "%s: %v", name, err)
 	}
+	token := &corev1.Secret{ObjectMeta: inWorkers("token"), Type: corev1.SecretTypeServiceAccountToken}
+	token.Annotations = map[string]string{corev1.ServiceAccountNameKey: "default"}
+	denied(t, "must be Opaque", func() error { return operator.Create(ctx, token, client.DryRunAll) })
 	require.NoError(t, operator.Create(ctx, own))
 	var all corev1.SecretList
 	require.NoError(t, operator.List(ctx, &all, client.InNamespace(keyNamespace)))
@@ -52,11 +56,11 @@ func testSecrets(t *testing.T, w *world, operator client.Client) {
 }
 
 func testPods(t *testing.T, w *world, operator client.Client) {
-	var template corev1.PodTemplate
-	require.NoError(t, w.Get(t.Context(), key(release+"-storage-workers"), &template))
+	template := &corev1.PodTemplate{ObjectMeta: inWorkers(release + "-storage-workers")}
+	require.NoError(t, w.Get(t.Context(), client.ObjectKeyFromObject(template), template))
 	create := func(change func(*corev1.Pod)) error {
 		own := template.Template.DeepCopy()
-		pod := &corev1.Pod{ObjectMeta: named("a-worker"), Spec: own.Spec}
+		pod := &corev1.Pod{ObjectMeta: inWorkers("a-worker"), Spec: own.Spec}
 		pod.Labels = own.Labels
 		change(pod)
 		return operator.Create(t.Context(), pod, client.DryRunAll)
@@ -66,58 +70,58 @@ func testPods(t *testing.T, w *world, operator client.Client) {
 			p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{Name: "more", VolumeSource: source})
 		}
 	}
-	claim := func(name string) func(*corev1.Pod) {
-		return mount(corev1.VolumeSource{
-			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name},
-		})
+	host := func(path string) func(*corev1.Pod) {
+		return mount(corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: path}})
 	}
-	project := func(source corev1.VolumeProjection) func(*corev1.Pod) {
-		return mount(corev1.VolumeSource{
-			Projected: &corev1.ProjectedVolumeSource{Sources: []corev1.VolumeProjection{source}},
-		})
+	type security = corev1.SecurityContext
+	initWith := func(change func(*security)) func(*corev1.Pod) {
+		return func(p *corev1.Pod) {
+			changed := p.Spec.Containers[0].SecurityContext.DeepCopy()
+			change(changed)
+			p.Spec.InitContainers = []corev1.Container{{Name: "first", Image: "any", SecurityContext: changed}}
+		}
 	}
-	logins := corev1.LocalObjectReference{Name: credentials}
-	variable := []corev1.EnvVar{{Name: "A", ValueFrom: &corev1.EnvVarSource{
-		SecretKeyRef: &corev1.SecretKeySelector{LocalObjectReference: logins, Key: "seed"},
-	}}}
 	for reason, changes := range map[string][]func(*corev1.Pod){
-		"may mount only": {
-			claim(release + "-keys"), mount(corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: "a"}}),
-			project(corev1.VolumeProjection{Secret: &corev1.SecretProjection{LocalObjectReference: logins}}),
-			project(corev1.VolumeProjection{Secret: &corev1.SecretProjection{
-				LocalObjectReference: logins, Items: []corev1.KeyToPath{{Key: "seed", Path: "seed"}},
-			}}),
-			mount(corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: logins}}),
-			project(corev1.VolumeProjection{ServiceAccountToken: &corev1.ServiceAccountTokenProjection{Path: "a"}}),
+		"cannot create resource":   {func(p *corev1.Pod) { p.Namespace = namespace }},
+		"operator.hostDirectories": {host("/"), host(w.dir), host(w.diskRoot() + "/d1/link"), host(w.diskRoot() + "2")},
+		"kinds of volumes": {
+			mount(corev1.VolumeSource{Projected: new(corev1.ProjectedVolumeSource)}),
+			mount(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{Driver: "any"}}),
 		},
-		"no variables from Secrets": {
-			func(p *corev1.Pod) { p.Spec.Containers[0].Env = variable },
-			func(p *corev1.Pod) {
-				p.Spec.InitContainers = []corev1.Container{{
-					Name: "first", Image: "any", Env: variable, SecurityContext: p.Spec.Containers[0].SecurityContext,
-				}}
-			},
-			func(p *corev1.Pod) {
-				p.Spec.Containers[0].EnvFrom = []corev1.EnvFromSource{
-					{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: logins}},
-				}
-			},
+		"with their host": {
+			func(p *corev1.Pod) { p.Spec.HostPID = true },
+			func(p *corev1.Pod) { p.Spec.HostNetwork = true },
+			func(p *corev1.Pod) { p.Spec.Containers[0].Ports[0].HostPort = 22 },
 		},
+		"as root": {
+			func(p *corev1.Pod) { p.Spec.SecurityContext.RunAsUser = new(int64(0)) },
+			initWith(func(s *security) { s.RunAsNonRoot = new(false) }),
+		},
+		"no privileges": {
+			initWith(func(s *security) { *s = security{Privileged: new(true)} }),
+			initWith(func(s *security) { s.Capabilities.Add = []corev1.Capability{"DAC_READ_SEARCH"} }),
+		},
+		"may not loosen": {
+			initWith(func(s *security) { s.SeccompProfile = &corev1.SeccompProfile{Type: "Unconfined"} }),
+			initWith(func(s *security) { s.SELinuxOptions = &corev1.SELinuxOptions{Type: "spc_t"} }),
+		},
+		"denied request": {func(p *corev1.Pod) { p.Spec.Containers[0].SecurityContext = nil }},
 		"no service account": {
-			func(p *corev1.Pod) { p.Spec.ServiceAccountName = release + "-operator" },
+			func(p *corev1.Pod) { p.Spec.ServiceAccountName = "other" },
 			func(p *corev1.Pod) { p.Spec.AutomountServiceAccountToken = nil },
 		},
 		"fsGroup": {func(p *corev1.Pod) { p.Spec.SecurityContext.FSGroup = new(int64(1)) }},
-		"labels of workers": {
-			func(p *corev1.Pod) { p.Labels["app.kubernetes.io/component"] = "postgres" },
-			func(p *corev1.Pod) { p.Labels["cnpg.io/cluster"] = "db" },
-		},
 	} {
 		for _, change := range changes {
 			denied(t, reason, func() error { return create(change) })
 		}
 	}
-	require.NoError(t, create(claim("a-data")))
+	require.NoError(t, create(host(w.diskRoot())))
+
+	// The policy for pods would not see the operator as their creator.
+	job := &batchv1.Job{ObjectMeta: inWorkers("job"), Spec: batchv1.JobSpec{Template: template.Template}}
+	job.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyNever
+	denied(t, "have no pods", func() error { return operator.Create(t.Context(), job.DeepCopy(), client.DryRunAll) })
 }
 
 func testClaims(t *testing.T, w *world, operator client.Client) {

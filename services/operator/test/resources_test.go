@@ -40,18 +40,18 @@ func newPool() *api.WorkerPool {
 	}
 }
 
-// newStorageWorker returns one for the Kubernetes node of the same name, with the claims WORKER-DISK-data.
-func newStorageWorker(name string, disks ...string) *api.StorageWorker {
-	s := &api.StorageWorker{ObjectMeta: named(name), Spec: api.StorageWorkerSpec{Release: release}}
+// newStoragePool returns a pool for the Kubernetes node of the same name, with the claims NAME-DISK.
+func newStoragePool(name string, disks ...string) *api.StoragePool {
+	s := &api.StoragePool{ObjectMeta: named(name), Spec: api.StoragePoolSpec{Release: release}}
 	s.Spec.NodeSelector = map[string]string{corev1.LabelHostname: name}
 	for _, disk := range disks {
-		s.Spec.Disks = append(s.Spec.Disks, api.Disk{Name: disk, Claim: name + "-" + disk + "-data"})
+		s.Spec.Claims = append(s.Spec.Claims, api.Claim{Name: name + "-" + disk})
 	}
 	return s
 }
 
 func newClaim(name string) *corev1.PersistentVolumeClaim {
-	return &corev1.PersistentVolumeClaim{ObjectMeta: named(name), Spec: corev1.PersistentVolumeClaimSpec{
+	return &corev1.PersistentVolumeClaim{ObjectMeta: inWorkers(name), Spec: corev1.PersistentVolumeClaimSpec{
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 		Resources: corev1.VolumeResourceRequirements{
 			Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")},
@@ -79,7 +79,7 @@ func (w *world) awaitReason(o client.Object, reason string) string {
 			c = meta.FindStatusCondition(o.Status.Conditions, api.Ready)
 		case *api.IdentitySet:
 			c = meta.FindStatusCondition(o.Status.Conditions, api.Ready)
-		case *api.StorageWorker:
+		case *api.StoragePool:
 			c = meta.FindStatusCondition(o.Status.Conditions, api.Ready)
 		case *api.WorkerPool:
 			c = meta.FindStatusCondition(o.Status.Conditions, api.Ready)

@@ -51,7 +51,7 @@ func BenchmarkScale(b *testing.B) {
 	})
 	f.cache = f.runKubernetesNodes(f.kubelet)
 	f.configure(time.Now(), "")
-	activation := f.startServices("activation", "keys", "--lease-ttl=30s")
+	activation := f.startServices("activation", "keys", "--lease-ttl=30s", "--worker-listener", f.listener)
 	f.awaitRows(1, "activation.members")
 	gateway := f.startGateway("gateway")
 	f.operator = f.startOperator("5s")
@@ -122,17 +122,18 @@ func (f *farm) kubelet(ctx context.Context, pod *corev1.Pod) error {
 
 // addStorageWorkers uses the last Kubernetes nodes, and announces their disks.
 func (f *farm) addStorageWorkers() {
+	pool := newStoragePool("disks")
+	pool.Spec.Directory = f.diskRoot()
+	pool.Spec.NodeSelector = map[string]string{"disks": "yes"}
+	f.create(pool)
 	f.each(f.servers, func(n int) error {
-		s := newStorageWorker(fmt.Sprint("m", *identities/10-1-n), strings.Split("abcdefghijkl", "")...)
-		for _, d := range s.Spec.Disks {
-			if err := f.Create(f.t.Context(), newClaim(d.Claim)); err != nil {
-				return err
-			}
+		server := fmt.Sprint("m", *identities/10-1-n)
+		for disk := range strings.SplitSeq("abcdefghijkl", "") {
 			f.exec(`INSERT INTO activation.disks (name, place, status, seen, capacity)
 				VALUES ($1, $1, $2, now() + interval '1 day', 1e15)`,
-				s.Name+":"+d.Name, contract.DiskStatus{Path: "/disks/" + d.Name, Device: d.Name, Size: 18e12})
+				server+":"+disk, contract.DiskStatus{Path: "/disks/" + disk, Device: disk, Size: 18e12})
 		}
-		return f.Create(f.t.Context(), s)
+		return f.Patch(f.t.Context(), kubernetesNode(server, 0, 0), merge(`{"metadata": {"labels": {"disks": "yes"}}}`))
 	})
 	f.awaitPods("storage", f.servers)
 }

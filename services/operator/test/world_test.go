@@ -37,11 +37,12 @@ import (
 )
 
 const (
-	namespace    = "farm"
-	release      = "node"
-	keyNamespace = namespace + "-" + release + "-keys"
-	bin          = "../../../bin/"
-	chart        = "../../../deploy/helm/smeshery"
+	namespace       = "farm"
+	release         = "node"
+	keyNamespace    = namespace + "-" + release + "-keys"
+	workerNamespace = namespace + "-" + release + "-workers"
+	bin             = "../../../bin/"
+	chart           = "../../../deploy/helm/smeshery"
 )
 
 // world is a control plane with the chart installed, and the servers of a node.
@@ -56,8 +57,10 @@ type world struct {
 	natsServer *process
 
 	dir, database, kubeconfig, config string
-	// api is the address of the private API.
-	api string
+	// api is the address of the private API, and listener the address for workers.
+	api, listener string
+	// leader is the operator of startNetwork.
+	leader *process
 }
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: namespace, Name: name} }
@@ -65,6 +68,11 @@ func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: 
 // inKeys is named for the Secrets of identities.
 func inKeys(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: keyNamespace, Name: name}
+}
+
+// inWorkers is named for pods and claims.
+func inWorkers(name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: workerNamespace, Name: name}
 }
 
 func key(name string) client.ObjectKey { return client.ObjectKey{Namespace: namespace, Name: name} }
@@ -87,12 +95,17 @@ func newCluster(t testing.TB) *world {
 	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace,
 		"--values", chart+"/examples/standalone.yaml",
 		"--set", "mode=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z",
+		"--set", "operator.hostDirectories={"+w.diskRoot()+"}",
 		"--set", "config.main.poet-servers[0].address=http://poet.invalid") // startNetwork runs the real one
 	return w
 }
 
+// diskRoot is the directory that a StoragePool may name.
+func (w *world) diskRoot() string { return w.dir + "/mnt" }
+
 func newWorld(t testing.TB) *world {
 	w := newCluster(t)
+	w.listener = porttest.Reserve(w.t)
 	w.api = strings.Replace(porttest.Reserve(w.t), "127.0.0.1", "localhost", 1)
 	for name, content := range w.secret(credentials).Data {
 		w.file(name, content)
@@ -117,7 +130,7 @@ func (w *world) describeFailure() {
 	}
 	ctx := context.Background()
 	for _, list := range []client.ObjectList{
-		new(api.WorkerPoolList), new(api.StorageWorkerList), new(corev1.PodList),
+		new(api.WorkerPoolList), new(api.StoragePoolList), new(corev1.PodList),
 	} {
 		err := w.List(ctx, list, client.Limit(5))
 		text, _ := json.Marshal(list)
@@ -188,13 +201,18 @@ func (w *world) startNetwork() network.Genesis {
 	poet, genesis := porttest.Reserve(w.t), network.Standalone().Genesis
 	genesis.Time = time.Now().UTC().Truncate(time.Second)
 	w.configure(genesis.Time, fmt.Sprintf(`"main": {"poet-servers": [{"address": "http://%s"}]},`, poet))
-	w.startServices("activation", "keys")
+	w.startServices("activation", "keys", "--worker-listener", w.listener)
 	w.awaitRows(1, "activation.members") // it creates the streams
 	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", poet)
 	w.startGateway("gateway")
-	w.startOperator("300ms")
+	w.leader = w.startOperator("300ms")
 	w.startKubelet()
 	return genesis
+}
+
+// command runs a command that a person would give to the node.
+func (w *world) command(args ...string) {
+	w.run(bin+"smeshery", append(args, "--data-dir", w.dir+"/gateway")...)
 }
 
 func (w *world) operatorUser() *envtest.AuthenticatedUser {

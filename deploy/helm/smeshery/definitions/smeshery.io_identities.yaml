@@ -70,7 +70,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StorageWorker.
+          Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StoragePool.
           Deleting it retires it, leaves both, and adds the Secret NAME-records.
         properties:
           apiVersion:
@@ -101,26 +101,9 @@ spec:
                 description: Wait for the key's Secret, instead of generating a key
                   if there is none.
                 type: boolean
-              move:
-                description: Copy its data to another place. Removing this ends a
-                  move, and the data stays where it is by then.
-                properties:
-                  destination:
-                    description: The name of a StorageWorker or of a disk, or WORKER:DISK.
-                    maxLength: 512
-                    minLength: 1
-                    type: string
-                  rate:
-                    description: Rate is the most bytes that copies read from each
-                      disk in a second, such as 100Mi. The default is no limit.
-                    pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
-                    type: string
-                required:
-                - destination
-                type: object
               placement:
                 description: |-
-                  Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
+                  Where new data may be placed: the name of a storage worker or of a disk, or WORKER:DISK. The default
                   is any disk with free space. Existing data is used wherever it is.
                 maxLength: 512
                 type: string
@@ -154,22 +137,6 @@ spec:
             description: IdentityStatus is what the node and the cluster report of
               an identity.
             properties:
-              acceptedMove:
-                description: The move of the spec, once the node has accepted it.
-                properties:
-                  destination:
-                    description: The name of a StorageWorker or of a disk, or WORKER:DISK.
-                    maxLength: 512
-                    minLength: 1
-                    type: string
-                  rate:
-                    description: Rate is the most bytes that copies read from each
-                      disk in a second, such as 100Mi. The default is no limit.
-                    pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
-                    type: string
-                required:
-                - destination
-                type: object
               change:
                 description: How its data is being resized or moved, or why that waits.
                 type: string

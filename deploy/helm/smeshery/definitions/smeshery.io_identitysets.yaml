@@ -72,26 +72,14 @@ spec:
                 description: Wait for the key's Secret, instead of generating a key
                   if there is none.
                 type: boolean
-              move:
-                description: Copy its data to another place. Removing this ends a
-                  move, and the data stays where it is by then.
-                properties:
-                  destination:
-                    description: The name of a StorageWorker or of a disk, or WORKER:DISK.
-                    maxLength: 512
-                    minLength: 1
-                    type: string
-                  rate:
-                    description: Rate is the most bytes that copies read from each
-                      disk in a second, such as 100Mi. The default is no limit.
-                    pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
-                    type: string
-                required:
-                - destination
-                type: object
+              fill:
+                description: |-
+                  Add identities only where a disk has free space for them, and can prove them in time. Replicas is then the upper
+                  limit. The set never shrinks by itself, and adds no identity while existingKey is set.
+                type: boolean
               placement:
                 description: |-
-                  Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
+                  Where new data may be placed: the name of a storage worker or of a disk, or WORKER:DISK. The default
                   is any disk with free space. Existing data is used wherever it is.
                 maxLength: 512
                 type: string
@@ -105,7 +93,8 @@ spec:
                 - message: the release cannot be changed
                   rule: self == oldSelf
               replicas:
-                description: A lower number retires the last identities.
+                description: The number of identities, or with fill their upper limit.
+                  A lower number retires the last identities.
                 format: int32
                 maximum: 100000
                 minimum: 0

@@ -1,4 +1,4 @@
-# For `kubectl create`: makes a new and EMPTY network volume writable for a storage worker, and exits.
+# For `kubectl create` in the workers' namespace: makes a new and EMPTY network volume writable for a storage worker, and exits.
 # Never use it on a volume with data: Kubernetes would change the group and the mode of all its files.
 apiVersion: batch/v1
 kind: Job
@@ -16,4 +16,4 @@ spec:
           args: [version]
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: disk, mountPath: /disk}]
-      volumes: [{name: disk, persistentVolumeClaim: {claimName: network-1-data}}] # yours
+      volumes: [{name: disk, persistentVolumeClaim: {claimName: network-1}}] # yours

@@ -129,17 +129,6 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- end }}
 {{- end }}
 
-{{/* The files in /secrets of the operator's worker w. Storage and GPU workers trust only each other's certificate. */}}
-{{- define "smeshery.workerSecrets" -}}
-{{- $generated := print (include "smeshery.fullname" .root) "-credentials" }}
-{{- if .w.service }}{{ include "smeshery.secrets" . }}{{ end }}
-{{- with get (dict "storage" (list "gpu-client" "gpu-worker") "gpu" (list "gpu-worker" "gpu-client")) .w.role }}
-  {{- include "smeshery.secretFile" (list $generated (print (first .) ".crt") "tls.crt") }}
-  {{- include "smeshery.secretFile" (list $generated (print (first .) ".key") "tls.key") }}
-  {{- include "smeshery.secretFile" (list $generated (print (last .) ".crt") "ca.crt") }}
-{{- end }}
-{{- end }}
-
 {{/* The files in /secrets of the operator, which has no credentials for Postgres or NATS. */}}
 {{- define "smeshery.operatorSecrets" -}}
 {{- $generated := print (include "smeshery.fullname" .) "-credentials" }}{{ $own := .Values.operator.certificateSecret }}

@@ -137,7 +137,7 @@ spec:
   {{- /* Limits apply to each client's address. */}}
   {{- $_ := set $spec "externalTrafficPolicy" ($own.externalTrafficPolicy | default "Local") }}
 {{- end -}}
-metadata: {{- include "smeshery.metadata" (merge (dict "labels" $labels "annotations" $annotations) (pick . "root" "name" "suffix")) | nindent 2 }}
+metadata: {{- include "smeshery.metadata" (merge (dict "labels" $labels "annotations" $annotations) (pick . "root" "name" "suffix" "namespace")) | nindent 2 }}
 spec:
   {{- range $key, $value := $spec }}
   {{- if $value }}

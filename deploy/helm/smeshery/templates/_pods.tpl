@@ -40,6 +40,7 @@ spec:
   {{- $account = include "smeshery.operatorAccount" .root }}
   {{- $hasToken = true }}
 {{- else if $values.role }}
+  {{- $account = "default" }}
   {{- $hasToken = false }}
   {{- /* The kubelet would change the group of all files on the disks of the operator's workers. */}}
   {{- $security = omit $security "fsGroup" "fsGroupChangePolicy" }}

@@ -22,7 +22,7 @@ Maps are merged and lists are replaced, except that w adds its volumes and mount
 
 {{/*
 It takes the values of the operator's workers, and returns them as JSON, without anything that could carry a Secret. The
-operator could read that through a pod, so the admission policy in operator-pods.yaml refuses it.
+workers are not trusted, and their namespace has none of the node's Secrets.
 */}}
 {{- define "smeshery.withoutSecrets" -}}
 {{- $env := list }}{{ $volumes := list }}{{ $mounts := list }}{{ $refused := list }}

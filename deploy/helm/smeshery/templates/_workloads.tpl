@@ -27,34 +27,6 @@ The workloads that run services, as YAML by name. Each has its values, and:
 {{- toYaml $out }}
 {{- end }}
 
-{{/* The pods of the operator, as YAML by role. Each is like a workload. */}}
-{{- define "smeshery.operatorWorkers" -}}
-{{- $operator := .Values.operator }}
-{{- $values := dict "storage" $operator.storageWorkers "gpu" $operator.gpuWorkers "k2pow" $operator.k2powWorkers }}
-{{- mergeOverwrite (deepCopy $values) (include "smeshery.workerRoles" . | fromYaml) | toYaml }}
-{{- end }}
-
-{{- define "smeshery.workerRoles" -}}
-storage:
-  role: storage
-  service: post-worker
-  ports: {}
-  args: [run, --config=/config/config.json, --gpu-certs=/secrets, "--copy-listener=:9098"]
-k2pow:
-  role: k2pow
-  service: post-worker
-  ports: {}
-  args: [run, --config=/config/config.json, --disk=none]
-gpu:
-  role: gpu
-  args:
-    - run
-    - gpu-worker
-    - --certs=/secrets
-    - --admin=:9090
-    - --log-format={{ eq (dig "logging" "log-encoder" "" .Values.config) "json" | ternary "json" "text" }}
-{{- end }}
-
 {{/* The templates below take the dict of _objects.tpl. */}}
 
 {{/* Only pods on one Kubernetes node can share a ReadWriteOnce volume. */}}

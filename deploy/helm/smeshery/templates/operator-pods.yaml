@@ -1,61 +1,77 @@
 {{- if .Values.operator.enabled }}
-{{- $namespace := include "smeshery.namespace" . }}{{ $prefix := include "smeshery.fullname" . }}
-{{- /* What the templates of the workers have: entries of Secrets, ConfigMaps, paths of the host, and sets of labels. */}}
-{{- $entries := list }}{{ $paths := list }}{{ $labelSets := list }}
-{{- $configMaps := list (print $prefix "-storage-workers") (print $prefix "-k2pow-workers") }}
-{{- range $role, $w := include "smeshery.operatorWorkers" . | fromYaml }}
-  {{- $worker := dict "root" $ "name" (print $role "-workers") "w" $w }}
-  {{- $labelSets = append $labelSets (include "smeshery.podLabels" $worker | fromJson) }}
-  {{- range include "smeshery.workerSecrets" $worker | fromYamlArray }}
-    {{- $entries = append $entries (print .secret.name "/" (first .secret.items).key) | uniq }}
-  {{- end }}
-  {{- range (include "smeshery.podValues" $worker | fromJson).volumes }}
-    {{- with .configMap }}{{ $configMaps = append $configMaps .name | uniq }}{{ end }}
-    {{- with .hostPath }}{{ $paths = append $paths .path | uniq }}{{ end }}
-  {{- end }}
-{{- end }}
-{{- $name := print (include "smeshery.clusterName" .) ".pods" }}
-{{- $metadata := include "smeshery.metadata" (dict "root" . "name" "operator" "objectName" $name "namespace" "") }}
-# Otherwise the operator could read every Secret and volume of the namespace, through a pod that mounts it.
+{{- $user := print "system:serviceaccount:" (include "smeshery.namespace" .) ":" (include "smeshery.operatorAccount" .) }}
+{{- $paths := include "smeshery.hostPaths" . }}
+{{- range $resource, $group := dict "pods" "" "jobs" "batch" "secrets" "" }}
+{{- $name := print (include "smeshery.clusterName" $) "." $resource }}
+{{- $metadata := include "smeshery.metadata" (dict "root" $ "name" "operator" "objectName" $name "namespace" "") }}
+---
+# Pod Security has no level that permits only some hostPath volumes. These policies take the place of "restricted", so
+# that a compromised operator cannot take over a Kubernetes node.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {{- $metadata | nindent 2 }}
 spec:
   matchConstraints:
-    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: {{ quote $namespace }}}}
-    resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}]
+    resourceRules: [{apiGroups: [{{ quote $group }}], apiVersions: [v1], resources: [{{ $resource }}], operations: [CREATE]}]
   matchConditions:
-    - {name: operator, expression: "request.userInfo.username == 'system:serviceaccount:{{ $namespace }}:{{ include "smeshery.operatorAccount" . }}'"}
+    - {name: operator, expression: "request.userInfo.username == '{{ $user }}'"}
+  {{- if eq $resource "jobs" }}
   validations:
-    - message: the operator's pods may mount only the configuration and the credentials of workers, and claims of PoST data
+    - message: the operator's Jobs are timers, and may have no pods
+      expression: object.spec.?parallelism.orValue(1) == 0 && !has(object.spec.managedBy)
+  {{- else if eq $resource "secrets" }}
+  validations:
+    - message: the operator's Secrets must be Opaque, so that Kubernetes puts no token into them
+      expression: object.type == 'Opaque'
+  {{- else }}
+  variables:
+    - {name: containers, expression: "object.spec.containers + object.spec.?initContainers.orValue([])"}
+    - name: contexts
+      expression: "[dyn(object.spec.securityContext)] + variables.containers.map(c, dyn(c.securityContext))"
+  validations:
+    {{- /* Not even a subdirectory: on a disk, that could be a link to any other directory. */}}
+    - message: the operator's pods may mount only the host directories in the chart's value operator.hostDirectories
       expression: >-
-        object.spec.?volumes.orValue([]).all(v, has(v.emptyDir) ||
-        has(v.configMap) && v.configMap.name in {{ toJson $configMaps }} ||
-        {{- with $paths }}
-        has(v.hostPath) && v.hostPath.path in {{ toJson . }} ||
-        {{- end }}
-        has(v.persistentVolumeClaim) && v.persistentVolumeClaim.claimName.endsWith('-data') ||
-        has(v.projected) && v.projected.?sources.orValue([]).all(s, has(s.secret) && has(s.secret.items) &&
-        s.secret.items.all(i, s.secret.name + '/' + i.key in {{ toJson $entries }})))
-    - message: the operator's pods may have no variables from Secrets
+        object.spec.?volumes.orValue([]).all(v, !has(v.hostPath) || v.hostPath.path in {{ $paths }})
+    - message: the operator's pods may have no other kinds of volumes than workers need
       expression: >-
-        [object.spec.containers, object.spec.?initContainers.orValue([])].all(containers, containers.all(c,
-        !has(c.envFrom) && c.?env.orValue([]).all(e, !e.?valueFrom.?secretKeyRef.hasValue())))
-    - message: the operator's pods may use no service account but the node's, and no token
+        object.spec.?volumes.orValue([]).all(v,
+        has(v.hostPath) || has(v.persistentVolumeClaim) || has(v.emptyDir) || has(v.configMap) || has(v.secret))
+    - message: the operator's pods may share no namespace and no port with their host
       expression: >-
-        object.spec.?serviceAccountName.orValue('default') in {{ list "default" (include "smeshery.serviceAccount" .) | toJson }} &&
+        !object.spec.?hostNetwork.orValue(false) && !object.spec.?hostPID.orValue(false) &&
+        !object.spec.?hostIPC.orValue(false) &&
+        variables.containers.all(c, c.?ports.orValue([]).all(p, p.?hostPort.orValue(0) == 0))
+    - message: the operator's pods may not run as root
+      expression: >-
+        object.spec.securityContext.?runAsNonRoot.orValue(false) &&
+        variables.contexts.all(s, s.?runAsNonRoot.orValue(true) && s.?runAsUser.orValue(1) != 0)
+    - message: the operator's pods may have no privileges and no capabilities
+      expression: >-
+        variables.containers.map(c, c.securityContext).all(s,
+        !s.?privileged.orValue(false) && !s.?allowPrivilegeEscalation.orValue(true) &&
+        'ALL' in s.?capabilities.?drop.orValue([]) && size(s.?capabilities.?add.orValue([])) == 0 &&
+        s.?procMount.orValue('Default') == 'Default')
+    - message: the operator's pods may not loosen seccomp, AppArmor, SELinux or the kernel's settings
+      expression: >-
+        has(object.spec.securityContext.seccompProfile) && !has(object.spec.securityContext.sysctls) &&
+        object.metadata.?annotations.orValue({}).all(key,
+        !key.startsWith('container.apparmor.') || object.metadata.annotations[key] != 'unconfined') &&
+        variables.contexts.all(s, !has(s.windowsOptions) &&
+        s.?seccompProfile.?type.orValue('') != 'Unconfined' && s.?appArmorProfile.?type.orValue('') != 'Unconfined' &&
+        s.?seLinuxOptions.?type.orValue('container_t') == 'container_t' &&
+        !s.?seLinuxOptions.?user.hasValue() && !s.?seLinuxOptions.?role.hasValue())
+    - message: the operator's pods may use no service account but the default, and no token
+      expression: >-
+        object.spec.?serviceAccountName.orValue('default') == 'default' &&
         !object.spec.?automountServiceAccountToken.orValue(true)
-    {{- /* With other labels, a pod would receive the connections of a Service, and their passwords. */}}
-    - message: the operator's pods must have the labels of workers
-      expression: >-
-        {{ toJson $labelSets }}.exists(labels,
-        labels.all(key, object.metadata.?labels[?key].orValue('') == labels[key]) &&
-        object.metadata.labels.all(key, key in labels || key.startsWith('smeshery.io/') || key.startsWith('topology.kubernetes.io/')))
     - message: the operator's pods may not change the owners of files with an fsGroup
-      expression: "!object.spec.?securityContext.?fsGroup.hasValue()"
+      expression: "!has(object.spec.securityContext.fsGroup)"
+  {{- end }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: {{- $metadata | nindent 2 }}
 spec: {policyName: {{ $name }}, validationActions: [Deny]}
+{{- end }}
 {{- end }}

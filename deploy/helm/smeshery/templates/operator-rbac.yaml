@@ -4,6 +4,7 @@
 {{- $clusterName := include "smeshery.clusterName" . }}{{ $keys := include "smeshery.keyNamespace" . }}
 {{- $global := include "smeshery.metadata" (merge (dict "objectName" $clusterName "namespace" "") $c) }}
 {{- $inKeys := include "smeshery.metadata" (merge (dict "suffix" "-keys" "namespace" $keys) $c) }}
+{{- $inWorkers := include "smeshery.metadata" (merge (dict "suffix" "-workers" "namespace" (include "smeshery.workerNamespace" .)) $c) }}
 {{- $subjects := list (dict "kind" "ServiceAccount" "name" $account "namespace" $namespace) }}
 # RBAC cannot select Secrets by label or prefix, so the Secrets of identities have a namespace of their own.
 apiVersion: v1
@@ -12,17 +13,14 @@ metadata: {{- include "smeshery.metadata" (merge (dict "objectName" $keys "names
 {{- include "smeshery.account" (merge (dict "objectName" $account "w" .Values.operator.serviceAccount) $c) }}
 {{- if .Values.global.rbac.create }}
 ---
-# It has no access to the Secrets of this namespace, and can only read claims.
+# It has no access to the Secrets, the pods or the claims of this namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 rules:
   - {apiGroups: [smeshery.io], resources: [identities], verbs: [list, watch, create, update, patch, delete]}
-  - {apiGroups: [smeshery.io], resources: [identitysets, storageworkers, workerpools], verbs: [list, watch]}
-  - {apiGroups: [smeshery.io], resources: [identities/status, identitysets/status, storageworkers/status, workerpools/status], verbs: [update]}
-  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, watch]}
-  - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
-  - {apiGroups: [""], resources: [podtemplates], verbs: [list, watch]}
+  - {apiGroups: [smeshery.io], resources: [identitysets, storagepools, workerpools], verbs: [list, watch]}
+  - {apiGroups: [smeshery.io], resources: [identities/status, identitysets/status, storagepools/status, workerpools/status], verbs: [update]}
   - {apiGroups: ["", events.k8s.io], resources: [events], verbs: [create, patch]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [{{ $name }}], verbs: [get, update]}
@@ -43,6 +41,22 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: {{- $inKeys | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-keys}
+subjects: {{ toJson $subjects }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- $inWorkers | nindent 2 }}
+rules:
+  - {apiGroups: [""], resources: [podtemplates, persistentvolumeclaims], verbs: [list, watch]}
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
+  - {apiGroups: [""], resources: [secrets], verbs: [get, create, update]}
+  - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list, watch, create, patch, delete]}
+  - {apiGroups: [batch], resources: [jobs], verbs: [list, watch, create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- $inWorkers | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-workers}
 subjects: {{ toJson $subjects }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,20 +1,20 @@
 {{- if .Values.operator.enabled }}
+{{- $namespace := include "smeshery.workerNamespace" . }}
+{{- $listener := print (include "smeshery.host" (list . "workers")) ":9097" }}
+{{- $level := include "smeshery.hostPaths" . | fromJsonArray | empty | ternary "restricted" "privileged" }}
+{{- $labels := dict "pod-security.kubernetes.io/enforce" $level }}
+# It outlives the release, because it may have the claims of disks.
+apiVersion: v1
+kind: Namespace
+metadata: {{- include "smeshery.metadata" (dict "root" . "name" "operator" "objectName" $namespace "namespace" "" "labels" $labels "keep" true) | nindent 2 }}
 {{- range $role, $w := include "smeshery.operatorWorkers" . | fromYaml }}
 {{- $gpu := eq $role "gpu" }}
-{{- $c := dict "root" $ "name" (print $role "-workers") "w" $w "image" ($gpu | ternary "smeshery-opencl" "smeshery") }}
+{{- $c := dict "root" $ "name" (print $role "-workers") "namespace" $namespace "w" $w "image" ($gpu | ternary "smeshery-opencl" "smeshery") }}
 {{- $extraArgs := $w.extraArgs }}
-{{- if not $gpu }}
-{{- $extraArgs = (include "smeshery.podValues" $c | fromJson).extraArgs }}
-{{- $config := include "smeshery.config" $c }}
-{{- $_ := set $c "checksum" (sha256sum $config) }}
+{{- if not $gpu }}{{ $extraArgs = (include "smeshery.podValues" $c | fromJson).extraArgs }}{{ end }}
+{{- $join := list "run" (print $role "-worker") $listener "--token-file=/token/token" "--data-dir=/data/worker" }}
 ---
-apiVersion: v1
-kind: ConfigMap
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-data: {config.json: {{ quote $config }}}
-{{- end }}
----
-# The operator adds the settings of a StorageWorker or a WorkerPool.
+# The operator adds the settings of a StoragePool or a WorkerPool.
 apiVersion: v1
 kind: PodTemplate
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -25,7 +25,7 @@ template:
         {{- include "smeshery.container" $c | nindent 8 }}
           {{- /* For the compilers of OpenCL drivers. */}}
           - {name: HOME, value: /tmp}
-        args: {{ concat $w.args ($extraArgs | default list) | toJson }}
+        args: {{ concat $join $w.args ($extraArgs | default list) | toJson }}
         ports:
           - {name: metrics, containerPort: 9090}
           {{- if $gpu }}
@@ -35,20 +35,14 @@ template:
           {{- end }}
         {{- include "smeshery.probes" $c | indent 8 }}
         {{- include "smeshery.mounts" $c | nindent 8 }}
-          - {name: secrets, mountPath: /secrets, readOnly: true}
+          - {name: token, mountPath: /token, readOnly: true}
           - {name: tmp, mountPath: /tmp}
-          {{- if not $gpu }}
-          - {name: config, mountPath: /config, readOnly: true}
           - {name: data, mountPath: /data}
-          {{- end }}
     {{- include "smeshery.volumes" $c | indent 4 }}
-      {{- /* Without an fsGroup these files belong to root. The pod has only one user. */}}
-      - {name: secrets, projected: {defaultMode: 0444, sources: {{ include "smeshery.workerSecrets" $c | fromYamlArray | toJson }}}}
+      {{- /* Without an fsGroup the file belongs to root. The pod has only one user. */}}
+      - {name: token, secret: {secretName: one-for-each-pod, defaultMode: 0444}}
       - {name: tmp, emptyDir: {}}
-      {{- if not $gpu }}
-      - {name: config, configMap: {name: {{ include "smeshery.fullname" $ }}-{{ $c.name }}}}
       - {name: data, emptyDir: {}}
-      {{- end }}
 ---
 {{- if $gpu }}
 # Storage workers connect to all of its addresses.

@@ -25,6 +25,7 @@ kind: Deployment
           args:
             - --namespace={{ include "smeshery.namespace" . }}
             - --key-namespace={{ include "smeshery.keyNamespace" . }}
+            - --worker-namespace={{ include "smeshery.workerNamespace" . }}
             - --release={{ .Release.Name }}
             - --name-prefix={{ $prefix }}
             - --api={{ include "smeshery.host" (list . "private-api") }}:9093

@@ -21,9 +21,9 @@ const kubernetesOperator = "kubernetes-operator"
 var operatorMethods = []string{
 	healthpb.Health_Check_FullMethodName,
 	pb.NodeService_WatchStatus_FullMethodName, pb.NodeService_WatchIdentities_FullMethodName,
-	pb.NodeService_GetWork_FullMethodName, pb.ActionService_DrainDisk_FullMethodName,
+	pb.NodeService_GetWork_FullMethodName, pb.NodeService_GetCapacity_FullMethodName,
 	pb.ActionService_ImportKey_FullMethodName, pb.ActionService_RetireIdentity_FullMethodName,
-	pb.ActionService_MoveIdentities_FullMethodName, pb.ActionService_PruneData_FullMethodName,
+	pb.ActionService_InviteWorker_FullMethodName, pb.ActionService_ListWorkers_FullMethodName,
 }
 
 // confineOperator rejects other calls with its certificate, such as those that change the node's coinbase.

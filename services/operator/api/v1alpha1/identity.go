@@ -8,7 +8,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StorageWorker.
+// Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StoragePool.
 // Deleting it retires it, leaves both, and adds the Secret NAME-records.
 //
 // +kubebuilder:object:root=true
@@ -58,25 +58,14 @@ type IdentitySpec struct {
 	Coinbase string `json:"coinbase,omitempty"`
 	// Wait for the key's Secret, instead of generating a key if there is none.
 	ExistingKey bool `json:"existingKey,omitempty"`
-	// Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
+	// Where new data may be placed: the name of a storage worker or of a disk, or WORKER:DISK. The default
 	// is any disk with free space. Existing data is used wherever it is.
 	// +kubebuilder:validation:MaxLength=512
 	Placement string `json:"placement,omitempty"`
-	// Copy its data to another place. Removing this ends a move, and the data stays where it is by then.
-	Move Move `json:"move,omitempty,omitzero"`
 	// The name of one of the node's PoET schedules, or auto. The default is the node's. A change that may
 	// cost an epoch requires a confirmation.
 	// +kubebuilder:validation:MaxLength=64
 	Schedule string `json:"schedule,omitempty"`
-}
-
-// Move is a request to copy PoST data. The identity proves from its old copy until the new one is verified.
-type Move struct {
-	// The name of a StorageWorker or of a disk, or WORKER:DISK.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=512
-	Destination string `json:"destination"`
-	Rate        Rate   `json:"rate,omitempty"`
 }
 
 // Options returns the options that the spec requests from the node.
@@ -120,8 +109,6 @@ type IdentityStatus struct {
 	Units int64 `json:"units,omitempty"`
 	// How its data is being resized or moved, or why that waits.
 	Change string `json:"change,omitempty"`
-	// The move of the spec, once the node has accepted it.
-	AcceptedMove Move `json:"acceptedMove,omitempty,omitzero"`
 	// Where its data is, as WORKER:DISK.
 	Disk string `json:"disk,omitempty"`
 	// The PoET schedule of its pending ATX, or else of its next one.

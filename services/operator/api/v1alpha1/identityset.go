@@ -29,10 +29,13 @@ type IdentitySet struct {
 
 // IdentitySetSpec is the spec of each identity, and their number.
 type IdentitySetSpec struct {
-	// A lower number retires the last identities.
+	// The number of identities, or with fill their upper limit. A lower number retires the last identities.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=100000
-	Replicas     int32 `json:"replicas"`
+	Replicas int32 `json:"replicas"`
+	// Add identities only where a disk has free space for them, and can prove them in time. Replicas is then the upper
+	// limit. The set never shrinks by itself, and adds no identity while existingKey is set.
+	Fill         bool `json:"fill,omitempty"`
 	IdentitySpec `json:",inline"`
 }
 

@@ -14,7 +14,7 @@ var GroupVersion = schema.GroupVersion{Group: "smeshery.io", Version: "v1alpha1"
 // AddToScheme registers the resources.
 func AddToScheme(s *runtime.Scheme) {
 	s.AddKnownTypes(GroupVersion, &Identity{}, &IdentityList{}, &IdentitySet{}, &IdentitySetList{}, &WorkerPool{},
-		&WorkerPoolList{}, &StorageWorker{}, &StorageWorkerList{})
+		&WorkerPoolList{}, &StoragePool{}, &StoragePoolList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 }
 
@@ -23,8 +23,9 @@ const (
 	LabelIdentity      = "smeshery.io/identity"
 	LabelSet           = "smeshery.io/set"
 	LabelPool          = "smeshery.io/pool"
+	LabelStoragePool   = "smeshery.io/storage-pool"
 	LabelStorageWorker = "smeshery.io/storage-worker"
-	// LabelRole is storage, mount, gpu, probe or k2pow.
+	// LabelRole is storage, mount, timer, gpu, probe or k2pow.
 	LabelRole = "smeshery.io/role"
 )
 
@@ -66,5 +67,5 @@ func (i *Identity) KeySecret() string { return i.Name + "-key" }
 // RecordsSecret returns the name of the Secret with the records of the last retirement.
 func (i *Identity) RecordsSecret() string { return i.Name + "-records" }
 
-// Pod returns the name of the worker's pod. It is always the same, so that there are never two.
-func (w *StorageWorker) Pod() string { return w.Name + "-storage" }
+// StoragePod returns the name of a storage worker's pod. It is always the same, so that there are never two.
+func StoragePod(worker string) string { return "storage-" + worker }

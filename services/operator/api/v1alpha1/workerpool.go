@@ -53,8 +53,8 @@ type Scheduling struct {
 	RuntimeClassName *string                      `json:"runtimeClassName,omitempty"`
 }
 
-// GPUWorkers run on Kubernetes nodes where a probe finds an OpenCL device. Each uses all GPUs that it sees. Without an
-// extended resource, such as nvidia.com/gpu, a Kubernetes node runs one.
+// GPUWorkers run on Kubernetes nodes where a probe finds an OpenCL device. A Kubernetes node runs one, which uses all
+// GPUs that it sees. So with an extended resource, such as nvidia.com/gpu, request all GPUs of a server.
 type GPUWorkers struct {
 	Scheduling `json:",inline"`
 	// The most that run at a time.

@@ -49,6 +49,22 @@ func Unavailable(err error) error {
 // maxMessage is the most bytes of an event's note.
 const maxMessage = 1024
 
+// Explain returns the reason and the message that a condition has for an error.
+func Explain(err error) (reason, message string) {
+	reason = "RequestFailed"
+	if problem, ok := errors.AsType[*problemError](err); ok {
+		reason = problem.reason
+	}
+	message = err.Error()
+	return reason, strings.ToValidUTF8(message[:min(len(message), maxMessage)], "")
+}
+
+// NeedsAction reports whether an error is not expected to pass by itself.
+func NeedsAction(err error) bool {
+	problem, ok := errors.AsType[*problemError](err)
+	return !ok || problem.warn
+}
+
 // Set sets a condition, which is true without an error. It returns the condition if it has a new
 // reason that people should be warned of.
 func Set(o client.Object, conditions *[]metav1.Condition, kind string, err error) (warning *metav1.Condition) {
@@ -59,18 +75,13 @@ func Set(o client.Object, conditions *[]metav1.Condition, kind string, err error
 		meta.SetStatusCondition(conditions, next)
 		return nil
 	}
-	problem, ok := errors.AsType[*problemError](err)
-	if !ok {
-		problem = &problemError{reason: "RequestFailed", message: err.Error(), warn: true}
-	}
 	next.Status = metav1.ConditionFalse
-	next.Reason = problem.reason
-	next.Message = strings.ToValidUTF8(problem.message[:min(len(problem.message), maxMessage)], "")
+	next.Reason, next.Message = Explain(err)
 
 	old := meta.FindStatusCondition(*conditions, kind)
 	isNewReason := old == nil || old.Reason != next.Reason
 	meta.SetStatusCondition(conditions, next)
-	if problem.warn && isNewReason {
+	if NeedsAction(err) && isNewReason {
 		return &next
 	}
 	return nil
@@ -82,9 +93,11 @@ type Client struct {
 	client.Client
 	Events    events.EventRecorder
 	Namespace string
-	// KeyNamespace has the identities' Secrets. The operator has no access to any others.
+	// KeyNamespace has the identities' Secrets.
 	KeyNamespace string
-	Release      api.Release
+	// WorkerNamespace has the workers' pods, with their claims, tokens and disruption budgets.
+	WorkerNamespace string
+	Release         api.Release
 	// NamePrefix begins the names of the chart's objects. By default it is the name of the release.
 	NamePrefix string
 }
@@ -92,6 +105,11 @@ type Client struct {
 // Key returns the object key of an object in the namespace.
 func (c *Client) Key(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: c.Namespace, Name: name}
+}
+
+// WorkerKey returns the object key of an object in the namespace of the workers.
+func (c *Client) WorkerKey(name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: c.WorkerNamespace, Name: name}
 }
 
 // SecretKey returns the object key of an identity's Secret.

@@ -15,7 +15,7 @@ import (
 )
 
 var resources = prometheus.NewDesc("smeshery_operator_resources",
-	"Identities, storage workers and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
+	"Identities, storage pools and worker pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
 
 // Metrics counts the resources of the release at each scrape.
 type Metrics struct{ *Client }
@@ -32,7 +32,7 @@ func (m Metrics) Collect(out chan<- prometheus.Metric) {
 	defer cancel()
 	var identities api.IdentityList
 	var pools api.WorkerPoolList
-	var storage api.StorageWorkerList
+	var storage api.StoragePoolList
 	err := errors.Join(m.List(ctx, &identities, client.UnsafeDisableDeepCopy), m.List(ctx, &pools),
 		m.List(ctx, &storage))
 	if err != nil {
@@ -52,7 +52,7 @@ func (m Metrics) Collect(out chan<- prometheus.Metric) {
 		count("WorkerPool", pools.Items[n].Spec.Release, pools.Items[n].Status.Conditions)
 	}
 	for n := range storage.Items {
-		count("StorageWorker", storage.Items[n].Spec.Release, storage.Items[n].Status.Conditions)
+		count("StoragePool", storage.Items[n].Spec.Release, storage.Items[n].Status.Conditions)
 	}
 	for labels, n := range counts {
 		out <- prometheus.MustNewConstMetric(resources, prometheus.GaugeValue, n, labels[:]...)

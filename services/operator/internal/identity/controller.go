@@ -79,7 +79,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if identity.DeletionTimestamp != nil {
 		return r.finalize(ctx, identity, snapshot)
 	}
-	// Storage workers and pools report an outage of the node, so that thousands of identities need not.
+	// The pools report an outage of the node, so that thousands of identities need not.
 	ignoresOutage := snapshot.Err != nil && isImported(identity)
 	if ignoresOutage || errors.Is(snapshot.Err, node.ErrStarting) {
 		return reconcile.Result{RequeueAfter: r.node.Interval}, nil
@@ -108,7 +108,7 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 	row = s.Identities[i.Status.ID] // the import may have set the id
 	copyNodeStatus(&i.Status, &row)
 	if problem == nil {
-		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.labelKeySecret(ctx, i), move(ctx, i, s))
+		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.labelKeySecret(ctx, i))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	saved := i.ResourceVersion != old.ResourceVersion

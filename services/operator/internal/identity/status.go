@@ -22,7 +22,6 @@ func copyNodeStatus(s *api.IdentityStatus, row *node.Identity) {
 	*s = api.IdentityStatus{
 		// The controller maintains these fields itself.
 		ID: s.ID, Ticket: s.Ticket, CheckedSecret: s.CheckedSecret, Conditions: s.Conditions,
-		AcceptedMove: s.AcceptedMove,
 
 		Phase:           state.String(),
 		State:           state.Text(),
@@ -66,7 +65,7 @@ func nodeProblem(row *node.Identity) error {
 	case row.TaskError != "":
 		return cluster.Problem("TaskFailed", "%s; it is retried: see the log of its storage worker", row.TaskError)
 	case row.Unplaced != "":
-		return cluster.Problem("NotPlaced", "%s; compare spec.placement with kubectl get storageworkers", row.Unplaced)
+		return cluster.Problem("NotPlaced", "%s; compare spec.placement with kubectl smeshery disk list", row.Unplaced)
 	case row.State == pb.IdentityState_stopped:
 		return cluster.Problem("Stopped",
 			"smeshing is stopped on this node; start it with StartSmeshing of the private API")

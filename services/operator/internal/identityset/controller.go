@@ -16,18 +16,23 @@ import (
 
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
 type reconciler struct {
 	*cluster.Client
+	// uncached reads from the API server.
+	uncached client.Reader
+	snapshot func() *node.Snapshot
 	interval time.Duration
 }
 
-// Register adds the controller. It runs at an interval, not for each change of an identity.
-func Register(m manager.Manager, c *cluster.Client, interval time.Duration) error {
+// Register adds the controller. It runs at an interval, not for each change of an identity. It reconciles one set at a
+// time, so that two sets never fill the same space.
+func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
 	return builder.ControllerManagedBy(m).
 		For(&api.IdentitySet{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Complete(reconcile.AsReconciler(c, &reconciler{c, interval}))
+		Complete(reconcile.AsReconciler(c, &reconciler{c, m.GetAPIReader(), n.Latest, n.Interval / 2}))
 }
 
 // Reconcile implements reconcile.ObjectReconciler.
@@ -48,29 +53,36 @@ func (r *reconciler) Reconcile(ctx context.Context, set *api.IdentitySet) (recon
 	}
 	old := set.DeepCopy()
 	notReady := summarizeMembers(set, members)
-	scaleErr := r.scale(ctx, set, members)
-	if _, err := r.Save(ctx, old, set, &set.Status.Conditions, cmp.Or(scaleErr, notReady)); err != nil {
+	snapshot := r.snapshot()
+	places, fillErr := r.freePlaces(ctx, set, snapshot)
+	if len(places) > 0 {
+		fillErr = cluster.Progress("Scaling", "the disks have free space for more identities")
+	}
+	scaleErr := r.scale(ctx, set, members, snapshot, places)
+	if _, err := r.Save(ctx, old, set, &set.Status.Conditions, cmp.Or(scaleErr, notReady, fillErr)); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: r.interval}, nil
 }
 
-// scale creates or updates the identities that the set should have, and deletes its other identities. It removes
-// entries from members, but copies an identity before it changes it, because the identities belong to the cache.
-func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members map[string]*api.Identity) error {
+// scale creates or updates the identities that the set should have, and deletes its other identities. A set that fills
+// gets a new identity for each of places. scale removes entries from members, whose identities belong to the cache.
+func (r *reconciler) scale(
+	ctx context.Context, set *api.IdentitySet, members map[string]*api.Identity, s *node.Snapshot, places []string,
+) error {
 	var batch cluster.Batch
 	for n := range set.Spec.Replicas {
 		name := fmt.Sprintf("%s-%d", set.Name, n)
+		spec := set.Spec.IdentitySpec
 		switch i := members[name]; {
-		case i == nil:
-			batch.Go(func() error { return r.create(ctx, set, name) })
-		case i.Spec != set.Spec.IdentitySpec, len(i.OwnerReferences) == 0: // orphans of an earlier set are adopted
-			batch.Go(func() error {
-				changed := i.DeepCopy()
-				changed.Spec = set.Spec.IdentitySpec
-				changed.OwnerReferences = owners(set)
-				return client.IgnoreNotFound(r.Patch(ctx, changed, client.MergeFrom(i)))
-			})
+		case i != nil:
+			r.update(ctx, &batch, set, i)
+		case !set.Spec.Fill, s.Named[name] != "": // an earlier member already has its space
+			batch.Go(func() error { return r.create(ctx, set, name, spec) })
+		case len(places) > 0:
+			spec.Placement = places[0]
+			places = places[1:]
+			batch.Go(func() error { return r.create(ctx, set, name, spec) })
 		}
 		delete(members, name)
 	}
@@ -82,6 +94,23 @@ func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members ma
 	return batch.Wait()
 }
 
+// update gives a member the set's spec. It also adopts the orphan of an earlier set.
+func (r *reconciler) update(ctx context.Context, batch *cluster.Batch, set *api.IdentitySet, i *api.Identity) {
+	spec := set.Spec.IdentitySpec
+	if set.Spec.Fill { // the node has chosen its disk
+		spec.Placement = i.Spec.Placement
+	}
+	if i.Spec == spec && len(i.OwnerReferences) > 0 {
+		return
+	}
+	batch.Go(func() error {
+		changed := i.DeepCopy()
+		changed.Spec = spec
+		changed.OwnerReferences = owners(set)
+		return client.IgnoreNotFound(r.Patch(ctx, changed, client.MergeFrom(i)))
+	})
+}
+
 func owners(set *api.IdentitySet) []metav1.OwnerReference {
 	return []metav1.OwnerReference{
 		{
@@ -91,7 +120,7 @@ func owners(set *api.IdentitySet) []metav1.OwnerReference {
 	}
 }
 
-func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name string) error {
+func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name string, spec api.IdentitySpec) error {
 	if other := new(api.Identity); r.Get(ctx, r.Key(name), other) == nil && !metav1.IsControlledBy(other, set) {
 		return cluster.Problem("NameInUse", "the Identity %s is not of this set; give it the label %s=%s, "+
 			"or use another name for the set", name, api.LabelSet, set.Name)
@@ -101,7 +130,7 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 			Namespace: set.Namespace, Name: name, Labels: map[string]string{api.LabelSet: set.Name},
 			OwnerReferences: owners(set), Finalizers: []string{api.Finalizer},
 		},
-		Spec: set.Spec.IdentitySpec,
+		Spec: spec,
 	}
 	return client.IgnoreAlreadyExists(r.Create(ctx, i))
 }
@@ -127,11 +156,15 @@ func summarizeMembers(set *api.IdentitySet, members map[string]*api.Identity) er
 			why = c
 		}
 	}
+	expected := set.Spec.Replicas
+	if set.Spec.Fill {
+		expected = min(expected, s.Replicas)
+	}
 	switch {
 	case why != nil: // Progress causes no event: the identity has reported its own
 		return cluster.Progress(why.Reason, "%d of %d identities are not ready; %s: %s",
 			s.Replicas-s.Ready, s.Replicas, first, why.Message)
-	case s.Ready != set.Spec.Replicas || s.Replicas != set.Spec.Replicas:
+	case s.Ready != expected || s.Replicas != expected:
 		return cluster.Progress("Scaling", "%d identities exist, and %d are ready", s.Replicas, s.Ready)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -26,18 +27,20 @@ var errSilent = fmt.Errorf("the API gateway sent no status for %s", maxSilence)
 type session struct {
 	node    *Node
 	actions pb.ActionServiceClient
+	queries pb.NodeServiceClient
 	changed func(name string)
 
-	status *pb.Status
-	work   *pb.Work
+	status  *pb.Status
+	work    *pb.Work
+	workers *pb.ListWorkersResponse
 	// update collects the messages of one update. Before the first is complete, no snapshot is published: it would
 	// lack identities.
 	update             pb.IdentityChanges
 	appliedFirstUpdate bool
 }
 
-// follow publishes snapshots from one connection, and returns why that has ended. It starts its three sources in order,
-// each after the first message of the source before it: the status, the work, and the identities.
+// follow publishes snapshots from one connection, and returns why that has ended. It starts its sources in order,
+// each after the first message of the source before it: the status, the work and the workers, and the identities.
 func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 	conn, err := client.New(n.Config)
 	if err != nil {
@@ -47,10 +50,11 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 	streams, ctx := actor.NewGroup(ctx)
 	defer streams.Stop()
 	api := pb.NewNodeServiceClient(conn)
-	s := &session{node: n, actions: pb.NewActionServiceClient(conn), changed: changed}
+	s := &session{node: n, actions: pb.NewActionServiceClient(conn), queries: api, changed: changed}
 	statuses := receive(ctx, streams, api.WatchStatus)
 	var changes <-chan *pb.IdentityChanges
 	var work <-chan *pb.Work
+	var workers <-chan *pb.ListWorkersResponse
 	silent := time.NewTimer(maxSilence)
 	for {
 		select {
@@ -65,36 +69,41 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 				changes = receive(ctx, streams, api.WatchIdentities)
 			}
 			s.refresh()
+		case s.workers = <-workers:
+			s.refresh()
 		case s.status = <-statuses:
 			silent.Reset(maxSilence)
 			if err := unavailable(s.status, postgres); err != nil {
 				return err
 			}
 			if work == nil {
-				work = n.pollWork(ctx, streams, api)
+				work = poll(ctx, streams, n.Interval/2, api.GetWork)
+				workers = poll(ctx, streams, n.Interval, s.actions.ListWorkers)
 			}
 			s.refresh()
 		}
 	}
 }
 
-// pollWork requests the node's disks and work as often as controllers use them. A failure ends the group.
-func (n *Node) pollWork(ctx context.Context, g *actor.Group, api pb.NodeServiceClient) <-chan *pb.Work {
-	out := make(chan *pb.Work)
+// poll repeats a call with an empty request, and passes its replies to a channel. A failure ends the group.
+func poll[Request, Reply any](ctx context.Context, g *actor.Group, pause time.Duration,
+	call func(context.Context, *Request, ...grpc.CallOption) (*Reply, error),
+) <-chan *Reply {
+	out := make(chan *Reply)
 	g.Go(func() error {
 		for {
-			call, cancel := context.WithTimeout(ctx, maxSilence)
-			work, err := api.GetWork(call, new(pb.GetWorkRequest))
+			bounded, cancel := context.WithTimeout(ctx, maxSilence)
+			reply, err := call(bounded, new(Request))
 			cancel()
 			if err == nil {
 				select {
-				case out <- work:
+				case out <- reply:
 				case <-ctx.Done():
 				}
 			} else if status.Code(err) != codes.Unavailable { // the stream of statuses reports that, with the cause
 				return fmt.Errorf("watch the node: %w", err)
 			}
-			_ = actor.Sleep(ctx, n.Interval/2) // the next call fails if ctx has ended
+			_ = actor.Sleep(ctx, pause) // the next call fails if ctx has ended
 		}
 	})
 	return out
@@ -173,7 +182,7 @@ func (s *session) reportChanges(old, next map[string]Identity) {
 	}
 }
 
-// refresh publishes a new status or new work.
+// refresh publishes a new status, or the reply of a poll.
 func (s *session) refresh() {
 	if s.appliedFirstUpdate {
 		s.publish(*s.node.Latest())
@@ -184,6 +193,8 @@ func (s *session) publish(next Snapshot) {
 	next.Err = nil
 	next.Status = s.status
 	next.Work = s.work
+	next.Workers = cmp.Or(s.workers, s.node.Latest().Workers)
+	next.Queries = s.queries
 	next.Actions = s.actions
 	s.node.latest.Store(&next)
 }

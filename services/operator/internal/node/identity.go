@@ -9,11 +9,8 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// The kinds of tasks on which the operator acts.
-const (
-	PostInit  = "PostInit"
-	PostProve = "PostProve"
-)
+// PostInit is the kind of the task that initializes PoST data.
+const PostInit = "PostInit"
 
 // Identity is the part of a smeshery.v1.Identity that controllers use. They run only when
 // that part changes. Times are in UTC, and zero if they are not set.

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
@@ -20,17 +21,32 @@ type Snapshot struct {
 	Err    error
 	Status *pb.Status
 	Work   *pb.Work
+	// Workers has the enrolled workers, and the revoked servers. It is nil until activation has replied.
+	Workers *pb.ListWorkersResponse
 	// Identities are those with the key file of a resource, by their ids in hex.
 	Identities map[string]Identity
 	// Named has their ids by their names. If several have one name, a retired one comes last.
 	Named map[string]string
-	// Actions changes the node. Check Available before.
+	// Actions changes the node, and Queries reads it. Check Available before.
 	Actions pb.ActionServiceClient
+	Queries pb.NodeServiceClient
 }
 
 // Available returns why actions would fail now.
 func (s *Snapshot) Available() error {
 	return cmp.Or(s.Err, unavailable(s.Status, nats), unavailable(s.Status, activation))
+}
+
+// IsRevoked reports whether a person has revoked a server, and not admitted it again.
+func (s *Snapshot) IsRevoked(server string) bool {
+	return slices.Contains(s.Workers.GetRevoked(), server)
+}
+
+// IsEnrolled reports whether a server has a certificate or an open invitation for a role.
+func (s *Snapshot) IsEnrolled(server string, role pb.WorkerRole) bool {
+	return slices.ContainsFunc(s.Workers.GetEnrollments(), func(e *pb.Enrollment) bool {
+		return e.Name == server && e.Role == role
+	})
 }
 
 // NATSError returns why NATS does not store messages on all of its servers; empty if it does.

@@ -3,7 +3,9 @@ package workers
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,8 +35,8 @@ type kind struct {
 }
 
 var (
-	storageWorkers = kind{api.LabelStorageWorker, func(p *pass) owner { return &storagePass{pass: p} }}
-	pools          = kind{api.LabelPool, func(p *pass) owner { return &poolPass{pass: p} }}
+	storagePools = kind{api.LabelStoragePool, func(p *pass) owner { return &storagePass{pass: p} }}
+	pools        = kind{api.LabelPool, func(p *pass) owner { return &poolPass{pass: p} }}
 )
 
 // owner is the part of a pass that depends on the kind.
@@ -58,7 +60,7 @@ type reconciler struct {
 // Register adds both controllers. They run at an interval, not for each change of a pod.
 func Register(m manager.Manager, c *cluster.Client, n *node.Node, certificates []string) error {
 	var all []error
-	for _, k := range []kind{storageWorkers, pools} {
+	for _, k := range []kind{storagePools, pools} {
 		empty, _, _ := k.begin(nil).fields()
 		// For pods whose resource was deleted while they were created, or while no operator ran.
 		created := func(
@@ -86,6 +88,7 @@ type pass struct {
 	snapshot *node.Snapshot
 	// unneeded begins with all pods of the resource, by name. What is left at the end is deleted.
 	unneeded map[string]*corev1.Pod
+	kept     []*corev1.Pod
 	writes   cluster.Batch
 }
 
@@ -128,10 +131,20 @@ func (p *pass) reconcile(ctx context.Context) (again bool, err error) {
 	return true, err
 }
 
-// keep prevents this pass from deleting a pod.
-func (p *pass) keep(name string) { delete(p.unneeded, name) }
+// keep prevents this pass from deleting a pod, unless the pod is on a revoked server.
+func (p *pass) keep(name string) {
+	if pod := p.unneeded[name]; pod != nil && !p.snapshot.IsRevoked(pod.Spec.NodeName) {
+		p.kept = append(p.kept, pod)
+		delete(p.unneeded, name)
+	}
+}
 
+// create starts the write of a new pod.
 func (p *pass) create(ctx context.Context, pod *corev1.Pod) {
+	// The next pod with this name may run on another server, and must not find the token of this pod.
+	if token := tokenVolume(pod); token != nil {
+		token.SecretName = "token-" + strings.ToLower(rand.Text())
+	}
 	p.writes.Go(func() error { return client.IgnoreAlreadyExists(p.Create(ctx, pod)) })
 }
 

@@ -1,7 +1,9 @@
 package workers
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"slices"
 	"testing"
 	"time"
@@ -11,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	clientgo "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -29,34 +33,46 @@ type world struct {
 	resource client.Object
 	now      time.Time
 	snapshot node.Snapshot
+	inviter  inviter
 }
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "farm", Name: name} }
 
+func inWorkers(name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: "workers", Name: name}
+}
+
+var token = corev1.Volume{Name: tokenName, VolumeSource: corev1.VolumeSource{Secret: new(corev1.SecretVolumeSource)}}
+
 func newWorld(t *testing.T, k kind, resource client.Object, others ...client.Object) *world {
 	w := &world{t: t, resource: resource, now: time.Unix(1e9, 0), snapshot: node.Snapshot{Work: new(pb.Work)}}
+	w.snapshot.Workers = new(pb.ListWorkersResponse)
+	w.snapshot.Actions = &w.inviter
 	scheme := runtime.NewScheme()
-	require.NoError(t, corev1.AddToScheme(scheme))
+	require.NoError(t, clientgo.AddToScheme(scheme))
 	api.AddToScheme(scheme)
 	for _, role := range []string{roleStorage, roleGPU, roleK2Pow} {
 		others = append(others, &corev1.PodTemplate{
-			ObjectMeta: named("prefix-" + role + "-workers"),
+			ObjectMeta: inWorkers("prefix-" + role + "-workers"),
 			Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 				SecurityContext: &corev1.PodSecurityContext{RunAsNonRoot: new(true)},
+				Volumes:         []corev1.Volume{token},
 				Containers: []corev1.Container{
 					{SecurityContext: &corev1.SecurityContext{Capabilities: new(corev1.Capabilities)}},
 				},
 			}},
 		})
 	}
-	create := func(ctx context.Context, c client.WithWatch, o client.Object, _ ...client.CreateOption) error {
+	create := func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
 		o.SetCreationTimestamp(metav1.NewTime(w.now))
-		return c.Create(ctx, o)
+		o.SetUID(types.UID(rand.Text()))
+		return c.Create(ctx, o, options...)
 	}
 	w.reconciler = &reconciler{kind: k, Client: &cluster.Client{
 		Client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(append(others, resource)...).
 			WithStatusSubresource(resource).WithInterceptorFuncs(interceptor.Funcs{Create: create}).Build(),
 		Events: new(events.FakeRecorder), Namespace: "farm", Release: "node", NamePrefix: "prefix",
+		WorkerNamespace: "workers",
 	}}
 	return w
 }
@@ -69,6 +85,7 @@ func (w *world) run(reason string, roles ...string) {
 		p := &pass{reconciler: w.reconciler, name: w.resource.GetName(), now: w.now, snapshot: &w.snapshot}
 		_, err := p.reconcile(w.t.Context())
 		require.NoError(w.t, err)
+		w.snapshot.Workers.Enrollments = slices.Clone(w.inviter.invited)
 		own = w.begin(p)
 	}
 	o, _, conditions := own.fields()
@@ -94,7 +111,7 @@ func (w *world) pods(role string) []corev1.Pod {
 
 // report schedules a pod, and gives it a status with one condition.
 func (w *world) report(pod corev1.Pod, phase corev1.PodPhase, kind corev1.PodConditionType, holds bool) {
-	pod.Spec.NodeName = "m"
+	pod.Spec.NodeName = cmp.Or(pod.Labels[api.LabelStorageWorker], "m")
 	require.NoError(w.t, w.Update(w.t.Context(), &pod))
 	c := corev1.PodCondition{Type: kind, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(w.now)}
 	if holds {

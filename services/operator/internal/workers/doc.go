@@ -1,9 +1,8 @@
-// Package workers has the controllers of the resources that get pods: StorageWorker and WorkerPool (ADR 0059).
+// Package workers has the controllers of the resources that get pods: StoragePool and WorkerPool (ADR 0059).
 //
-// A StorageWorker has one pod, which mounts disks with PoST data. A WorkerPool has GPU workers while there are labels
-// to compute, and k2pow workers around the cycle gaps in which identities prove. Two kinds of pods run only once: a
-// trial tests whether one disk can be mounted, and a probe finds the GPUs of a Kubernetes node. "The node" is
-// Smeshery's node.
+// A StoragePool has a pod for each server with disks. A WorkerPool has GPU workers while there are labels to compute,
+// and k2pow workers around the cycle gaps in which identities prove. Two kinds of pods run only once: a trial tests
+// whether one claim can be mounted, and a probe finds the GPUs of a Kubernetes node. "The node" is Smeshery's node.
 //
 // A pass is one reconciliation of a resource. It works by mark and sweep: all pods begin as unneeded, the pass keeps or
 // creates the pods that it needs, and apply deletes the rest. As in a StatefulSet, a pod's revision is a hash of what
@@ -11,8 +10,9 @@
 //
 // Invariants:
 //   - No pod has an fsGroup, with which the kubelet would change the owner of every file on a disk.
-//   - A storage worker has at most one pod, also while the node is unavailable. A disk that Kubernetes cannot mount is
-//     left out of it.
-//   - While the node's API or database is unavailable, no worker of a pool is started or stopped.
+//   - A server has at most one worker of each role, and none while it is revoked. Only that pod gets its token.
+//   - A storage worker that works is not upgraded while its proofs are due, or while that is unknown.
+//   - A disruption budget ends with its cycle gap, even if neither the node nor the operator runs.
+//   - While the node's API or database is unavailable, no worker of a WorkerPool is started or stopped.
 //   - Pods belong to the release's PodTemplates, so that an uninstall frees their disks and devices.
 package workers

@@ -25,6 +25,7 @@ const (
 	roleK2Pow   = "k2pow"
 	roleMount   = "mount"
 	roleProbe   = "probe"
+	roleTimer   = "timer"
 )
 
 // revision is an annotation with a hash of what a pod was made from.
@@ -42,12 +43,12 @@ func hash(parts ...any) string {
 // template returns a pod of a role, with a resource's settings.
 func (p *pass) template(ctx context.Context, role string, s *api.Scheduling) (*corev1.Pod, error) {
 	var from corev1.PodTemplate
-	if err := p.Get(ctx, p.Key(fmt.Sprintf("%s-%s-workers", p.NamePrefix, role)), &from); err != nil {
+	if err := p.Get(ctx, p.WorkerKey(fmt.Sprintf("%s-%s-workers", p.NamePrefix, role)), &from); err != nil {
 		return nil, fmt.Errorf("%w; helm upgrade restores it", err)
 	}
 	t := &from.Template
 	pod := &corev1.Pod{Spec: t.Spec, ObjectMeta: metav1.ObjectMeta{
-		Namespace: p.Namespace, Annotations: t.Annotations,
+		Namespace: p.WorkerNamespace, Annotations: t.Annotations,
 		Labels: labels.Merge(t.Labels, labels.Set{p.label: p.name, api.LabelRole: role}),
 		OwnerReferences: []metav1.OwnerReference{
 			{APIVersion: "v1", Kind: "PodTemplate", Name: from.Name, UID: from.UID, Controller: new(true)},
@@ -64,13 +65,24 @@ func (p *pass) template(ctx context.Context, role string, s *api.Scheduling) (*c
 	return pod, nil
 }
 
+func addArgs(pod *corev1.Pod, args ...string) {
+	c := &pod.Spec.Containers[0]
+	c.Args = append(c.Args, args...)
+}
+
+func addVolume(pod *corev1.Pod, mount corev1.VolumeMount, source corev1.VolumeSource) {
+	c := &pod.Spec.Containers[0]
+	c.VolumeMounts = append(c.VolumeMounts, mount)
+	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: mount.Name, VolumeSource: source})
+}
+
 func withRevision(pod *corev1.Pod) *corev1.Pod {
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, revision, hash(pod.Annotations, pod.Spec))
 	return pod
 }
 
-// oneShotPod returns a pod that runs one command where a worker could run, and then ends. It has none of the worker's
-// credentials, which are in a projected volume, and no other containers, which might never end.
+// oneShotPod returns a pod that runs one command where a worker could run, and then ends. It has no token, and no
+// other containers, which might never end.
 func oneShotPod(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod {
 	pod := worker.DeepCopy()
 	pod.Name = name
@@ -80,7 +92,7 @@ func oneShotPod(worker *corev1.Pod, name, role string, command ...string) *corev
 	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: pod.Spec.Affinity.NodeAffinity}
 	pod.Spec.TopologySpreadConstraints = nil
 	for n, volume := range pod.Spec.Volumes {
-		if volume.Projected != nil {
+		if volume.Secret != nil {
 			pod.Spec.Volumes[n].VolumeSource = corev1.VolumeSource{EmptyDir: new(corev1.EmptyDirVolumeSource)}
 		}
 	}
@@ -94,13 +106,6 @@ func oneShotPod(worker *corev1.Pod, name, role string, command ...string) *corev
 	c.LivenessProbe = nil
 	c.ReadinessProbe = nil
 	return pod
-}
-
-// sameKubernetesNode selects the Kubernetes nodes that have a pod with the labels of this one.
-func sameKubernetesNode(pod *corev1.Pod) []corev1.PodAffinityTerm {
-	return []corev1.PodAffinityTerm{
-		{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: pod.Labels}},
-	}
 }
 
 func ended(pod *corev1.Pod) bool {
@@ -135,7 +140,8 @@ func failureReason(pod *corev1.Pod) string {
 	normalStart := []string{"ContainerCreating", "PodInitializing"}
 	for _, c := range pod.Status.ContainerStatuses {
 		if w := c.State.Waiting; w != nil && !slices.Contains(normalStart, w.Reason) {
-			return fmt.Sprintf("%s: %s; see kubectl describe pod %s", w.Reason, w.Message, pod.Name)
+			return fmt.Sprintf("%s: %s; see kubectl -n %s describe pod %s",
+				w.Reason, w.Message, pod.Namespace, pod.Name)
 		}
 	}
 	return ""
@@ -147,8 +153,8 @@ func (p *pass) failure(pod *corev1.Pod) error {
 		return cluster.Problem("WorkerFailed", "%s", why)
 	}
 	if p.overdue(pod, corev1.PodReady) {
-		return cluster.Problem("WorkerFailed", "pod %[1]s is not ready; see kubectl describe pod %[1]s, and its log",
-			pod.Name)
+		return cluster.Problem("WorkerFailed",
+			"pod %[1]s is not ready; see kubectl -n %[2]s describe pod %[1]s, and its log", pod.Name, pod.Namespace)
 	}
 	return nil
 }

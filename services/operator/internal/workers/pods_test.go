@@ -21,18 +21,20 @@ var inRack1 = corev1.NodeSelectorRequirement{Key: "rack", Operator: corev1.NodeS
 // customize gives the template of a role what the values of the chart can add.
 func (w *world) customize(role string) {
 	var template corev1.PodTemplate
-	require.NoError(w.t, w.Get(w.t.Context(), w.Key("prefix-"+role+"-workers"), &template))
+	require.NoError(w.t, w.Get(w.t.Context(), w.WorkerKey("prefix-"+role+"-workers"), &template))
 	spec := &template.Template.Spec
 	spec.RuntimeClassName = new("sandbox")
 	spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{TopologyKey: "zone"}}
 	spec.Affinity = &corev1.Affinity{
-		NodeAffinity: affinity(corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{inRack1}}),
+		NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
+			NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{inRack1}}},
+		}},
 		PodAntiAffinity: &corev1.PodAntiAffinity{
 			RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{TopologyKey: "zone"}},
 		},
 	}
 	spec.Volumes = []corev1.Volume{
-		{Name: "secrets", VolumeSource: corev1.VolumeSource{Projected: new(corev1.ProjectedVolumeSource)}},
+		token,
 		{Name: "driver", VolumeSource: corev1.VolumeSource{ConfigMap: new(corev1.ConfigMapVolumeSource)}},
 	}
 	spec.Containers[0].Resources = corev1.ResourceRequirements{
@@ -50,7 +52,7 @@ func requireOneShot(t *testing.T, pod *corev1.Pod) {
 	require.Equal(t, cpuAndMemory("2", "4Gi"), pod.Spec.Containers[0].Resources.Limits)
 	require.Nil(t, pod.Spec.Affinity.PodAntiAffinity)
 	require.Empty(t, pod.Spec.TopologySpreadConstraints)
-	require.Nil(t, pod.Spec.Volumes[0].Projected)
+	require.Nil(t, pod.Spec.Volumes[0].Secret)
 	require.NotNil(t, pod.Spec.Volumes[1].ConfigMap)
 }
 
@@ -84,7 +86,7 @@ func TestPool_PodsHaveTheValuesOfTheChart(t *testing.T) {
 	require.Contains(t, terms[0].MatchExpressions, inRack1)
 }
 
-func TestStorageWorker_TrialsFitBesideTheWorker(t *testing.T) {
+func TestClaims_TrialsFitBesideTheWorker(t *testing.T) {
 	w, _ := newRack(t, claimOf("a", corev1.ClaimBound), claimOf("b", corev1.ClaimBound))
 	w.customize(roleStorage)
 	w.run("Starting", roleStorage)

@@ -41,7 +41,7 @@ func (p *poolPass) run(ctx context.Context) error {
 	}
 	gpu := p.runGPUWorkers(ctx)
 	k2pow := p.runK2PowWorkers(ctx)
-	return cmp.Or(p.apply(ctx), p.nodeProblem(), k2pow, gpu)
+	return cmp.Or(p.apply(ctx), p.enroll(ctx), p.nodeProblem(), k2pow, gpu)
 }
 
 // runGPUWorkers runs a GPU worker for each labelsPerWorker that are left to compute, as far as the devices and the spec
@@ -58,6 +58,7 @@ func (p *poolPass) runGPUWorkers(ctx context.Context) error {
 	}
 	c := &base.Spec.Containers[0]
 	c.Image = cmp.Or(spec.Image, c.Image)
+	p.avoidRevoked(base)
 	allowed := nodeaffinity.GetRequiredNodeAffinity(base)
 	requireOfKubernetesNode(base, p.withDevice())
 	base = withRevision(onePerKubernetesNode(base))
@@ -87,6 +88,7 @@ func (p *poolPass) runK2PowWorkers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	p.avoidRevoked(base)
 	n := int(spec.Workers)
 	workers := demand{needed: n, room: n, most: n}
 	return p.scale(ctx, withRevision(onePerKubernetesNode(base)), workers, &p.pool.Status.K2PowWorkers)
@@ -103,19 +105,6 @@ func (p *poolPass) nextGap() (opens time.Time) {
 		}
 	}
 	return opens
-}
-
-// onePerKubernetesNode allows one such pod on a Kubernetes node, unless a device plugin prevents that two share a
-// device.
-func onePerKubernetesNode(pod *corev1.Pod) *corev1.Pod {
-	if len(deviceResources(pod)) > 0 {
-		return pod
-	}
-	rules := cmp.Or(pod.Spec.Affinity.PodAntiAffinity, new(corev1.PodAntiAffinity))
-	rules.RequiredDuringSchedulingIgnoredDuringExecution = append(
-		rules.RequiredDuringSchedulingIgnoredDuringExecution, sameKubernetesNode(pod)...)
-	pod.Spec.Affinity.PodAntiAffinity = rules
-	return pod
 }
 
 // demand is in workers: how many there is work for, how many the Kubernetes nodes have room for, and the limit.

@@ -23,19 +23,24 @@ func TestPool_GPUWorkersFollowTheWork(t *testing.T) {
 	pool.Spec.GPU.Resources = &corev1.ResourceRequirements{
 		Limits: corev1.ResourceList{"example.com/gpu": resource.MustParse("1")},
 	}
-	w := newWorld(t, pools, pool, &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: "m"},
-		Status:     corev1.NodeStatus{Allocatable: corev1.ResourceList{"example.com/gpu": resource.MustParse("8")}},
-	})
+	var servers []client.Object
+	for _, name := range "abcdefgh" {
+		servers = append(servers, &corev1.Node{
+			ObjectMeta: metav1.ObjectMeta{Name: string(name)},
+			Status:     corev1.NodeStatus{Allocatable: corev1.ResourceList{"example.com/gpu": resource.MustParse("8")}},
+		})
+	}
+	w := newWorld(t, pools, pool, servers...)
 	expect := func(reason string, labels uint64, workers int) {
 		t.Helper()
 		w.snapshot.Work.LabelsToInitialize = labels
 		w.run(reason, slices.Repeat([]string{roleGPU}, workers)...)
 	}
-	w.run("Probing", roleProbe)
-	probe := w.pods(roleProbe)[0]
-	probe.Status.Phase, probe.Status.Message = corev1.PodSucceeded, `[{"gpu": true, "memory": 1073741824}]`
-	require.NoError(t, w.Status().Update(t.Context(), &probe))
+	w.run("Probing", slices.Repeat([]string{roleProbe}, 8)...)
+	for _, probe := range w.pods(roleProbe) {
+		probe.Status.Phase, probe.Status.Message = corev1.PodSucceeded, `[{"gpu": true, "memory": 1073741824}]`
+		require.NoError(t, w.Status().Update(t.Context(), &probe))
+	}
 	expect(api.Ready, 0, 0)
 	expect(api.Ready, 1, 1)
 

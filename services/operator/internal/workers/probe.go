@@ -46,33 +46,11 @@ func (p *poolPass) numericLabel(m *corev1.Node, label string) int64 {
 func (p *poolPass) minMemory() int64 { return max(1, p.pool.Spec.GPU.MinMemory.Value()>>20) }
 
 // withDevice selects the Kubernetes nodes on which the probe has found devices with enough memory.
-func (p *poolPass) withDevice() corev1.NodeSelectorRequirement {
-	return corev1.NodeSelectorRequirement{
+func (p *poolPass) withDevice() corev1.NodeSelectorTerm {
+	return corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{{
 		Key: p.nodeLabel(labelMemory), Operator: corev1.NodeSelectorOpGt,
 		Values: []string{strconv.FormatInt(p.minMemory()-1, 10)},
-	}
-}
-
-// requireOfKubernetesNode adds a requirement to the node affinity that the chart has given to a pod. The terms of that
-// affinity are alternatives, so each of them gets it.
-func requireOfKubernetesNode(pod *corev1.Pod, requirement corev1.NodeSelectorRequirement) {
-	rules := cmp.Or(pod.Spec.Affinity.NodeAffinity, new(corev1.NodeAffinity))
-	anywhere := &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{}}}
-	required := cmp.Or(rules.RequiredDuringSchedulingIgnoredDuringExecution, anywhere)
-	for n := range required.NodeSelectorTerms {
-		term := &required.NodeSelectorTerms[n]
-		term.MatchExpressions = append(term.MatchExpressions, requirement)
-	}
-	rules.RequiredDuringSchedulingIgnoredDuringExecution = required
-	pod.Spec.Affinity.NodeAffinity = rules
-}
-
-func affinity(term corev1.NodeSelectorTerm) *corev1.NodeAffinity {
-	return &corev1.NodeAffinity{
-		RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
-			NodeSelectorTerms: []corev1.NodeSelectorTerm{term},
-		},
-	}
+	}}}
 }
 
 // findDevices probes and counts the allowed Kubernetes nodes. It returns for how many workers they have devices, and a
@@ -95,7 +73,7 @@ func (p *poolPass) findDevices(
 		candidates++
 		if p.numericLabel(kubeNode, labelMemory) >= p.minMemory() {
 			p.pool.Status.KubernetesNodes++
-			room += workerSlots(base, kubeNode)
+			room++
 		}
 		probing = cmp.Or(probing, p.probeKubernetesNode(ctx, base, kubeNode))
 	}
@@ -109,20 +87,6 @@ func (p *poolPass) findDevices(
 	return 0, cmp.Or(probing, cluster.Problem("NoDevice",
 		"none of %d Kubernetes nodes has an OpenCL device; check spec.gpu, the driver and the runtime class. "+
 			"To probe again at once: kubectl label nodes --all %s-", candidates, p.nodeLabel(labelRevision)))
-}
-
-// workerSlots returns for how many such pods a Kubernetes node has devices.
-func workerSlots(pod *corev1.Pod, m *corev1.Node) int {
-	var counts []int64
-	for name, amount := range deviceResources(pod) {
-		if has := m.Status.Allocatable[name]; amount.Value() > 0 {
-			counts = append(counts, has.Value()/amount.Value())
-		}
-	}
-	if len(counts) == 0 {
-		return 1
-	}
-	return int(slices.Min(counts))
 }
 
 // fits reports whether the resources and the taints of the Kubernetes node would let the pod run, if it was idle.
@@ -177,10 +141,8 @@ func probePod(worker *corev1.Pod, name, kubernetesNode string) *corev1.Pod {
 	pod := oneShotPod(worker, name, roleProbe,
 		"sh", "-c", "smeshery post providers --json >"+worker.Spec.Containers[0].TerminationMessagePath)
 	pod.Spec.ActiveDeadlineSeconds = new(int64(600)) // drivers can hang
-	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: affinity(
-		corev1.NodeSelectorTerm{MatchFields: []corev1.NodeSelectorRequirement{
-			{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{kubernetesNode}},
-		}})}
+	pod.Spec.Affinity = new(corev1.Affinity)
+	requireOfKubernetesNode(pod, byName(corev1.NodeSelectorOpIn, kubernetesNode))
 	return pod
 }
 

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -16,139 +17,133 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 )
 
-// lostAfter is how long after its grace period a deleted pod shows that it cannot end.
-const lostAfter = time.Minute
+const (
+	// lostAfter is how long after its grace period a deleted pod shows that it cannot end.
+	lostAfter = time.Minute
+	// maxExplained is how many servers have a message in the status, because Kubernetes limits the size of an object.
+	maxExplained = 20
+)
 
-// describe sets the status, and returns the problem that most likely causes the others.
-func (p *storagePass) describe(ctx context.Context) error {
-	var volumes error
-	for _, d := range p.disks {
-		volumes = cmp.Or(volumes, d.problem)
+// describe sets the status, and returns the first problem of a server. A server that only starts comes last.
+func (p *storagePass) describe(ctx context.Context, servers []*server) error {
+	status := api.StoragePoolStatus{Conditions: p.pool.Status.Conditions}
+	var disks []*pb.Disk
+	var problems []error
+	var working int
+	for _, s := range servers {
+		row := api.ServerStatus{Name: s.worker, Space: spaceOf(s.neededDisks())}
+		disks = append(disks, s.neededDisks()...)
+		if s.pod != nil && ready(s.pod) {
+			working++
+		}
+		if s.hasProofsDue() {
+			row.ProofsDueUntil = new(metav1.Unix(s.reported.BusyUntil.Seconds, 0))
+			status.Proving++
+		}
+		if problem := s.problem(ctx); problem != nil {
+			row.Reason, row.Message = cluster.Explain(problem)
+			problems = append(problems, fmt.Errorf("%s: %w", s.worker, problem))
+		}
+		if len(problems) > maxExplained {
+			row.Message = ""
+		}
+		status.Servers = append(status.Servers, row)
 	}
-	disks := p.describeDisks()
-	if p.pod == nil {
-		return cmp.Or(volumes, p.nodeProblem(), p.starting())
-	}
-	p.worker.Status.KubernetesNode = p.pod.Spec.NodeName
-	return cmp.Or(p.checkKubernetesNode(ctx), volumes, p.nodeProblem(), p.unschedulable(p.pod), p.failure(p.pod),
-		p.starting(), disks, p.checkRemoved())
-}
+	status.Workers = fmt.Sprintf("%d/%d", working, len(servers))
+	status.Space = spaceOf(disks)
+	p.pool.Status = status
 
-func (p *storagePass) starting() error {
-	if p.pod != nil && ready(p.pod) {
+	if len(servers) == 0 {
+		return cluster.Problem("NoKubernetesNode",
+			"no Kubernetes node has the labels %s; label the servers with disks", labels.Set(p.pool.Spec.NodeSelector))
+	}
+	if len(problems) == 0 {
 		return nil
 	}
-	return cluster.Progress("Starting", "pod %s is not ready yet", p.worker.Pod())
+	worst := max(0, slices.IndexFunc(problems, cluster.NeedsAction))
+	return fmt.Errorf("%d of %d servers are not ready; %w", len(problems), len(servers), problems[worst])
 }
 
-// describeDisks sets the status of each disk and their sums, and returns the first problem that the node has with a
-// disk.
-func (p *storagePass) describeDisks() (problem error) {
-	s := &p.worker.Status
-	*s = api.StorageWorkerStatus{Conditions: s.Conditions}
-	var available int
+func spaceOf(disks []*pb.Disk) api.Space {
+	var available, identities int32
 	var size, free uint64
-	for _, d := range p.disks {
-		row := merged(p.reported[d.Name])
-		switch {
-		case d.problem != nil:
-			row.Error = d.problem.Error()
-		case row.Error != "":
-			problem = cmp.Or(problem, cluster.Problem("DiskUnavailable",
-				"%s: %s. The pod sees a disk that is mounted again only after kubectl delete pod %s",
-				d.Name, row.Error, p.worker.Pod()))
-		case row.Size == 0:
-			problem = cmp.Or(problem, cluster.Progress("Starting", "the node has no report of the disk %s", d.Name))
-		default:
+	for _, d := range disks {
+		identities += int32(d.Identities)
+		if d.Error == "" {
 			available++
+			size += d.Size
+			free += d.FreeForData
 		}
-		size += row.Size
-		free += row.FreeForData
-		s.Identities += int32(row.Identities)
-		s.Disks = append(s.Disks, api.DiskStatus{
-			Name: d.Name, Device: row.Device, ReadOnly: row.ReadOnly, Problem: row.Error,
-			Warning: cmp.Or(row.DrainObstacle, row.Warning), Drained: drained(row.Drain),
-			UnusedBytes: int64(row.UnusedBytes), Accepted: *p.accepted[d.Name],
-			Space: api.Space{
-				Identities: int32(row.Identities), Size: rounded(row.Size), FreeForData: rounded(row.FreeForData),
-			},
-		})
 	}
-	s.Available = fmt.Sprintf("%d/%d", available, len(p.disks))
-	s.Size = rounded(size)
-	s.FreeForData = rounded(free)
-	return problem
+	return api.Space{
+		Disks: fmt.Sprintf("%d/%d", available, len(disks)), Identities: identities,
+		Size: rounded(size), FreeForData: rounded(free),
+	}
 }
 
-// merged sums up the rows of one mount point: its current disk, and earlier ones that identities still need.
-func merged(rows []*pb.Disk) *pb.Disk {
-	out := new(pb.Disk)
-	hasWorkingDisk := slices.ContainsFunc(rows, func(d *pb.Disk) bool { return d.Error == "" })
-	for _, d := range rows {
-		// A read-only disk gets a new name with each pod. The node remembers its old name until the next proof.
-		isUnneeded := d.Error != "" && d.Identities == 0 && d.Drain == nil
-		if isUnneeded && hasWorkingDisk {
-			continue
-		}
-		if out.Size == 0 || d.Error == "" { // prefer the figures of the disk that works
-			out.Size = d.Size
-			out.FreeForData = d.FreeForData
-			out.Device = d.Device
-			out.ReadOnly = d.ReadOnly
-			out.Warning = d.Warning
-		}
-		out.Error = cmp.Or(out.Error, d.Error)
-		out.Identities += d.Identities
-		out.UnusedBytes += d.UnusedBytes
-		if out.Drain == nil || d.Drain.GetDone() < d.Drain.GetTotal() { // prefer a drain that has not ended
-			out.Drain = d.Drain
-			out.DrainObstacle = d.DrainObstacle
-		}
+// neededDisks leaves out the disks that the node only remembers: they are drained or replaced, and have no identities.
+func (s *server) neededDisks() []*pb.Disk {
+	works := make(map[string]bool)
+	for _, d := range s.disks {
+		works[d.Name] = works[d.Name] || d.Error == ""
 	}
-	return out
+	return slices.DeleteFunc(slices.Clone(s.disks), func(d *pb.Disk) bool {
+		isSuperseded := d.Drain != nil || works[d.Name]
+		return d.Error != "" && d.Identities == 0 && isSuperseded
+	})
 }
 
-// checkRemoved reports the first disk that is not in the spec any more, and has data that identities need.
-func (p *storagePass) checkRemoved() error {
-	removed := maps.Clone(p.reported)
-	for _, d := range p.disks {
-		delete(removed, d.Name)
+// problem returns the server's problem that most likely causes its others.
+func (s *server) problem(ctx context.Context) error {
+	cause := s.obstacle
+	for _, c := range s.claims {
+		cause = cmp.Or(cause, c.problem)
 	}
-	if len(removed) == 0 {
-		return nil
+	starting := cluster.Progress("Starting", "pod %s is not ready yet", api.StoragePod(s.worker))
+	if s.pod == nil {
+		return cmp.Or(cause, starting)
 	}
-	var needed []string
-	for _, i := range p.snapshot.Identities {
-		onRemovedDisk := i.StorageWorker == p.name && removed[i.Disk] != nil
-		if onRemovedDisk && !i.Signing.Stopped() {
-			needed = append(needed, i.Disk)
+	cause = cmp.Or(s.checkKubernetesNode(ctx), cause)
+	if !ready(s.pod) {
+		return cmp.Or(cause, s.unschedulable(s.pod), s.failure(s.pod), starting)
+	}
+	return cmp.Or(cause, s.checkDisks())
+}
+
+func (s *server) checkDisks() error {
+	disks := s.neededDisks()
+	for _, d := range disks {
+		if d.Error != "" {
+			return cluster.Problem("DiskUnavailable", "%s: %s", d.Name, d.Error)
 		}
 	}
-	if len(needed) == 0 {
-		return nil
+	switch {
+	case len(disks) < len(s.claims):
+		return cluster.Progress("Starting", "the node has no report of some disks")
+	case len(disks) == 0: // no event, because this is also so for a moment after the first start
+		return cluster.Progress("NoDisk", "the worker has reported no disk; mount its file systems below %s",
+			s.pool.Spec.Directory)
 	}
-	return cluster.Problem("DiskUnavailable",
-		"%s is not in the spec, but has the data of identities; add it to a StorageWorker", slices.Min(needed))
+	return nil
 }
 
 // checkKubernetesNode returns the problem of a pod that cannot be replaced.
-func (p *storagePass) checkKubernetesNode(ctx context.Context) error {
-	if p.pod.Spec.NodeName == "" {
+func (s *server) checkKubernetesNode(ctx context.Context) error {
+	if s.pod.Spec.NodeName == "" {
 		return nil
 	}
 	var kubeNode corev1.Node
-	err := p.Get(ctx, client.ObjectKey{Name: p.pod.Spec.NodeName}, &kubeNode, client.UnsafeDisableDeepCopy)
+	err := s.Get(ctx, client.ObjectKey{Name: s.pod.Spec.NodeName}, &kubeNode, client.UnsafeDisableDeepCopy)
 	notReady := slices.ContainsFunc(kubeNode.Status.Conditions, func(c corev1.NodeCondition) bool {
 		return c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue
 	})
 	if notReady {
-		return cluster.Problem("KubernetesNodeLost", "%s is not ready; repair it before the next cycle gap. "+
-			"If other Kubernetes nodes can mount the volumes, turn it off and give it the taint %s",
-			kubeNode.Name, corev1.TaintNodeOutOfService)
+		return cluster.Problem("KubernetesNodeLost",
+			"the Kubernetes node %s is not ready; repair it before the next cycle gap", kubeNode.Name)
 	}
-	if end := p.pod.DeletionTimestamp; end != nil && p.now.Sub(end.Time) > lostAfter {
+	if end := s.pod.DeletionTimestamp; end != nil && s.now.Sub(end.Time) > lostAfter {
 		return cluster.Problem("WorkerFailed", "pod %s does not end; look for a disk that hangs on %s",
-			p.pod.Name, p.pod.Spec.NodeName)
+			s.pod.Name, s.pod.Spec.NodeName)
 	}
 	return client.IgnoreNotFound(err)
 }

@@ -7,23 +7,26 @@ metadata:
     controller-gen.kubebuilder.io/version: v0.22.0
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-  name: storageworkers.smeshery.io
+  name: storagepools.smeshery.io
 spec:
   group: smeshery.io
   names:
     categories:
     - smeshery
-    kind: StorageWorker
-    listKind: StorageWorkerList
-    plural: storageworkers
-    singular: storageworker
+    kind: StoragePool
+    listKind: StoragePoolList
+    plural: storagepools
+    singular: storagepool
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Status
       type: string
-    - jsonPath: .status.available
+    - jsonPath: .status.workers
+      name: Workers
+      type: string
+    - jsonPath: .status.disks
       name: Disks
       type: string
     - jsonPath: .status.identities
@@ -35,15 +38,15 @@ spec:
     - jsonPath: .status.freeForData
       name: Free
       type: string
-    - jsonPath: .status.kubernetesNode
-      name: Kubernetes-Node
-      type: string
+    - jsonPath: .status.proving
+      name: Proving
+      type: integer
     name: v1alpha1
     schema:
       openAPIV3Schema:
         description: |-
-          StorageWorker is the disks of one machine, and the permanent pod NAME-storage that initializes, samples and
-          proves their PoST data. Deleting it stops the pod, and leaves the claims and the data.
+          StoragePool runs a storage worker on each selected Kubernetes node. The worker has the name of its Kubernetes node,
+          and initializes and proves the PoST data on its disks. Deleting the pool stops the workers, and leaves the data.
         properties:
           apiVersion:
             description: |-
@@ -63,65 +66,26 @@ spec:
           metadata:
             type: object
           spec:
-            description: StorageWorkerSpec is the disks, and who reads them. The pod
-              runs where all claims can be mounted.
+            description: StoragePoolSpec says where the disks are, and who reads them.
             properties:
-              disks:
-                description: A change of the names, the claims or readOnly restarts
-                  the pod.
+              claims:
+                description: |-
+                  The disks, for clusters that forbid hostPath volumes. The pool then has one worker with the pool's name, which
+                  runs where all claims can be mounted. A change restarts that worker.
                 items:
-                  description: Disk is a file system with PoST data in any layout,
-                    or with free space for it.
+                  description: Claim is a disk that Kubernetes mounts.
                   properties:
-                    claim:
-                      description: 'An existing PersistentVolumeClaim. Its name must
-                        end with -data: the operator may mount no others.'
-                      maxLength: 100
-                      pattern: ^[a-z0-9][a-z0-9.-]*-data$
-                      type: string
-                    drain:
-                      description: Move its identities to other disks, and place no
-                        new ones on it.
-                      type: boolean
-                    drainOptions:
-                      description: DrainOptions say where a drain moves identities,
-                        and how fast. A change applies to a running drain.
-                      properties:
-                        destination:
-                          description: The name of a StorageWorker or of a disk, or
-                            WORKER:DISK. The default is any disk with free space.
-                          maxLength: 512
-                          type: string
-                        keepDevice:
-                          description: The physical device stays, so the data may
-                            move to other disks on it.
-                          type: boolean
-                        rate:
-                          description: Rate is the most bytes that copies read from
-                            each disk in a second, such as 100Mi. The default is no
-                            limit.
-                          pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
-                          type: string
-                      type: object
                     name:
-                      description: For people, and for the placement of identities.
-                        The pod has the disk at /disks/NAME.
-                      maxLength: 20
-                      pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                      description: An existing PersistentVolumeClaim in the namespace
+                        NAMESPACE-RELEASE-workers. The disk has the same name.
+                      maxLength: 63
+                      pattern: ^[a-z0-9][a-z0-9.-]*$
                       type: string
-                    prune:
-                      description: |-
-                        Delete its unused copies if they have at most this many bytes; the status has their size as unusedBytes. The
-                        node first verifies the copies in use without them. Each value is requested once.
-                      format: int64
-                      minimum: 0
-                      type: integer
                     readOnly:
                       description: Mount it read-only. Its data is proved, but not
                         repaired, and no new data is placed on it.
                       type: boolean
                   required:
-                  - claim
                   - name
                   type: object
                 maxItems: 128
@@ -130,35 +94,16 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
-                x-kubernetes-validations:
-                - message: each disk needs a claim of its own
-                  rule: self.all(a, self.exists_one(b, a.claim == b.claim))
-              drain:
-                description: Move the identities of all disks to other storage workers.
-                  It goes before the drains of single disks.
-                type: boolean
-              drainOptions:
-                description: DrainOptions say where a drain moves identities, and
-                  how fast. A change applies to a running drain.
-                properties:
-                  destination:
-                    description: The name of a StorageWorker or of a disk, or WORKER:DISK.
-                      The default is any disk with free space.
-                    maxLength: 512
-                    type: string
-                  keepDevice:
-                    description: The physical device stays, so the data may move to
-                      other disks on it.
-                    type: boolean
-                  rate:
-                    description: Rate is the most bytes that copies read from each
-                      disk in a second, such as 100Mi. The default is no limit.
-                    pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
-                    type: string
-                type: object
+              directory:
+                description: |-
+                  Each file system that is mounted below this directory of a selected Kubernetes node is a disk. The directory
+                  must be in the chart's value operator.hostDirectories.
+                maxLength: 200
+                pattern: ^(/[A-Za-z0-9_][A-Za-z0-9_.-]*)+$
+                type: string
               group:
                 default: 65532
-                description: The group of the pod.
+                description: The group of the workers.
                 format: int64
                 maximum: 2147483647
                 minimum: 0
@@ -281,24 +226,25 @@ spec:
               user:
                 default: 65532
                 description: |-
-                  The user of the pod, who must be able to read existing data, and to write disks for new data. Owners and
-                  modes of files are never changed. User 0 reads the files of all owners, and requires the Pod Security
-                  level "baseline".
+                  The user of the workers, who must be able to read existing data, and to write disks for new data. Owners and
+                  modes of files are never changed.
                 format: int64
                 maximum: 2147483647
-                minimum: 0
+                minimum: 1
                 type: integer
             required:
-            - disks
             - release
             type: object
+            x-kubernetes-validations:
+            - message: either directory or claims is required
+              rule: has(self.directory) != has(self.claims)
+            - message: a directory requires a nodeSelector
+              rule: '!has(self.directory) || has(self.nodeSelector) && size(self.nodeSelector)
+                > 0'
           status:
-            description: StorageWorkerStatus is what the cluster and the node report
-              of the disks.
+            description: StoragePoolStatus sums up the servers. `kubectl smeshery
+              disk list` shows each disk.
             properties:
-              available:
-                description: How many of the disks can be used, such as 11/12.
-                type: string
               conditions:
                 items:
                   description: Condition contains details for one aspect of the current
@@ -359,44 +305,31 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               disks:
+                description: How many of the disks can be used, such as 11/12.
+                type: string
+              freeForData:
+                anyOf:
+                - type: integer
+                - type: string
+                description: What is left for new identities when the data of these
+                  is complete.
+                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                x-kubernetes-int-or-string: true
+              identities:
+                description: The identities whose data is there.
+                format: int32
+                type: integer
+              proving:
+                description: How many workers have proofs due, so that a drain of
+                  their Kubernetes nodes waits.
+                format: int32
+                type: integer
+              servers:
                 items:
-                  description: DiskStatus is the state of a disk.
+                  description: ServerStatus is the state of one storage worker.
                   properties:
-                    accepted:
-                      description: What the node has accepted of the spec.
-                      properties:
-                        drainOptions:
-                          description: DrainOptions say where a drain moves identities,
-                            and how fast. A change applies to a running drain.
-                          properties:
-                            destination:
-                              description: The name of a StorageWorker or of a disk,
-                                or WORKER:DISK. The default is any disk with free
-                                space.
-                              maxLength: 512
-                              type: string
-                            keepDevice:
-                              description: The physical device stays, so the data
-                                may move to other disks on it.
-                              type: boolean
-                            rate:
-                              description: Rate is the most bytes that copies read
-                                from each disk in a second, such as 100Mi. The default
-                                is no limit.
-                              pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
-                              type: string
-                          type: object
-                        prune:
-                          format: int64
-                          type: integer
-                      type: object
-                    device:
-                      description: The physical device. Disks on the same device share
-                        its speed.
-                      type: string
-                    drained:
-                      description: How much of a drain is done. At 100% the disk can
-                        be removed.
+                    disks:
+                      description: How many of the disks can be used, such as 11/12.
                       type: string
                     freeForData:
                       anyOf:
@@ -410,30 +343,26 @@ spec:
                       description: The identities whose data is there.
                       format: int32
                       type: integer
+                    message:
+                      type: string
                     name:
                       type: string
-                    problem:
-                      description: Why it cannot be used.
+                    proofsDueUntil:
+                      description: Set while the server should not be rebooted. A
+                        drain waits until its proofs are done, but not beyond this
+                        time.
+                      format: date-time
                       type: string
-                    readOnly:
-                      description: 'No new data is placed on it: it is mounted read-only,
-                        or belongs to another user.'
-                      type: boolean
+                    reason:
+                      description: Why it is not ready, as in the condition Ready.
+                      type: string
                     size:
                       anyOf:
                       - type: integer
                       - type: string
-                      description: The size of the file system.
+                      description: The size of the file systems that can be used.
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    unusedBytes:
-                      description: The size of the copies on it that no identity uses.
-                      format: int64
-                      type: integer
-                    warning:
-                      description: What a drain does not move, or why the search for
-                        PoST data may have missed some.
-                      type: string
                   required:
                   - freeForData
                   - identities
@@ -444,39 +373,28 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
-              freeForData:
-                anyOf:
-                - type: integer
-                - type: string
-                description: What is left for new identities when the data of these
-                  is complete.
-                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
-                x-kubernetes-int-or-string: true
-              identities:
-                description: The identities whose data is there.
-                format: int32
-                type: integer
-              kubernetesNode:
-                description: Where the pod runs.
-                type: string
               size:
                 anyOf:
                 - type: integer
                 - type: string
-                description: The size of the file system.
+                description: The size of the file systems that can be used.
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                 x-kubernetes-int-or-string: true
+              workers:
+                description: How many of the workers are ready, such as 9/10.
+                type: string
             required:
             - freeForData
             - identities
+            - proving
             - size
             type: object
         required:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: the name must have at most 40 characters, and no dot
-          rule: size(self.metadata.name) <= 40 && !self.metadata.name.contains('.')
+        - message: the name must have at most 40 characters
+          rule: size(self.metadata.name) <= 40
     served: true
     storage: true
     subresources:

@@ -1,0 +1,119 @@
+package identityset
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
+)
+
+// farm has the filling sets a and b, and is their node. Each of its disks holds one identity.
+type farm struct {
+	pb.NodeServiceClient
+	t          *testing.T
+	controller *reconciler
+	server     client.Client
+	snapshot   node.Snapshot
+	disks      int
+}
+
+func newFarm(t *testing.T, limit int32) *farm {
+	scheme := runtime.NewScheme()
+	api.AddToScheme(scheme)
+	objects := fake.NewClientBuilder().WithScheme(scheme).WithStatusSubresource(new(api.IdentitySet))
+	spec := api.IdentitySetSpec{Fill: true, Replicas: limit, IdentitySpec: api.IdentitySpec{Release: "node", Units: 4}}
+	for _, name := range []string{"a", "b"} {
+		objects.WithObjects(&api.IdentitySet{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec})
+	}
+	f := &farm{t: t, server: objects.Build(), disks: 2}
+	f.snapshot = node.Snapshot{Queries: f, Named: map[string]string{}, Identities: map[string]node.Identity{}}
+	f.controller = &reconciler{
+		Client:   &cluster.Client{Client: f.server, Events: new(events.FakeRecorder), Release: "node"},
+		uncached: f.server, snapshot: func() *node.Snapshot { return &f.snapshot },
+	}
+	return f
+}
+
+func (f *farm) GetCapacity(context.Context, *pb.GetCapacityRequest, ...grpc.CallOption) (*pb.Capacity, error) {
+	reply := new(pb.Capacity)
+	for n := len(f.snapshot.Named); n < f.disks; n++ {
+		reply.Next = append(reply.Next, fmt.Sprint("d", n))
+	}
+	return reply, nil
+}
+
+func (f *farm) accept(names ...string) {
+	for _, name := range names {
+		f.snapshot.Named[name] = name
+		f.snapshot.Identities[name] = node.Identity{Options: &pb.IdentityOptions{Units: 4}}
+	}
+}
+
+// expect reconciles both sets twice, and compares the identities as NAME@PLACEMENT.
+func (f *farm) expect(identities ...string) {
+	f.t.Helper()
+	ctx := f.t.Context()
+	for _, name := range []string{"a", "b", "a", "b"} {
+		var set api.IdentitySet
+		require.NoError(f.t, f.server.Get(ctx, client.ObjectKey{Name: name}, &set))
+		_, err := f.controller.Reconcile(ctx, &set)
+		require.NoError(f.t, err)
+	}
+	var all api.IdentityList
+	require.NoError(f.t, f.server.List(ctx, &all))
+	var found []string
+	for _, i := range all.Items {
+		found = append(found, i.Name+"@"+i.Spec.Placement)
+	}
+	require.ElementsMatch(f.t, identities, found)
+}
+
+func TestFill_WaitsForTheNodeAndNeverShrinks(t *testing.T) {
+	f := newFarm(t, 100)
+	f.expect("a-0@d0", "a-1@d1")
+	f.disks = 3
+	f.accept("a-0")
+	f.expect("a-0@d0", "a-1@d1")
+	f.accept("a-1")
+	f.expect("a-0@d0", "a-1@d1", "a-2@d2")
+	f.accept("a-2")
+	f.disks = 0
+	f.expect("a-0@d0", "a-1@d1", "a-2@d2")
+}
+
+func TestFill_EndsAtTheLimit(t *testing.T) {
+	f := newFarm(t, 1)
+	f.disks = 1000
+	f.expect("a-0@d0")
+	f.accept("a-0")
+	f.expect("a-0@d0", "b-0@d1")
+}
+
+func TestFill_RecreatesEarlierMembersOnFullDisks(t *testing.T) {
+	f := newFarm(t, 100)
+	f.accept("a-0", "a-7")
+	f.expect("a-0@", "a-7@")
+}
+
+// emptyCache has not yet seen any identity.
+type emptyCache struct{ client.Client }
+
+func (emptyCache) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }
+
+func TestFill_DistrustsTheCache(t *testing.T) {
+	f := newFarm(t, 100)
+	f.controller.Client.Client = emptyCache{f.server}
+	f.expect("a-0@d0", "a-1@d1")
+}
