@@ -9,7 +9,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/errtext"
 	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
@@ -75,7 +74,7 @@ func (n *Node) startServer() (err error) {
 	n.server, err = bus.StartServer(bus.ServerConfig{
 		Name: "smeshery", StoreDir: streams, Log: n.log,
 	})
-	if errtext.NoSpaceForStreams(err) {
+	if bus.NoSpaceForStreams(err) {
 		err = fmt.Errorf("not enough disk space for streams in %s; at least 1.2 GiB must be free: %w",
 			n.cfg.DataDir, err)
 	}

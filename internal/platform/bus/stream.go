@@ -45,6 +45,15 @@ func (c *Conn) createStreams(ctx context.Context) error {
 	return nil
 }
 
+// NoSpaceForStreams reports whether the server has refused a stream that its disk cannot hold.
+func NoSpaceForStreams(err error) bool { return hasCode(err, natsd.JSStorageResourcesExceededErr) }
+
+// hasCode is for the errors of JetStream for which the client has no sentinel.
+func hasCode(err error, code natsd.ErrorIdentifier) bool {
+	refusal, ok := errors.AsType[*jetstream.APIError](err)
+	return ok && refusal.ErrorCode == jetstream.ErrorCode(code)
+}
+
 // streamsInterval is the time between two checks for lost streams. A cluster can lose one without a reconnect.
 const streamsInterval = 5 * time.Second
 
@@ -173,7 +182,7 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) || errors.Is(err, nats.ErrDisconnected) {
 			return &Error{DeadlineExceeded, err.Error()}
 		}
-		if errors.Is(err, &jetstream.APIError{ErrorCode: jetstream.ErrorCode(natsd.JSStreamDuplicateMessageConflict)}) {
+		if hasCode(err, natsd.JSStreamDuplicateMessageConflict) {
 			return errBeingStored
 		}
 		return err

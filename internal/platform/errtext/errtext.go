@@ -10,10 +10,6 @@ import (
 // text for it, and the client has one sentinel for subscribing and publishing.
 func SubscriptionDenied(err error) bool { return contains(err, "violation for subscription to") }
 
-// NoSpaceForStreams reports whether an embedded NATS server could not reserve its storage. The server and its client
-// have different types for that error.
-func NoSpaceForStreams(err error) bool { return contains(err, "insufficient storage") }
-
 // PoolerRefusedLogin reports whether PgBouncer has refused a password. It has one SQLSTATE for all its errors.
 func PoolerRefusedLogin(err error) bool { return contains(err, "authentication failed") }
 
