@@ -35,6 +35,20 @@ func GRPC() grpc.ServerOption {
 	))
 }
 
+// Mux traces all routes of a mux.
+func Mux(mux *http.ServeMux) http.Handler {
+	if tracing.Provider() == nil {
+		return mux
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, route := mux.Handler(r)
+		if route == "" || r.Method == http.MethodConnect { // for CONNECT, the mux may return the client's path
+			route = "unknown route"
+		}
+		ServeHTTP(w, r, route, mux.ServeHTTP)
+	})
+}
+
 // ServeHTTP calls a handler within a span that is named after its route. Unlike otelhttp, it records neither the URL
 // nor headers: they may have secrets, and a client could fill the queue of spans with megabytes of them.
 func ServeHTTP(w http.ResponseWriter, r *http.Request, route string, handler http.HandlerFunc) {

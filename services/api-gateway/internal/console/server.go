@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/metric"
+	"github.com/smeshery/smeshery/internal/platform/tracing/listeners"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -174,5 +175,5 @@ func (c *Console) routes() http.Handler {
 	mux.HandleFunc("POST /login", c.login)
 	mux.HandleFunc("POST /logout", c.logout)
 	mux.HandleFunc("GET /static/", serveAsset)
-	return mux
+	return listeners.Mux(mux)
 }
