@@ -66,8 +66,6 @@ func declare(set *pflag.FlagSet, name, short string, to any) {
 	switch to := to.(type) {
 	case *string:
 		set.StringVarP(to, name, short, *to, "")
-	case *settings.Base64:
-		declare(set, name, short, (*string)(to))
 	case *keyfile.TransferSecret:
 		declare(set, name, short, (*string)(to))
 	case *keyfile.Patterns:

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"crypto/ed25519"
 	"net"
 	"strings"
 )
@@ -55,12 +54,10 @@ func (c *Config) PoetURLs() (urls []string) {
 // certifier checks the certifier that the local PoET advertises.
 func (c *checker) certifier() {
 	url := c.Smeshery.PoET.CertifierURL
-	key := c.Smeshery.PoET.CertifierKey
 	if url != "" && !isHTTPURL(url) {
 		c.add("smeshery.poet-certifier-url", "%q, expected a URL such as https://certifier.example", url)
 	}
-	hasCertifier := url != "" || key != ""
-	if hasCertifier && len(key.Bytes()) != ed25519.PublicKeySize {
-		c.add("smeshery.poet-certifier-key", "%q, expected the certifier's public key: 32 bytes in base64", key)
+	if url != "" && c.Smeshery.PoET.CertifierKeyFile == "" {
+		c.add("smeshery.poet-certifier-key-file", "missing, expected a file with the certifier's public key")
 	}
 }

@@ -12,7 +12,10 @@ import (
 	"github.com/smeshery/smeshery/services/bootstrap"
 )
 
-const certifierKeyFile = "certifier.key"
+const (
+	certifierKeyFile       = "certifier.key"
+	certifierPublicKeyFile = "certifier.pub"
+)
 
 // BootnodeKey returns the path of a bootnode's key in the directory of a network.
 func BootnodeKey(dir string, i int) string {
@@ -70,6 +73,7 @@ func (n *Network) write() error {
 	w.secret(filepath.Join(n.dir, KeysDir, bootstrap.KeyName), keyfile.FormatSeed(s.bootstrapKey))
 	if s.Certifier {
 		w.secret(filepath.Join(n.dir, KeysDir, certifierKeyFile), keyfile.FormatSeed(s.certifierKey))
+		w.file(certifierPublicKeyFile, []byte(s.certifierPublicKey()+"\n"), nil)
 		settings := n.certifierSettings()
 		settings["listen"] = "0.0.0.0" + listener(s.CertifierURL, certifierPort)
 		w.yaml(certifierFile, "The settings of smeshery run certifier, without its key.", settings)

@@ -152,8 +152,8 @@ func (g *guide) poetFlags(i int) string {
 	flags := fmt.Sprintf("--poet-listener %s --poet-key-file %s", listener(p.URL, poetPort+i),
 		quote(PoETKey(g.from, p.Name)))
 	if s.Certifier {
-		flags += fmt.Sprintf(" \\\n      --poet-certifier-url %s --poet-certifier-key %s", quote(s.CertifierURL),
-			s.certifierPublicKey())
+		flags += fmt.Sprintf(" \\\n      --poet-certifier-url %s --poet-certifier-key-file %s", quote(s.CertifierURL),
+			g.in(certifierPublicKeyFile))
 	}
 	return flags
 }
@@ -180,7 +180,7 @@ func (g *guide) machine() {
 			g.poetFlags(i))
 	}
 	if s.Certifier {
-		const start = `CERTIFIER_SIGNING_KEY="$(cat %s)" smeshery run certifier --config %s`
+		const start = `CERTIFIER_SIGNING_KEY_FILE=%s smeshery run certifier --config %s`
 		g.step("Start the certifier:", fmt.Sprintf(start, g.in(KeysDir, certifierKeyFile), g.in(certifierFile)))
 	}
 }

@@ -58,7 +58,7 @@ func otherValue(t *testing.T, s config.Setting, network string) any {
 		"beacon-q": "1/7", "beacon-theta": "1/7", "genesis-time": "2030-01-02T03:04:05Z", "preset": "fastnet",
 		"post-pow-difficulty": strings.Repeat("7", 64), "blocklist": "7.0.0.0/8", "p2p-reachability": "public",
 		"p2p.listen": "/ip4/7.7.7.7", "advertise-address": "/ip4/7.7.7.7", "log-encoder": "json",
-		"poet-certifier-key": "Nzc3", "provider": 7, "trusted-proxies": "7.0.0.0/8",
+		"provider": 7, "trusted-proxies": "7.0.0.0/8",
 		"powflags": 7, "db-skip-migrations": 7, "eviction-strategy": 1, "post-init-keys": "7.key",
 		"smeshing-coinbase": map[string]string{
 			"mainnet":    "sm1qqqqqqz9rf583slhn38g6q6a562ctltv9fv5w8q2gdz9k",

@@ -33,7 +33,8 @@ type Limits struct {
 
 // Config configures a Certifier.
 type Config struct {
-	Key ed25519.PrivateKey
+	// Key returns the current key.
+	Key func() ed25519.PrivateKey
 	// Expiration is how long certificates are valid; 0 is for ever.
 	Expiration time.Duration
 	Limits     Limits
@@ -92,7 +93,8 @@ func refuse(status int, format string, args ...any) error {
 
 // serve replies with a certificate, or with the reason for refusing it.
 func (c *Certifier) serve(w http.ResponseWriter, r *http.Request) {
-	signed, err := c.certify(w, r)
+	key := c.cfg.Key()
+	signed, err := c.certify(w, r, key)
 	if err != nil {
 		c.serveError(w, err)
 		return
@@ -102,7 +104,7 @@ func (c *Certifier) serve(w http.ResponseWriter, r *http.Request) {
 		Certificate []byte `json:"certificate"`
 		Signature   []byte `json:"signature"`
 		Key         []byte `json:"pub_key"`
-	}{signed.Data, signed.Signature, c.cfg.Key.Public().(ed25519.PublicKey)})
+	}{signed.Data, signed.Signature, key.Public().(ed25519.PublicKey)})
 	c.requests.WithLabelValues(strconv.Itoa(http.StatusOK)).Inc()
 }
 
@@ -120,7 +122,9 @@ func (c *Certifier) serveError(w http.ResponseWriter, err error) {
 	c.requests.WithLabelValues(strconv.Itoa(status)).Inc()
 }
 
-func (c *Certifier) certify(w http.ResponseWriter, r *http.Request) (poet.SignedCertificate, error) {
+func (c *Certifier) certify(
+	w http.ResponseWriter, r *http.Request, key ed25519.PrivateKey,
+) (poet.SignedCertificate, error) {
 	task, err := c.parse(w, r)
 	if err != nil {
 		return poet.SignedCertificate{}, err
@@ -132,7 +136,7 @@ func (c *Certifier) certify(w http.ResponseWriter, r *http.Request) (poet.Signed
 	if c.cfg.Expiration > 0 {
 		certificate.Expiration = new(uint64(c.deps.Now().Add(c.cfg.Expiration).Unix()))
 	}
-	return poet.SignCertificate(c.cfg.Key, certificate)
+	return poet.SignCertificate(key, certificate)
 }
 
 // parse reads the request. All fields are required.

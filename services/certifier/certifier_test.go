@@ -9,6 +9,8 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -17,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -85,7 +88,7 @@ func certifier(t *testing.T, p *proof, verify func(*post.Task) error) (ed25519.P
 		Verify: verify, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry(), Now: time.Now,
 		Params: post.Params{K2: p.K2, LabelsPerUnit: uint64(p.LabelsPerUnit)},
 	})
-	return cfg.Key.Public().(ed25519.PublicKey), c.Handler()
+	return cfg.Key().Public().(ed25519.PublicKey), c.Handler()
 }
 
 func post1(h http.Handler, kind, body string) *httptest.ResponseRecorder {
@@ -162,7 +165,8 @@ func TestCertifier_OneAddressBlocksNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		end := make(chan struct{})
 		h := New(Config{
-			Key: ed25519.NewKeyFromSeed(make([]byte, 32)), Limits: Limits{Concurrent: 1, Pending: 10, Body: 1024},
+			Key:    func() ed25519.PrivateKey { return ed25519.NewKeyFromSeed(make([]byte, 32)) },
+			Limits: Limits{Concurrent: 1, Pending: 10, Body: 1024},
 		}, Deps{Verify: func(*post.Task) error { <-end; return nil }, Now: time.Now}).Handler()
 		send := func(from string, body io.Reader) *httptest.ResponseRecorder {
 			w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, rest.CertifyPath, body)
@@ -224,4 +228,34 @@ func TestSettings_NameWhatIsWrong(t *testing.T) {
 		_, err := duration(text)
 		require.Error(t, err, text)
 	}
+}
+
+func TestCertifier_FollowsItsKeyFile(t *testing.T) {
+	p := recorded(t)
+	path := filepath.Join(t.TempDir(), "certifier.key")
+	t.Setenv("CERTIFIER_SIGNING_KEY_FILE", path)
+	rotate := func() ed25519.PublicKey {
+		public, private, err := ed25519.GenerateKey(nil)
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(path, keyfile.FormatSeed(private), 0o600))
+		return public
+	}
+	first := rotate()
+	s, err := Parse("config.yml", []byte(p.file(nil)))
+	require.NoError(t, err)
+	cfg, err := s.Config()
+	require.NoError(t, err)
+	handler := New(cfg, Deps{
+		Verify: func(*post.Task) error { return nil }, Registry: prometheus.NewRegistry(), Now: time.Now,
+		Params: post.Params{K2: p.K2, LabelsPerUnit: uint64(p.LabelsPerUnit)},
+	}).Handler()
+	signsWith := func(key ed25519.PublicKey) {
+		reply := post1(handler, "application/json", `{"proof":`+p.ProofJSON+`,"metadata":`+p.MetadataJSON+`}`)
+		_, err := rest.ParseCertified(reply.Body.Bytes(), key, p.NodeID.Array32(), time.Now())
+		require.NoError(t, err)
+	}
+	signsWith(first)
+	require.NoError(t, os.Truncate(path, 0))
+	signsWith(first)
+	signsWith(rotate())
 }

@@ -16,6 +16,8 @@ import (
 	"github.com/mitchellh/mapstructure"
 	"github.com/spf13/viper"
 
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -27,7 +29,9 @@ type Settings struct {
 	TrustedProxies []string `mapstructure:"trusted_proxies"`
 	// SigningKey is the seed of the certifier's key, in base64.
 	SigningKey string `mapstructure:"signing_key"`
-	Post       struct {
+	// SigningKeyFile has that seed instead. It is read for each request, so that the key rotates without a restart.
+	SigningKeyFile string `mapstructure:"signing_key_file"`
+	Post           struct {
 		K1            uint32 `mapstructure:"k1"`
 		K2            uint32 `mapstructure:"k2"`
 		PowDifficulty string `mapstructure:"pow_difficulty"`
@@ -64,7 +68,9 @@ func Parse(name string, raw []byte) (*Settings, error) {
 	v := viper.New()
 	v.SetConfigType(strings.TrimPrefix(filepath.Ext(name), "."))
 	v.SetEnvPrefix(environment)
-	for _, key := range []string{"listen", "signing_key", "randomx_mode", "certificate_expiration", "metrics"} {
+	for _, key := range []string{
+		"listen", "signing_key", "signing_key_file", "randomx_mode", "certificate_expiration", "metrics",
+	} {
 		if err := v.BindEnv(key); err != nil {
 			return nil, err
 		}
@@ -93,8 +99,10 @@ func (s *Settings) check() error {
 	switch {
 	case s.Listen == "":
 		return errors.New("listen is missing")
-	case s.SigningKey == "":
-		return errors.New(`signing_key is missing; "smeshery config generate certifier-key" makes one`)
+	case s.SigningKey == "" && s.SigningKeyFile == "":
+		return errors.New(`signing_key_file is missing; "smeshery config generate certifier-key" makes a key`)
+	case s.SigningKey != "" && s.SigningKeyFile != "":
+		return errors.New("signing_key and signing_key_file exclude each other")
 	case s.RandomX != "Light" && s.RandomX != "Fast":
 		return fmt.Errorf("randomx_mode: %q, expected Light or Fast", s.RandomX)
 	case s.Limits.Pending == nil:
@@ -107,19 +115,29 @@ func (s *Settings) check() error {
 
 // Config returns what New needs.
 func (s *Settings) Config() (Config, error) {
-	seed, err := base64.StdEncoding.DecodeString(s.SigningKey)
-	if err != nil || len(seed) != ed25519.SeedSize {
-		return Config{}, fmt.Errorf("signing_key: expected %d bytes in base64", ed25519.SeedSize)
+	key, err := s.key()
+	if err != nil {
+		return Config{}, err
 	}
-	c := Config{
-		Key: ed25519.NewKeyFromSeed(seed), Limits: Limits{s.Limits.Concurrent, *s.Limits.Pending, s.Limits.Body},
-	}
+	c := Config{Key: key, Limits: Limits{s.Limits.Concurrent, *s.Limits.Pending, s.Limits.Body}}
 	if s.Expiration != "" {
 		if c.Expiration, err = duration(s.Expiration); err != nil {
 			return Config{}, fmt.Errorf("certificate_expiration: %w", err)
 		}
 	}
 	return c, nil
+}
+
+func (s *Settings) key() (func() ed25519.PrivateKey, error) {
+	if s.SigningKeyFile != "" {
+		return diskwatch.LastValid(func() (ed25519.PrivateKey, error) { return keyfile.LoadSeed(s.SigningKeyFile) })
+	}
+	seed, err := base64.StdEncoding.DecodeString(s.SigningKey)
+	if err != nil || len(seed) != ed25519.SeedSize {
+		return nil, fmt.Errorf("signing_key: expected %d bytes in base64", ed25519.SeedSize)
+	}
+	key := ed25519.NewKeyFromSeed(seed)
+	return func() ed25519.PrivateKey { return key }, nil
 }
 
 // Params returns the PoST parameters of the network whose proofs are verified.

@@ -37,11 +37,11 @@ func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Ser
 		PhaseShift:    s.schedule.PhaseShift, CycleGap: s.schedule.CycleGap,
 	}
 	// without a URL the field is present and empty (spec 03 §12.4)
-	if s.cfg.CertifierURL != "" || s.trusted.Load() != nil {
-		info.Certifier = &rest.CertifierInfo{URL: s.cfg.CertifierURL, Pubkey: s.cfg.CertifierKey.Bytes()}
+	if s.cfg.CertifierURL != "" || s.trusted() != nil {
+		info.Certifier = &rest.CertifierInfo{URL: s.cfg.CertifierURL}
 	}
 	r := registry.New(registry.Config{
-		Schedule: s.schedule, Info: info, Certifier: s.trusted.Load, PowDifficulty: s.cfg.PowDifficulty,
+		Schedule: s.schedule, Info: info, Certifier: s.trusted, PowDifficulty: s.cfg.PowDifficulty,
 		PowChallenge: identity.PowChallenge, MaxMembers: s.cfg.MaxMembers, WithATX: s.withATX,
 	}, s.deps.DB, s.deps.Now)
 	if err := r.Refresh(ctx); err != nil {

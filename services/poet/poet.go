@@ -70,7 +70,7 @@ type Service struct {
 	cfg       Config
 	deps      Deps
 	schedule  poet.Schedule
-	trusted   atomic.Pointer[rest.TrustedKeys]
+	trusted   func() *rest.TrustedKeys
 	rates     *connlimit.Rates
 	lifecycle telemetry.Lifecycle
 	metrics   *metrics
@@ -85,8 +85,7 @@ type Service struct {
 // Schema returns the service's schema in Postgres.
 func Schema() store.Schema { return db.Schema() }
 
-// New returns a service. It validates the configuration and reads the directory of
-// trusted keys.
+// New returns a service. It validates the configuration and reads the trusted keys.
 func New(cfg Config, deps Deps) (*Service, error) {
 	s := &Service{cfg: cfg, deps: deps}
 	if err := s.validate(); err != nil {
@@ -108,11 +107,10 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if s.cfg.StoredLayer == 0 {
 		s.cfg.StoredLayer = storedLayer(s.schedule.RoundDuration())
 	}
-	trusted, err := s.trustedKeys()
-	if err != nil {
+	var err error
+	if s.trusted, err = s.followTrustedKeys(); err != nil {
 		return nil, fmt.Errorf("poet: %w", err)
 	}
-	s.trusted.Store(trusted)
 	s.metrics = newMetrics(deps.Registry, s)
 	return s, nil
 }
@@ -142,9 +140,6 @@ func (s *Service) validate() error {
 	if s.cfg.Listen == "" && s.cfg.Dir == "" {
 		problems = append(problems, errors.New("nothing to do: set an address to listen on, a work directory or both"))
 	}
-	if k := len(s.cfg.CertifierKey.Bytes()); k != 0 && k != ed25519.PublicKeySize {
-		problems = append(problems, fmt.Errorf("certifier key: got %d bytes, expected %d", k, ed25519.PublicKeySize))
-	}
 	if s.cfg.ListenConfig != "" && !isLoopback(s.cfg.ListenConfig) {
 		problems = append(problems,
 			fmt.Errorf("configuration listener: %s has no authentication, so it must be a loopback address",
@@ -166,63 +161,6 @@ func (s *Service) validate() error {
 func isLoopback(address string) bool {
 	resolved, err := net.ResolveTCPAddr("tcp", address)
 	return err == nil && resolved.IP.IsLoopback()
-}
-
-// trustedKeys reads the keys of accepted certifiers; nil if there are none.
-func (s *Service) trustedKeys() (*rest.TrustedKeys, error) {
-	if len(s.cfg.CertifierKey.Bytes()) == 0 && s.cfg.CertifierKeys == "" {
-		return nil, nil
-	}
-	keys := &rest.TrustedKeys{Default: s.cfg.CertifierKey.Bytes()}
-	if s.cfg.CertifierKeys == "" {
-		return keys, nil
-	}
-	err := filepath.WalkDir(s.cfg.CertifierKeys, func(path string, d os.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		if d.IsDir() || filepath.Ext(path) != ".key" {
-			return nil
-		}
-		raw, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		key, err := rest.ParseKeyFile(raw)
-		if err != nil {
-			return fmt.Errorf("%s: %w", path, err)
-		}
-		keys.More = append(keys.More, key)
-		return nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("trusted keys: %w", err)
-	}
-	return keys, nil
-}
-
-// Errors of reloading trusted keys; other PoET servers use the same texts.
-var (
-	errNoCertificates = errors.New("certificate is not supported")
-	errNoKeysDir      = errors.New("trusted keys directory path is not set")
-)
-
-// reloadTrusted reads the directory of trusted keys again. After an error the previous
-// keys stay valid.
-func (s *Service) reloadTrusted() error {
-	if s.trusted.Load() == nil {
-		return errNoCertificates
-	}
-	if s.cfg.CertifierKeys == "" {
-		return errNoKeysDir
-	}
-	keys, err := s.trustedKeys()
-	if err != nil {
-		return err
-	}
-	s.trusted.Store(keys)
-	s.deps.Log.Info("trusted keys reloaded", "keys", len(keys.More))
-	return nil
 }
 
 // withATX returns those of some keys that are known to have an ATX. If that cannot be read, all keys register like

@@ -392,10 +392,10 @@ func TestClaim_KeyFileReplacesTheGeneratedKey(t *testing.T) {
 }
 
 func TestNew_ReportsAllProblems(t *testing.T) {
-	wrong := settings.PoET{CertifierKey: "AQ==", PowDifficulty: 300, ListenConfig: "0.0.0.0:50003"}
+	wrong := settings.PoET{PowDifficulty: 300, ListenConfig: "0.0.0.0:50003"}
 	_, err := New(Config{PoET: wrong, StoredLayer: 40}, Deps{})
 	for _, what := range []string{
-		"configuration listener", "network", "nothing to do", "certifier key", "pow difficulty", "stored layer", "deps",
+		"configuration listener", "network", "nothing to do", "pow difficulty", "stored layer", "deps",
 	} {
 		require.ErrorContains(t, err, what)
 	}
@@ -405,6 +405,38 @@ func TestStoredLayer_DependsOnRoundDuration(t *testing.T) {
 	require.EqualValues(t, 1, storedLayer(30*time.Second))
 	require.EqualValues(t, 8, storedLayer(time.Hour*5))
 	require.EqualValues(t, poet.DefaultStoredLayer, storedLayer(13*24*time.Hour))
+}
+
+func TestTrustedKeys_FollowTheKeyFile(t *testing.T) {
+	w := newWorld(t)
+	path := filepath.Join(t.TempDir(), "certifier.pub")
+	trust := func(certifier ed25519.PrivateKey) string {
+		text := base64.StdEncoding.EncodeToString(certifier.Public().(ed25519.PublicKey))
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+		return text
+	}
+	trust(key(1))
+	s, _ := w.start(func(c *Config) {
+		c.CertifierURL, c.CertifierKeyFile = "http://certifier.example", path
+		c.Network.Poet.PhaseShift, c.Network.LayerDuration = 30*time.Second, 10*time.Second
+	})
+	submit := func(certifier ed25519.PrivateKey) int {
+		signed, err := poet.SignCertificate(certifier, poet.Certificate{Pubkey: key(9).Public().(ed25519.PublicKey)})
+		require.NoError(t, err)
+		r := request(key(9), 7, poet.PowParams{})
+		r.Certificate = &signed
+		code, _ := w.call(s, http.MethodPost, "/v1/submit", r.Body())
+		return code
+	}
+	require.NoError(t, os.Truncate(path, 0))
+	require.Equal(t, http.StatusOK, submit(key(1)))
+	require.Equal(t, http.StatusUnauthorized, submit(key(2)))
+
+	rotated := trust(key(2))
+	_, info := w.call(s, http.MethodGet, "/v1/info", nil)
+	require.Contains(t, string(info), rotated)
+	require.Equal(t, http.StatusOK, submit(key(2)))
+	require.Equal(t, http.StatusUnauthorized, submit(key(1)))
 }
 
 func TestTrustedKeys_Reload(t *testing.T) {

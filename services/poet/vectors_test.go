@@ -12,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
@@ -46,7 +45,11 @@ func (c *session) serve(t *testing.T) (*world, *Service) {
 	w.cfg.Network.Poet.CycleGap = time.Duration(c.CycleGap) * time.Second
 	w.cfg.PowDifficulty, w.cfg.MaxMembers = c.PowDifficulty, c.MaxMembers
 	w.cfg.CertifierURL = c.CertifierURL
-	w.cfg.CertifierKey = settings.Base64(base64.StdEncoding.EncodeToString(c.CertifierKey))
+	if len(c.CertifierKey) > 0 {
+		w.cfg.CertifierKeyFile = filepath.Join(t.TempDir(), "certifier.pub")
+		text := base64.StdEncoding.EncodeToString(c.CertifierKey)
+		require.NoError(t, os.WriteFile(w.cfg.CertifierKeyFile, []byte(text), 0o600))
+	}
 	if c.TrustedKeys != nil {
 		w.cfg.CertifierKeys = t.TempDir()
 	}

@@ -63,7 +63,7 @@ matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ t
 {{- define "smeshery.poetConfig" -}}
 {{- $n := .root.Values.networkServices }}{{ $own := dict "targets" (list "poet") "poet-listener" ":10010" }}
 {{- if $n.keySecret }}{{ $_ := set $own "poet-key-file" "/secrets/key" }}{{ end }}
-{{- with $n.certifier.url }}{{ $_ := merge $own (dict "poet-certifier-url" . "poet-certifier-key" $n.certifier.publicKey) }}{{ end }}
+{{- with $n.certifier.url }}{{ $_ := merge $own (dict "poet-certifier-url" . "poet-certifier-key-file" "/config/certifier.pub") }}{{ end }}
 {{- $times := dict }}
 {{- with .w.phaseShift }}{{ $_ := set $times "phase-shift" . }}{{ end }}
 {{- /* Only identities use the grace period, but it must be shorter than the gap. */}}
@@ -76,7 +76,7 @@ matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ t
 {{- end }}
 
 {{- define "smeshery.certifierConfig" -}}
-{{- $user := .root.Values.networkServices.certifier.config }}{{ $chart := dict "listen" ":8080" "metrics" ":9090" }}
+{{- $user := .root.Values.networkServices.certifier.config }}{{ $chart := dict "listen" ":8080" "metrics" ":9090" "signing_key_file" "/secrets/key" }}
 {{- include "smeshery.disjoint" (list "networkServices.certifier.config" $user (merge (dict "signing_key" "") $chart)) }}
 {{- merge $chart $user | toRawJson }}
 {{- end }}

@@ -15,7 +15,12 @@
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-data: {config.json: {{ quote $config }}}
+data:
+  config.json: {{ quote $config }}
+  {{- if and (eq $w.kind "poet") $v.networkServices.certifier.url }}
+  {{- /* The checksum leaves it out, because a PoET follows this file without a restart. */}}
+  certifier.pub: {{ quote $v.networkServices.certifier.publicKey }}
+  {{- end }}
 ---
 apiVersion: apps/v1
 kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
@@ -35,9 +40,6 @@ kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
       containers:
         - name: smeshery
           {{- include "smeshery.container" $c | nindent 10 }}
-            {{- if not $stateful }}
-            - {name: CERTIFIER_SIGNING_KEY, valueFrom: {secretKeyRef: {name: {{ $keys }}, key: certifier.key}}}
-            {{- end }}
           args:
             - run
             {{- if not $stateful }}
@@ -53,19 +55,19 @@ kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
           {{- include "smeshery.probes" $c | indent 10 }}
           {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: config, mountPath: /config, readOnly: true}
-            {{- if $stateful }}
             - {name: secrets, mountPath: /secrets, readOnly: true}
+            {{- if $stateful }}
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
             - {name: shm, mountPath: /dev/shm}
             {{- end }}
       {{- include "smeshery.volumes" $c | indent 6 }}
         - {name: config, configMap: {name: {{ $prefix }}-{{ $name }}}}
-        {{- if $stateful }}
         - name: secrets
           projected:
             defaultMode: 0440
             sources: {{ include "smeshery.secretFile" (list $keys (print $name ".key") "key") | fromYamlArray | toJson }}
+        {{- if $stateful }}
         - {name: tmp, emptyDir: {}}
         - {name: shm, emptyDir: {medium: Memory}}
         {{- end }}

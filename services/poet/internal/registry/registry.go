@@ -265,6 +265,7 @@ func (r *Registry) Handle(ctx context.Context, request rest.Request) Response {
 		}
 	}
 	var response rest.Response
+	trusted := r.cfg.Certifier()
 	const maxAttempts = 3
 	for range maxAttempts {
 		now := r.now()
@@ -272,8 +273,8 @@ func (r *Registry) Handle(ctx context.Context, request rest.Request) Response {
 		rounds := &attempt{ctx: ctx, registry: r, round: round, failed: failed}
 		r.mu.Lock()
 		server := rest.Server{
-			Info: r.cfg.Info, Schedule: r.cfg.Schedule, Rounds: rounds,
-			Gate: rest.Gate{Certifier: r.cfg.Certifier(), Pow: r.pow},
+			Info: r.info(trusted), Schedule: r.cfg.Schedule, Rounds: rounds,
+			Gate: rest.Gate{Certifier: trusted, Pow: r.pow},
 		}
 		r.mu.Unlock()
 		response = server.Handle(request, round, now)
@@ -282,6 +283,15 @@ func (r *Registry) Handle(ctx context.Context, request rest.Request) Response {
 		}
 	}
 	return Whole(response)
+}
+
+// info returns the description of the server, with the key that its certifier has now.
+func (r *Registry) info(trusted *rest.TrustedKeys) rest.Info {
+	info := r.cfg.Info
+	if info.Certifier != nil && trusted != nil {
+		info.Certifier = &rest.CertifierInfo{URL: info.Certifier.URL, Pubkey: trusted.Default}
+	}
+	return info
 }
 
 // attempt is a request's view of the rounds. It implements rest.Rounds.
