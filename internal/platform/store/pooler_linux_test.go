@@ -21,7 +21,7 @@ import (
 )
 
 // startPgBouncer returns the address of a pooler in front of a database, which it names as its modes.
-func startPgBouncer(t *testing.T, url string) string {
+func startPgBouncer(t *testing.T, url, authentication string) string {
 	to, err := pgconn.ParseConfig(url)
 	require.NoError(t, err)
 	address := porttest.Reserve(t)
@@ -33,9 +33,9 @@ func startPgBouncer(t *testing.T, url string) string {
 	for _, mode := range []string{"session", "transaction", "statement"} {
 		settings += fmt.Sprintf("%s = host=%s dbname=%s pool_mode=%[1]s\n", mode, to.Host, to.Database)
 	}
-	settings += "[pgbouncer]\nlisten_addr = 127.0.0.1\nunix_socket_dir =\nauth_type = trust\nauth_file = users\n" +
-		"listen_port = " + port + "\n"
-	users := `"smeshery" ""` + "\n" + `"smeshery_activation" ""` + "\n"
+	settings += "[pgbouncer]\nlisten_addr = 127.0.0.1\nunix_socket_dir =\nauth_file = users\n" +
+		"auth_type = " + authentication + "\nlisten_port = " + port + "\n"
+	users := `"smeshery" "right"` + "\n" + `"smeshery_activation" ""` + "\n"
 	require.NoError(t, errors.Join(os.Chmod(dir, 0o755), os.WriteFile(dir+"/settings", []byte(settings), 0o644),
 		os.WriteFile(dir+"/users", []byte(users), 0o644)))
 	cmd := exec.CommandContext(t.Context(), "/usr/sbin/pgbouncer", "settings")
@@ -56,7 +56,7 @@ func startPgBouncer(t *testing.T, url string) string {
 
 func TestPgBouncer_OnlyInSessionMode(t *testing.T) {
 	needs.Programs(t, "/usr/sbin/pgbouncer")
-	url := "postgres://" + startPgBouncer(t, storetest.URL(t)) + "/"
+	url := "postgres://" + startPgBouncer(t, storetest.URL(t), "trust") + "/"
 	require.NoError(t, store.Migrate(t.Context(), url+"session?user=smeshery", leased))
 	db := openPool(t, store.Config{URL: url + "session?target_session_attrs=read-write", Schema: leased.Name})
 	for range 3 { // later connections get the sessions of earlier ones
@@ -68,5 +68,17 @@ func TestPgBouncer_OnlyInSessionMode(t *testing.T) {
 		_, err := store.Open(t.Context(), store.Config{URL: url + mode, Schema: leased.Name})
 		require.ErrorIs(t, err, store.ErrPooler, mode)
 		require.ErrorIs(t, store.Migrate(t.Context(), url+mode+"?user=smeshery", leased), store.ErrPooler, mode)
+	}
+}
+
+func TestPgBouncer_RefusesAPassword(t *testing.T) {
+	needs.Programs(t, "/usr/sbin/pgbouncer")
+	for _, method := range []string{"md5", "scram-sha-256"} {
+		address := startPgBouncer(t, storetest.URL(t), method)
+		_, err := pgconn.Connect(t.Context(), "postgres://smeshery:wrong@"+address+"/session")
+		requireRefused(t, err)
+		_, err = pgconn.Connect(t.Context(), "postgres://smeshery:right@"+address+"/unknown")
+		require.Error(t, err)
+		require.False(t, store.LoginRefused(err), "%v", err)
 	}
 }
