@@ -30,6 +30,7 @@ var (
 
 const (
 	diskAvailable = "smeshery_api_gateway_disk_available"
+	diskMargin    = "smeshery_api_gateway_disk_gap_margin_seconds"
 	diskFailing   = "smeshery_api_gateway_disk_failing"
 )
 
@@ -143,6 +144,10 @@ func disksTable() *panel {
 			title: "SMART", expr: highest(diskFailing, perDisk...),
 			scale: colored(green, step(1, red)).naming("No fault known", "Failing"),
 		},
+		column{
+			title: "Margin in the gap", expr: lowest(diskMargin, perDisk...), unit: units.Seconds,
+			scale: colored(red, step(0, green)),
+		},
 		figure("Identities", units.NoUnit, "identities"),
 		figure("Size", units.BytesIEC, "size_bytes"),
 		figure("Free for data", units.BytesIEC, "free_for_data_bytes"),
@@ -150,7 +155,8 @@ func disksTable() *panel {
 	)
 	return (&panel{builder: builder.Height(10).NoValue("None reported")}).
 		shows("Each disk, with the free space for new data, and with what its identities expect in the current epoch.").
-		bad("a disk that is not available, or whose drive fails its SMART check. A full disk is normal.")
+		bad("a disk that is not available, whose drive fails its SMART check, or whose proofs will not fit into the " +
+			"cycle gap, so that its margin is negative. A full disk is normal.")
 }
 
 func noOrYes() scale { return colored(red, step(1, green)).naming("No", "Yes") }

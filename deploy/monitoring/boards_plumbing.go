@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
 
@@ -13,24 +14,29 @@ func busBoard() *dashboard.DashboardBuilder {
 	return b
 }
 
+// queuesAbove returns a line only for the queues whose value exceeds a limit, because a node has over a hundred.
+func queuesAbove(limit, perSubject string) *prometheus.DataqueryBuilder {
+	return named("{{service}} {{subject}}", orZero(anyOf(onBus(), perSubject+" > "+limit)))
+}
+
 func addQueues(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Queues")).
-		WithPanel(graph("Length", units.Short, each(onBus(), sum("smeshery_SERVICE_bus_queue_length", "subject"))...).
-			shows("The messages that wait for a handler.").
+		WithPanel(graph("Length", units.Short, each(onBus(), sum("smeshery_SERVICE_bus_queue_length"))...).
+			shows("The messages that wait for a handler, in all queues of a service.").
 			noLimit("A queue that does not become empty again has a handler that is too slow.")).
 		WithPanel(graph("Bytes", units.BytesIEC, each(onBus(), sum("smeshery_SERVICE_bus_queue_bytes"))...).
 			shows("The size of the messages that wait for a handler.").
 			noLimit("They count towards the memory of their process.")).
 		WithPanel(graph("Oldest message", units.Seconds,
-			each(onBus(), highest("smeshery_SERVICE_bus_queue_oldest_seconds", "subject"))...).
-			shows("The age of the oldest message in each queue.").
+			queuesAbove("1", highest("smeshery_SERVICE_bus_queue_oldest_seconds", "subject"))).
+			shows("The age of the oldest message in each queue that is more than a second behind.").
 			badFrom(15, "more than 15 seconds. A handler hangs or is too slow.")).
 		WithPanel(graph("Dropped", units.OpsPerSecond,
-			each(onBus(), perSecond("smeshery_SERVICE_bus_queue_dropped_total", "subject"))...).
+			queuesAbove("0", perSecond("smeshery_SERVICE_bus_queue_dropped_total", "subject"))).
 			shows("The messages that a full queue has dropped for newer ones.").
 			badFrom(aboveZero, "more than 0.")).
 		WithPanel(graph("Refused as busy", units.OpsPerSecond,
-			each(onBus(), perSecond("smeshery_SERVICE_bus_queue_rejected_total", "subject"))...).
+			queuesAbove("0", perSecond("smeshery_SERVICE_bus_queue_rejected_total", "subject"))).
 			shows("The messages that a full queue has rejected.").
 			badFrom(aboveZero, "more than 0 for longer than a minute."))
 }

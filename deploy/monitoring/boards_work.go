@@ -136,6 +136,9 @@ func addTasks(b *dashboard.DashboardBuilder) {
 
 func addWorkers(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Workers")).
+		WithPanel(graph("Margin of the slowest disk in the cycle gap", units.Seconds, query(lowest(diskMargin))).
+			shows("What the proofs will leave of the next cycle gap, by a safe estimate. The overview has each disk.").
+			badBelow(0, "less than 0. Some identities of that disk may lose an epoch.")).
 		WithPanel(graph("Running", units.Short, query(sum("smeshery_post_worker_tasks_running", "kind"))).
 			shows("The tasks on which workers are working.").
 			noLimit("It should be above 0 while tasks are open.")).

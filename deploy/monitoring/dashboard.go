@@ -25,6 +25,9 @@ func Dashboards() (all []dashboard.Dashboard, _ error) {
 				p.RowPanel.Id = uint32(i + 1)
 			}
 		}
+		for i := range d.Links {
+			d.Links[i].Placement = nil // the SDK's default hides the link in a menu
+		}
 		all = append(all, d)
 	}
 	return all, nil

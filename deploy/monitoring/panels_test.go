@@ -117,6 +117,7 @@ func TestOverview_LinksToEachDashboardWithNodeAndTime(t *testing.T) {
 	var expected []string
 	for _, board := range boards {
 		require.True(t, board.Links[0].IncludeVars && board.Links[0].KeepTime, *board.Title)
+		require.Nil(t, board.Links[0].Placement, "the navigation must be visible")
 		if *board.Uid != "smeshery-overview" {
 			expected = append(expected,
 				"/d/"+*board.Uid+"?${datasource:queryparam}&${__url_time_range}&var-network=${__field.labels.network}")

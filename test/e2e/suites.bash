@@ -131,6 +131,7 @@ suite_extended() { ## the tests that need root, further programs or much memory,
 	packages=$(grep -rlE --include='*_test.go' --exclude-dir=operator 'needs\.(Root|Programs|OpenCL|Suite)\(' \
 		./app ./deploy ./internal ./pkg ./services | xargs dirname | sort -u)
 	install_tools
+	scripts/grafana-libraries
 	go_test_packages -p 2 $packages ./cmd/... ./test/bench/... ./test/interop ./test/e2e/harness
 	go_test_packages ./internal/testutil/simulation -seeds 50
 }

@@ -1,6 +1,8 @@
 package monitor
 
 import (
+	"math"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -13,7 +15,8 @@ type diskMetrics struct {
 }
 
 type diskGauge struct {
-	desc  *prometheus.Desc
+	desc *prometheus.Desc
+	// value is NaN while it is unknown. The disk then has no series.
 	value func(*pb.Disk) float64
 }
 
@@ -44,7 +47,20 @@ func newDiskMetrics(m *Monitor) *diskMetrics {
 	add("income_smh", "What its identities expect in the current epoch.", func(d *pb.Disk) float64 {
 		return inSMH(d.Income.GetExpected())
 	})
+	add("gap_margin_seconds", "What its proofs will leave of the tightest next cycle gap; absent without a forecast.",
+		smallestMargin)
 	return c
+}
+
+func smallestMargin(d *pb.Disk) float64 {
+	if len(d.Gaps) == 0 {
+		return math.NaN()
+	}
+	smallest := math.Inf(1)
+	for _, gap := range d.Gaps {
+		smallest = min(smallest, gap.Margin.AsDuration().Seconds())
+	}
+	return smallest
 }
 
 func oneIf(condition bool) float64 {
@@ -78,7 +94,9 @@ func (c *diskMetrics) Collect(ch chan<- prometheus.Metric) {
 	}
 	for labels, disk := range byPlace {
 		for _, gauge := range c.gauges {
-			ch <- prometheus.MustNewConstMetric(gauge.desc, prometheus.GaugeValue, gauge.value(disk), labels[:]...)
+			if value := gauge.value(disk); !math.IsNaN(value) {
+				ch <- prometheus.MustNewConstMetric(gauge.desc, prometheus.GaugeValue, value, labels[:]...)
+			}
 		}
 	}
 }
