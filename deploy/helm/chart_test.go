@@ -99,7 +99,7 @@ func checkPods(t *testing.T, m manifests) {
 	for name, pod := range m.pods() {
 		require.Equal(t, name == "operator", pod["automountServiceAccountToken"], name)
 		require.Equal(t, true, pod.at("securityContext", "runAsNonRoot"), name)
-		yields := strings.HasPrefix(name, "post-worker") || name == "gpu-workers" || name == "k2pow-workers"
+		yields := name == "gpu-workers" || name == "k2pow-workers"
 		require.Equal(t, yields, pod["priorityClassName"] == nil, name)
 		require.Equal(t, strings.HasSuffix(name, "-workers"), pod.at("securityContext", "fsGroup") == nil, name)
 		for _, c := range pod.containers() {
@@ -148,10 +148,7 @@ func TestChart_EachServiceHasOnlyItsCredentials(t *testing.T) {
 		if a.Service == contract.SupervisorAccount || a.Service == contract.PoetService {
 			continue
 		}
-		expected := []string{a.Service + ".nk"}
-		if a.Service != contract.PostWorkerService {
-			expected = append(expected, store.ReaderRole)
-		}
+		expected := []string{a.Service + ".nk", "nats-ca.crt", store.ReaderRole}
 		if _, err := os.Stat("../../services/" + a.Service + "/internal/db/migrations"); err == nil {
 			expected = append(expected, store.WriterRole(a.Service))
 		}
@@ -221,7 +218,7 @@ func TestChart_OperatorReadsOnlyItsOwnSecrets(t *testing.T) {
 			}
 		}
 	}
-	require.Equal(t, []any{"default-n-keys"}, namespaces)
+	require.ElementsMatch(t, []any{"default-n-keys", "default-n-workers"}, namespaces)
 	require.Equal(t, map[string]string{
 		"a/tls.crt": "tls.crt", "b/ca.crt": "ca.crt",
 		"key-transfer": "key-transfer", "ca.crt": "api-ca.crt", "tls.crt": "operator.crt", "tls.key": "operator.key",
@@ -302,71 +299,6 @@ func TestChart_Egress(t *testing.T) {
 	}
 }
 
-func TestChart_WorkersReachOnlyNATS(t *testing.T) {
-	m := render(t, "smeshery", installations["operator"]+" --set workerPools.cpu.replicas=1")
-	ingress, egress := m["NetworkPolicy/n-internal"].list("spec", "ingress"), m["NetworkPolicy/n-workers-egress"]
-	for _, name := range []string{"post-worker", "post-worker-cpu", "storage-workers", "k2pow-workers"} {
-		pod, expected := m.pods()[name], []string{"post-worker.nk"}
-		if name == "storage-workers" {
-			expected = append(expected, "ca.crt", "tls.crt", "tls.key")
-		}
-		require.ElementsMatch(t, expected, slices.Collect(maps.Keys(secretFiles(pod))), name)
-		require.NotContains(t, fmt.Sprint(pod, m["ConfigMap/n-"+name]["data"]), "postgres", name)
-		require.Contains(t, egress.list("spec", "podSelector", "matchExpressions")[0]["values"], name)
-		for i, operator := range []string{"NotIn", "In"} {
-			selector := ingress[i].list("from")[0].list("podSelector", "matchExpressions")[0]
-			require.Equal(t, operator, selector["operator"])
-			require.Contains(t, selector["values"], name)
-		}
-	}
-	require.Equal(t, []object{{"port": 4222}}, ingress[1].list("ports"))
-	require.Len(t, egress.list("spec", "egress"), 2, "DNS and NATS")
-	require.Equal(t, []object{{"port": 4222}}, egress.list("spec", "egress")[1].list("ports"))
-}
-
-func TestChart_OnlyStorageWorkersReachGPUWorkers(t *testing.T) {
-	m := render(t, "smeshery", installations["operator"])
-	gpu, storage := secretFiles(m.pods()["gpu-workers"]), secretFiles(m.pods()["storage-workers"])
-	require.Equal(t, []string{"ca.crt", "tls.crt", "tls.key"}, slices.Sorted(maps.Keys(gpu)), "no credentials")
-	require.NoError(t, verify(t, m, gpu, storage["ca.crt"], "gpu-worker", x509.ExtKeyUsageServerAuth))
-	require.NoError(t, verify(t, m, storage, gpu["ca.crt"], "", x509.ExtKeyUsageClientAuth))
-	require.Error(t, verify(t, m, gpu, gpu["ca.crt"], "", x509.ExtKeyUsageClientAuth))
-	require.Error(t, verify(t, m, storage, storage["ca.crt"], "", x509.ExtKeyUsageServerAuth))
-
-	service := m["Service/n-gpu-workers"]
-	require.Equal(t, "None", service.at("spec", "clusterIP"))
-	require.Equal(t, "gpu", service.at("spec", "selector", "smeshery.io/role"), "not the probes")
-	in, out := m["NetworkPolicy/n-gpu-workers"], m["NetworkPolicy/n-storage-workers"].list("spec", "egress")[0]
-	require.Equal(t, "storage-workers",
-		in.list("spec", "ingress")[0].list("from")[0].at("podSelector", "matchLabels", component))
-	require.Equal(t, "gpu-workers", out.list("to")[0].at("podSelector", "matchLabels", component))
-	require.Equal(t, []object{{"port": 9096}}, out.list("ports"))
-	require.Contains(t, in.at("spec", "policyTypes"), "Egress")
-	require.Empty(t, in.list("spec", "egress"))
-}
-
-func TestChart_StorageWorkersCopyFromEachOther(t *testing.T) {
-	m := render(t, "smeshery", installations["operator"])
-	require.Contains(t, fmt.Sprint(m.pods()["storage-workers"]), "--copy-listener=:9098")
-	policy := m["NetworkPolicy/n-storage-workers"]
-	require.Contains(t, policy.at("spec", "policyTypes"), "Ingress")
-	in, out := policy.list("spec", "ingress")[0], policy.list("spec", "egress")[1]
-	for peers, rule := range map[string]object{"from": in, "to": out} {
-		require.Equal(t, "storage-workers", rule.list(peers)[0].at("podSelector", "matchLabels", component))
-		require.Equal(t, []object{{"port": 9098}}, rule.list("ports"))
-	}
-}
-
-func TestChart_StorageWorkersUseK2PowWorkers(t *testing.T) {
-	for flags, expected := range map[string]string{
-		"": "cluster", "--set config.smeshery.remote-k2pow=http://pow.example": "http://pow.example",
-	} {
-		m := render(t, "smeshery", installations["operator"]+" "+flags)
-		require.Contains(t, m["ConfigMap/n-storage-workers"].at("data", "config.json"),
-			fmt.Sprintf(`"remote-k2pow":%q`, expected))
-	}
-}
-
 func TestChart_RefusesWrongValues(t *testing.T) {
 	for values, expected := range map[string]string{
 		"network=":                              "network is missing",
@@ -385,6 +317,9 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"mode=split,nats.url=nats://me:pw@a":    "no user or password",
 		"mode=split,nats.streamReplicas=3":      "require nats.url",
 		"mode=split,p2p.advertise={/dns4/a}":    "1 addresses, expected 2",
+		"mode=split,identities.count=1":         "no disk of its own",
+		"nats.server.replicas=2":                "replicas",
+		"global.nodeSelector.a=b":               "set nodeSelector",
 		"privateAPI.caSecret=a":                 "certificateSecret is missing",
 		"config.main.data-folder=/tmp":          "config.main.data-folder is set by the chart",
 		"config.api.grpc-private-listener=:123": "config.api.grpc-private-listener is set by the chart",

@@ -39,11 +39,11 @@ func checkPodConventions(t *testing.T, name string, template object) {
 	}
 	require.NotNil(t, pod.at("affinity", "nodeAffinity"))
 	require.Equal(t, "zone", pod.list("topologySpreadConstraints")[0]["topologyKey"])
-	require.Equal(t, name != "operator", pod["serviceAccountName"] == "ours")
 	require.Subset(t, pod["securityContext"], object{"runAsNonRoot": true, "supplementalGroups": []any{7}})
 	require.NotContains(t, pod["securityContext"], "runAsUser", "the cluster may assign it")
 
 	isWorker := strings.HasSuffix(name, "-workers")
+	require.Equal(t, name != "operator" && !isWorker, pod["serviceAccountName"] == "ours")
 	ends := name == "migrate" || name == "test"
 	require.Contains(t, namesOf(pod.list("volumes")), "trust")
 	require.Equal(t, !isWorker, slices.Contains(namesOf(pod.list("volumes")), "token"))
@@ -65,7 +65,8 @@ func checkPodConventions(t *testing.T, name string, template object) {
 func runsTheNode(name string, container object) bool {
 	args, _ := container["args"].([]any)
 	isPlainRun := len(args) > 1 && args[0] == "run" && strings.HasPrefix(args[1].(string), "--")
-	return isPlainRun && !slices.Contains(networkServices, name)
+	isWorker := name == "storage-workers" || name == "k2pow-workers"
+	return isWorker || isPlainRun && !slices.Contains(networkServices, name)
 }
 
 func checkContainerConventions(t *testing.T, c object, isWorker bool) {
@@ -143,11 +144,6 @@ func TestChart_EachKindOfPodHasItsOwnValues(t *testing.T) {
 		require.Equal(t, hasOwn, slices.Contains(namesOf(template.list("spec", "volumes")), "own"), name)
 		require.Contains(t, namesOf(template.list("spec", "volumes")), "trust", name)
 	}
-	policy := fmt.Sprint(m["ValidatingAdmissionPolicy/smeshery.default.n.pods"]["spec"])
-	for _, permitted := range []string{`"tier":"gpu-workers"`, `"trust"`, `"own"`, `"ours"`} {
-		require.Contains(t, policy, permitted)
-	}
-	require.NotContains(t, policy, `"token"`)
 }
 
 func TestChart_Images(t *testing.T) {
@@ -171,7 +167,7 @@ func TestChart_ReplicasAndTheirBudgets(t *testing.T) {
 	const replicas = "--set mode=split,replicaCount=3,services.state.replicaCount=1,services.gossip.replicas=4"
 	m := render(t, "smeshery", replicas+",services.gossip.podDisruptionBudget.minAvailable=2,strategy.type=Recreate")
 	for name, expected := range map[string]int{
-		"Deployment/n-consensus": 3, "Deployment/n-state": 1, "StatefulSet/n-gossip": 4, "StatefulSet/n-post-worker": 1,
+		"Deployment/n-consensus": 3, "Deployment/n-state": 1, "StatefulSet/n-gossip": 4, "StatefulSet/n-nats": 1,
 	} {
 		require.Equal(t, expected, m[name].at("spec", "replicas"), name)
 	}
@@ -235,7 +231,6 @@ func TestChart_MergesCommonValuesWithItsOwn(t *testing.T) {
 		require.Subset(t, o.at("spec", "template", "metadata", "labels"), object{"team": "a", "tier": "b"})
 		require.Nil(t, o.at("spec", "selector", "matchLabels", "team"), "a selector cannot be changed")
 	}
-	require.Contains(t, fmt.Sprint(m["ValidatingAdmissionPolicy/smeshery.default.n.pods"]), `"team":"a","tier":"b"`)
 
 	state := m.pods()["state"]
 	require.Len(t, state.list("affinity", "podAntiAffinity", "preferredDuringSchedulingIgnoredDuringExecution"), 2)

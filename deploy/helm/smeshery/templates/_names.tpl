@@ -80,7 +80,3 @@ as JSON.
 {{- define "smeshery.operatorAccount" -}}
 {{ .Values.operator.serviceAccount.name | default (print (include "smeshery.fullname" .) "-operator") }}
 {{- end }}
-
-{{- define "smeshery.workerNamespace" -}}
-{{ include "smeshery.namespace" . }}-{{ .Release.Name }}-workers
-{{- end }}
