@@ -344,6 +344,7 @@ spec:
                       format: int32
                       type: integer
                     message:
+                      description: Only the first 20 servers with a problem have it.
                       type: string
                     name:
                       type: string

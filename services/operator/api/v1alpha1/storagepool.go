@@ -107,7 +107,8 @@ type ServerStatus struct {
 	// Set while the server should not be rebooted. A drain waits until its proofs are done, but not beyond this time.
 	ProofsDueUntil *metav1.Time `json:"proofsDueUntil,omitempty"`
 	// Why it is not ready, as in the condition Ready.
-	Reason  string `json:"reason,omitempty"`
+	Reason string `json:"reason,omitempty"`
+	// Only the first 20 servers with a problem have it.
 	Message string `json:"message,omitempty"`
 }
 
