@@ -15,7 +15,7 @@ import (
 )
 
 var resources = prometheus.NewDesc("smeshery_operator_resources",
-	"Identities, storage pools and worker pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
+	"Identities and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
 
 // Metrics counts the resources of the release at each scrape.
 type Metrics struct{ *Client }

@@ -13,6 +13,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
 // inviter is a node whose tokens have the name, the role and a serial number.
@@ -73,4 +74,21 @@ func TestEnroll_RevokedServerHasNoPod(t *testing.T) {
 	require.Empty(t, w.budgets())
 	w.snapshot.Workers.Revoked = nil
 	w.run("Starting", both...)
+}
+
+func TestEnroll_RevocationReplacesOnlyTheWorkerOfThatServer(t *testing.T) {
+	w := newWorld(t, pools, &api.WorkerPool{
+		ObjectMeta: named("pool"), Spec: api.WorkerPoolSpec{Release: "node", K2Pow: &api.K2PowWorkers{Workers: 1}},
+	})
+	w.snapshot.Identities = map[string]node.Identity{"": {GapOpens: w.now, GapCloses: w.now.Add(time.Hour)}}
+	w.run(api.Ready, roleK2Pow)
+	w.start(roleK2Pow)
+	w.snapshot.Workers.Revoked = []string{"other"}
+	w.run(api.Ready, roleK2Pow)
+	require.Equal(t, "m WORKER_ROLE_K2POW 1", w.tokenOf(&w.pods(roleK2Pow)[0]))
+
+	w.snapshot.Workers.Revoked = []string{"m", "Not_In_Kubernetes"}
+	w.run(api.Ready, roleK2Pow)
+	allowed := w.pods(roleK2Pow)[0].Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	require.Equal(t, []corev1.NodeSelectorTerm{byName(corev1.NodeSelectorOpNotIn, "m")}, allowed.NodeSelectorTerms)
 }

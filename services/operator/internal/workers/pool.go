@@ -58,7 +58,6 @@ func (p *poolPass) runGPUWorkers(ctx context.Context) error {
 	}
 	c := &base.Spec.Containers[0]
 	c.Image = cmp.Or(spec.Image, c.Image)
-	p.avoidRevoked(base)
 	allowed := nodeaffinity.GetRequiredNodeAffinity(base)
 	requireOfKubernetesNode(base, p.withDevice())
 	base = withRevision(onePerKubernetesNode(base))
@@ -88,7 +87,6 @@ func (p *poolPass) runK2PowWorkers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.avoidRevoked(base)
 	n := int(spec.Workers)
 	workers := demand{needed: n, room: n, most: n}
 	return p.scale(ctx, withRevision(onePerKubernetesNode(base)), workers, &p.pool.Status.K2PowWorkers)
@@ -170,6 +168,7 @@ func (p *poolPass) createWorkers(
 		}
 		pod := base.DeepCopy()
 		pod.Name = name
+		p.avoidRevoked(pod) // not in base, whose revision would then replace all other workers
 		p.create(ctx, pod)
 		have.total++
 		have.working++

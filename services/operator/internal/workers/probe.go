@@ -67,7 +67,7 @@ func (p *poolPass) findDevices(
 	for n := range all.Items {
 		kubeNode := &all.Items[n]
 		isAllowed, _ := allowed.Match(kubeNode) // an invalid term matches nothing, as in the scheduler
-		if !isAllowed || !fits(base, kubeNode) {
+		if !isAllowed || p.snapshot.IsRevoked(kubeNode.Name) || !fits(base, kubeNode) {
 			continue
 		}
 		candidates++
