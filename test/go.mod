@@ -3,6 +3,7 @@ module github.com/smeshery/smeshery/test
 go 1.26.6
 
 require (
+	filippo.io/age v1.3.2
 	github.com/chromedp/cdproto v0.162.7
 	github.com/chromedp/chromedp v0.25.0
 	github.com/google/pprof v0.0.0-20261016150608-1facf8f91b50

@@ -112,6 +112,7 @@ func (c *Config) Check() error {
 	check.servers()
 	check.logs()
 	check.recovery()
+	check.backup()
 	check.counts()
 	slices.SortStableFunc(check.found, func(a, b Problem) int { return strings.Compare(a.Path, b.Path) })
 	if len(check.found) > 0 {

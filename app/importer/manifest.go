@@ -65,6 +65,7 @@ type (
 		Units       uint32 `json:"units"`
 		Coinbase    string `json:"coinbase,omitempty"`
 		Schedule    string `json:"schedule,omitempty"`
+		Placement   string `json:"placement,omitempty"`
 		ExistingKey bool   `json:"existingKey"`
 	}
 	fields = map[string]any

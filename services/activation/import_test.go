@@ -31,7 +31,7 @@ type owner struct {
 }
 
 // newOwner starts a node in layer 0.
-func newOwner(t *testing.T, dir string, d database) *owner {
+func newOwner(t *testing.T, dir string, d database, changes ...func(*setup)) *owner {
 	params := network.Fastnet()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
 	secret := filepath.Join(t.TempDir(), "secret")
@@ -40,6 +40,9 @@ func newOwner(t *testing.T, dir string, d database) *owner {
 		s.config.TransferSecret = keyfile.TransferSecret(secret)
 		s.config.Identities = filepath.Join(dir, keyfile.Dir)
 		s.use(d)
+		for _, change := range changes {
+			change(s)
+		}
 	})
 	return &owner{w, t, connect(t, w.server, contract.APIService), signing.NewKey([32]byte{7}), "a.key", d}
 }

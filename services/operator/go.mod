@@ -7,6 +7,7 @@ require github.com/smeshery/smeshery v0.0.0
 replace github.com/smeshery/smeshery => ../..
 
 require (
+	filippo.io/age v1.3.2
 	github.com/go-logr/logr v1.4.4
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/procfs v0.23.0

@@ -285,6 +285,8 @@ type Status struct {
 	Notices  []*Problem `protobuf:"bytes,62,rep,name=notices,proto3" json:"notices,omitempty"`
 	Services []*Service `protobuf:"bytes,13,rep,name=services,proto3" json:"services,omitempty"`
 	Totals   *Totals    `protobuf:"bytes,14,opt,name=totals,proto3" json:"totals,omitempty"`
+	// Not set if the node has attempted no backup, and has no keys or is in a test network.
+	Backup *Backup `protobuf:"bytes,114,opt,name=backup,proto3" json:"backup,omitempty"`
 	// Of the last 24 epochs, ascending.
 	Rewards []*EpochRewards `protobuf:"bytes,15,rep,name=rewards,proto3" json:"rewards,omitempty"`
 	// The sums of Identity.income. There are none while the node fetches the ATXs of past epochs.
@@ -445,6 +447,13 @@ func (x *Status) GetTotals() *Totals {
 	return nil
 }
 
+func (x *Status) GetBackup() *Backup {
+	if x != nil {
+		return x.Backup
+	}
+	return nil
+}
+
 func (x *Status) GetRewards() []*EpochRewards {
 	if x != nil {
 		return x.Rewards
@@ -522,6 +531,88 @@ func (x *Status) GetStorageWorkers() []*StorageWorker {
 	return nil
 }
 
+// Backup is what the node knows about the recent backups of its keys.
+type Backup struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// When the last backup was written and read back. Not set if there is no recent backup.
+	Time *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=time,proto3" json:"time,omitempty"`
+	// Its name in the destination.
+	File string `protobuf:"bytes,2,opt,name=file,proto3" json:"file,omitempty"`
+	// How many of the node's keys are in a recent backup.
+	Keys uint32 `protobuf:"varint,3,opt,name=keys,proto3" json:"keys,omitempty"`
+	// How many of the node's keys are in no recent backup.
+	MissingKeys uint32 `protobuf:"varint,4,opt,name=missing_keys,json=missingKeys,proto3" json:"missing_keys,omitempty"`
+	// Why the last attempt has failed. It is empty if that attempt has succeeded.
+	Error         string `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Backup) Reset() {
+	*x = Backup{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Backup) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Backup) ProtoMessage() {}
+
+func (x *Backup) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Backup.ProtoReflect.Descriptor instead.
+func (*Backup) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Backup) GetTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Time
+	}
+	return nil
+}
+
+func (x *Backup) GetFile() string {
+	if x != nil {
+		return x.File
+	}
+	return ""
+}
+
+func (x *Backup) GetKeys() uint32 {
+	if x != nil {
+		return x.Keys
+	}
+	return 0
+}
+
+func (x *Backup) GetMissingKeys() uint32 {
+	if x != nil {
+		return x.MissingKeys
+	}
+	return 0
+}
+
+func (x *Backup) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 // Schedule is a group of PoETs with the times of their rounds.
 type Schedule struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
@@ -541,7 +632,7 @@ type Schedule struct {
 
 func (x *Schedule) Reset() {
 	*x = Schedule{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_smeshery_v1_node_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -553,7 +644,7 @@ func (x *Schedule) String() string {
 func (*Schedule) ProtoMessage() {}
 
 func (x *Schedule) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_smeshery_v1_node_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -566,7 +657,7 @@ func (x *Schedule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Schedule.ProtoReflect.Descriptor instead.
 func (*Schedule) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Schedule) GetName() string {
@@ -633,7 +724,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_smeshery_v1_node_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -645,7 +736,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_smeshery_v1_node_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -658,7 +749,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Sync) GetStep() string {
@@ -686,7 +777,7 @@ type Clock struct {
 
 func (x *Clock) Reset() {
 	*x = Clock{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_smeshery_v1_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -698,7 +789,7 @@ func (x *Clock) String() string {
 func (*Clock) ProtoMessage() {}
 
 func (x *Clock) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_smeshery_v1_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -711,7 +802,7 @@ func (x *Clock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Clock.ProtoReflect.Descriptor instead.
 func (*Clock) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Clock) GetGenesis() *timestamppb.Timestamp {
@@ -753,7 +844,7 @@ type Layer struct {
 
 func (x *Layer) Reset() {
 	*x = Layer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_smeshery_v1_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -765,7 +856,7 @@ func (x *Layer) String() string {
 func (*Layer) ProtoMessage() {}
 
 func (x *Layer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_smeshery_v1_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -778,7 +869,7 @@ func (x *Layer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Layer.ProtoReflect.Descriptor instead.
 func (*Layer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Layer) GetNumber() uint32 {
@@ -848,7 +939,7 @@ type IdentityStep struct {
 
 func (x *IdentityStep) Reset() {
 	*x = IdentityStep{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_smeshery_v1_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -860,7 +951,7 @@ func (x *IdentityStep) String() string {
 func (*IdentityStep) ProtoMessage() {}
 
 func (x *IdentityStep) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_smeshery_v1_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -873,7 +964,7 @@ func (x *IdentityStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityStep.ProtoReflect.Descriptor instead.
 func (*IdentityStep) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *IdentityStep) GetId() string {
@@ -935,7 +1026,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_smeshery_v1_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -947,7 +1038,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_smeshery_v1_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -960,7 +1051,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Deadline) GetName() string {
@@ -1001,7 +1092,7 @@ type Problem struct {
 
 func (x *Problem) Reset() {
 	*x = Problem{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_smeshery_v1_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +1104,7 @@ func (x *Problem) String() string {
 func (*Problem) ProtoMessage() {}
 
 func (x *Problem) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_smeshery_v1_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +1117,7 @@ func (x *Problem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Problem.ProtoReflect.Descriptor instead.
 func (*Problem) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Problem) GetAlert() string {
@@ -1108,7 +1199,7 @@ type Service struct {
 
 func (x *Service) Reset() {
 	*x = Service{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_smeshery_v1_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1120,7 +1211,7 @@ func (x *Service) String() string {
 func (*Service) ProtoMessage() {}
 
 func (x *Service) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_smeshery_v1_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1133,7 +1224,7 @@ func (x *Service) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Service.ProtoReflect.Descriptor instead.
 func (*Service) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Service) GetName() string {
@@ -1181,7 +1272,7 @@ type Totals struct {
 
 func (x *Totals) Reset() {
 	*x = Totals{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_smeshery_v1_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1193,7 +1284,7 @@ func (x *Totals) String() string {
 func (*Totals) ProtoMessage() {}
 
 func (x *Totals) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_smeshery_v1_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1206,7 +1297,7 @@ func (x *Totals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Totals.ProtoReflect.Descriptor instead.
 func (*Totals) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Totals) GetIdentities() uint32 {
@@ -1266,7 +1357,7 @@ type StateCount struct {
 
 func (x *StateCount) Reset() {
 	*x = StateCount{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1278,7 +1369,7 @@ func (x *StateCount) String() string {
 func (*StateCount) ProtoMessage() {}
 
 func (x *StateCount) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1291,7 +1382,7 @@ func (x *StateCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateCount.ProtoReflect.Descriptor instead.
 func (*StateCount) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *StateCount) GetState() IdentityState {
@@ -1352,7 +1443,7 @@ type Eligibilities struct {
 
 func (x *Eligibilities) Reset() {
 	*x = Eligibilities{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1364,7 +1455,7 @@ func (x *Eligibilities) String() string {
 func (*Eligibilities) ProtoMessage() {}
 
 func (x *Eligibilities) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1377,7 +1468,7 @@ func (x *Eligibilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eligibilities.ProtoReflect.Descriptor instead.
 func (*Eligibilities) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Eligibilities) GetTotal() uint32 {
@@ -1428,7 +1519,7 @@ type Loss struct {
 
 func (x *Loss) Reset() {
 	*x = Loss{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1440,7 +1531,7 @@ func (x *Loss) String() string {
 func (*Loss) ProtoMessage() {}
 
 func (x *Loss) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1453,7 +1544,7 @@ func (x *Loss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Loss.ProtoReflect.Descriptor instead.
 func (*Loss) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Loss) GetReason() string {
@@ -1490,7 +1581,7 @@ type Income struct {
 
 func (x *Income) Reset() {
 	*x = Income{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1502,7 +1593,7 @@ func (x *Income) String() string {
 func (*Income) ProtoMessage() {}
 
 func (x *Income) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1515,7 +1606,7 @@ func (x *Income) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Income.ProtoReflect.Descriptor instead.
 func (*Income) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Income) GetEpoch() uint32 {
@@ -1567,7 +1658,7 @@ type LostIncome struct {
 
 func (x *LostIncome) Reset() {
 	*x = LostIncome{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1579,7 +1670,7 @@ func (x *LostIncome) String() string {
 func (*LostIncome) ProtoMessage() {}
 
 func (x *LostIncome) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1592,7 +1683,7 @@ func (x *LostIncome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostIncome.ProtoReflect.Descriptor instead.
 func (*LostIncome) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *LostIncome) GetCause() string {
@@ -1634,7 +1725,7 @@ type PoetRound struct {
 
 func (x *PoetRound) Reset() {
 	*x = PoetRound{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1646,7 +1737,7 @@ func (x *PoetRound) String() string {
 func (*PoetRound) ProtoMessage() {}
 
 func (x *PoetRound) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1659,7 +1750,7 @@ func (x *PoetRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoetRound.ProtoReflect.Descriptor instead.
 func (*PoetRound) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PoetRound) GetPoet() string {
@@ -1707,7 +1798,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1719,7 +1810,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1732,7 +1823,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -1761,7 +1852,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1773,7 +1864,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1786,7 +1877,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -1829,7 +1920,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1841,7 +1932,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1854,7 +1945,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -1912,7 +2003,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1924,7 +2015,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1937,7 +2028,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -1969,7 +2060,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1981,7 +2072,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1994,7 +2085,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -2013,7 +2104,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2025,7 +2116,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2038,7 +2129,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -2103,7 +2194,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2115,7 +2206,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2128,7 +2219,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Identity) GetId() string {
@@ -2306,7 +2397,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2318,7 +2409,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2331,7 +2422,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -2392,7 +2483,7 @@ type Signing struct {
 
 func (x *Signing) Reset() {
 	*x = Signing{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2404,7 +2495,7 @@ func (x *Signing) String() string {
 func (*Signing) ProtoMessage() {}
 
 func (x *Signing) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2417,7 +2508,7 @@ func (x *Signing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signing.ProtoReflect.Descriptor instead.
 func (*Signing) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Signing) GetState() SigningState {
@@ -2467,7 +2558,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2479,7 +2570,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2492,7 +2583,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -2578,7 +2669,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2590,7 +2681,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2603,7 +2694,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -2637,7 +2728,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2649,7 +2740,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2662,7 +2753,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -2690,7 +2781,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2702,7 +2793,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2715,7 +2806,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2746,7 +2837,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2758,7 +2849,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2771,7 +2862,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -2814,7 +2905,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2826,7 +2917,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2839,7 +2930,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -2878,7 +2969,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2890,7 +2981,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2903,7 +2994,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -2998,7 +3089,7 @@ type Proof struct {
 
 func (x *Proof) Reset() {
 	*x = Proof{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3010,7 +3101,7 @@ func (x *Proof) String() string {
 func (*Proof) ProtoMessage() {}
 
 func (x *Proof) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3023,7 +3114,7 @@ func (x *Proof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proof.ProtoReflect.Descriptor instead.
 func (*Proof) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Proof) GetEnded() *timestamppb.Timestamp {
@@ -3099,7 +3190,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3111,7 +3202,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3124,7 +3215,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -3182,7 +3273,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3194,7 +3285,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3207,7 +3298,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Step) GetName() IdentityState {
@@ -3250,7 +3341,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3262,7 +3353,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3275,7 +3366,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -3330,7 +3421,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3342,7 +3433,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3355,7 +3446,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -3393,7 +3484,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3405,7 +3496,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3418,7 +3509,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -3532,7 +3623,7 @@ type StorageWorker struct {
 
 func (x *StorageWorker) Reset() {
 	*x = StorageWorker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3544,7 +3635,7 @@ func (x *StorageWorker) String() string {
 func (*StorageWorker) ProtoMessage() {}
 
 func (x *StorageWorker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3557,7 +3648,7 @@ func (x *StorageWorker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StorageWorker.ProtoReflect.Descriptor instead.
 func (*StorageWorker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *StorageWorker) GetName() string {
@@ -3669,7 +3760,7 @@ type Copy struct {
 
 func (x *Copy) Reset() {
 	*x = Copy{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3681,7 +3772,7 @@ func (x *Copy) String() string {
 func (*Copy) ProtoMessage() {}
 
 func (x *Copy) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3694,7 +3785,7 @@ func (x *Copy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Copy.ProtoReflect.Descriptor instead.
 func (*Copy) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Copy) GetIdentity() string {
@@ -3775,7 +3866,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3787,7 +3878,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3800,7 +3891,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -3843,7 +3934,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3855,7 +3946,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3868,7 +3959,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Task) GetId() int64 {
@@ -3974,7 +4065,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3986,7 +4077,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3999,7 +4090,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Worker) GetName() string {
@@ -4116,7 +4207,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4128,7 +4219,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4141,7 +4232,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Disk) GetPlace() string {
@@ -4350,7 +4441,7 @@ type Drive struct {
 
 func (x *Drive) Reset() {
 	*x = Drive{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4362,7 +4453,7 @@ func (x *Drive) String() string {
 func (*Drive) ProtoMessage() {}
 
 func (x *Drive) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4375,7 +4466,7 @@ func (x *Drive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drive.ProtoReflect.Descriptor instead.
 func (*Drive) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Drive) GetName() string {
@@ -4435,7 +4526,7 @@ type GapForecast struct {
 
 func (x *GapForecast) Reset() {
 	*x = GapForecast{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4447,7 +4538,7 @@ func (x *GapForecast) String() string {
 func (*GapForecast) ProtoMessage() {}
 
 func (x *GapForecast) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4460,7 +4551,7 @@ func (x *GapForecast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GapForecast.ProtoReflect.Descriptor instead.
 func (*GapForecast) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *GapForecast) GetSchedule() string {
@@ -4533,7 +4624,7 @@ type GetCapacityRequest struct {
 
 func (x *GetCapacityRequest) Reset() {
 	*x = GetCapacityRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4545,7 +4636,7 @@ func (x *GetCapacityRequest) String() string {
 func (*GetCapacityRequest) ProtoMessage() {}
 
 func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4558,7 +4649,7 @@ func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCapacityRequest.ProtoReflect.Descriptor instead.
 func (*GetCapacityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *GetCapacityRequest) GetUnits() uint32 {
@@ -4598,7 +4689,7 @@ type Capacity struct {
 
 func (x *Capacity) Reset() {
 	*x = Capacity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4610,7 +4701,7 @@ func (x *Capacity) String() string {
 func (*Capacity) ProtoMessage() {}
 
 func (x *Capacity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4623,7 +4714,7 @@ func (x *Capacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Capacity.ProtoReflect.Descriptor instead.
 func (*Capacity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Capacity) GetIdentities() uint32 {
@@ -4661,7 +4752,7 @@ type DiskCapacity struct {
 
 func (x *DiskCapacity) Reset() {
 	*x = DiskCapacity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4673,7 +4764,7 @@ func (x *DiskCapacity) String() string {
 func (*DiskCapacity) ProtoMessage() {}
 
 func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4686,7 +4777,7 @@ func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DiskCapacity.ProtoReflect.Descriptor instead.
 func (*DiskCapacity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *DiskCapacity) GetPlace() string {
@@ -4719,7 +4810,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4731,7 +4822,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4744,7 +4835,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -4765,7 +4856,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4777,7 +4868,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4790,7 +4881,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -4820,7 +4911,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4832,7 +4923,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4845,7 +4936,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -4892,7 +4983,7 @@ type ExportRewardsRequest struct {
 
 func (x *ExportRewardsRequest) Reset() {
 	*x = ExportRewardsRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4904,7 +4995,7 @@ func (x *ExportRewardsRequest) String() string {
 func (*ExportRewardsRequest) ProtoMessage() {}
 
 func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4917,7 +5008,7 @@ func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportRewardsRequest.ProtoReflect.Descriptor instead.
 func (*ExportRewardsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ExportRewardsRequest) GetIdentities() []string {
@@ -4959,7 +5050,7 @@ type PaidRewards struct {
 
 func (x *PaidRewards) Reset() {
 	*x = PaidRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4971,7 +5062,7 @@ func (x *PaidRewards) String() string {
 func (*PaidRewards) ProtoMessage() {}
 
 func (x *PaidRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4984,7 +5075,7 @@ func (x *PaidRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidRewards.ProtoReflect.Descriptor instead.
 func (*PaidRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *PaidRewards) GetRewards() []*PaidReward {
@@ -5013,7 +5104,7 @@ type PaidReward struct {
 
 func (x *PaidReward) Reset() {
 	*x = PaidReward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5025,7 +5116,7 @@ func (x *PaidReward) String() string {
 func (*PaidReward) ProtoMessage() {}
 
 func (x *PaidReward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5038,7 +5129,7 @@ func (x *PaidReward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidReward.ProtoReflect.Descriptor instead.
 func (*PaidReward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *PaidReward) GetTime() *timestamppb.Timestamp {
@@ -5098,7 +5189,7 @@ type ListPeersRequest struct {
 
 func (x *ListPeersRequest) Reset() {
 	*x = ListPeersRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[57]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5110,7 +5201,7 @@ func (x *ListPeersRequest) String() string {
 func (*ListPeersRequest) ProtoMessage() {}
 
 func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[57]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5123,7 +5214,7 @@ func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersRequest.ProtoReflect.Descriptor instead.
 func (*ListPeersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
 }
 
 type ListPeersResponse struct {
@@ -5138,7 +5229,7 @@ type ListPeersResponse struct {
 
 func (x *ListPeersResponse) Reset() {
 	*x = ListPeersResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[58]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5150,7 +5241,7 @@ func (x *ListPeersResponse) String() string {
 func (*ListPeersResponse) ProtoMessage() {}
 
 func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[58]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5163,7 +5254,7 @@ func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersResponse.ProtoReflect.Descriptor instead.
 func (*ListPeersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ListPeersResponse) GetAddresses() []string {
@@ -5202,7 +5293,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[59]
+	mi := &file_smeshery_v1_node_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5214,7 +5305,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[59]
+	mi := &file_smeshery_v1_node_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5227,7 +5318,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Peer) GetId() string {
@@ -5299,7 +5390,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x16smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xaa\b\n" +
+	"\x12WatchStatusRequest\"\xd7\b\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -5316,7 +5407,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\bproblems\x18\f \x03(\v2\x14.smeshery.v1.ProblemR\bproblems\x12.\n" +
 	"\anotices\x18> \x03(\v2\x14.smeshery.v1.ProblemR\anotices\x120\n" +
 	"\bservices\x18\r \x03(\v2\x14.smeshery.v1.ServiceR\bservices\x12+\n" +
-	"\x06totals\x18\x0e \x01(\v2\x13.smeshery.v1.TotalsR\x06totals\x123\n" +
+	"\x06totals\x18\x0e \x01(\v2\x13.smeshery.v1.TotalsR\x06totals\x12+\n" +
+	"\x06backup\x18r \x01(\v2\x13.smeshery.v1.BackupR\x06backup\x123\n" +
 	"\arewards\x18\x0f \x03(\v2\x19.smeshery.v1.EpochRewardsR\arewards\x12+\n" +
 	"\x06income\x18< \x03(\v2\x13.smeshery.v1.IncomeR\x06income\x12,\n" +
 	"\x05poets\x18= \x03(\v2\x16.smeshery.v1.PoetRoundR\x05poets\x12(\n" +
@@ -5330,7 +5422,13 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x12%\n" +
 	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\x123\n" +
 	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\x12C\n" +
-	"\x0fstorage_workers\x18F \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xb8\x02\n" +
+	"\x0fstorage_workers\x18F \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\x99\x01\n" +
+	"\x06Backup\x12.\n" +
+	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x12\n" +
+	"\x04file\x18\x02 \x01(\tR\x04file\x12\x12\n" +
+	"\x04keys\x18\x03 \x01(\rR\x04keys\x12!\n" +
+	"\fmissing_keys\x18\x04 \x01(\rR\vmissingKeys\x12\x14\n" +
+	"\x05error\x18\x05 \x01(\tR\x05error\"\xb8\x02\n" +
 	"\bSchedule\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12:\n" +
 	"\vphase_shift\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\n" +
@@ -5808,203 +5906,206 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 61)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 62)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 2: smeshery.v1.GetStatusRequest
 	(*WatchStatusRequest)(nil),     // 3: smeshery.v1.WatchStatusRequest
 	(*Status)(nil),                 // 4: smeshery.v1.Status
-	(*Schedule)(nil),               // 5: smeshery.v1.Schedule
-	(*Sync)(nil),                   // 6: smeshery.v1.Sync
-	(*Clock)(nil),                  // 7: smeshery.v1.Clock
-	(*Layer)(nil),                  // 8: smeshery.v1.Layer
-	(*IdentityStep)(nil),           // 9: smeshery.v1.IdentityStep
-	(*Deadline)(nil),               // 10: smeshery.v1.Deadline
-	(*Problem)(nil),                // 11: smeshery.v1.Problem
-	(*Service)(nil),                // 12: smeshery.v1.Service
-	(*Totals)(nil),                 // 13: smeshery.v1.Totals
-	(*StateCount)(nil),             // 14: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 15: smeshery.v1.Eligibilities
-	(*Loss)(nil),                   // 16: smeshery.v1.Loss
-	(*Income)(nil),                 // 17: smeshery.v1.Income
-	(*LostIncome)(nil),             // 18: smeshery.v1.LostIncome
-	(*PoetRound)(nil),              // 19: smeshery.v1.PoetRound
-	(*EpochRewards)(nil),           // 20: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 21: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 22: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 23: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 24: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 25: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 26: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 27: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 28: smeshery.v1.Signing
-	(*Storage)(nil),                // 29: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 30: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 31: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 32: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 33: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 34: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 35: smeshery.v1.IdentityHistory
-	(*Proof)(nil),                  // 36: smeshery.v1.Proof
-	(*IdentityEpoch)(nil),          // 37: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 38: smeshery.v1.Step
-	(*Signature)(nil),              // 39: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 40: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 41: smeshery.v1.Work
-	(*StorageWorker)(nil),          // 42: smeshery.v1.StorageWorker
-	(*Copy)(nil),                   // 43: smeshery.v1.Copy
-	(*K2PowWork)(nil),              // 44: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 45: smeshery.v1.Task
-	(*Worker)(nil),                 // 46: smeshery.v1.Worker
-	(*Disk)(nil),                   // 47: smeshery.v1.Disk
-	(*Drive)(nil),                  // 48: smeshery.v1.Drive
-	(*GapForecast)(nil),            // 49: smeshery.v1.GapForecast
-	(*GetCapacityRequest)(nil),     // 50: smeshery.v1.GetCapacityRequest
-	(*Capacity)(nil),               // 51: smeshery.v1.Capacity
-	(*DiskCapacity)(nil),           // 52: smeshery.v1.DiskCapacity
-	(*ListCoinbasesRequest)(nil),   // 53: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 54: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 55: smeshery.v1.Coinbase
-	(*ExportRewardsRequest)(nil),   // 56: smeshery.v1.ExportRewardsRequest
-	(*PaidRewards)(nil),            // 57: smeshery.v1.PaidRewards
-	(*PaidReward)(nil),             // 58: smeshery.v1.PaidReward
-	(*ListPeersRequest)(nil),       // 59: smeshery.v1.ListPeersRequest
-	(*ListPeersResponse)(nil),      // 60: smeshery.v1.ListPeersResponse
-	(*Peer)(nil),                   // 61: smeshery.v1.Peer
-	nil,                            // 62: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 63: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 64: google.protobuf.Duration
+	(*Backup)(nil),                 // 5: smeshery.v1.Backup
+	(*Schedule)(nil),               // 6: smeshery.v1.Schedule
+	(*Sync)(nil),                   // 7: smeshery.v1.Sync
+	(*Clock)(nil),                  // 8: smeshery.v1.Clock
+	(*Layer)(nil),                  // 9: smeshery.v1.Layer
+	(*IdentityStep)(nil),           // 10: smeshery.v1.IdentityStep
+	(*Deadline)(nil),               // 11: smeshery.v1.Deadline
+	(*Problem)(nil),                // 12: smeshery.v1.Problem
+	(*Service)(nil),                // 13: smeshery.v1.Service
+	(*Totals)(nil),                 // 14: smeshery.v1.Totals
+	(*StateCount)(nil),             // 15: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 16: smeshery.v1.Eligibilities
+	(*Loss)(nil),                   // 17: smeshery.v1.Loss
+	(*Income)(nil),                 // 18: smeshery.v1.Income
+	(*LostIncome)(nil),             // 19: smeshery.v1.LostIncome
+	(*PoetRound)(nil),              // 20: smeshery.v1.PoetRound
+	(*EpochRewards)(nil),           // 21: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 22: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 23: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 24: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 25: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 26: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 27: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 28: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 29: smeshery.v1.Signing
+	(*Storage)(nil),                // 30: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 31: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 32: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 33: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 34: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 35: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 36: smeshery.v1.IdentityHistory
+	(*Proof)(nil),                  // 37: smeshery.v1.Proof
+	(*IdentityEpoch)(nil),          // 38: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 39: smeshery.v1.Step
+	(*Signature)(nil),              // 40: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 41: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 42: smeshery.v1.Work
+	(*StorageWorker)(nil),          // 43: smeshery.v1.StorageWorker
+	(*Copy)(nil),                   // 44: smeshery.v1.Copy
+	(*K2PowWork)(nil),              // 45: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 46: smeshery.v1.Task
+	(*Worker)(nil),                 // 47: smeshery.v1.Worker
+	(*Disk)(nil),                   // 48: smeshery.v1.Disk
+	(*Drive)(nil),                  // 49: smeshery.v1.Drive
+	(*GapForecast)(nil),            // 50: smeshery.v1.GapForecast
+	(*GetCapacityRequest)(nil),     // 51: smeshery.v1.GetCapacityRequest
+	(*Capacity)(nil),               // 52: smeshery.v1.Capacity
+	(*DiskCapacity)(nil),           // 53: smeshery.v1.DiskCapacity
+	(*ListCoinbasesRequest)(nil),   // 54: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 55: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 56: smeshery.v1.Coinbase
+	(*ExportRewardsRequest)(nil),   // 57: smeshery.v1.ExportRewardsRequest
+	(*PaidRewards)(nil),            // 58: smeshery.v1.PaidRewards
+	(*PaidReward)(nil),             // 59: smeshery.v1.PaidReward
+	(*ListPeersRequest)(nil),       // 60: smeshery.v1.ListPeersRequest
+	(*ListPeersResponse)(nil),      // 61: smeshery.v1.ListPeersResponse
+	(*Peer)(nil),                   // 62: smeshery.v1.Peer
+	nil,                            // 63: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 64: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 65: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	63,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	10,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	11,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	11,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
-	12,  // 4: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	13,  // 5: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	20,  // 6: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	17,  // 7: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
-	19,  // 8: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
-	7,   // 9: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	8,   // 10: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	9,   // 11: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	6,   // 12: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	5,   // 13: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	42,  // 14: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
-	64,  // 15: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	64,  // 16: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	64,  // 17: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	31,  // 18: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	33,  // 19: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	63,  // 20: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	64,  // 21: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	0,   // 22: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	63,  // 23: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	63,  // 24: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	11,  // 25: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
-	63,  // 26: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	14,  // 27: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	15,  // 28: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 29: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	63,  // 30: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	16,  // 31: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	18,  // 32: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	63,  // 33: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	26,  // 34: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	26,  // 35: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	0,   // 36: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	63,  // 37: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	33,  // 38: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	15,  // 39: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	21,  // 40: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	17,  // 41: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
-	10,  // 42: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	27,  // 43: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	28,  // 44: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	29,  // 45: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	31,  // 46: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	32,  // 47: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	1,   // 48: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	30,  // 49: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	63,  // 50: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	63,  // 51: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	63,  // 52: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	63,  // 53: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	26,  // 54: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	38,  // 55: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	37,  // 56: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	45,  // 57: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	39,  // 58: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	21,  // 59: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	36,  // 60: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	63,  // 61: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	64,  // 62: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	64,  // 63: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	38,  // 64: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	15,  // 65: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 66: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	63,  // 67: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	63,  // 68: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	45,  // 69: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	45,  // 70: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	46,  // 71: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	47,  // 72: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	44,  // 73: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	43,  // 74: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	42,  // 75: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
-	17,  // 76: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	63,  // 77: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
-	63,  // 78: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
-	63,  // 79: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
-	63,  // 80: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
-	63,  // 81: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	63,  // 82: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	33,  // 83: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	63,  // 84: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	63,  // 85: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	63,  // 86: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	62,  // 87: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	33,  // 88: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	48,  // 89: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
-	33,  // 90: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
-	17,  // 91: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	63,  // 92: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	49,  // 93: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	31,  // 94: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	63,  // 95: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	64,  // 96: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	52,  // 97: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
-	55,  // 98: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	58,  // 99: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	63,  // 100: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
-	61,  // 101: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	64,  // 102: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	2,   // 103: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 104: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	22,  // 105: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	24,  // 106: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	34,  // 107: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	40,  // 108: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	50,  // 109: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
-	53,  // 110: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	56,  // 111: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	59,  // 112: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 113: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 114: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	23,  // 115: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	25,  // 116: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	35,  // 117: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	41,  // 118: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	51,  // 119: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
-	54,  // 120: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	57,  // 121: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	60,  // 122: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	113, // [113:123] is the sub-list for method output_type
-	103, // [103:113] is the sub-list for method input_type
-	103, // [103:103] is the sub-list for extension type_name
-	103, // [103:103] is the sub-list for extension extendee
-	0,   // [0:103] is the sub-list for field type_name
+	64,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	11,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	12,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	12,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
+	13,  // 4: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	14,  // 5: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	5,   // 6: smeshery.v1.Status.backup:type_name -> smeshery.v1.Backup
+	21,  // 7: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	18,  // 8: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
+	20,  // 9: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
+	8,   // 10: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	9,   // 11: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	10,  // 12: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	7,   // 13: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	6,   // 14: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	43,  // 15: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
+	64,  // 16: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
+	65,  // 17: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	65,  // 18: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	65,  // 19: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	32,  // 20: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	34,  // 21: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	64,  // 22: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	65,  // 23: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	0,   // 24: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
+	64,  // 25: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	64,  // 26: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	12,  // 27: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
+	64,  // 28: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	15,  // 29: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	16,  // 30: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 31: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
+	64,  // 32: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	17,  // 33: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	19,  // 34: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	64,  // 35: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	27,  // 36: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	27,  // 37: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	0,   // 38: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
+	64,  // 39: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	34,  // 40: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	16,  // 41: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	22,  // 42: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	18,  // 43: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	11,  // 44: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	28,  // 45: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	29,  // 46: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	30,  // 47: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	32,  // 48: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	33,  // 49: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	1,   // 50: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	31,  // 51: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	64,  // 52: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	64,  // 53: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	64,  // 54: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	64,  // 55: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	27,  // 56: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	39,  // 57: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	38,  // 58: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	46,  // 59: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	40,  // 60: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	22,  // 61: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	37,  // 62: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	64,  // 63: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	65,  // 64: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	65,  // 65: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	39,  // 66: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	16,  // 67: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 68: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	64,  // 69: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	64,  // 70: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	46,  // 71: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	46,  // 72: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	47,  // 73: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	48,  // 74: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	45,  // 75: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	44,  // 76: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	43,  // 77: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
+	18,  // 78: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
+	64,  // 79: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
+	64,  // 80: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
+	64,  // 81: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
+	64,  // 82: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
+	64,  // 83: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	64,  // 84: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	34,  // 85: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	64,  // 86: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	64,  // 87: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	64,  // 88: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	63,  // 89: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	34,  // 90: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	49,  // 91: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	34,  // 92: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	18,  // 93: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	64,  // 94: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	50,  // 95: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	32,  // 96: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	64,  // 97: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	65,  // 98: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	53,  // 99: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
+	56,  // 100: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	59,  // 101: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	64,  // 102: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	62,  // 103: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	65,  // 104: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	2,   // 105: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 106: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	23,  // 107: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	25,  // 108: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	35,  // 109: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	41,  // 110: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	51,  // 111: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	54,  // 112: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	57,  // 113: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	60,  // 114: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 115: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 116: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	24,  // 117: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	26,  // 118: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	36,  // 119: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	42,  // 120: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	52,  // 121: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	55,  // 122: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	58,  // 123: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	61,  // 124: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	115, // [115:125] is the sub-list for method output_type
+	105, // [105:115] is the sub-list for method input_type
+	105, // [105:105] is the sub-list for extension type_name
+	105, // [105:105] is the sub-list for extension extendee
+	0,   // [0:105] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -6012,16 +6113,16 @@ func file_smeshery_v1_node_proto_init() {
 	if File_smeshery_v1_node_proto != nil {
 		return
 	}
-	file_smeshery_v1_node_proto_msgTypes[7].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[12].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[54].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[8].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[13].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[55].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   61,
+			NumMessages:   62,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -101,7 +101,7 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 	if err := datadir.Check(*m.dir); err != nil {
 		return err
 	}
-	cfg, err := m.nodeSettings()
+	cfg, err := m.nodeSettings(m.runFlags...)
 	if err != nil {
 		return err
 	}
@@ -142,9 +142,9 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 }
 
 // nodeSettings returns the settings with which this node would start.
-func (m *importFlags) nodeSettings() (*config.Config, error) {
+func (f *identityFlags) nodeSettings(runFlags ...string) (*config.Config, error) {
 	cfg, _, err := config.Resolve(config.Input{
-		Path: m.config, Optional: true, Environ: os.Environ(), Args: append(m.runFlags, "--data-dir", *m.dir),
+		Path: f.config, Optional: true, Environ: os.Environ(), Args: append(runFlags, "--data-dir", *f.dir),
 	})
 	if err != nil {
 		return nil, command.Usage(err)

@@ -41,6 +41,7 @@ func Overview(w io.Writer, status *pb.Status) {
 	if e := status.Totals.GetEligibilities(); e.GetTotal() > 0 {
 		terminal.Row(w, "eligibilities", e.Text()+" in this epoch")
 	}
+	showBackup(w, status.Backup)
 	showIncome(w, status.Income, status.Epoch)
 	for _, p := range status.Poets {
 		terminal.Row(w, "PoET", p.Poet+": "+p.Text())
@@ -50,6 +51,15 @@ func Overview(w io.Writer, status *pb.Status) {
 		if service.UnavailableSince != nil {
 			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, Time(service.UnavailableSince))
 		}
+	}
+}
+
+func showBackup(w io.Writer, backup *pb.Backup) {
+	if backup.GetTime() != nil {
+		fmt.Fprintf(w, "backup\t%d of %d keys, at %s\n", backup.Keys, backup.Keys+backup.MissingKeys, Time(backup.Time))
+	}
+	if backup.GetError() != "" {
+		terminal.Row(w, "backup", "failed: "+backup.Error)
 	}
 }
 

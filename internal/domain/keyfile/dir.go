@@ -32,6 +32,11 @@ type Identity struct {
 	Key  signing.Key
 }
 
+// IsName reports whether a text is NAME.key, without a directory.
+func IsName(text string) bool {
+	return text == filepath.Base(text) && filepath.Ext(text) == extension && text != extension
+}
+
 // Load reads all key files of dir in lexical order. It fails with ErrNoKeys if the
 // directory is missing or empty, and with the other errors of this package for an
 // invalid key file.

@@ -108,7 +108,7 @@ func adviseOnClock(s Setup, _ Place) string {
 
 func adviseOnMissingKey(s Setup, _ Place) string {
 	if s.Manager == Kubernetes {
-		return "Restore the Secrets of these identities, or the volume of activation. To give an identity up, retire " +
+		return "Restore the keys from a backup (`docs/operations/backups.md`). To give an identity up, retire " +
 			"it before its key is removed."
 	}
 	return "Put the key files back into the directory `identities` of the data directory, and " +

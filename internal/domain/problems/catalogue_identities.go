@@ -29,6 +29,7 @@ var identitiesProblems = []*Problem{
 	KeyMissing,
 	IdleKeyMissing,
 	KeyNotCopied,
+	KeyNotBackedUp,
 	{
 		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning, Window: 10 * time.Minute,
 		Check:      rises(metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
@@ -143,11 +144,20 @@ var (
 		Name: "KeyNotCopied", For: 10 * time.Minute, Severity: Warning, Partial: true, Transient: true,
 		Logs:    []string{"copying keys between replicas failed; retrying"},
 		Summary: "A replica of activation lacks the keys of {count} identities",
-		Meaning: "That replica cannot take over these identities, and a backup of its directory lacks their keys.",
+		Meaning: "That replica cannot take over these identities, and cannot back them up.",
 		Diagnosis: "Logs `copying keys between replicas failed`; whether all replicas have the same " +
 			"`key-transfer-secret-file`.",
 		Resolution: "If two different keys have the same file name, rename one of them. Delete no directory of keys " +
 			"while this problem lasts.",
+	}
+	KeyNotBackedUp = &Problem{
+		Name: "KeyNotBackedUp", For: 10 * time.Minute, Severity: Warning, Transient: true,
+		Summary: "{count} identities have no recent backup",
+		Meaning: "PoST data is worthless without its key. A backup counts for three intervals after the node has " +
+			"written it and read it back. A test network without a destination for backups does not have this problem.",
+		Diagnosis: "The error in the status; logs `backup failed` of activation.",
+		Resolution: "Remove the cause of the error. Without an error, set a destination and a recipient for the " +
+			"backups: see `docs/operations/backups.md`.",
 	}
 	SmeshingStopped = &Problem{
 		Name: "SmeshingStopped", For: 10 * time.Minute, Severity: Warning, Partial: true,

@@ -24,6 +24,8 @@ type Document struct {
 	Exported time.Time   `json:"exported"`
 	Signed   []Slot      `json:"signed,omitempty"`
 	Closed   []Closed    `json:"closed,omitempty"`
+	// Stale is set in a backup: the identity went on signing, so the slots are true, but not complete.
+	Stale bool `json:"stale,omitempty"`
 	// LastATX is nil for an identity that has published none.
 	LastATX  *LastATX  `json:"last_atx,omitempty"`
 	Progress *Progress `json:"progress,omitempty"`
@@ -82,6 +84,7 @@ const version = 3
 var (
 	ErrDocument = errors.New("invalid document of guard records")
 	ErrNetwork  = errors.New("records are of another network")
+	ErrStale    = errors.New("the records are from a backup, and lack later signatures; restore that backup instead")
 )
 
 // New returns a document without slots.
@@ -140,7 +143,7 @@ func (doc *Document) Record() *signing.Record {
 
 // Encode returns the file of a document. It has only the highest slots.
 func (doc *Document) Encode() ([]byte, error) {
-	if err := doc.checkContent(); err != nil {
+	if err := doc.CheckContent(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
 	}
 	out := *doc
@@ -180,7 +183,7 @@ func (doc *Document) Check(n *network.Params) error {
 	if genesis := n.Genesis.ID(); doc.Network != hex.EncodeToString(genesis[:]) {
 		return fmt.Errorf("%w: %q", ErrNetwork, doc.Network)
 	}
-	if err := doc.checkContent(); err != nil {
+	if err := doc.CheckContent(); err != nil {
 		return fmt.Errorf("%w: %w", ErrDocument, err)
 	}
 	var rules Rules
@@ -191,7 +194,8 @@ func (doc *Document) Check(n *network.Params) error {
 	return nil
 }
 
-func (doc *Document) checkContent() error {
+// CheckContent is the part of Check that needs no network.
+func (doc *Document) CheckContent() error {
 	if wire.IsZero(doc.Identity) {
 		return errors.New("no identity")
 	}

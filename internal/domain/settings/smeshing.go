@@ -15,6 +15,16 @@ type Activation struct {
 	CheckInterval time.Duration `mapstructure:"post-check-interval"`
 	// TransferSecret opens the keys that are imported into the running node. By default it is beside the key files.
 	TransferSecret keyfile.TransferSecret `mapstructure:"key-transfer-secret-file"`
+	Backup         `mapstructure:",squash"`
+}
+
+// Backup configures the backups of keys. Whoever chooses the recipients can read the keys, so no API changes them.
+type Backup struct {
+	// Destination is an address of package blobstore; empty is off.
+	Destination string `mapstructure:"backup-destination"`
+	// Recipients are public keys of age.
+	Recipients []string      `mapstructure:"backup-recipients"`
+	Interval   time.Duration `mapstructure:"backup-interval"`
 }
 
 // PoetClient configures requests to PoETs. Retries and TTLs are used as they are: 0 is none.

@@ -56,6 +56,9 @@ var untimedRetention = map[string][]string{
 	"It counts entries, and keeps those that a block, a proposal or the mempool needs.": {
 		"services/state:sweep", "services/state/internal/intake:Sweep",
 	},
+	"It counts backups or their intervals, and keeps the last backup of each key.": {
+		"internal/domain/backup:Prune", "services/activation/internal/keys/backups:backups",
+	},
 	"It counts entries, as go-spacemesh does.": {"services/consensus/internal/db:set_weights"},
 	"It is a cache, and the value is read or computed again.": {
 		"internal/post/postdata:evict",

@@ -4,46 +4,73 @@ package test
 
 import (
 	"maps"
-	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
+	"testing"
+	"time"
 
+	"filippo.io/age"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"sigs.k8s.io/yaml"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-// A set is applied before its Secrets are restored.
+// The node loses its database, its keys and their Secrets, and its set is there before the backup is restored.
+func TestRestore(t *testing.T) {
+	key, err := age.GenerateX25519Identity()
+	require.NoError(t, err)
+	destination := t.TempDir()
+	genesis := time.Now()
+	install := func(t *testing.T) *world {
+		w := newWorld(t)
+		w.configure(genesis, "")
+		w.startServices("activation", "keys", "--backup-destination", destination,
+			"--backup-recipients", key.Recipient().String(), "--backup-interval=1s")
+		w.awaitRows(1, "activation.members")
+		w.startGateway("gateway")
+		w.startOperator("300ms")
+		w.create(newSet("farm", 1))
+		return w
+	}
+	lost := newIdentity("farm-0")
+	require.True(t, t.Run("Backup", func(t *testing.T) {
+		w := install(t)
+		w.awaitReason(lost, api.Ready)
+		w.awaitRows(1, "activation.backups")
+	}))
+
+	w := install(t)
+	restored := newIdentity("farm-0")
+	w.awaitRows(1, "activation.backups")
+	require.Contains(t, w.awaitReason(restored, "Refused"), "the newest backup has keys")
+	manifest, err := exec.Command(bin+"smeshery", "identity", "backup", "manifest", destination,
+		"--key", w.file("backup.key", []byte(key.String())), "--namespace", namespace, "--release", release).Output()
+	require.NoError(t, err)
+	var objects unstructured.UnstructuredList
+	require.NoError(t, objects.UnmarshalJSON(manifest))
+	for _, object := range objects.Items {
+		require.NoError(t, w.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(&object),
+			client.FieldOwner("kubectl"), client.ForceOwnership))
+	}
+	w.confirm(restored)
+	require.Equal(t, lost.Status.ID, restored.Status.ID)
+	w.await(restored, func() bool { return restored.Status.Signing == "listening (confirmed)" })
+}
+
+// A node without a destination for backups has generated a key under the name of an old one.
 func testRestoredLate(w *world) {
 	t, i, old := w.t, newIdentity("late-0"), signing.NewKey([32]byte{2})
 	saved := corev1.Secret{ObjectMeta: inKeys(i.KeySecret()), Data: map[string][]byte{"key": keyfile.Format(old)}}
 	saved.Labels = map[string]string{api.LabelIdentity: i.Name}
-	backup, err := yaml.Marshal(corev1.SecretList{Items: []corev1.Secret{saved}})
-	require.NoError(t, err)
-	w.file("keys.yaml", backup)
 	w.create(newSet("late", 1))
 	w.awaitReason(i, api.Ready)
-
-	guide, err := os.ReadFile("../../../docs/operations/operator.md")
-	require.NoError(t, err)
-	script := regexp.MustCompile(`sed -E '(.*)' keys-`).FindSubmatch(guide)[1]
-	renamed, err := exec.Command("sed", "-E", string(script), w.dir+"/keys.yaml").Output()
-	require.NoError(t, err)
-	var list corev1.SecretList
-	require.NoError(t, yaml.Unmarshal(renamed, &list))
-	w.create(&list.Items[0])
-	set, restored := newSet("old-late", 1), newIdentity("old-late-0")
-	set.Spec.ExistingKey = true
-	w.create(set)
-	w.confirm(restored)
-	require.Equal(t, old.NodeID().String(), restored.Status.ID)
 
 	// The Secrets are replaced by force.
 	w.remove(w.identitySecret(saved.Name))

@@ -50,37 +50,22 @@ func (f *farm) upgradePostgres() {
 	f.remove("postgres/data.old")
 }
 
-// archiveAndRestoreFiles backs up the files of the running node, lets it go on, and then replaces its directory by that
-// backup. It keeps the PoST data.
-func (f *farm) archiveAndRestoreFiles() {
-	archive := filepath.Join(f.t.TempDir(), "files.tgz")
-	// The status 1 only says that files have changed meanwhile.
-	harness.Shell(f.t, `tar -C "$1" -czf "$2" --exclude=postgres --exclude=nats --exclude=post . || [ $? = 1 ]`,
-		f.dir, archive)
-	f.w.awaitMoment(f.randomMoment())
-	f.replaceDir(func(dir string) {
-		require.NoError(f.t, os.Mkdir(dir, 0o700))
-		harness.Shell(f.t, `tar -C "$1" -xzf "$2"`, dir, archive)
-		harness.Shell(f.t, `mv "$@"`, filepath.Join(f.dir, "post"), dir)
-	})
-}
-
 // restoreBaseBackup follows docs/operations/backups.md, with a backup of the running node.
 func (f *farm) restoreBaseBackup() {
 	backup := filepath.Join(f.t.TempDir(), "data")
 	harness.Shell(f.t, `"$1" --checkpoint=fast --pgdata "$2" --dbname "$3"`,
 		f.postgresProgram("pg_basebackup"), backup, f.databaseURL())
-	f.archiveAndRestoreFiles()
-	require.NoError(f.t, os.Mkdir(filepath.Dir(f.databaseDir()), 0o700))
-	harness.Shell(f.t, `mv "$@"`, backup, f.databaseDir())
-	f.resume()
+	f.restoreScheduledBackup(func() {
+		require.NoError(f.t, os.Mkdir(filepath.Dir(f.databaseDir()), 0o700))
+		harness.Shell(f.t, `mv "$@"`, backup, f.databaseDir())
+	})
 }
 
 // restoreDump follows docs/operations/backups.md, with a backup of the running node.
 func (f *farm) restoreDump() {
 	dump := filepath.Join(f.t.TempDir(), "node.dump")
 	harness.Shell(f.t, `"$1" --format=custom --file "$2" "$3"`, f.postgresProgram("pg_dump"), dump, f.databaseURL())
-	f.archiveAndRestoreFiles()
-	harness.Stdout(f.t, "node", "migrate", "--data-dir", f.dir, "--restore-dump", dump)
-	f.resume()
+	f.restoreScheduledBackup(func() {
+		harness.Stdout(f.t, "node", "migrate", "--data-dir", f.dir, "--restore-dump", dump)
+	})
 }

@@ -29,6 +29,7 @@ const (
 // faultsOfHistory need a node that respects the ATXs that its identities have published.
 var faultsOfHistory = []scenario{
 	{"a backup from before the ATX is restored in its epoch", longEpoch, restoreInSameEpoch, "two ATXs in epoch"},
+	{"a scheduled backup from before the ATX is restored", longEpoch, restoreScheduledInSameEpoch, "two ATXs in epoch"},
 	{"the state of a restart lacks the last ATX", shortEpoch, restartWithoutLastATX, "two ATXs on"},
 	{"a restart has a harder proof of work", shortEpoch, restartWithHarderWork, "an invalid PoST proof"},
 }

@@ -41,6 +41,7 @@ var graveFaults = []fault{
 	{"restore all, and wrongly confirm that the network has stopped", (*farm).restoreInStoppedNetwork},
 	{"restore a base backup of the running node", (*farm).restoreBaseBackup},
 	{"restore a dump of the running node", (*farm).restoreDump},
+	{"lose all but a scheduled backup and the labels", (*farm).restoreFromNothing},
 	{"restore the keys", func(f *farm) { f.restorePart(keyfile.Dir) }},
 	{"lose all but the key files", func(f *farm) { f.remove("postgres", "nats", "identities/signing") }},
 	{"run with a wrong clock", (*farm).runWithWrongClock},
@@ -68,7 +69,7 @@ func (f *farm) remove(parts ...string) {
 
 func (f *farm) loseDatabase() { f.remove("postgres", "nats") }
 
-// backUp and restore follow docs/operations/backups.md.
+// backUp copies the whole data directory, as a backup of the machine does.
 func (f *farm) backUp() {
 	f.stop()
 	f.backup = filepath.Join(f.home, "backup")

@@ -1,5 +1,5 @@
 // Package keys is the part of activation that holds the keys of identities. A key leaves it only encrypted, for
-// another replica.
+// another replica or in a backup (package backups).
 //
 // A Keyring has the keys, and is all that the other parts of the service see: which identities are
 // local, which of them this process holds, and signatures, each of which passes package guard.

@@ -76,6 +76,7 @@ func (h *Holder) Run(ctx context.Context) error {
 	group.Go(func() error { return h.runRebalancing(ctx, h.guard.MergeRevisions) })
 	group.Go(func() error { return h.auditLeaseChanges(ctx) })
 	group.Go(func() error { return h.runCopying(ctx) })
+	group.Spawn(func() { h.backups.Run(ctx) })
 	return group.Wait()
 }
 

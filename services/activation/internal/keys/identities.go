@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"path/filepath"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -51,11 +50,10 @@ func (h *Holder) addIdentity(ctx context.Context, r contract.AddIdentityRequest)
 }
 
 func (h *Holder) checkKeyName(name string) error {
-	isKeyFileName := name == filepath.Base(name) && filepath.Ext(name) == ".key" && name != ".key"
 	switch {
 	case h.cfg.Identities == "":
 		return bus.Errorf(bus.BadRequest, "no directory of identities configured")
-	case !isKeyFileName:
+	case !keyfile.IsName(name):
 		return bus.Errorf(bus.BadRequest, "key file name is %q, expected NAME.key without a directory", name)
 	}
 	return nil

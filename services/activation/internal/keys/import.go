@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/backup"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
@@ -50,9 +51,10 @@ func (h *Holder) importKey(
 	if err != nil {
 		return reply, err
 	}
+	if err := h.checkImport(r.NamedIdentity, &record); err != nil {
+		return reply, bus.Errorf(bus.Conflict, "%v", err)
+	}
 	switch {
-	case record.Reason == signing.Malicious:
-		return reply, asBusError(guard.ErrMalicious)
 	case file != nil && record.State().Works():
 		reply.Imported = true
 	case record != signing.Record{} && record.State().Works(): // only the file is lost, so the ticket is empty
@@ -73,6 +75,17 @@ func (h *Holder) importKey(
 		return contract.ImportKeyReply{Imported: true}, h.importSealedKey(ctx, &r, &record, file != nil)
 	}
 	return reply, nil
+}
+
+// checkImport returns why the node refuses a key, whatever its ticket.
+func (h *Holder) checkImport(id contract.NamedIdentity, record *signing.Record) error {
+	switch {
+	case record.Reason == signing.Malicious:
+		return guard.ErrMalicious
+	case *record == signing.Record{}:
+		return h.backups.CheckNewKey(id.Name, id.Node)
+	}
+	return nil
 }
 
 func (h *Holder) saveOptions(ctx context.Context, r *contract.ImportKeyRequest) error {
@@ -162,7 +175,13 @@ func (h *Holder) applyStatement(
 	}
 	// The worker of a halted identity restarts with the imported progress.
 	defer h.scheduler.StopWorkers(ctx, []wire.NodeID{id})
-	return h.transfer.Import(ctx, doc)
+	if !doc.Stale {
+		return h.transfer.Import(ctx, doc)
+	}
+	if err := h.transfer.Restore(ctx, backup.Identity{Name: id.String(), Records: *doc}); err != nil {
+		return err
+	}
+	return h.guard.Resume(ctx, id)
 }
 
 // retire exports an identity. One that cannot be exported is retired without records.

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/backups"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/transfer"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
@@ -47,6 +48,7 @@ type Keyring struct {
 	leases   *lease.Holder
 	changes  leaseChanges
 	transfer transfer.Transfer
+	backups  *backups.Writer
 
 	mu    sync.Mutex
 	names map[wire.NodeID]string // of key files
@@ -73,7 +75,10 @@ func NewKeyring(cfg *config.Config, deps Deps) (*Keyring, error) {
 			NotifyOutbox: deps.NotifyOutbox, HasEvidence: deps.HasEvidence,
 		})
 	k.transfer = transfer.Transfer{DB: deps.DB, Guard: k.guard, Network: &cfg.Network, Keys: cfg.Identities}
-	return k, nil
+	k.backups, err = backups.New(backups.Config{
+		Backup: cfg.Backup, Replica: cfg.Replica, Transfer: k.transfer, Log: deps.Log, Now: deps.Now,
+	})
+	return k, err
 }
 
 // Load reads the key files.

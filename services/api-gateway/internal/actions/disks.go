@@ -105,7 +105,7 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 	unitBytes := s.Node.Network.Post.LabelsPerUnit * post.LabelSize
 	filled := uint64(count) * uint64(r.Units)
 	change := &pb.Change{NeedsConfirmation: true, Effects: []string{
-		fmt.Sprintf("%d identities of %d units are created, %s to %s. Back up their key files.",
+		fmt.Sprintf("%d identities of %d units are created, %s to %s.",
 			count, r.Units, names[0], names[len(names)-1]),
 		fmt.Sprintf("%s are computed, and %s stay free.", humanize.IBytes(filled*unitBytes),
 			humanize.IBytes((freeUnits-filled)*unitBytes)),

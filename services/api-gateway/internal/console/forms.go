@@ -136,7 +136,7 @@ func (c *Console) dataForms() []form {
 		Name: "add-identities", Title: "Add identities", Summary: "Create keys, and initialize their PoST data.",
 		changesResources: true,
 		Effects: []string{
-			"The node creates key files in its directory `identities`. They never reach this page: back them up there.",
+			"The node creates key files in its directory `identities`. They never reach this page.",
 			"Post-workers start to fill their disks with the PoST data.",
 		},
 		Fields: []field{

@@ -54,7 +54,7 @@ func (c *Console) diskForms() []form {
 		Name: "fill-disk", Title: "Fill a disk", Summary: "Create identities for the free space of a disk.",
 		changesResources: true,
 		HasPreview:       true,
-		Effects:          []string{"The node creates key files in its directory `identities`. Back them up there."},
+		Effects:          []string{"The node creates key files in its directory `identities`."},
 		Fields: []field{
 			diskField,
 			{Name: "units", Label: "Units of each"},

@@ -84,6 +84,7 @@ func (v *FarmView) runHealthChecks() {
 	v.raiseForPlaces(problems.WorkerRefused, v.refusedWorkers())
 	v.raiseForPlaces(problems.PostDataWithoutKey, v.keylessDirectories())
 	v.checkDiskSpeeds()
+	v.checkBackups()
 }
 
 // mergeFindings makes one problem of all findings with a cause. The first finding is its example.

@@ -20,6 +20,7 @@ type FarmView struct {
 	// sorted caches a []*pb.Identity for each order that a client has requested.
 	sorted sync.Map
 	totals *pb.Totals
+	backup *pb.Backup
 	// steps has the step of each identity, but only if the identities are few.
 	steps []*pb.IdentityStep
 
@@ -52,7 +53,7 @@ type FarmView struct {
 
 // newFarmView computes the view in stages, each of which builds on the stages before it. It does no I/O.
 func newFarmView(rows *farmRows) *FarmView {
-	v := &FarmView{rows: rows, work: new(pb.Work)}
+	v := &FarmView{rows: rows, work: new(pb.Work), backup: rows.describeBackups()}
 	v.addDisks()
 	v.addIdentities()
 	v.addSchedules()

@@ -115,6 +115,7 @@ var mainnetFaults = []struct {
 		f.keys[wire.NodeID{}], f.earnings.weights = false, map[wire.NodeID]uint64{{}: 1}
 	}},
 	{problems.IdleKeyMissing, midRound, soon, func(f *farm) { f.keys[wire.NodeID{}] = false }},
+	{problems.KeyNotBackedUp, midRound, soon, func(f *farm) { f.backups = f.backups[1:] }},
 	{problems.KeyNotCopied, midRound, soon, func(f *farm) { f.keyCopies.Replicas = 2 }},
 	{problems.SmeshingStopped, midRound, soon, func(f *farm) { f.health.settings.Smeshing = false }},
 	{problems.WrongCommitment, midRound, soon, func(f *farm) { f.steps[0].WrongCommitment = true }},

@@ -32,6 +32,7 @@ type farmRows struct {
 	details   []activation.LocalDetails
 	scheduled map[wire.NodeID]activation.IdentitySchedule
 	keyCopies activation.KeyCopies
+	backups   []activation.BackupResult
 	// keys has the identities whose key at least one running activation has.
 	keys                map[wire.NodeID]bool
 	incidents           []activation.Incident
@@ -71,6 +72,9 @@ func (r *farmRows) readIdentities(ctx context.Context, q store.Querier) (err err
 		return err
 	}
 	if r.keyCopies, err = activation.CountKeys(ctx, q); err != nil {
+		return err
+	}
+	if r.backups, err = activation.RecentBackups(ctx, q); err != nil {
 		return err
 	}
 	firstEpochWithBallots := r.network.Epoch(r.network.EffectiveGenesis() + 1)

@@ -55,6 +55,7 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 		Schedules:    m.farm.describeSchedules(now),
 		Totals:       m.farm.totals,
 		Identities:   m.farm.steps,
+		Backup:       m.farm.backup,
 
 		StorageWorkers: m.farm.work.GetStorageWorkers(),
 

@@ -62,8 +62,8 @@ func keyOf(secret *corev1.Secret) (signing.Key, error) {
 	return keyfile.Parse(bytes.TrimSpace(secret.Data[api.KeyEntry]))
 }
 
-// labelKeySecret gives the Secret of an imported key the label by which backups find it. It checks the key of a Secret
-// that has changed since the last check, as by a restore.
+// labelKeySecret gives the Secret of an imported key the label that protects it from deletion. It checks the key of a
+// Secret that has changed since the last check, as by a restore.
 func (r *reconciler) labelKeySecret(ctx context.Context, i *api.Identity) error {
 	cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
 	if r.cache.Get(ctx, r.SecretKey(i.KeySecret()), cached) == nil && versionOf(cached) == i.Status.CheckedSecret {
@@ -73,17 +73,16 @@ func (r *reconciler) labelKeySecret(ctx context.Context, i *api.Identity) error 
 	switch err := r.Get(ctx, r.SecretKey(i.KeySecret()), &secret); {
 	case apierrors.IsNotFound(err):
 		return cluster.Problem("KeyMissing",
-			"the Secret %s was deleted, so backups lack the key; the node still signs. "+
-				"Create it with --from-file=%s=FILE, from /data/node/identities/%s of the toolbox",
-			r.SecretKey(i.KeySecret()), api.KeyEntry, i.KeyFile())
+			"the Secret %s was deleted; the node still signs. Restore it from a backup (docs/operations/backups.md)",
+			r.SecretKey(i.KeySecret()))
 	case err != nil:
 		return err
 	}
 	if key, err := keyOf(&secret); err != nil || key.NodeID().String() != i.Status.ID {
 		return cluster.Problem("KeyMissing",
-			"the Secret %s has another key than the one with which the node signs, so backups lack "+
-				"/data/node/identities/%s of the toolbox. To use the Secret's key, restore it under another name",
-			r.SecretKey(i.KeySecret()), i.KeyFile())
+			"the Secret %s has another key than the one with which the node signs. "+
+				"To use the Secret's key, copy it to a Secret and an Identity with another name",
+			r.SecretKey(i.KeySecret()))
 	}
 	if secret.Labels[api.LabelIdentity] != i.Name {
 		metav1.SetMetaDataLabel(&secret.ObjectMeta, api.LabelIdentity, i.Name)

@@ -391,6 +391,19 @@ COMMENT ON TABLE key_requests IS 'Keys that a replica of activation lacks. Only 
 COMMENT ON COLUMN key_requests.recipient IS 'A public key whose private half is only in the memory of that process.';
 COMMENT ON COLUMN key_requests.identities IS '32 bytes for each identity.';
 
+CREATE TABLE backups (
+	instance   text NOT NULL,
+	succeeded  boolean NOT NULL,
+	ended_at   timestamptz NOT NULL,
+	expires_at timestamptz NOT NULL,
+	file       text NOT NULL,
+	identities bytea[] NOT NULL,
+	error      text NOT NULL,
+	PRIMARY KEY (instance, succeeded)
+);
+COMMENT ON TABLE backups IS 'The last backup that each replica has written and read back, and its last attempt that failed.';
+COMMENT ON COLUMN backups.expires_at IS 'From then on, the row is no evidence that the backup still exists.';
+
 -- The queue of tasks for workers.
 
 CREATE TYPE task_kind AS ENUM (

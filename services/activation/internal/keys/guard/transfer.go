@@ -104,14 +104,39 @@ func (g *Guard) Import(
 					"again on the node that signed last. If that node is lost for ever, resume without records",
 					id, ErrOutdated, slot)
 			}
-			marks := *imported // only the marks are imported, and not the state on the other node
-			marks.Reason = signing.NoHistory
-			marks.Since = 0
-			local.Merge(&marks)
+			mergeMarks(local, *imported)
 			local.Enter(signing.Imported, c.now)
 		}
 		return nil
 	}})
+}
+
+// Restore adds the marks of records from a backup, all or none. Later signatures may be missing, and the original node
+// may still run, so the identities halt. One that is retired here or in the backup is retired afterwards, so that
+// resuming all halted identities leaves it out. alsoInTx runs in the same transaction.
+func (g *Guard) Restore(
+	ctx context.Context, records map[wire.NodeID]*signing.Record, alsoInTx func(pgx.Tx) error,
+) error {
+	ids := slices.Collect(maps.Keys(records))
+	return g.update(ctx, ids, operation{prepare: alsoInTx, decide: func(c *change) error {
+		for id, restored := range records {
+			local := c.record(id)
+			mergeMarks(local, *restored)
+			if local.State() == signing.Retired || restored.State() == signing.Retired {
+				local.Enter(signing.Superseded, c.now)
+			} else {
+				local.Enter(signing.Copied, c.now)
+			}
+		}
+		return nil
+	}})
+}
+
+// mergeMarks adds the marks of a record from elsewhere, but not the state that it had there.
+func mergeMarks(local *signing.Record, other signing.Record) {
+	other.Reason = signing.NoHistory
+	other.Since = 0
+	local.Merge(&other)
 }
 
 // Resume has identities listen, and then sign: the operator has confirmed that no other node signs for them, or ever

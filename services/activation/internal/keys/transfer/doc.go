@@ -6,4 +6,7 @@
 //
 // A document has an identity's signed slots, its progress towards the next ATX with the backup file of that progress,
 // and optionally its chain of ATXs. An imported identity first listens for another node that signs with its key.
+//
+// Archive and Restore are their counterparts for a backup, whose documents are stale. Archive retires nothing, and
+// Restore halts the identities. Import refuses a stale document.
 package transfer

@@ -52,14 +52,23 @@ func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time
 	if epoch != nil {
 		doc.LastATX = &records.LastATX{ID: last, PublishEpoch: *epoch}
 	}
-	if doc.Backup, err = os.ReadFile(journal.ProgressFile(t.Keys, id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if doc.Backup, err = t.readProgressFile(id); err != nil {
 		return nil, time.Time{}, err
-	}
-	if !json.Valid(doc.Backup) { // the worker ignores a damaged file, too
-		doc.Backup = nil
 	}
 	out, err := json.MarshalIndent(doc, "", "  ")
 	return append(out, '\n'), doc.Exported, err
+}
+
+// readProgressFile returns nil for a file that is missing or damaged, which the identity's worker ignores too.
+func (t Transfer) readProgressFile(id wire.NodeID) ([]byte, error) {
+	content, err := os.ReadFile(journal.ProgressFile(t.Keys, id))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if !json.Valid(content) {
+		return nil, nil
+	}
+	return content, nil
 }
 
 // Import adds documents, all or none. Their identities then listen, and sign. The operator has confirmed that no
@@ -101,6 +110,9 @@ func (t Transfer) signingRecords(docs []*records.Document) (map[wire.NodeID]*sig
 	for _, doc := range docs {
 		if err := doc.Check(t.Network); err != nil {
 			return nil, fmt.Errorf("identity %s: %w", doc.Identity, err)
+		}
+		if doc.Stale {
+			return nil, fmt.Errorf("identity %s: %w", doc.Identity, records.ErrStale)
 		}
 		record := doc.Record()
 		if other := all[doc.Identity]; other != nil {
@@ -155,7 +167,9 @@ func importTx(ctx context.Context, tx pgx.Tx, doc *records.Document) error {
 	progress := *cmp.Or(doc.Progress, new(records.Progress))
 	if doc.Progress != nil {
 		progress.PoetProof = nil // stored already
-		batch.Queue(statement("forget"), doc.Identity)
+		if !doc.Stale {          // the rows may be newer than a backup
+			batch.Queue(statement("forget"), doc.Identity)
+		}
 		batch.Queue(statement("import"), doc.Identity, &progress)
 	}
 	if chain := doc.Chain; chain != nil {

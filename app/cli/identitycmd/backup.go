@@ -1,0 +1,157 @@
+package identitycmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"filippo.io/age"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/importer"
+	"github.com/smeshery/smeshery/internal/domain/backup"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
+)
+
+const sourceText = `
+
+SOURCE is the node's --backup-destination, which stands for its newest backup, or one file
+NAME.age. See docs/operations/backups.md.`
+
+var errNoResources = errors.New("the backup has no identities of the operator; use smeshery identity backup restore")
+
+func identityBackup(ui *terminal.UI) *cobra.Command {
+	return command.Parent(ui, "backup", "verify and restore the backups of identities",
+		"A node writes its backups itself, if it runs with --backup-destination and --backup-recipients.",
+		backupVerify(ui), backupRestore(ui), backupManifest(ui))
+}
+
+// backupFlags say how a backup is read.
+type backupFlags struct {
+	key   string
+	moved []string
+}
+
+func newBackupFlags(set *pflag.FlagSet) *backupFlags {
+	b := new(backupFlags)
+	set.StringVar(&b.key, "key", "", "`file` with the private key of a recipient, as age-keygen writes it")
+	return b
+}
+
+func (b *backupFlags) withMoved(set *pflag.FlagSet) *backupFlags {
+	set.StringSliceVar(&b.moved, "moved", nil,
+		"`names` of key files that have moved to another node since the backup; they are restored as retired")
+	return b
+}
+
+func (b *backupFlags) privateKeys() ([]age.Identity, error) {
+	if b.key == "" {
+		return nil, command.Usagef("--key is required")
+	}
+	file, err := os.Open(b.key)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	keys, err := age.ParseIdentities(file)
+	if err != nil {
+		return nil, fmt.Errorf("--key %s: %w", b.key, err)
+	}
+	return keys, nil
+}
+
+func (b *backupFlags) load(ctx context.Context, source string) (*backup.Archive, error) {
+	keys, err := b.privateKeys()
+	if err != nil {
+		return nil, err
+	}
+	archive, err := backup.Load(ctx, source, keys)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range b.moved {
+		at := slices.IndexFunc(archive.Identities, func(i backup.Identity) bool { return i.Name == name })
+		if at < 0 {
+			return nil, command.Usagef("--moved %s: the backup has no such key file", name)
+		}
+		archive.Identities[at].Retired = true
+	}
+	return archive, nil
+}
+
+func describeBackup(archive *backup.Archive) string {
+	return fmt.Sprintf("the backup of %s with %d keys", archive.Created.Format(time.RFC3339), len(archive.Identities))
+}
+
+func printBackupJSON(ui *terminal.UI, archive *backup.Archive) error {
+	identities := slicesx.Map(archive.Identities, func(i *backup.Identity) namedID {
+		return namedID{Name: i.Name, ID: i.Key.NodeID().String()}
+	})
+	return printIdentities(ui, identities, terminal.Object{"created": archive.Created})
+}
+
+func backupVerify(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "verify SOURCE --key FILE [flags]", Short: "decrypt a backup, and list its identities",
+		Long: "Shows that a backup can be restored with your private key. It needs no node." + sourceText,
+	}
+	flags := newBackupFlags(c.Flags())
+	asJSON := command.JSONFlag(c.Flags())
+	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
+		archive, err := flags.load(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			return printBackupJSON(ui, archive)
+		}
+		fmt.Fprintf(ui.Stdout, "%s is intact\n", describeBackup(archive))
+		table := ui.Table()
+		list := table.List("name", "id", "retired", "coinbase")
+		for _, identity := range archive.Identities {
+			shortID := fmt.Sprintf("%.10s", identity.Key.NodeID().String())
+			list.Row(identity.Name, shortID, identity.Retired, cmp.Or(identity.Options.Coinbase, "the node's"))
+		}
+		return table.Flush()
+	})
+}
+
+func backupManifest(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "manifest SOURCE --key FILE [flags]", Short: "print the Secrets and resources of a backup, for kubectl",
+		Long: `Prints the identities of the Kubernetes operator, with their private keys. Pipe the output into
+"kubectl apply --server-side --force-conflicts -f -". Each identity then waits until you confirm
+with its ticket that no other node signs for it.` + sourceText,
+	}
+	set := c.Flags()
+	flags := newBackupFlags(set).withMoved(set)
+	manifest := importer.Manifest{Name: "backup"}
+	set.StringVar(&manifest.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
+	set.StringVar(&manifest.Release, "release", "smeshery", "`name` of the node's Helm release")
+	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
+		archive, err := flags.load(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		objects, others, err := manifest.EncodeBackup(archive)
+		if err != nil {
+			return err
+		}
+		if len(others) == len(archive.Identities) {
+			return errNoResources
+		}
+		if len(others) > 0 {
+			fmt.Fprintf(ui.Stderr, "%d keys, such as %q, are left out, because they do not belong to the operator; "+
+				"use smeshery identity backup restore\n", len(others), others[0])
+		}
+		_, err = ui.Stdout.Write(objects)
+		return err
+	})
+}

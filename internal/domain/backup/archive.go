@@ -1,0 +1,152 @@
+package backup
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"filippo.io/age"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/records"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Version is the format of archives and indexes.
+const Version = 1
+
+// Errors of backups.
+var (
+	ErrInvalid = errors.New("invalid backup")
+	// ErrRecipient does not quote the value, which may be a private key by mistake.
+	ErrRecipient = errors.New("expected public keys of age, which begin with age1; age-keygen creates one")
+)
+
+// Archive is the content of a backup.
+type Archive struct {
+	Version    int        `json:"version"`
+	Created    time.Time  `json:"created"`
+	Identities []Identity `json:"identities"`
+}
+
+// Identity is a key file, with all that a node needs to continue with it.
+type Identity struct {
+	Name string `json:"name"`
+	Key  *Key   `json:"key"`
+	// Retired is set if the identity has left the node, and may sign elsewhere.
+	Retired bool             `json:"retired,omitempty"`
+	Options Options          `json:"options,omitzero"`
+	Records records.Document `json:"records"`
+}
+
+// Options are the settings of one identity. Zero values stand for the settings of the node. A confirmation to delete
+// labels is not among them, because the labels may have changed when it is restored.
+type Options struct {
+	Units     uint32 `json:"units,omitempty"`
+	Coinbase  string `json:"coinbase,omitempty"`
+	Placement string `json:"placement,omitempty"`
+	Schedule  string `json:"schedule,omitempty"`
+}
+
+// Key is encoded as the content of its key file.
+type Key struct{ signing.Key }
+
+// MarshalText implements encoding.TextMarshaler.
+func (k Key) MarshalText() ([]byte, error) { return keyfile.Format(k.Key), nil }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (k *Key) UnmarshalText(text []byte) (err error) {
+	k.Key, err = keyfile.Parse(text)
+	return err
+}
+
+// Recipients are the public keys to which a backup is encrypted. Each of their private keys decrypts it.
+type Recipients []string
+
+// Check returns why nothing can be encrypted to the recipients.
+func (r Recipients) Check() error {
+	_, err := r.encrypt(nil)
+	return err
+}
+
+func (r Recipients) encrypt(plain []byte) ([]byte, error) {
+	parsed, err := age.ParseRecipients(strings.NewReader(strings.Join(r, "\n")))
+	if err != nil {
+		return nil, ErrRecipient
+	}
+	encrypted, err := age.EncryptReader(bytes.NewReader(plain), parsed...)
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(encrypted)
+}
+
+// encrypt refuses an archive that a restore would refuse.
+func (a *Archive) encrypt(recipients Recipients) ([]byte, error) {
+	plain, err := json.Marshal(a)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := decode(plain); err != nil {
+		return nil, err
+	}
+	return recipients.encrypt(plain)
+}
+
+func decrypt(encrypted []byte, keys []age.Identity) (*Archive, error) {
+	reader, err := age.Decrypt(bytes.NewReader(encrypted), keys...)
+	if err != nil {
+		return nil, err
+	}
+	plain, err := io.ReadAll(reader)
+	if err != nil {
+		return nil, err
+	}
+	return decode(plain)
+}
+
+// decode requires that all fields are known, because a record that was skipped would leave a slot unguarded.
+func decode(plain []byte) (*Archive, error) {
+	decoder := json.NewDecoder(bytes.NewReader(plain))
+	decoder.DisallowUnknownFields()
+	archive := new(Archive)
+	if err := decoder.Decode(archive); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
+	}
+	if archive.Version != Version {
+		return nil, fmt.Errorf("%w: version %d, expected %d", ErrInvalid, archive.Version, Version)
+	}
+	names := make(map[string]bool)
+	ids := make(map[wire.NodeID]bool)
+	for i := range archive.Identities {
+		identity := &archive.Identities[i]
+		if err := identity.check(); err != nil {
+			return nil, fmt.Errorf("%w: identity %.80q: %w", ErrInvalid, identity.Name, err)
+		}
+		if names[identity.Name] || ids[identity.Key.NodeID()] {
+			return nil, fmt.Errorf("%w: identity %.80q occurs twice", ErrInvalid, identity.Name)
+		}
+		names[identity.Name] = true
+		ids[identity.Key.NodeID()] = true
+	}
+	return archive, nil
+}
+
+func (i *Identity) check() error {
+	switch {
+	case !keyfile.IsName(i.Name):
+		return errors.New("expected NAME.key without a directory")
+	case i.Key == nil:
+		return errors.New("it has no key")
+	case i.Records.Identity != i.Key.NodeID():
+		return errors.New("the records belong to another key")
+	case !i.Records.Stale:
+		return errors.New("the records claim to be complete")
+	}
+	return i.Records.CheckContent()
+}

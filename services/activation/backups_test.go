@@ -1,0 +1,154 @@
+package activation
+
+import (
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"filippo.io/age"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/domain/backup"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/records"
+	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/testutil/fakes3"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/backups"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+)
+
+// vault is a destination of backups, with the key that opens them.
+type vault struct {
+	t       *testing.T
+	address string
+	key     *age.X25519Identity
+}
+
+func newVault(t *testing.T) *vault {
+	needs.Time(t)
+	server := httptest.NewServer(fakes3.New())
+	t.Cleanup(server.Close)
+	key, err := age.GenerateX25519Identity()
+	require.NoError(t, err)
+	return &vault{t: t, address: "s3://backups/farm?endpoint=" + server.URL, key: key}
+}
+
+// newNode starts an empty node that backs up to the vault.
+func (v *vault) newNode() *owner {
+	return newOwner(v.t, v.t.TempDir(), newDatabase(v.t), func(s *setup) {
+		s.config.Backup = settings.Backup{
+			Destination: v.address, Recipients: []string{v.key.Recipient().String()}, Interval: 100 * time.Millisecond,
+		}
+	})
+}
+
+// await returns the first identity of the newest backup, when it fulfils a condition.
+func (v *vault) await(reached func(backup.Identity) bool) backup.Identity {
+	var archive *backup.Archive
+	require.Eventually(v.t, func() bool {
+		archive, _ = backup.Load(v.t.Context(), v.address, []age.Identity{v.key})
+		return archive != nil && reached(archive.Identities[0])
+	}, time.Minute, 20*time.Millisecond)
+	return archive.Identities[0]
+}
+
+func hasSigned(i backup.Identity) bool { return len(i.Records.Signed) > 0 }
+
+func (o *owner) generateOnceAccepted() {
+	require.Eventually(o.t, func() bool {
+		_, err := o.importKey(nil)
+		return err == nil
+	}, time.Minute, 20*time.Millisecond)
+	require.True(o.t, o.imported(o.transfer(nil, true)))
+}
+
+func (o *owner) awaitBackupResult(matches func(read.BackupResult) bool) (all []read.BackupResult) {
+	require.Eventually(o.t, func() bool {
+		all, _ = read.RecentBackups(o.t.Context(), o.deps.DB)
+		return slices.ContainsFunc(all, matches)
+	}, time.Minute, 20*time.Millisecond)
+	return all
+}
+
+func (o *owner) awaitBackupError(text string) []read.BackupResult {
+	return o.awaitBackupResult(func(r read.BackupResult) bool { return strings.Contains(r.Error, text) })
+}
+
+func TestBackup_EmptyNodeWaitsForItsKeys(t *testing.T) {
+	v := newVault(t)
+	lost := v.newNode()
+	id := lost.key.NodeID()
+	lost.generateOnceAccepted()
+	require.True(t, lost.signs(1))
+	saved := v.await(hasSigned)
+	require.True(t, lost.signs(2), "a backup retires nothing")
+	lost.stop()
+
+	empty := v.newNode()
+	empty.awaitBackupError(backups.ErrKeysLost.Error())
+	empty.key = signing.NewKey([32]byte{8})
+	_, err := empty.importKey(nil)
+	require.ErrorContains(t, err, backups.ErrKeysLost.Error(), "a new key under the old name")
+
+	empty.key = saved.Key.Key
+	stale, err := saved.Records.Encode()
+	require.NoError(t, err)
+	require.True(t, empty.imported(empty.transfer(stale, false)))
+	require.Equal(t, signing.Confirmed, empty.reason(t, id), "unlike an import, this always needs a witness")
+	empty.awaitBackupResult(func(r read.BackupResult) bool { return slices.Contains(r.Identities, id) })
+
+	empty.stop()
+	empty.database.clock.Elapse(time.Hour)
+	results, err := read.RecentBackups(t.Context(), empty.deps.DB)
+	require.NoError(t, err)
+	require.Empty(t, results, "old evidence does not count")
+}
+
+func TestBackup_RestoreHaltsAndNeverUndoesAMove(t *testing.T) {
+	v := newVault(t)
+	original := v.newNode()
+	id := original.key.NodeID()
+	original.generateOnceAccepted()
+	require.True(t, original.signs(1))
+	active := v.await(hasSigned)
+	require.Equal(t, "data", active.Options.Placement)
+	_, err := original.retire()
+	require.NoError(t, err)
+	retired := v.await(func(i backup.Identity) bool { return i.Retired })
+
+	node := newOwner(t, t.TempDir(), newDatabase(t))
+	node.stop()
+	transfer := NewTransfer(&node.cfg, node.deps.DB, node.deps.Now)
+	require.ErrorIs(t, transfer.Import(t.Context(), &active.Records), records.ErrStale)
+	restore := func(identity backup.Identity) *signing.Record {
+		require.NoError(t, transfer.Restore(t.Context(), identity))
+		record, err := guard.Stored(t.Context(), node.deps.DB, id)
+		require.NoError(t, err)
+		return record
+	}
+	record := restore(active)
+	require.Equal(t, signing.Copied, record.Reason)
+	require.Equal(t, signing.Conflict, record.Check(signing.Slot{Kind: signing.SlotBallot, Major: 1}, wire.Hash32{1}))
+	require.Equal(t, signing.Retired, restore(retired).State())
+	require.Equal(t, signing.Retired, restore(active).State())
+}
+
+func TestBackup_DirectoryMustExistOnAnotherFileSystem(t *testing.T) {
+	v := newVault(t)
+	v.address = filepath.Join(t.TempDir(), "unmounted")
+	node := v.newNode()
+	node.awaitBackupError("no such file")
+	_, err := node.importKey(nil)
+	require.ErrorContains(t, err, backups.ErrUnread.Error())
+
+	require.NoError(t, os.Mkdir(v.address, 0o700))
+	node.generateOnceAccepted()
+	require.Len(t, node.awaitBackupError(backups.ErrSameFileSystem.Error()), 1, "there is no success")
+}

@@ -1,0 +1,230 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/domain/backup"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/blobstore"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/transfer"
+)
+
+const (
+	pollInterval   = 30 * time.Second
+	attemptTimeout = 20 * time.Minute
+	// validIntervals is for how many intervals a backup counts, so that a short outage is no problem.
+	validIntervals = 3
+	// retriesPerInterval bounds the uploads to a destination that accepts files, and then fails.
+	retriesPerInterval = 12
+)
+
+// Reasons why keys are not backed up, or not accepted.
+var (
+	ErrKeysLost       = errors.New("the newest backup has keys that this node lacks")
+	ErrSameFileSystem = errors.New("the backups are on the file system of the keys, and would be lost with them")
+	ErrUnread         = errors.New("the node accepts no new key until it has read its backups")
+)
+
+// Config is what a Writer needs.
+type Config struct {
+	settings.Backup
+	Replica string
+	// Transfer reads the identities.
+	Transfer transfer.Transfer
+	Log      *slog.Logger
+	Now      func() time.Time
+}
+
+// revision differs if a backup would have other keys or options.
+type revision struct {
+	keys int
+	rows int64
+}
+
+// Writer writes the backups of one replica.
+type Writer struct {
+	cfg         Config
+	destination backup.Destination
+	// The next backup is written when it is due, or when the revision is no longer the attempted one.
+	due       time.Time
+	attempted revision
+
+	mu sync.Mutex
+	// head is the newest backup when the destination was last read. It is nil before that, and unread says why.
+	head   *backup.Head
+	unread error
+}
+
+// New returns a Writer; it does no I/O. Without a destination, the Writer does nothing.
+func New(cfg Config) (_ *Writer, err error) {
+	w := &Writer{cfg: cfg, unread: ErrUnread}
+	if cfg.Destination == "" {
+		w.head = new(backup.Head)
+		return w, nil
+	}
+	w.destination.Store, err = blobstore.Open(cfg.Destination)
+	return w, err
+}
+
+// CheckNewKey refuses a key that would take the name of another key in the newest backup. That happens when a node has
+// lost everything, and its resources in Kubernetes are applied before the backup is restored.
+func (w *Writer) CheckNewKey(name string, id wire.NodeID) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.head == nil {
+		return w.unread
+	}
+	if saved, found := w.head.Keys[name]; found && saved.ID != id {
+		return w.lostKeysError(name)
+	}
+	return nil
+}
+
+func (w *Writer) lostKeysError(example string) error {
+	return fmt.Errorf("%w, such as %.80q. Restore them from %s (docs/operations/backups.md). If they no longer "+
+		"belong to this node, set another destination", ErrKeysLost, example, w.cfg.Destination)
+}
+
+// Run writes backups until ctx ends.
+func (w *Writer) Run(ctx context.Context) {
+	if w.cfg.Destination == "" {
+		return
+	}
+	for range actor.Every(ctx, min(w.cfg.Interval, pollInterval)) {
+		if err := w.backUpIfDue(ctx); err != nil && ctx.Err() == nil {
+			err = errors.Join(err, w.save(ctx, result{failure: err.Error()}))
+			w.cfg.Log.Warn("backup failed; retrying", telemetry.KeyErr, err)
+		}
+	}
+}
+
+func (w *Writer) backUpIfDue(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	defer cancel()
+	began := time.Now()
+	current := revision{keys: w.cfg.Transfer.Guard.CountKeys()}
+	if current.rows, err = store.Query[int64](ctx, w.cfg.Transfer.DB, statement("revision")).One(); err != nil {
+		return err
+	}
+	if current == w.attempted && began.Before(w.due) {
+		return nil
+	}
+	head, err := w.readHead(ctx)
+	if err != nil {
+		return err
+	}
+	files, err := w.keysSucceeding(ctx, head)
+	if err != nil || len(files) == 0 {
+		return err
+	}
+	w.attempted = current
+	w.due = began.Add(w.cfg.Interval / retriesPerInterval)
+	file, err := w.write(ctx, head, files)
+	if err != nil {
+		return err
+	}
+	if err := w.vouch(ctx, file, files); err != nil {
+		return err
+	}
+	w.due = began.Add(w.cfg.Interval - pollInterval)
+	return nil
+}
+
+func (w *Writer) readHead(ctx context.Context) (*backup.Head, error) {
+	head, err := w.destination.Head(ctx)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if err != nil {
+		w.unread = fmt.Errorf("%w: %w", ErrUnread, err)
+		return nil, err
+	}
+	w.head = head
+	return head, nil
+}
+
+// keysSucceeding reads the key files. It fails unless they include each key of the head that is not retired.
+func (w *Writer) keysSucceeding(ctx context.Context, head *backup.Head) ([]keyfile.Identity, error) {
+	files, err := keyfile.Load(w.cfg.Transfer.Keys)
+	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
+		return nil, err
+	}
+	accountedFor, err := store.Set[wire.NodeID](ctx, w.cfg.Transfer.DB, statement("retired"))
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range files {
+		accountedFor[file.Key.NodeID()] = true
+	}
+	var lost []string
+	for name, saved := range head.Keys {
+		if !saved.Retired && !accountedFor[saved.ID] {
+			lost = append(lost, name)
+		}
+	}
+	if len(lost) > 0 {
+		return nil, w.lostKeysError(slices.Min(lost))
+	}
+	return files, nil
+}
+
+func (w *Writer) write(ctx context.Context, head *backup.Head, files []keyfile.Identity) (file string, _ error) {
+	archive, err := w.cfg.Transfer.Archive(ctx, files, w.cfg.Now())
+	if err != nil {
+		return "", err
+	}
+	if file, err = w.destination.Append(ctx, head, archive, w.cfg.Recipients); err != nil {
+		return "", err
+	}
+	w.cfg.Log.Info("backup written", "file", file, "identities", len(files))
+	if err := w.destination.Prune(ctx); err != nil { // a bucket may forbid deletions on purpose
+		w.cfg.Log.Info("old backups not deleted", telemetry.KeyErr, err)
+	}
+	return file, nil
+}
+
+// vouch stores that keys are backed up, if their backup would outlive them.
+func (w *Writer) vouch(ctx context.Context, file string, files []keyfile.Identity) error {
+	shared, err := w.destination.SharesFileSystem(ctx, w.cfg.Transfer.Keys)
+	if err != nil {
+		return err
+	}
+	if shared {
+		return w.save(ctx, result{failure: ErrSameFileSystem.Error()})
+	}
+	ids := slicesx.Map(files, func(f *keyfile.Identity) wire.NodeID { return f.Key.NodeID() })
+	return w.save(ctx, result{file: file, identities: ids})
+}
+
+// result has either a file with its identities, or a failure.
+type result struct {
+	file       string
+	identities []wire.NodeID
+	failure    string
+}
+
+func (w *Writer) save(ctx context.Context, r result) error {
+	if err := store.Exec(ctx, w.cfg.Transfer.DB, statement("delete_expired")); err != nil {
+		return err
+	}
+	// The text may come from the destination's server.
+	failure := strings.ToValidUTF8(fmt.Sprintf("%.1000s", r.failure), "")
+	return store.Exec(ctx, w.cfg.Transfer.DB, statement("save_result"), pgx.StrictNamedArgs{
+		"instance": w.cfg.Replica, "validity": validIntervals * max(w.cfg.Interval, pollInterval),
+		"file": r.file, "identities": r.identities, "error": strings.ReplaceAll(failure, "\x00", ""),
+	})
+}

@@ -1,0 +1,56 @@
+package monitor
+
+import (
+	"cmp"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// describeBackups compares the node's keys with its recent backups. It returns nil if the node needs no backup, because
+// it has attempted none, and has no keys or is in a test network.
+func (r *farmRows) describeBackups() *pb.Backup {
+	isTestNetwork := r.standalone || r.network.Name != network.MainnetName // launched networks have their preset's name
+	needsBackup := len(r.keys) > 0 && !isTestNetwork
+	if len(r.backups) == 0 && !needsBackup {
+		return nil
+	}
+	out := new(pb.Backup)
+	saved := make(map[wire.NodeID]bool)
+	for _, result := range r.backups {
+		out.Error = plainText(result.Error)
+		if result.Error == "" {
+			out.Time = timestamppb.New(result.Ended)
+			out.File = result.File
+		}
+		for _, id := range result.Identities {
+			saved[id] = true
+		}
+	}
+	for id := range r.keys {
+		if saved[id] {
+			out.Keys++
+		} else {
+			out.MissingKeys++
+		}
+	}
+	return out
+}
+
+// checkBackups raises one problem for the node, and none for its identities, because they work as usual.
+func (v *FarmView) checkBackups() {
+	if v.backup.GetMissingKeys() == 0 {
+		return
+	}
+	detail := "their keys are not in the last backup"
+	if v.backup.Time == nil {
+		detail = "activation reports no recent backup"
+	}
+	found := newProblem(problems.KeyNotBackedUp, "", cmp.Or(v.backup.Error, detail))
+	found.Value = float64(v.backup.MissingKeys)
+	v.problems = append(v.problems, found)
+}

@@ -1,0 +1,25 @@
+package monitor
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func TestBackups_CountKeysByTheirIDs(t *testing.T) {
+	rows := &farmRows{network: new(network.Mainnet()), keys: map[wire.NodeID]bool{{1}: true, {2}: true}}
+	require.EqualValues(t, 2, rows.describeBackups().MissingKeys)
+	rows.network = new(network.Fastnet())
+	require.Nil(t, rows.describeBackups(), "a test network needs no backup")
+
+	rows.backups = []activation.BackupResult{{File: "a.age", Identities: []wire.NodeID{{1}, {3}}}, {Error: "denied"}}
+	described := rows.describeBackups()
+	require.EqualValues(t, 1, described.Keys)
+	require.EqualValues(t, 1, described.MissingKeys)
+	require.Equal(t, "a.age", described.File)
+	require.Equal(t, "denied", described.Error)
+}
