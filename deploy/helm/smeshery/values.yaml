@@ -20,6 +20,17 @@ identities:
   # Key files whose data this node initializes. The others wait for remote post-services.
   initialize: ["*"]
 
+# Encrypted backups of the keys and their signing records: see docs/operations/backups.md.
+backup:
+  # Your public keys of age, as `age-keygen` prints them. Each of their private keys opens a backup.
+  recipients: []
+  # A place outside of the cluster, for this node alone: s3://BUCKET/PREFIX?endpoint=URL&region=REGION. Empty is off.
+  destination: ""
+  # A Secret whose entry `credentials` has the format of ~/.aws/credentials. Empty uses the pod's role in AWS.
+  credentialsSecret: ""
+  # The time between two backups. A new key is backed up within a minute.
+  interval: 1h
+
 # The history with which a node without one starts: see docs/operations/snapshots.md.
 snapshot:
   # An http or https URL of a snapshot that you trust; it may be compressed with zstd. Empty syncs from the genesis.

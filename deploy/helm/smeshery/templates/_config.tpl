@@ -45,6 +45,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
   {{- if or $v.nats.caSecret (not $v.nats.url) }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
 {{- end }}
 {{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) (include "smeshery.webhookSettings" . | fromJson) }}
+{{- $_ := merge $own (include "smeshery.backupSettings" . | fromJson) }}
 {{- if $ports.bootstrap }}{{ $_ := set $own "bootstrap-listener" ":8080" }}{{ end }}
 {{- if and $ports.bootstrap $v.networkServices.bootstrap.signed }}{{ $_ := set $own "bootstrap-key-file" "/secrets/bootstrap.key" }}{{ end }}
 {{- /* The migration restores the checkpoint with the configuration of state. */}}
@@ -111,6 +112,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- end }}
 {{- include "smeshery.consoleSecrets" . }}
 {{- include "smeshery.webhookSecrets" . }}
+{{- include "smeshery.backupSecrets" . }}
 {{- if and .w.ports.bootstrap $v.networkServices.bootstrap.signed }}
   {{- include "smeshery.secretFile" (list $v.networkServices.keySecret "bootstrap.key" "bootstrap.key") }}
 {{- end }}

@@ -76,6 +76,9 @@ kind: {{ $kind }}
         - name: smeshery
           {{- include "smeshery.container" $c | nindent 10 }}
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- if include "smeshery.backupSecrets" $c }}
+            - {name: AWS_SHARED_CREDENTIALS_FILE, value: /secrets/backup-credentials}
+            {{- end }}
           args:
             - run
             - --config=/config/{{ if $advertise }}$(POD){{ else }}config{{ end }}.json
