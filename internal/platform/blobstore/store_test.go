@@ -26,7 +26,8 @@ func TestStore_KeepsFiles(t *testing.T) {
 	defer server.Close()
 	ctx := t.Context()
 	require.NoError(t, open(t, "s3://backups/farm2?endpoint="+server.URL).Write(ctx, "foreign", []byte("x")))
-	for address, isLocal := range map[string]bool{t.TempDir(): true, "s3://backups/farm?endpoint=" + server.URL: false} {
+	bucket := "s3://backups/farm?endpoint=" + server.URL
+	for address, isLocal := range map[string]bool{t.TempDir(): true, bucket: false} {
 		store := open(t, address)
 		require.NoError(t, store.Write(ctx, "a", []byte("four")))
 		names, err := store.List(ctx)
@@ -62,7 +63,8 @@ func TestBucket_UsesRotatedCredentials(t *testing.T) {
 	}
 	store := open(t, "s3://backups?region=here&endpoint="+server.URL)
 	writeAs := func(user string) error {
-		require.NoError(t, os.WriteFile(file, []byte("[default]\naws_secret_access_key=x\naws_access_key_id="+user), 0o600))
+		profile := "[default]\naws_secret_access_key=x\naws_access_key_id=" + user
+		require.NoError(t, os.WriteFile(file, []byte(profile), 0o600))
 		return store.Write(t.Context(), "a", []byte("x"))
 	}
 	require.Error(t, writeAs("old"))
