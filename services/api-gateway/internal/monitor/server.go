@@ -66,13 +66,11 @@ func (s Server) GetWork(ctx context.Context, r *pb.GetWorkRequest) (*pb.Work, er
 	})
 }
 
-// GetCapacity implements NodeService. Its snapshot is fresh, so that it counts the identities that were just created.
+// GetCapacity implements NodeService.
 func (s Server) GetCapacity(ctx context.Context, r *pb.GetCapacityRequest) (*pb.Capacity, error) {
-	snapshot, err := s.Monitor.Complete(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return snapshot.Capacity(r)
+	return withSnapshot(ctx, s.Monitor, func(_ context.Context, recent *Snapshot) (*pb.Capacity, error) {
+		return recent.Capacity(r)
+	})
 }
 
 // ListCoinbases implements NodeService.
