@@ -9,11 +9,8 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 )
 
-// These are copied from services/operator/api, which is in another module.
-const (
-	labelSet        = "smeshery.io/set"
-	operatorKeyFile = ".k8s.key"
-)
+// labelSet is copied from services/operator/api, which is in another module.
+const labelSet = "smeshery.io/set"
 
 // memberName matches the name of an identity of an IdentitySet, and has the name of that set.
 var memberName = regexp.MustCompile(`^(.*[a-z0-9])-(?:0|[1-9]\d{0,4})$`)
@@ -23,7 +20,7 @@ var memberName = regexp.MustCompile(`^(.*[a-z0-9])-(?:0|[1-9]\d{0,4})$`)
 func (m *Manifest) EncodeBackup(archive *backup.Archive) (_ []byte, others []string, _ error) {
 	var secrets, resources []object
 	for _, identity := range archive.Identities {
-		name, isOfOperator := strings.CutSuffix(identity.Name, operatorKeyFile)
+		name, isOfOperator := strings.CutSuffix(identity.Name, keyfile.ResourceSuffix)
 		if !isOfOperator {
 			others = append(others, identity.Name)
 			continue
