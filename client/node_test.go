@@ -3,11 +3,13 @@ package client_test
 import (
 	"context"
 	"crypto/rand"
+	"crypto/x509"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -86,14 +88,29 @@ func (n *fakeNode) requireToken(
 
 // renewCertificates replaces the CA and the certificates of both sides.
 func (n *fakeNode) renewCertificates() grpc.ServerOption {
-	ofServer, ofClient, err := mtls.NewPair("node.example.org")
+	expires := time.Now().Add(time.Hour)
+	ca, err := mtls.NewCA("test", expires)
 	check(err)
 	check(os.RemoveAll(n.Dir))
-	check(ofClient.Write(n.Dir))
-	check(ofServer.Write(n.file("server")))
-	config, err := mtls.In(n.file("server")).Load()
+	issue(ca, mtls.ClientTemplate("client", expires), n.Dir)
+	config, err := issue(ca, mtls.ServerTemplate("node.example.org", expires), n.file("server")).Load()
 	check(err)
 	return grpc.Creds(credentials.NewTLS(config))
+}
+
+func issue(ca *mtls.CA, template *x509.Certificate, dir string) mtls.Files {
+	key, err := mtls.NewKey()
+	check(err)
+	cert, err := ca.Issue(template, key.Public())
+	check(err)
+	encodedKey, err := mtls.EncodeKey(key)
+	check(err)
+	files := mtls.Files{CA: dir + "/ca.crt", Cert: dir + "/tls.crt", Key: dir + "/tls.key"}
+	check(os.MkdirAll(dir, 0o700))
+	check(os.WriteFile(files.CA, mtls.EncodeCertificates(ca.Cert), 0o600))
+	check(os.WriteFile(files.Cert, mtls.EncodeCertificates(cert), 0o600))
+	check(os.WriteFile(files.Key, encodedKey, 0o600))
+	return files
 }
 
 func (n *fakeNode) serve(network string, options ...grpc.ServerOption) {

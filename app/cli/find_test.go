@@ -1,20 +1,17 @@
 package cli
 
 import (
-	"encoding/pem"
 	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/node/datadir"
-	"github.com/smeshery/smeshery/internal/platform/mtls"
-	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/internal/testutil/workertest"
 )
 
 // emptyMachine leaves no node in the usual places, and returns the home directory.
@@ -61,21 +58,7 @@ func TestSettings_AreThoseOfTheOnlyNode(t *testing.T) {
 
 // joinedWorker returns the data directory of a storage worker that has joined a node, which no longer runs.
 func joinedWorker(t *testing.T) string {
-	dir := t.TempDir()
-	registry, err := enrollment.Open(t.TempDir(), nil, time.Now)
-	require.NoError(t, err)
-	token, _, err := registry.Invite("rack1")
-	require.NoError(t, err)
-	key, err := mtls.NewKey()
-	require.NoError(t, err)
-	certificates, err := registry.Join(token, key.Public())
-	require.NoError(t, err)
-	var chain []byte
-	for _, certificate := range certificates {
-		chain = append(chain, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw})...)
-	}
-	_, err = enrollment.StoreCredentials(dir, key, chain)
-	require.NoError(t, err)
+	_, dir := workertest.Pair(t)
 	require.NoError(t, os.Rename(member(t, t.TempDir(), "mainnet", "a"), filepath.Join(dir, "network.json")))
 	return dir
 }

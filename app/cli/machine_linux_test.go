@@ -39,7 +39,7 @@ func TestWorker_RefusesTheRandomXOfAnotherCoin(t *testing.T) {
 	library := confinetest.ReadLibrary(t, "librandomx")
 	otherSalt := bytes.ReplaceAll(library, []byte("RandomX\x03"), []byte("RandomY\x03"))
 	confinetest.Run(t, withRandomX(t, otherSalt), func() {
-		text := commandsOf(t)(exitError, "run", "--target=post-worker", "--nats=nats://127.0.0.1:1",
+		text := commandsOf(t)(exitError, "run", "--target=post-worker", "--nats=node://127.0.0.1:1",
 			"-d", t.TempDir(), "--metrics-listener=")
 		require.Contains(t, text, randomx.ErrOtherHashes.Error())
 	})

@@ -18,7 +18,7 @@ import (
 var createNothing = []string{
 	// These keep running.
 	"run", "standalone", "testnet", "testnet attach", "run certifier", "run gpu-worker", "run k2pow", "run nats-server",
-	"run post-service", "run storage-worker",
+	"run post-service", "run storage-worker", "run k2pow-worker",
 	// These print a text for another program, or for a person.
 	"completion", "completion bash", "completion fish", "completion powershell", "completion zsh", "help",
 	"config check", "config print", "post flags",
@@ -44,7 +44,6 @@ func TestOutput_JSONDescribesWhatWasCreated(t *testing.T) {
 		"identity create a.key -d node":                             `"id": "[0-9a-f]{64}"`,
 		"wallet create --file w.json --password-file " + os.DevNull: `"file": "w.json",\s+"public_keys": \[\s+"\w{64}"`,
 		"network create --name demo --preset fastnet":               `"config": "demo/config.json"`,
-		"config generate gpu-certs certs":                           `"worker": "certs/worker"`,
 		"config generate nats-accounts keys":                        `"authorization": ".`,
 		"config generate certifier-key":                             `"secret_key"`,
 	} {

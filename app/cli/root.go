@@ -100,8 +100,8 @@ func withSubcommands(noun *cobra.Command, commands ...*cobra.Command) *cobra.Com
 }
 
 func runCommand(ui *terminal.UI) *cobra.Command {
-	return withSubcommands(runcmd.New(ui), runcmd.StorageWorker(ui), servercmd.GPUWorker(ui), postcmd.Service(ui),
-		servercmd.K2pow(ui), servercmd.Certifier(ui), servercmd.NATSServer(ui))
+	return withSubcommands(runcmd.New(ui), runcmd.StorageWorker(ui), runcmd.GPUWorker(ui), runcmd.K2PowWorker(ui),
+		postcmd.Service(ui), servercmd.K2pow(ui), servercmd.Certifier(ui), servercmd.NATSServer(ui))
 }
 
 func networkCommand(ui *terminal.UI) *cobra.Command {

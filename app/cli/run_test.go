@@ -17,7 +17,7 @@ func TestRun_NamesWhatItsServicesLack(t *testing.T) {
 		"--target=poet --nats=nats://127.0.0.1:1":    "--database is missing",
 		"--target=poet --database=postgres://a/b":    "--nats is missing",
 		"--target=poet,state --poet-listener=:10010": "--nats is missing",
-		"--target=post-worker":                       "--nats is missing",
+		"--target=post-worker --nats=nats://a:1":     "only beside activation",
 	} {
 		out := new(output)
 		args := append([]string{"run", "--preset=fastnet", "--data-dir", t.TempDir()}, strings.Fields(flags)...)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
@@ -64,10 +65,10 @@ func (c *checker) natsFiles() {
 	}
 }
 
-// gpuWorkers leaves the files to the post-worker: the other services of a cluster do not have them.
 func (c *checker) gpuWorkers() {
-	if len(c.Smeshery.GPUWorkers) > 0 && c.Smeshery.GPUCerts == "" {
-		c.add("smeshery.gpu-certs", "missing: --gpu-workers requires it; smeshery config generate gpu-certs creates it")
+	hasOwnWorker := c.Runs(contract.ActivationService) && c.Runs(contract.PostWorkerService)
+	if hasOwnWorker && len(c.Smeshery.GPUWorkers) > 0 && c.Smeshery.WorkerListener == "" {
+		c.add("smeshery.worker-listener", "missing: --gpu-workers requires it, because GPU workers join there")
 	}
 }
 

@@ -31,12 +31,10 @@ func (c *Config) nodeAddress() (_ string, isStorageWorker bool) {
 }
 
 // connect returns the connection of a service.
-func (n *Node) connect(service string, deps bus.Deps) (_ *bus.Conn, err error) {
+func (n *Node) connect(service string, deps bus.Deps) (*bus.Conn, error) {
 	cfg := n.cfg.bus(service, n.server)
 	if address, isStorageWorker := n.cfg.nodeAddress(); isStorageWorker {
-		if cfg.Proxy, err = workerport.NewClient(address, n.cfg.DataDir, deps.Log); err != nil {
-			return nil, err
-		}
+		cfg.Proxy = workerport.NewClient(address, n.cfg.DataDir)
 	}
 	return bus.Connect(cfg, deps)
 }

@@ -47,7 +47,7 @@ type Config struct {
 	// NATS configures connections to an external NATS server. Without a URL, an embedded one
 	// is started.
 	NATS bus.Config
-	// WorkerListener is the address at which activation admits storage workers; optional.
+	// WorkerListener is the address at which activation admits workers; optional.
 	WorkerListener string
 	// Targets are the services to run, by name; empty is all.
 	Targets []string

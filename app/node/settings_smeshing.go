@@ -18,8 +18,8 @@ import (
 const (
 	// diskStateDir has what the post-worker knows of its disks.
 	diskStateDir = "disks"
-	// storageWorkersDir has the list of the storage workers, and the CA of their certificates.
-	storageWorkersDir = "storage-workers"
+	// workersDir has the list of the workers, and the CA of their certificates.
+	workersDir = "workers"
 )
 
 func (c *Config) activation() activation.Config {
@@ -36,7 +36,7 @@ func (c *Config) activation() activation.Config {
 	}
 	out.LeaseTTL = c.identityLeaseTTL()
 	out.WorkerListener = activation.WorkerListener{
-		Address: c.WorkerListener, Dir: filepath.Join(c.DataDir, storageWorkersDir),
+		Address: c.WorkerListener, Dir: filepath.Join(c.DataDir, workersDir),
 		Settings: c.workerSettings, OwnWorker: c.workerName(),
 	}
 	if c.DatabaseURL == "" {
@@ -59,7 +59,7 @@ func (c *Config) worker() postworker.Config {
 	data := &c.Settings.Smeshing.Opts
 	out := postworker.Config{
 		Network: c.Network, Name: own.Name, Proving: c.Settings.Smeshing.ProvingOpts, RemoteWork: own.RemoteWork,
-		Place: c.workerName(), Storage: own.Storage,
+		Place: c.workerName(), Storage: own.Storage, GPUCerts: c.workerCredentials(),
 		Disks: c.Settings.Disks(), StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
 	}
 	if c.Settings.HasNoDisks() {
@@ -85,3 +85,11 @@ func (c *Config) worker() postworker.Config {
 // workerName returns the name of this process's storage worker; empty is the name of the host. That of a node in one
 // process survives a change of the host name.
 func (c *Config) workerName() string { return cmp.Or(c.Settings.Smeshery.Name, c.exclusiveID()) }
+
+// workerCredentials returns the directory with the certificate of this process's storage worker.
+func (c *Config) workerCredentials() string {
+	if _, hasJoined := c.nodeAddress(); hasJoined {
+		return c.DataDir
+	}
+	return filepath.Join(c.DataDir, workersDir)
+}

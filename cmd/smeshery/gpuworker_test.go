@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/internal/testutil/workertest"
 )
 
 type gpuWorker struct {
@@ -25,9 +26,9 @@ type gpuWorker struct {
 
 var addressField = regexp.MustCompile(`address=(\S+)`)
 
-// startGPUWorker starts a GPU worker on the OpenCL device of PoCL.
+// startGPUWorker starts a GPU worker on the OpenCL device of PoCL. Its node is down.
 func startGPUWorker(t *testing.T, certs string) gpuWorker {
-	w := gpuWorker{Cmd: exec.Command("smeshery", "run", "gpu-worker", "--certs", certs,
+	w := gpuWorker{Cmd: exec.Command("smeshery", "run", "gpu-worker", "127.0.0.1:1", "--data-dir", certs,
 		"--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0")}
 	stderr, err := w.StderrPipe()
 	require.NoError(t, err)
@@ -87,10 +88,7 @@ func (w gpuWorker) killedInARange(t *testing.T) (address string, killed <-chan s
 func TestGPUWorker_InitializesLikeALocalRun(t *testing.T) {
 	needs.OpenCL(t)
 	dir := t.TempDir()
-	certs := filepath.Join(dir, "certs")
-	require.NoError(t, exec.Command("smeshery", "config", "generate", "gpu-certs", certs).Run())
-	require.Error(t, exec.Command("smeshery", "config", "generate", "gpu-certs", certs).Run(),
-		"it replaces no certificate")
+	worker, storage := workertest.Pair(t)
 	initialize := func(name string, more ...string) *exec.Cmd {
 		id := strings.Repeat("ab", 32)
 		return exec.CommandContext(t.Context(), "smeshery", append([]string{
@@ -100,7 +98,6 @@ func TestGPUWorker_InitializesLikeALocalRun(t *testing.T) {
 	}
 	require.NoError(t, initialize("local").Run())
 
-	worker := filepath.Join(certs, "worker")
 	doomed, survivor := startGPUWorker(t, worker), startGPUWorker(t, worker)
 	text, err := initialize("refused", "--remote", survivor.address, "--certs", worker).CombinedOutput()
 	require.Error(t, err)
@@ -110,7 +107,7 @@ func TestGPUWorker_InitializesLikeALocalRun(t *testing.T) {
 	// The survivor is paused, so that it cannot compute all labels before the other has a range.
 	require.NoError(t, survivor.Process.Signal(syscall.SIGSTOP))
 	address, killed := doomed.killedInARange(t)
-	remote := initialize("remote", "--remote", address+","+survivor.address, "--certs", filepath.Join(certs, "client"))
+	remote := initialize("remote", "--remote", address+","+survivor.address, "--certs", storage)
 	var stderr strings.Builder
 	remote.Stderr = &stderr
 	require.NoError(t, remote.Start())
@@ -127,7 +124,6 @@ func TestGPUWorker_InitializesLikeALocalRun(t *testing.T) {
 	}
 
 	survivor.get(t, "/healthz")
-	survivor.get(t, "/readyz")
 	require.Regexp(t, `smeshery_gpu_worker_labels_total\{device="0"\} \d{5}`, survivor.get(t, "/metrics"))
 	require.NoError(t, survivor.Process.Signal(syscall.SIGTERM))
 	require.NoError(t, survivor.Wait())

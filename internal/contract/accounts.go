@@ -19,9 +19,6 @@ type Account struct {
 	Service string
 	// Publish and Subscribe are the allowed subjects, which may have wildcards.
 	Publish, Subscribe []string
-	// Untrusted is set if the replicas do not trust each other. Each can read the replies to all, but
-	// must not be able to send one.
-	Untrusted bool
 }
 
 // subject is an endpoint or a topic.
@@ -54,7 +51,7 @@ func contracts() map[string]contract {
 			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*"), GossipChanged()},
 		},
 		ActivationService: {
-			// Its worker listener passes on the requests and the problems of storage workers.
+			// Its worker listener passes on the requests and the problems of workers.
 			calls: append(workerCalls(), GossipStatus()),
 			publishes: append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"),
 				Events(ActivationService, "*"), Problems(PostWorkerService), Diagnostics(PostWorkerService)),
@@ -72,17 +69,13 @@ func contracts() map[string]contract {
 			consumes:   each(GossipTopics(), GossipOut),
 			measures:   []subject{AllEvents()},
 		},
-		PostWorkerService: {
-			calls:      workerCalls(),
-			subscribes: []subject{Work("*")},
-		},
 		APIService: {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
 				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(),
 				DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
-				InviteWorker(), RevokeWorker(), ListEnrollments(),
+				InviteWorker(), RevokeWorker(), AdmitWorker(), ListEnrollments(),
 			},
 			publishes: []subject{LogLevels(), DiagnosticsRequests(), WebhookStates()},
 			subscribes: slices.Concat(each(Services(), Problems), each(Services(), Diagnostics),
@@ -111,8 +104,12 @@ func workerCalls() []subject {
 	}
 }
 
-// AccountOf returns the account of a service; false if there is no such service.
+// AccountOf returns the account of a service; false if there is no such service. A post-worker has no account of its
+// own. It runs in activation's process, or activation's listener passes on its messages.
 func AccountOf(service string) (Account, bool) {
+	if service == PostWorkerService {
+		service = ActivationService
+	}
 	at := slices.IndexFunc(accounts(), func(a Account) bool { return a.Service == service })
 	if at < 0 {
 		return Account{}, false
@@ -203,10 +200,7 @@ func (c contract) clientAccount(service string) Account {
 	a := Account{
 		Service:   service,
 		Subscribe: []string{inbox},
-		Untrusted: service == PostWorkerService,
-	}
-	if !a.Untrusted {
-		a.Publish = append(a.Publish, inbox) // an empty list would allow all subjects
+		Publish:   []string{inbox}, // an empty list would allow all subjects
 	}
 	for _, s := range slices.Concat(c.calls, c.publishes) {
 		a.Publish = append(a.Publish, s.Subject())

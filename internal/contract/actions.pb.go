@@ -151,7 +151,19 @@ func (m *WorkerName) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "name", MaxLen: 256}, &m.Name, protobuf.String)
 }
 
-// Invitation lets a machine join as a storage worker, once.
+// InviteRequest names a server, and one of WorkerRoles.
+type InviteRequest struct {
+	Name string `json:"name,omitzero"`
+	Role string `json:"role,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *InviteRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "name", MaxLen: 256}, &m.Name, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "role", MaxLen: 64}, &m.Role, protobuf.String)
+}
+
+// Invitation lets a machine join as a worker, once.
 type Invitation struct {
 	// Address is the HOST:PORT of the node's worker listener.
 	Address string    `json:"address,omitzero"`
@@ -166,22 +178,26 @@ func (m *Invitation) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "expires"}, &m.Expires, protobuf.Time)
 }
 
-// Enrollments has the storage workers that have a certificate or an invitation, sorted by name.
+// Enrollments has the workers that have a certificate or an invitation, sorted by name.
 type Enrollments struct {
 	Workers []Enrollment `json:"workers,omitzero"`
+	// Revoked has the names of servers.
+	Revoked []string `json:"revoked,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *Enrollments) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "workers", MaxCount: 65536}, &m.Workers, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "revoked", MaxCount: 65536}, &m.Revoked, protobuf.String)
 }
 
-// Enrollment is the access of a storage worker to the worker listener.
+// Enrollment is the access of one server in one role to the worker listener.
 type Enrollment struct {
 	Name string `json:"name,omitzero"`
 	// Joined is when it got its certificate. InvitedUntil is when its open invitation expires. Either may be zero.
 	Joined       time.Time `json:"joined,omitzero"`
 	InvitedUntil time.Time `json:"invited_until,omitzero"`
+	Role         string    `json:"role,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -189,6 +205,7 @@ func (m *Enrollment) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "name", MaxLen: 256}, &m.Name, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "joined"}, &m.Joined, protobuf.Time)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "invited_until"}, &m.InvitedUntil, protobuf.Time)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "role", MaxLen: 64}, &m.Role, protobuf.String)
 }
 
 // LogLevel has the arguments of telemetry.Levels.Set.

@@ -22,13 +22,17 @@ func ForgetDisk() Endpoint[ForgetRequest, None] {
 	return farmAction[ForgetRequest, None]("forget_disk")
 }
 
-// InviteWorker replaces the open invitation of a name. Conflict: the node has no worker listener.
-func InviteWorker() Endpoint[WorkerName, Invitation] {
-	return farmAction[WorkerName, Invitation]("invite_worker")
+// InviteWorker replaces the open invitation of a worker. Conflict: its server is revoked, or the node has no worker
+// listener.
+func InviteWorker() Endpoint[InviteRequest, Invitation] {
+	return farmAction[InviteRequest, Invitation]("invite_worker")
 }
 
-// RevokeWorker replies when the worker is disconnected. NotFound: it has neither a certificate nor an invitation.
+// RevokeWorker replies when all workers of a server are disconnected. NotFound: it was never invited.
 func RevokeWorker() Endpoint[WorkerName, None] { return farmAction[WorkerName, None]("revoke_worker") }
+
+// AdmitWorker ends the revocation of a server. NotFound: it is not revoked.
+func AdmitWorker() Endpoint[WorkerName, None] { return farmAction[WorkerName, None]("admit_worker") }
 
 // ListEnrollments returns no workers if the node has no worker listener.
 func ListEnrollments() Endpoint[None, Enrollments] {

@@ -20,6 +20,7 @@ var messages = map[string]protobuf.Message{
 	"Deletion":                 new(contract.Deletion),
 	"ForgetRequest":            new(contract.ForgetRequest),
 	"WorkerName":               new(contract.WorkerName),
+	"InviteRequest":            new(contract.InviteRequest),
 	"Invitation":               new(contract.Invitation),
 	"Enrollments":              new(contract.Enrollments),
 	"Enrollment":               new(contract.Enrollment),

@@ -7,6 +7,16 @@ import (
 	"time"
 )
 
+// The roles in the certificates of workers. The command of each is "smeshery run ROLE-worker".
+const (
+	StorageRole = "storage"
+	GPURole     = "gpu"
+	K2PowRole   = "k2pow"
+)
+
+// WorkerRoles returns all roles.
+func WorkerRoles() []string { return []string{StorageRole, GPURole, K2PowRole} }
+
 // WorkerReportInterval is how often a post-worker sends its WorkerReport.
 const WorkerReportInterval = 5 * time.Second
 

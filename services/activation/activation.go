@@ -54,7 +54,7 @@ type Deps struct {
 	Proving func() bool
 }
 
-// WorkerListener configures the listener for storage workers on other machines.
+// WorkerListener configures the listener for workers on other machines.
 type WorkerListener = config.WorkerListener
 
 // PostServices configures the listeners for post-services on other machines.

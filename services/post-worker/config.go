@@ -44,6 +44,8 @@ type Config struct {
 	Inits int
 	settings.Proving
 	settings.RemoteWork
+	// GPUCerts is the directory with the credentials for GPU workers (package enrollment).
+	GPUCerts string
 	// Providers are the OpenCL devices that initialize data, by their ids (package provider);
 	// default are the cores, which also replace devices that are missing or fail.
 	Providers []uint32

@@ -1,7 +1,6 @@
 package postworker
 
 import (
-	"errors"
 	"log/slog"
 	"net"
 	"os"
@@ -20,12 +19,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/internal/testutil/workertest"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -56,11 +55,7 @@ func gpuWorker(t *testing.T, certs string, hook func(out []byte)) net.Addr {
 }
 
 func TestPostData_OnGPUWorkers(t *testing.T) {
-	server, client, err := mtls.NewPair(gpuworker.ServerName)
-	require.NoError(t, err)
-	serverDir, clientDir := t.TempDir(), t.TempDir()
-	require.NoError(t, server.Write(serverDir))
-	require.NoError(t, client.Write(clientDir))
+	serverDir, clientDir := workertest.Pair(t)
 	available := make(chan struct{})
 	liar := gpuWorker(t, serverDir, func(out []byte) { clear(out) }).String()
 	honest := gpuWorker(t, serverDir, func([]byte) {
@@ -94,10 +89,7 @@ func TestPostData_OnGPUWorkers(t *testing.T) {
 
 func TestRepair_UsesGPUWorkersForMuchDamage(t *testing.T) {
 	needs.Time(t)
-	server, client, err := mtls.NewPair(gpuworker.ServerName)
-	require.NoError(t, err)
-	serverDir, clientDir := t.TempDir(), t.TempDir()
-	require.NoError(t, errors.Join(server.Write(serverDir), client.Write(clientDir)))
+	serverDir, clientDir := workertest.Pair(t)
 	var computed atomic.Int64
 	address := gpuWorker(t, serverDir, func(out []byte) { computed.Add(int64(len(out))) }).String()
 	w, dir := inOneFile(t, func(c *Config, _ *Deps) { c.GPUWorkers, c.GPUCerts = []string{address}, clientDir })

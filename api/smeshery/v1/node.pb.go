@@ -3612,11 +3612,8 @@ type StorageWorker struct {
 	ProofsDue uint32 `protobuf:"varint,20,opt,name=proofs_due,json=proofsDue,proto3" json:"proofs_due,omitempty"`
 	// The current or next period in which proofs are due: from shortly before a cycle gap until its end. It moves on to
 	// the next gap as soon as the proofs are made. Not set if no identity proves there.
-	BusyFrom  *timestamppb.Timestamp `protobuf:"bytes,21,opt,name=busy_from,json=busyFrom,proto3" json:"busy_from,omitempty"`
-	BusyUntil *timestamppb.Timestamp `protobuf:"bytes,22,opt,name=busy_until,json=busyUntil,proto3" json:"busy_until,omitempty"`
-	// Only ListWorkers sets these: when it got its certificate, and when its open invitation expires.
-	Joined        *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=joined,proto3" json:"joined,omitempty"`
-	InvitedUntil  *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=invited_until,json=invitedUntil,proto3" json:"invited_until,omitempty"`
+	BusyFrom      *timestamppb.Timestamp `protobuf:"bytes,21,opt,name=busy_from,json=busyFrom,proto3" json:"busy_from,omitempty"`
+	BusyUntil     *timestamppb.Timestamp `protobuf:"bytes,22,opt,name=busy_until,json=busyUntil,proto3" json:"busy_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3717,20 +3714,6 @@ func (x *StorageWorker) GetBusyFrom() *timestamppb.Timestamp {
 func (x *StorageWorker) GetBusyUntil() *timestamppb.Timestamp {
 	if x != nil {
 		return x.BusyUntil
-	}
-	return nil
-}
-
-func (x *StorageWorker) GetJoined() *timestamppb.Timestamp {
-	if x != nil {
-		return x.Joined
-	}
-	return nil
-}
-
-func (x *StorageWorker) GetInvitedUntil() *timestamppb.Timestamp {
-	if x != nil {
-		return x.InvitedUntil
 	}
 	return nil
 }
@@ -5688,7 +5671,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
 	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
 	"\ftotal_copies\x18\f \x01(\rR\vtotalCopies\x12C\n" +
-	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xe2\x03\n" +
+	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xed\x02\n" +
 	"\rStorageWorker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -5703,9 +5686,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"proofs_due\x18\x14 \x01(\rR\tproofsDue\x127\n" +
 	"\tbusy_from\x18\x15 \x01(\v2\x1a.google.protobuf.TimestampR\bbusyFrom\x129\n" +
 	"\n" +
-	"busy_until\x18\x16 \x01(\v2\x1a.google.protobuf.TimestampR\tbusyUntil\x122\n" +
-	"\x06joined\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06joined\x12?\n" +
-	"\rinvited_until\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\finvitedUntil\"\x89\x02\n" +
+	"busy_until\x18\x16 \x01(\v2\x1a.google.protobuf.TimestampR\tbusyUntil\"\x89\x02\n" +
 	"\x04Copy\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12#\n" +
 	"\ridentity_name\x18\x02 \x01(\tR\fidentityName\x12\x14\n" +
@@ -6057,55 +6038,53 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	18,  // 78: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
 	64,  // 79: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
 	64,  // 80: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
-	64,  // 81: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
-	64,  // 82: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
-	64,  // 83: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	64,  // 84: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	34,  // 85: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	64,  // 86: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	64,  // 87: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	64,  // 88: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	63,  // 89: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	34,  // 90: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	49,  // 91: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
-	34,  // 92: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
-	18,  // 93: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	64,  // 94: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	50,  // 95: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	32,  // 96: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	64,  // 97: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	65,  // 98: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	53,  // 99: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
-	56,  // 100: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	59,  // 101: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	64,  // 102: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
-	62,  // 103: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	65,  // 104: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	2,   // 105: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 106: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	23,  // 107: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	25,  // 108: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	35,  // 109: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	41,  // 110: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	51,  // 111: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
-	54,  // 112: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	57,  // 113: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	60,  // 114: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 115: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 116: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	24,  // 117: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	26,  // 118: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	36,  // 119: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	42,  // 120: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	52,  // 121: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
-	55,  // 122: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	58,  // 123: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	61,  // 124: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	115, // [115:125] is the sub-list for method output_type
-	105, // [105:115] is the sub-list for method input_type
-	105, // [105:105] is the sub-list for extension type_name
-	105, // [105:105] is the sub-list for extension extendee
-	0,   // [0:105] is the sub-list for field type_name
+	64,  // 81: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	64,  // 82: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	34,  // 83: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	64,  // 84: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	64,  // 85: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	64,  // 86: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	63,  // 87: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	34,  // 88: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	49,  // 89: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	34,  // 90: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	18,  // 91: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	64,  // 92: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	50,  // 93: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	32,  // 94: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	64,  // 95: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	65,  // 96: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	53,  // 97: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
+	56,  // 98: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	59,  // 99: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	64,  // 100: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	62,  // 101: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	65,  // 102: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	2,   // 103: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 104: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	23,  // 105: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	25,  // 106: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	35,  // 107: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	41,  // 108: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	51,  // 109: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	54,  // 110: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	57,  // 111: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	60,  // 112: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 113: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 114: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	24,  // 115: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	26,  // 116: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	36,  // 117: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	42,  // 118: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	52,  // 119: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	55,  // 120: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	58,  // 121: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	61,  // 122: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	113, // [113:123] is the sub-list for method output_type
+	103, // [103:113] is the sub-list for method input_type
+	103, // [103:103] is the sub-list for extension type_name
+	103, // [103:103] is the sub-list for extension extendee
+	0,   // [0:103] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }

@@ -70,8 +70,8 @@ func workerTasks(ui *terminal.UI) *cobra.Command {
 }
 
 func workerList(ui *terminal.UI) *cobra.Command {
-	return liveview.Watchable(ui, nodeapi.Command(ui, "list", "list the storage workers",
+	return liveview.Watchable(ui, nodeapi.Command(ui, "list", "list the workers, and the revoked servers",
 		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.ListWorkersResponse, error) {
 			return pb.NewActionServiceClient(conn).ListWorkers(ctx, new(pb.ListWorkersRequest))
-		}, render.StorageWorkers))
+		}, render.Workers))
 }

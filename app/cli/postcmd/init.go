@@ -56,7 +56,7 @@ func newInitFlags(use, summary, text string) *initFlags {
 	f.providers = providerFlag(f.set)
 	f.remote = f.set.StringSlice("remote", nil,
 		"`hosts` that run smeshery run gpu-worker, as HOST or HOST:PORT; all their addresses are used")
-	f.certs = f.set.String("certs", "", "`directory` with the client certificate for --remote")
+	f.certs = f.set.String("certs", "", "data `directory` of a running storage worker, for --remote")
 	f.yes = f.yesFlag("deleting labels, or using other parameters than the network's")
 	f.jsonFlag()
 	return f

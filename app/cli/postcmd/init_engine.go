@@ -21,7 +21,7 @@ func (f *initFlags) openEngine(
 	case remote && f.isSet("provider"):
 		return "", nil, command.Usagef("--remote and --provider exclude each other; run a gpu-worker here, too")
 	case remote && *f.certs == "":
-		return "", nil, command.Usagef("--certs is missing; smeshery config generate gpu-certs creates certificates")
+		return "", nil, command.Usagef("--certs is missing: the data directory of a running storage worker")
 	case remote:
 		stream, err := f.openRemote(ctx, ui, *opts)
 		if err != nil {

@@ -122,17 +122,14 @@ func endText(p *pb.Progress) string {
 
 // StorageWorkers writes a row for each machine with disks.
 func StorageWorkers(t *terminal.Table, r *pb.ListWorkersResponse) {
-	list := t.List("worker", "state", "disks", "identities", "data", "free", wide("joined"), wide("reboot"))
+	list := t.List("worker", "state", "disks", "identities", "data", "free", wide("reboot"))
 	for _, worker := range r.Workers {
 		state := "not running"
-		switch {
-		case worker.Running:
+		if worker.Running {
 			state = "running"
-		case worker.Joined == nil && worker.InvitedUntil != nil:
-			state = "invited until " + Time(worker.InvitedUntil)
 		}
 		list.Row(workerName(worker.Name), state, worker.Disks, worker.Identities,
-			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.FreeForData), Time(worker.Joined), rebootText(worker))
+			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.FreeForData), rebootText(worker))
 		list.Remark(rebootText(worker))
 	}
 }

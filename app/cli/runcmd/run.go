@@ -15,6 +15,8 @@ import (
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -22,7 +24,8 @@ const runText = `Runs a node of a network with peers. A new data directory needs
 --config or --preset. One process is the whole node, with a private Postgres and an embedded NATS server.
 
 With --nats and --database it runs some services of a node, and logs to stderr; prepare the database with
-smeshery node migrate. A post-worker needs no database, and a PoET needs neither server. The services are %s.`
+smeshery node migrate. A PoET needs neither server, and post-worker runs only beside activation.
+The services are %s.`
 
 // New returns the command run.
 func New(ui *terminal.UI) *cobra.Command {
@@ -31,7 +34,7 @@ func New(ui *terminal.UI) *cobra.Command {
 	c = nodeconfig.Command(ui, "run", "run a node, or a worker or server for it", text, network.MainnetName,
 		nodeconfig.ResolveFrom(config.Input{}),
 		func(ctx context.Context, cfg *config.Config) error {
-			return runServices(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()))
+			return runServices(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()), nil)
 		})
 	nodeconfig.Show(c.Flags(), network.MainnetName, "smeshing-start", "coinbase", "identities", "disk",
 		"smeshing-opts-numunits", "bootnodes", "target", "nats", "database")
@@ -62,17 +65,24 @@ func checkServers(cfg *config.Config) error {
 			"--genesis-time is missing: the rounds of a PoET follow from it; use the network's --config")
 	case separatePoet:
 		return nil
+	case only(contract.PostWorkerService) && strings.HasPrefix(own.NATS, workerport.Scheme):
+		return nil
+	case cfg.Runs(contract.PostWorkerService) && !cfg.Runs(contract.ActivationService):
+		return command.Usagef(`--target: post-worker runs only beside activation; a worker in a process of its own ` +
+			`joins with "smeshery worker invite NAME"`)
 	case own.NATS == "":
 		return missing("nats")
-	case own.Database == "" && !only(contract.PostWorkerService):
+	case own.Database == "":
 		return missing("database")
 	}
 	return nil
 }
 
 // runServices runs a whole node, or the services of --target, until it is stopped. given has the flags of the command,
-// for the advice about a directory of go-spacemesh.
-func runServices(ctx context.Context, ui *terminal.UI, cfg *config.Config, given []string) error {
+// for the advice about a directory of go-spacemesh. member is nil unless the process is a worker that has joined.
+func runServices(
+	ctx context.Context, ui *terminal.UI, cfg *config.Config, given []string, member *workerport.Member,
+) error {
 	if err := refuseGoSpacemesh(cfg, given); err != nil {
 		return err
 	}
@@ -99,6 +109,11 @@ func runServices(ctx context.Context, ui *terminal.UI, cfg *config.Config, given
 	nodeconfig.NoteBootstrap(ui, cfg)
 	log := node.NewLog(ui.Log(), cfg)
 	logWarnings(log, warnings)
+	group, background, ctx := actor.NewBackground(ctx)
+	defer group.Stop()
+	if member != nil {
+		group.Spawn(func() { member.Run(background, log) })
+	}
 	nodeCfg, err := node.Configure(cfg, log)
 	if err != nil {
 		return err

@@ -6,22 +6,18 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/mtls"
-	"github.com/smeshery/smeshery/internal/post/gpuworker"
 )
 
 // Generate returns the command config generate.
 func Generate(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "generate", "create the credentials of servers", "",
-		certifierKey(ui), gpuCerts(ui), natsAccounts(ui))
+		certifierKey(ui), natsAccounts(ui))
 }
 
 func certifierKey(ui *terminal.UI) *cobra.Command {
@@ -37,50 +33,6 @@ func certifierKey(ui *terminal.UI) *cobra.Command {
 			Secret []byte `json:"secret_key"`
 		}{public, private.Seed()})
 	})
-}
-
-const gpuCertsDone = `Copy %[1]s to each machine with GPUs, and run there:
-  smeshery run gpu-worker --certs %[1]s
-Copy %[2]s to each machine with disks, and run there one of:
-  smeshery post init --remote HOST,... --certs %[2]s ...
-  smeshery run --gpu-workers HOST,... --gpu-certs %[2]s ...
-`
-
-func gpuCerts(ui *terminal.UI) *cobra.Command {
-	c := &cobra.Command{
-		Use: "gpu-certs DIR", Short: "create the certificates for GPU workers and their clients",
-		Long: "Creates DIR/worker for all GPU workers, and DIR/client for storage workers and post init --remote.\n" +
-			"They are valid for ten years, at any address. Anyone with DIR/client can use the GPUs.",
-	}
-	asJSON := command.JSONFlag(c.Flags())
-	return command.WithArgs(c, 1, 1, func(_ context.Context, args []string) error {
-		workerDir := filepath.Join(args[0], "worker")
-		clientDir := filepath.Join(args[0], "client")
-		if err := writeGPUCerts(workerDir, clientDir); err != nil {
-			return err
-		}
-		if *asJSON {
-			return ui.PrintJSON(terminal.Object{"worker": workerDir, "client": clientDir})
-		}
-		fmt.Fprintf(ui.Stdout, gpuCertsDone, workerDir, clientDir)
-		return nil
-	})
-}
-
-func writeGPUCerts(workerDir, clientDir string) error {
-	for _, dir := range []string{workerDir, clientDir} {
-		if _, err := os.Lstat(dir); err == nil {
-			return fmt.Errorf("%s exists; use another directory for new certificates", dir)
-		}
-	}
-	worker, client, err := mtls.NewPair(gpuworker.ServerName)
-	if err != nil {
-		return err
-	}
-	if err := worker.Write(workerDir); err != nil {
-		return err
-	}
-	return client.Write(clientDir)
 }
 
 func natsAccounts(ui *terminal.UI) *cobra.Command {

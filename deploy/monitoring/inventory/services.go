@@ -2,9 +2,9 @@ package inventory
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"log/slog"
-	"path/filepath"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/services/certifier"
@@ -57,10 +58,9 @@ func registerOthers(ctx context.Context, dir string, r prometheus.Registerer) (*
 		telemetry.DroppedLines(), new(telemetry.Repeats), store.NewLoginRefused(),
 		telemetry.NewDisks(map[string]string{"data": dir}), problems.NewTracker(problems.ProcessMetric))
 	certifier.New(certifier.Config{}, certifier.Deps{Registry: r})
-	dir = filepath.Join(dir, "certs")
-	certs, _, e1 := mtls.NewPair(gpuworker.ServerName)
+	_, e1 := enrollment.Open(dir, make([]byte, ed25519.SeedSize), time.Now) // it stores a certificate
 	cpu, e2 := provider.Devices([]uint32{provider.CPU}, 1)
-	if err := errors.Join(e1, e2, certs.Write(dir)); err != nil {
+	if err := errors.Join(e1, e2); err != nil {
 		return nil, err
 	}
 	return gpuworker.Listen(ctx, gpuworker.ServerConfig{

@@ -24,7 +24,7 @@ var (
 		Summary:   "The GPU worker {subject} accepts no connection",
 		Meaning:   "An address of `--gpu-workers` is not used. The other GPU workers compute all labels.",
 		Diagnosis: "The storage worker's log `GPU worker dropped` has the error.",
-		Resolution: "Check its process, the network, and that both certificates have the same CA. It is " +
+		Resolution: "Check its process, the network, and that `smeshery worker list` has it. It is " +
 			"tried again at least once a minute.",
 	}
 	gpuWorkerDropped = &Problem{
@@ -48,6 +48,6 @@ var (
 			"for an hour. Samples limit its earlier wrong labels to about 8 MiB, which proofs skip.",
 		Diagnosis: "The storage worker's log `GPU worker dropped` has the label.",
 		Resolution: "Stop the GPU worker, and check its memory, its clock rates and its driver. If its machine is " +
-			"compromised, replace the certificates of all GPU workers and their clients.",
+			"compromised, lock it out with `smeshery worker revoke NAME`.",
 	}
 )

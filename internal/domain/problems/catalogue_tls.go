@@ -6,11 +6,11 @@ const (
 	// certificateNotice is in seconds. It is less than the 30 days at which cert-manager renews by default.
 	certificateNotice = 28 * 24 * 60 * 60
 
-	certificateDiagnosis = "`openssl x509 -noout -enddate -in FILE`, also for its CA. A peer is a GPU worker, " +
+	certificateDiagnosis = "`openssl x509 -noout -enddate -in FILE`, also for its CA. A peer is " +
 		"a post-service or a client of the API. Its old certificate is reported for a day after a renewal."
 	certificateResolution = "Replace the files of the certificate and its key, or of the CA. New connections use " +
 		"them. Restart a peer, so that it connects with its new certificate. If a peer no longer connects, restart " +
-		"the process that reports it. `smeshery config generate gpu-certs` creates new certificates for GPU workers."
+		"the process that reports it. A worker renews its `login.pem` by itself while it reaches its node."
 )
 
 var tlsProblems = []*Problem{

@@ -59,7 +59,6 @@ type Proving struct {
 // RemoteWork names the machines that compute for a post-worker.
 type RemoteWork struct {
 	GPUWorkers  []string `mapstructure:"gpu-workers"`
-	GPUCerts    string   `mapstructure:"gpu-certs"`
 	RemoteK2Pow string   `mapstructure:"remote-k2pow"`
 }
 

@@ -106,11 +106,6 @@ func TestAccounts_Permissions(t *testing.T) {
 			violation(t, violations, a.Service+" publishes to "+subject)
 		}
 		inbox := contract.InboxOf(a.Service) + ".self"
-		if a.Service == contract.PostWorkerService {
-			require.NoError(t, raw.Publish(inbox, nil))
-			violation(t, violations, "a worker replies to another")
-			continue
-		}
 		// A reply subject does not permit the receiver to publish there.
 		self, err := raw.SubscribeSync(inbox)
 		require.NoError(t, err)
@@ -126,40 +121,12 @@ func TestAccounts_Permissions(t *testing.T) {
 	require.Len(t, signed, 1, "only consensus may request signatures")
 }
 
-// Workers can read each other's replies, and can have activation reply to any subject of their inbox.
-func TestAttack_WorkerCannotPredictReplySubjects(t *testing.T) {
+func TestAccounts_WorkersHaveNone(t *testing.T) {
 	t.Parallel()
-	p := program(t)
-	victim := connectTo(t, p, contract.PostWorkerService)
-	_, err := bus.Request(t.Context(), victim, contract.AcquireTasks(), contract.AcquireRequest{})
-	require.ErrorIs(t, err, bus.Unavailable)
-	_, err = bus.Serve(t.Context(), connectTo(t, p, contract.ActivationService), contract.AcquireTasks(), queue,
-		func(context.Context, contract.AcquireRequest) (contract.AcquireReply, error) {
-			return contract.AcquireReply{}, nil
-		})
+	keys, err := bus.ReadKeys(t.TempDir())
 	require.NoError(t, err)
-	key, err := nats.NkeyOptionFromSeed(filepath.Join(p.Credentials, contract.PostWorkerService+".nk"))
-	require.NoError(t, err)
-	violations := make(chan error, 1)
-	raw, err := nats.Connect(p.URL, key,
-		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { violations <- err }))
-	require.NoError(t, err)
-	t.Cleanup(raw.Close)
-	replies, err := raw.SubscribeSync(contract.InboxOf(contract.PostWorkerService) + ".>")
-	require.NoError(t, err)
-	_, err = raw.SubscribeSync(contract.AcquireTasks().Subject())
-	require.NoError(t, err)
-	violation(t, violations, "a worker reads the secrets in requests")
-
-	subject := func() string {
-		_, err := bus.Request(t.Context(), victim, contract.AcquireTasks(), contract.AcquireRequest{})
-		require.NoError(t, err)
-		m, err := replies.NextMsg(5 * time.Second)
-		require.NoError(t, err)
-		require.Regexp(t, `^_INBOX\.post-worker\.[A-Z2-7]{26}$`, m.Subject, "a text of crypto/rand")
-		return m.Subject
-	}
-	require.NotEqual(t, subject(), subject())
+	require.Contains(t, keys, contract.ActivationService)
+	require.NotContains(t, keys, contract.PostWorkerService)
 }
 
 // The client returns an error immediately; the server would not reply.

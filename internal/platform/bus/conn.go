@@ -99,6 +99,7 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 		return c, nil
 	}
 	c.link = natsTransport{c}
+	cfg.Service = c.account.Service // whose key and inbox it uses
 	nc, err := cfg.dial(c.options(cfg)...)
 	if err != nil {
 		return nil, fmt.Errorf("connect to nats: %w", err)

@@ -29,7 +29,7 @@
 // handlers notice neither. What is too large to be held in memory travels as the reference of an Offer
 // (ADR 0047). Notifications are always small.
 //
-// Memory carries the same messages without NATS, for the simulation. A Proxy does that for a storage worker.
+// Memory carries the same messages without NATS, for the simulation. A Proxy does that for a worker on another machine.
 //
 // Failure: without a server, requests return Unavailable, and the connection reconnects
 // without a limit of attempts, also if the server refuses it (reconnect.go). Each attempt reads the credentials again

@@ -24,11 +24,5 @@ type natsServer interface {
 	JetStreamEnabled() bool
 	ShutdownJetStream() error
 
-	NumClients() int
-	NumSubscriptions() uint32
-	Connz(*natsd.ConnzOptions) (*natsd.Connz, error)
-	DisconnectClientByID(id uint64) error
-
 	Errorf(format string, args ...any)
-	RateLimitWarnf(format string, args ...any)
 }

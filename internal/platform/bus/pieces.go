@@ -33,7 +33,7 @@ type Content interface {
 }
 
 // reference names offered content. Its secret is in the subject of the pieces, and only its hash in the subject of the
-// requests for them. So post-workers, which can read each other's messages, cannot send pieces for each other.
+// requests for them.
 type reference struct {
 	holder, reader, secret string
 	size                   int64
@@ -62,7 +62,7 @@ func (c *Conn) Offer(reader string, content Content) (_ string, withdraw func(),
 // offer makes content readable for a service until withdraw is called, and returns its reference. It calls sent
 // whenever it has sent the last piece.
 func (c *Conn) offer(reader string, content Content, sent func()) (_ string, withdraw func(), _ error) {
-	r := reference{holder: c.service, reader: reader, secret: rand.Text(), size: content.Size()}
+	r := reference{holder: c.account.Service, reader: reader, secret: rand.Text(), size: content.Size()}
 	withdraw, err := c.link.listen(r.requests(), func(request *nats.Msg) {
 		span := firstHeader(request.Header, rangeHeader)
 		var offset int64
@@ -90,7 +90,7 @@ func (c *Conn) Open(ctx context.Context, text string) (Content, error) {
 		return nil, Errorf(BadRequest, "malformed reference %.100q", text)
 	}
 	size, _ := strconv.ParseInt(fields[3], 10, 64) // the pattern has checked it
-	r := reference{holder: fields[1], reader: c.service, secret: fields[2], size: size}
+	r := reference{holder: fields[1], reader: c.account.Service, secret: fields[2], size: size}
 	return io.NewSectionReader(remote{ctx, c, r}, 0, size), nil
 }
 

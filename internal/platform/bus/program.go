@@ -1,7 +1,6 @@
 package bus
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -50,9 +49,7 @@ func (p *Program) Run(ctx context.Context) error {
 	defer tasks.Stop()
 	tasks.Spawn(func() {
 		defer ns.Shutdown()
-		for running.Err() == nil {
-			current = p.runRevision(running, ns, current)
-		}
+		p.followFiles(running, ns, current)
 	})
 	ns.WaitForShutdown()
 	return nil
@@ -64,7 +61,6 @@ func (p *Program) read() (*natsd.Options, error) {
 		return nil, err
 	}
 	options.NoSigs = true
-	options.MaxSubs = cmp.Or(options.MaxSubs, maxSubscriptions)
 	if p.Keys == "" {
 		return options, nil
 	}
@@ -76,27 +72,20 @@ func (p *Program) read() (*natsd.Options, error) {
 	return options, nil
 }
 
-// runRevision limits the workers of a revision until ctx ends, or until it has applied the next one, which it returns.
-func (p *Program) runRevision(ctx context.Context, ns natsServer, current revision) revision {
-	limits, ctx := actor.NewGroup(ctx)
-	defer limits.Stop()
-	for _, key := range current.workerKeys {
-		limits.Spawn(func() { limitWorkers(ctx, ns, key) })
-	}
+// followFiles applies each new revision until ctx ends.
+func (p *Program) followFiles(ctx context.Context, ns natsServer, current revision) {
 	logged := ""
 	for actor.Sleep(ctx, reloadInterval) == nil {
 		next, err := p.reload(ns, current)
 		switch {
-		case err == nil && !next.equal(current):
-			return next
 		case err == nil:
+			current = next
 			logged = ""
 		case err.Error() != logged:
 			logged = err.Error()
 			ns.Errorf("Reloading the configuration failed; the previous configuration stays: %v", err)
 		}
 	}
-	return current
 }
 
 // reload reads the files, and applies them if they have changed.
@@ -125,9 +114,9 @@ type revision struct {
 	// digest covers the configuration file and the files that it includes.
 	digest string
 	// keys are public, and sorted.
-	keys, workerKeys []string
-	certificates     []string
-	authorities      []*x509.CertPool
+	keys         []string
+	certificates []string
+	authorities  []*x509.CertPool
 	// features are those that a reload must not turn off.
 	features map[string]bool
 }
@@ -143,9 +132,6 @@ func revisionOf(options *natsd.Options) revision {
 	}}
 	for _, user := range options.Nkeys {
 		r.keys = append(r.keys, user.Nkey)
-		if isWorker(user.Permissions) {
-			r.workerKeys = append(r.workerKeys, user.Nkey)
-		}
 	}
 	slices.Sort(r.keys)
 	for _, listener := range []*tls.Config{options.TLSConfig, options.Cluster.TLSConfig} {

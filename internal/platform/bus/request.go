@@ -2,7 +2,6 @@ package bus
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"strconv"
@@ -94,20 +93,6 @@ func (c *Conn) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
 	}
 }
 
-// request gives each request of an untrusted service a random reply subject. The subjects of the NATS client can be
-// predicted from earlier replies, and another replica could have the reply to a request of its own sent there.
 func (c natsTransport) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
-	if !c.account.Untrusted {
-		return c.nc.RequestMsgWithContext(ctx, m)
-	}
-	m.Reply = contract.InboxOf(c.service) + "." + rand.Text()
-	sub, err := c.nc.SubscribeSync(m.Reply)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = sub.Unsubscribe() }() // fails only if the connection is closed
-	if err := c.nc.PublishMsg(m); err != nil {
-		return nil, err
-	}
-	return sub.NextMsgWithContext(ctx)
+	return c.nc.RequestMsgWithContext(ctx, m)
 }

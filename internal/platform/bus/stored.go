@@ -38,7 +38,7 @@ func (c *Conn) storePieces(ctx context.Context, m *nats.Msg) error {
 		return err
 	}
 	for piece := range slices.Chunk(m.Data, pieceSize) {
-		subject := contract.StoredPiece(streamOf(m.Subject), c.service, hashText(piece))
+		subject := contract.StoredPiece(streamOf(m.Subject), c.account.Service, hashText(piece))
 		ack, err := c.js.PublishAsync(subject, piece)
 		if err == nil {
 			err = await(ctx, ack)

@@ -3,14 +3,11 @@ package bus_test
 import (
 	"context"
 	"errors"
-	"path/filepath"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -64,33 +61,4 @@ func TestWithdraw_LeavesRequestsToOthers(t *testing.T) {
 			return errors.Is(err, expected)
 		}, 20*time.Second, time.Millisecond)
 	}
-}
-
-func TestAttack_WorkersSubscribeWithoutEnd(t *testing.T) {
-	t.Parallel()
-	p := natstest.New(t, t.TempDir())
-	runProgram(t, p)
-	login, err := nats.NkeyOptionFromSeed(filepath.Join(p.Credentials, "post-worker.nk"))
-	require.NoError(t, err)
-	worker := func(subscriptions int) *nats.Conn {
-		c, err := nats.Connect(p.URL, login, nats.NoReconnect(),
-			nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {}))
-		require.NoError(t, err)
-		t.Cleanup(c.Close)
-		for range subscriptions {
-			_, _ = c.ChanSubscribe("_INBOX.post-worker.x", make(chan *nats.Msg)) // it may be disconnected
-		}
-		_ = c.Flush()
-		return c
-	}
-	require.ErrorIs(t, worker(1025).LastError(), nats.ErrMaxSubscriptionsExceeded)
-	var hostile []*nats.Conn
-	for range 8 {
-		hostile = append(hostile, worker(1000))
-	}
-	honest := worker(10)
-	require.Eventually(t, func() bool {
-		return len(slices.DeleteFunc(slices.Clone(hostile), (*nats.Conn).IsClosed)) <= 4
-	}, 20*time.Second, 10*time.Millisecond)
-	require.NoError(t, honest.Flush())
 }

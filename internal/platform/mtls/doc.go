@@ -5,7 +5,7 @@
 //
 // Metrics has the expiry of each certificate that the process has loaded, or has accepted from a peer.
 //
-// NewPair creates certificates for users without a CA. A CA issues certificates at any time.
+// A CA issues certificates.
 //
 // The watchlist has those certificates, by the path of their file or by the name of their peer. A bundle is a file of
 // CAs.

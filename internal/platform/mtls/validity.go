@@ -3,15 +3,10 @@ package mtls
 import (
 	"crypto/x509"
 	"encoding/pem"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
-	"time"
 )
-
-// ErrExpired is returned for a certificate that is not valid at present.
-var ErrExpired = errors.New("certificate is expired, or not valid yet")
 
 // Limiting returns the certificate with which a file expires. In a chain that is the first one to expire. In a bundle
 // of CAs it is the last one, because a bundle may keep an old CA beside the new one.
@@ -44,16 +39,3 @@ func readCertificates(path string) (all []*x509.Certificate, _ error) {
 }
 
 func byExpiry(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
-
-// Valid returns ErrExpired unless the certificates that this process has loaded from the files are valid.
-func (f Files) Valid(now time.Time) error {
-	for _, path := range []string{f.Cert, f.CA} {
-		c := inUse.current(path)
-		outsideValidity := c != nil && (now.After(c.NotAfter) || now.Before(c.NotBefore))
-		if outsideValidity {
-			return fmt.Errorf("%w: %s is valid from %s to %s; renew it, or check the clock",
-				ErrExpired, path, c.NotBefore.Format(time.RFC3339), c.NotAfter.Format(time.RFC3339))
-		}
-	}
-	return nil
-}

@@ -20,7 +20,7 @@ import (
 // maxWatched bounds the series. All peers have a certificate of a configured CA.
 const maxWatched = 256
 
-// peerMemory is how long a certificate counts beside a renewed one. All GPU workers have one name, and the addresses
+// peerMemory is how long a certificate counts beside a renewed one. Peers may share a name, and the addresses
 // of pods change, so a renewed peer cannot be told from another one.
 const peerMemory = 24 * time.Hour
 
@@ -54,7 +54,7 @@ func (f Files) Watch() {
 	}
 }
 
-// watchPeer covers GPU workers, post-services and operators, whose files are on other machines.
+// watchPeer covers post-services and operators, whose files are on other machines.
 func watchPeer(state tls.ConnectionState) error {
 	var ends []*x509.Certificate
 	for _, chain := range state.VerifiedChains {

@@ -53,9 +53,4 @@ func TestMetrics_HasFilesAndPeers(t *testing.T) {
 	require.NoError(t, os.Rename(renewed.Key, server.Key))
 	require.NoError(t, os.Remove(client.Cert))
 	require.Subset(t, daysLeft(t), map[string]int{server.Cert: 900, client.Cert: 20})
-
-	later := time.Now().AddDate(0, 0, 400)
-	require.ErrorContains(t, server.Valid(later), ca.File)
-	require.NoError(t, os.Rename(issue("ca", 900).Cert, ca.File))
-	require.NoError(t, server.Valid(later), "it uses the renewed CA")
 }

@@ -19,8 +19,9 @@ import (
 const (
 	// CredentialsFile has the worker's key, its certificate, and the node's CA.
 	CredentialsFile = "login.pem"
-	// joiningFile has the key of a join that has not succeeded yet.
+	// joiningFile has the key of a join or a renewal that has not succeeded yet.
 	joiningFile = "joining.pem"
+	peersFile   = "peers.json"
 )
 
 // renewalAge is the age of a certificate at which it is renewed. So a worker may be switched off for eleven months.
@@ -53,34 +54,46 @@ func LoadCredentials(dir string) (*Credentials, error) {
 	return &Credentials{Certificate: pair, CA: ca}, err
 }
 
-// Name returns the name of the worker.
-func (l *Credentials) Name() string { return l.Leaf.Subject.CommonName }
+// Worker returns the server and the role in the certificate.
+func (l *Credentials) Worker() Worker { return workerOf(l.Leaf) }
 
 // IsFrom reports whether the worker has joined with a token.
 func (l *Credentials) IsFrom(token Token) bool { return l.Leaf.Subject.SerialNumber == token.id() }
-
-// Trusts reports whether a certificate is the CA of the worker's node. Each replica of a node has a certificate
-// of its own for the same key.
-func (l *Credentials) Trusts(ca *x509.Certificate) bool {
-	return mtls.Fingerprint(ca) == mtls.Fingerprint(l.CA)
-}
 
 // NeedsRenewal reports whether the certificate is old enough to be replaced.
 func (l *Credentials) NeedsRenewal(now time.Time) bool {
 	return l.Leaf.NotAfter.Sub(now) < certificateLifetime-renewalAge
 }
 
-// JoiningKey returns a self-signed certificate with the key for a join. The key stays the same until StoreCredentials,
-// so that a join can be repeated after a crash.
+// JoiningKey returns a self-signed certificate with a new key. The key stays the same until StoreCredentials, so that a
+// join can be repeated after a crash.
 func JoiningKey(dir string) (tls.Certificate, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return tls.Certificate{}, err
+	path := filepath.Join(dir, joiningFile)
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		if err := createSelfSigned(path); err != nil {
+			return tls.Certificate{}, err
+		}
 	}
-	own, err := loadCA(filepath.Join(dir, joiningFile), nil)
+	pair, err := tls.LoadX509KeyPair(path, path)
 	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("%s: %w", filepath.Join(dir, joiningFile), err)
+		return pair, fmt.Errorf("%s: %w", path, err)
 	}
-	return tls.Certificate{Certificate: [][]byte{own.Cert.Raw}, PrivateKey: own.Key}, nil
+	return pair, nil
+}
+
+func createSelfSigned(path string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	own, err := mtls.NewCA("joining worker", time.Now().Add(certificateLifetime))
+	if err != nil {
+		return err
+	}
+	key, err := mtls.EncodeKey(own.Key)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Create(path, append(key, mtls.EncodeCertificates(own.Cert)...), 0o600)
 }
 
 // StoreCredentials replaces the credentials by a key, and the chain in PEM that the node has returned for that key.

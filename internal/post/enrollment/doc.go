@@ -1,13 +1,17 @@
-// Package enrollment gives each storage worker a certificate of its own (ADR 0093). It uses no network.
+// Package enrollment gives each worker a certificate that names one server and one role (ADR 0111). It opens no
+// connections.
 //
-// The node has a Registry in its data directory, with a CA and a list of workers. An operator invites a name,
-// and gets a Token. The new machine generates a key, and joins with that token. It stores the certificate that it gets
-// as its Credentials, and renews them long before they expire. To revoke a worker is to remove its key from the list.
+// The node has a Registry in its data directory, with a certificate authority (CA) and a list of keys. To invite a
+// Worker returns a Token. The worker generates a key, and joins with that token. It stores its certificate as its
+// Credentials, and renews them when they are a month old. When the node has a new CA, it renews them with a new key.
 //
-// The replicas of a node have CAs with one key, and merge their lists: the newer entry of each name wins.
+// Storage workers and GPU workers connect to each other. Each has the keys of the other role in a file, as its Peers.
+//
+// The replicas of a node derive the same CA, and merge their lists: the newer version of each Entry wins.
 //
 // Invariants:
-//   - A certificate is accepted only while the list has its key under its name. So a name has one key.
+//   - A certificate is accepted only while the list has its key for its server and role.
+//   - Only Admit ends a revocation. No key and no token from before the revocation works again.
 //   - A token admits one key. That key may repeat its join, because the reply may have been lost.
 //   - A token also names the CA, so that the new machine gives its secret to no other server.
 //   - The list stores no secret of a token. Each replica has all of it in a file, so a lost database locks out nobody.

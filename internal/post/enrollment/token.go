@@ -7,8 +7,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"strings"
-
-	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
 // ErrToken means that a text is no token.
@@ -27,7 +25,7 @@ type Token struct {
 }
 
 func newToken(ca *x509.Certificate) Token {
-	return Token{ca: mtls.Fingerprint(ca)[:caDigits], secret: rand.Text()[:secretLength]}
+	return Token{ca: CAName(ca), secret: rand.Text()[:secretLength]}
 }
 
 // ParseToken is the inverse of Token.String.
@@ -42,10 +40,8 @@ func ParseToken(text string) (Token, error) {
 // String returns the text with the secret.
 func (t Token) String() string { return t.ca + "." + t.secret }
 
-// Names reports whether a certificate is the CA of the node that has made the token.
-func (t Token) Names(ca *x509.Certificate) bool {
-	return mtls.Fingerprint(ca)[:caDigits] == t.ca
-}
+// CAName names the CA of the node that has made the token.
+func (t Token) CAName() string { return t.ca }
 
 // id is public, and stands for the token in the list and in the certificate that it has obtained.
 func (t Token) id() string {

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
 const (
@@ -27,7 +27,7 @@ const (
 type ClientConfig struct {
 	// Names are hosts, with or without a port. Each address of a host is a server.
 	Names []string
-	// Certs is the directory with the client's certificate (see mtls.In). It is read for each connection.
+	// Certs is the data directory of a storage worker. It is read for each connection.
 	Certs string
 	Log   *slog.Logger
 }
@@ -44,15 +44,13 @@ type Client struct {
 	labeler func(n uint64) (labeler, error)
 }
 
-// NewClient validates the names and the certificate. It opens no connection.
+// NewClient validates the names. It opens no connection.
 func NewClient(cfg ClientConfig) (*Client, error) {
-	files := mtls.In(cfg.Certs)
-	if _, err := files.LoadClient(ServerName); err != nil {
-		return nil, err
-	}
 	c := &Client{
 		log: cfg.Log, workers: newWorkers(cfg.Log), window: windowLabels, lookup: net.DefaultResolver.LookupNetIP,
-		dial:    func(ctx context.Context, address string) (net.Conn, error) { return dialTLS(ctx, files, address) },
+		dial: func(ctx context.Context, address string) (net.Conn, error) {
+			return dialTLS(ctx, cfg.Certs, address)
+		},
 		labeler: newLabeler,
 	}
 	for _, name := range cfg.Names {
@@ -82,14 +80,16 @@ func WithPort(name string) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
-func dialTLS(ctx context.Context, files mtls.Files, address string) (net.Conn, error) {
-	config, err := files.LoadClient(ServerName)
+func dialTLS(ctx context.Context, certs, address string) (net.Conn, error) {
+	raw, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
-	config.MinVersion = tls.VersionTLS13
-	config.NextProtos = []string{protocol}
-	return (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", address)
+	conn, err := enrollment.SecurePeer(ctx, raw, tls.Client, certs, protocol)
+	if err != nil {
+		_ = raw.Close()
+	}
+	return conn, err
 }
 
 // resolve returns the servers of a name. If it has IPv4 addresses, its IPv6 addresses are the same machines.

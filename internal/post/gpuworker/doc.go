@@ -6,7 +6,8 @@
 // The stream's window has those ranges, as pieces. A client calls a server its worker. In a server, a turn is the right
 // of one request to use a device.
 //
-// A connection has mutual TLS, and carries one range at a time:
+// A connection has mutual TLS between workers that their node lists (package enrollment). It carries one range at a
+// time:
 //
 //	server: hello     the number of its devices, once
 //	client: request   a rank and the scrypt cost

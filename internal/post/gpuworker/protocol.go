@@ -12,8 +12,6 @@ import (
 const (
 	// Port is the default port of servers.
 	Port = "9096"
-	// ServerName is the name in the certificates of all servers, whose addresses change.
-	ServerName = "gpu-worker"
 	// protocol is negotiated by TLS, so that two versions do not misread each other.
 	protocol = "smeshery-labels/1"
 )

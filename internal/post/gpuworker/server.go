@@ -8,14 +8,13 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
-	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -24,7 +23,7 @@ import (
 type ServerConfig struct {
 	// Address is the TCP address to listen on.
 	Address string
-	// Certs is the directory with the server's certificate (see mtls.In).
+	// Certs is the data directory of the worker. It is read for each connection.
 	Certs    string
 	Devices  []provider.Device
 	Log      *slog.Logger
@@ -34,8 +33,7 @@ type ServerConfig struct {
 // Server computes labels for its clients.
 type Server struct {
 	listener  net.Listener
-	tls       *tls.Config
-	certs     mtls.Files
+	certs     string
 	log       *slog.Logger
 	queue     *deviceQueue
 	lifecycle telemetry.Lifecycle
@@ -46,14 +44,11 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if n := len(cfg.Devices); n == 0 || n > maxDevices {
 		return nil, fmt.Errorf("%d devices, expected 1 to %d", n, maxDevices)
 	}
-	s := &Server{log: cfg.Log, queue: newDeviceQueue(cfg.Devices, cfg.Log, cfg.Registry)}
-	var err error
-	s.certs = mtls.In(cfg.Certs)
-	if s.tls, err = s.certs.Load(); err != nil {
+	s := &Server{certs: cfg.Certs, log: cfg.Log, queue: newDeviceQueue(cfg.Devices, cfg.Log, cfg.Registry)}
+	_, err := enrollment.LoadCredentials(cfg.Certs)
+	if err != nil {
 		return nil, err
 	}
-	s.tls.MinVersion = tls.VersionTLS13
-	s.tls.NextProtos = []string{protocol}
 	connections := connlimit.NewMetrics(namespace, cfg.Registry)
 	limits := connlimit.Options{
 		Limits: connlimit.Limits{Connections: 4096, PerAddress: 512, Request: timeout}, FirstRequest: timeout,
@@ -67,9 +62,9 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 // Addr returns the address of the listener.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 
-// Ready returns nil while the server accepts requests, and has valid certificates and a device that works.
+// Ready returns nil while the server accepts requests, and has a device that works.
 func (s *Server) Ready() error {
-	if err := errors.Join(s.lifecycle.Ready(), s.certs.Valid(time.Now())); err != nil {
+	if err := s.lifecycle.Ready(); err != nil {
 		return err
 	}
 	return s.queue.ready()
@@ -101,12 +96,13 @@ func (s *Server) Run(ctx context.Context) error {
 }
 
 func (s *Server) accept(ctx context.Context, raw net.Conn) error {
-	conn := tls.Server(raw, s.tls)
-	defer conn.Close()
-	setTimeout(conn, timeout)
-	if err := conn.HandshakeContext(ctx); err != nil {
+	setTimeout(raw, timeout)
+	conn, err := enrollment.SecurePeer(ctx, raw, tls.Server, s.certs, protocol)
+	if err != nil {
+		_ = raw.Close()
 		return err
 	}
+	defer conn.Close()
 	connlimit.Authenticated(raw)
 	return s.serve(ctx, conn, connlimit.AddressOf(raw.RemoteAddr()))
 }

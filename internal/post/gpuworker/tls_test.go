@@ -7,29 +7,19 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/provider"
-	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/internal/testutil/workertest"
 	"github.com/smeshery/smeshery/pkg/post"
 )
-
-// certs returns the directories of a new pair of certificates.
-func certs(t testing.TB) (server, client string) {
-	server, client = t.TempDir(), t.TempDir()
-	serving, dialing, err := mtls.NewPair(ServerName)
-	require.NoError(t, err)
-	require.NoError(t, serving.Write(server))
-	require.NoError(t, dialing.Write(client))
-	return server, client
-}
 
 // listen runs a server on loopback until the test ends.
 func listen(t testing.TB, certs string, engine provider.Engine) string {
@@ -50,36 +40,40 @@ func newClient(t testing.TB, certs string, names ...string) *Client {
 	return c
 }
 
-func TestServer_RequiresClientCertificate(t *testing.T) {
-	server, client := certs(t)
-	address := listen(t, server, new(card))
-	require.NoError(t, newClient(t, client, address).Probe(t.Context()))
-	require.ErrorContains(t, newClient(t, server, address).Probe(t.Context()), address,
-		"a GPU worker cannot use the others")
+func TestServer_ServesOnlyTheStorageWorkersOfItsNode(t *testing.T) {
+	farm := workertest.New(t)
+	address := listen(t, farm.Join("gpu1", contract.GPURole), new(card))
+	storage := farm.Join("rack1", contract.StorageRole)
+	require.NoError(t, newClient(t, storage, address).Probe(t.Context()))
+	require.NoError(t, newClient(t, farm.Dir, address).Probe(t.Context()), "the worker in the node's process")
 
-	_, untrusted := certs(t)
-	require.ErrorContains(t, newClient(t, untrusted, address).Probe(t.Context()), "unknown authority")
-	require.NoError(t, os.Rename(mtls.In(client).CA, mtls.In(untrusted).CA))
-	require.ErrorContains(t, newClient(t, untrusted, address).Probe(t.Context()), address)
+	_, foreign := workertest.Pair(t)
+	require.ErrorIs(t, newClient(t, foreign, address).Probe(t.Context()), enrollment.ErrUnknownPeer)
+	others := []string{foreign, farm.Join("rack1", contract.GPURole), farm.Join("rack1", contract.K2PowRole)}
+	for _, other := range others { // each accepts the server, because it gets the peers of the storage worker
+		const file = enrollment.CredentialsFile
+		require.NoError(t, os.Rename(filepath.Join(other, file), filepath.Join(storage, file)))
+		require.ErrorContains(t, newClient(t, storage, address).Probe(t.Context()), "remote error: tls")
+	}
 }
 
-func TestServer_IsNotReadyWithAnExpiredCertificate(t *testing.T) {
-	dir, _ := certs(t)
-	s, err := Listen(t.Context(), ServerConfig{
-		Address: "127.0.0.1:0", Certs: dir, Devices: devicesOf(new(card)), Log: discard,
-	})
-	require.NoError(t, err)
-	var running sync.WaitGroup
-	running.Go(func() { assert.NoError(t, s.Run(t.Context())) })
-	t.Cleanup(running.Wait)
-	install := func(cert, key string) {
-		require.NoError(t, os.Rename(cert, mtls.In(dir).Cert))
-		require.NoError(t, os.Rename(key, mtls.In(dir).Key))
+func TestRevocation_EndsOpenConnections(t *testing.T) {
+	for _, revoked := range []string{"gpu1", "rack1"} {
+		t.Run(revoked, func(t *testing.T) {
+			t.Parallel()
+			farm := workertest.New(t)
+			address := listen(t, farm.Join("gpu1", contract.GPURole), new(card))
+			client := newClient(t, farm.Join("rack1", contract.StorageRole), address)
+			conn, _, err := client.connect(t.Context(), address)
+			require.NoError(t, err)
+			defer conn.Close()
+
+			farm.Revoke(revoked)
+			_, err = receiveReply(conn)
+			require.True(t, disconnected(err), err)
+			require.Error(t, client.Probe(t.Context()))
+		})
 	}
-	install(certtest.New(t).IssueUntil(t, time.Now().Add(-time.Minute)))
-	require.ErrorIs(t, s.Ready(), mtls.ErrExpired)
-	install(certtest.New(t).Issue(t))
-	require.Eventually(t, func() bool { return s.Ready() == nil }, time.Minute, time.Millisecond)
 }
 
 // cores computes true labels. Its hook may change the labels of a range.
@@ -118,7 +112,7 @@ func files(t *testing.T, engine post.Engine) map[string]string {
 
 func TestStream_WritesTheFilesOfALocalRun(t *testing.T) {
 	needs.Time(t)
-	server, client := certs(t)
+	server, client := workertest.Pair(t)
 	// No worker returns its first range before each has one.
 	var began sync.WaitGroup
 	var names []string
@@ -163,7 +157,7 @@ func BenchmarkStream(b *testing.B) {
 		},
 	} {
 		b.Run(name, func(b *testing.B) {
-			server, client := certs(b)
+			server, client := workertest.Pair(b)
 			c := newClient(b, client, listen(b, server, new(card)))
 			c.labeler = create
 			s := open(b, c, Data{End: 1 << 36})

@@ -9,58 +9,31 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"strings"
 	"sync/atomic"
-	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
-// renewalInterval is how often a connected worker looks at the age of its certificate.
-const renewalInterval = time.Hour
-
 // ErrOtherNode means that the listener at an address is not of the node that has invited the worker.
 var ErrOtherNode = errors.New("it belongs to another node than the one that has invited this worker")
 
-// Client connects a storage worker with its node. It implements bus.Proxy.
-type Client struct {
-	connection
-	dir         string
-	log         *slog.Logger
-	credentials atomic.Pointer[enrollment.Credentials]
-}
+// Client connects a worker with its node. It implements bus.Proxy.
+type Client struct{ *connection }
 
-// NewClient returns a client with the credentials in a worker's data directory. It connects when it is used.
-func NewClient(address, dir string, log *slog.Logger) (*Client, error) {
-	credentials, err := enrollment.LoadCredentials(dir)
-	if err != nil {
-		return nil, err
-	}
-	c := &Client{dir: dir, log: log}
-	c.credentials.Store(credentials)
-	latest := func() *tls.Certificate { return &c.credentials.Load().Certificate }
-	c.connection = connect(address, latest, credentials.Trusts)
-	return c, nil
-}
-
-// Join gets credentials for a token, and stores them in a worker's data directory.
-func Join(ctx context.Context, address string, token enrollment.Token, dir string) (*enrollment.Credentials, error) {
-	key, err := enrollment.JoiningKey(dir)
-	if err != nil {
-		return nil, err
-	}
-	c := connect(address, func() *tls.Certificate { return &key }, token.Names)
-	defer c.Close()
-	chain, err := c.exchange(ctx, http.MethodPost, pathJoin, []byte(token.String()))
-	if err != nil {
-		return nil, err
-	}
-	return enrollment.StoreCredentials(dir, key.PrivateKey, chain)
+// NewClient returns a client for the addresses of a node's replicas, which are separated by commas. For each
+// connection, it reads the credentials in a worker's data directory.
+func NewClient(addresses, dir string) *Client {
+	return &Client{connect(addresses, func() (*tls.Config, error) {
+		credentials, err := enrollment.LoadCredentials(dir)
+		if err != nil {
+			return nil, err
+		}
+		return clientTLS(credentials.Certificate, enrollment.CAName(credentials.CA)), nil
+	})}
 }
 
 // Settings returns the network's settings.
@@ -73,16 +46,13 @@ func (c *Client) Request(ctx context.Context, subject string, body []byte) ([]by
 	return c.exchange(ctx, http.MethodPost, pathRequests+subject, body)
 }
 
-// Follow implements bus.Proxy. It also renews the certificate when that is due.
+// Follow implements bus.Proxy.
 func (c *Client) Follow(ctx context.Context, connected func(), receive func(subject string, body []byte)) error {
 	stream, err := c.open(ctx, http.MethodGet, pathNotifications, nil)
 	if err != nil {
 		return err
 	}
 	defer stream.Close()
-	renewals, renewing := actor.NewGroup(ctx)
-	defer renewals.Stop()
-	renewals.Spawn(func() { c.keepRenewed(renewing) })
 	connected()
 	from := bufio.NewReader(stream)
 	for {
@@ -94,58 +64,57 @@ func (c *Client) Follow(ctx context.Context, connected func(), receive func(subj
 	}
 }
 
-func (c *Client) keepRenewed(ctx context.Context) {
-	for ctx.Err() == nil {
-		if err := c.renewIfDue(ctx); err != nil && ctx.Err() == nil {
-			c.log.Warn("renewing the worker's certificate failed; retrying", "err", err)
-		}
-		_ = actor.Sleep(ctx, renewalInterval) // the loop checks ctx
-	}
-}
-
-func (c *Client) renewIfDue(ctx context.Context) error {
-	old := c.credentials.Load()
-	if !old.NeedsRenewal(time.Now()) {
-		return nil
-	}
-	chain, err := c.exchange(ctx, http.MethodPost, pathRenew, nil)
-	if err != nil {
-		return err
-	}
-	renewed, err := enrollment.StoreCredentials(c.dir, old.PrivateKey, chain)
-	if err != nil {
-		return err
-	}
-	c.credentials.Store(renewed)
-	c.log.Info("certificate of the worker renewed", "expires", renewed.Leaf.NotAfter)
-	return nil
-}
-
-// connection is the HTTP client for one listener.
+// connection is the HTTP client for one node.
 type connection struct {
-	address   string
+	addresses []string
+	tls       func() (*tls.Config, error)
 	transport *http.Transport
+	dials     atomic.Uint64
 }
 
-// connect returns a connection that shows a certificate, and accepts only a listener of one CA.
-func connect(address string, own func() *tls.Certificate, isCA func(*x509.Certificate) bool) connection {
-	config := &tls.Config{
-		MinVersion:           tls.VersionTLS13,
-		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return own(), nil },
+func connect(addresses string, config func() (*tls.Config, error)) *connection {
+	c := &connection{addresses: strings.Split(addresses, ","), tls: config}
+	c.transport = &http.Transport{
+		DialTLSContext: c.dial, Protocols: http2Only(), HTTP2: http2Config(), MaxConnsPerHost: 1,
+	}
+	return c
+}
+
+// dial tries each address once. It begins after the address of the last connection, whose replica may have failed.
+func (c *connection) dial(ctx context.Context, network, _ string) (net.Conn, error) {
+	config, err := c.tls()
+	if err != nil {
+		return nil, err
+	}
+	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: handshakeTimeout}, Config: config}
+	var failures []error
+	for range c.addresses {
+		earlierDials := c.dials.Add(1) - 1
+		address := c.addresses[earlierDials%uint64(len(c.addresses))]
+		conn, err := dialer.DialContext(ctx, network, address)
+		if err == nil {
+			return conn, nil
+		}
+		failures = append(failures, err)
+	}
+	return nil, errors.Join(failures...)
+}
+
+// clientTLS shows a certificate, and accepts only a listener of one CA.
+func clientTLS(own tls.Certificate, caName string) *tls.Config {
+	return &tls.Config{
+		MinVersion: tls.VersionTLS13, NextProtos: []string{"h2"}, ServerName: caName,
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil },
 		InsecureSkipVerify:   true, //nolint:gosec // VerifyConnection does that, with the CA from the chain
 		VerifyConnection: func(state tls.ConnectionState) error {
-			return verifyListener(state.PeerCertificates, isCA)
+			return verifyListener(state.PeerCertificates, caName)
 		},
 	}
-	return connection{address: address, transport: &http.Transport{
-		TLSClientConfig: config, Protocols: http2Only(), HTTP2: http2Config(), MaxConnsPerHost: 1,
-		DialContext: (&net.Dialer{Timeout: handshakeTimeout}).DialContext, TLSHandshakeTimeout: handshakeTimeout,
-	}}
 }
 
-func verifyListener(chain []*x509.Certificate, isCA func(*x509.Certificate) bool) error {
+func verifyListener(chain []*x509.Certificate, caName string) error {
 	ca := chain[len(chain)-1]
-	if !isCA(ca) {
+	if enrollment.CAName(ca) != caName {
 		return ErrOtherNode
 	}
 	options := x509.VerifyOptions{DNSName: enrollment.NodeName, Roots: x509.NewCertPool()}
@@ -155,10 +124,10 @@ func verifyListener(chain []*x509.Certificate, isCA func(*x509.Certificate) bool
 }
 
 // Close closes the connection, once it has no open request.
-func (c connection) Close() { c.transport.CloseIdleConnections() }
+func (c *connection) Close() { c.transport.CloseIdleConnections() }
 
 // exchange returns the whole reply to a request. Without a deadline of its own, it takes at most requestTimeout.
-func (c connection) exchange(ctx context.Context, method, path string, body []byte) ([]byte, error) {
+func (c *connection) exchange(ctx context.Context, method, path string, body []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	stream, err := c.open(ctx, method, path, body)
@@ -177,8 +146,8 @@ func (c connection) exchange(ctx context.Context, method, path string, body []by
 }
 
 // open sends a request, and returns the body of its reply. Each error is a *bus.Error.
-func (c connection) open(ctx context.Context, method, path string, body []byte) (io.ReadCloser, error) {
-	request, err := http.NewRequestWithContext(ctx, method, "https://"+c.address+path, bytes.NewReader(body))
+func (c *connection) open(ctx context.Context, method, path string, body []byte) (io.ReadCloser, error) {
+	request, err := http.NewRequestWithContext(ctx, method, "https://"+enrollment.NodeName+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, c.unavailable(err)
 	}
@@ -198,6 +167,6 @@ func (c connection) open(ctx context.Context, method, path string, body []byte) 
 	return nil, &bus.Error{Code: code, Text: strings.TrimSpace(string(text))}
 }
 
-func (c connection) unavailable(err error) error {
-	return bus.Errorf(bus.Unavailable, "the node's --worker-listener at %s: %v", c.address, err)
+func (c *connection) unavailable(err error) error {
+	return bus.Errorf(bus.Unavailable, "the node's --worker-listener at %s: %v", strings.Join(c.addresses, ","), err)
 }

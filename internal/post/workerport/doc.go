@@ -1,10 +1,12 @@
 // Package workerport is the protocol of a node's --worker-listener: both its Server and a worker's Client.
 //
-// A storage worker has no access to the node's bus. It sends the requests of package contract as HTTP/2 over mutual
-// TLS, and the Server hands each to the node together with the name in the worker's certificate (ADR 0093).
+// A worker has no access to the node's bus. It sends the requests of package contract as HTTP/2 over mutual TLS, and
+// the Server hands each to the node together with the name in the worker's certificate (ADR 0111). In each worker, a
+// Member gets that certificate and keeps it current.
 //
-//	POST /join              a token; the reply has the certificate for the client's key
-//	POST /renew             the reply has a new certificate
+//	POST /join/ROLE         a token; the reply has the certificate for the client's key
+//	POST /renew             a certificate request; the reply has the certificate for its key
+//	GET  /trust             the current CA, and the keys of the worker's peers
 //	GET  /settings          the network's settings
 //	POST /requests/SUBJECT  a request or a notification for the bus; the reply is that of the bus
 //	GET  /notifications     an endless reply with the notifications for workers
@@ -15,5 +17,6 @@
 //   - Each request is authenticated anew, so a revocation takes effect at once.
 //   - Each worker has limits of its own for connections, for the rate and the size of its requests, and for unread
 //     notifications. So it can neither exhaust the node's memory, nor take the place of other workers.
+//   - A replica that cannot serve its workers ends their connections, so that they try another replica.
 //   - The connections of unknown clients give way to those of workers.
 package workerport

@@ -13,7 +13,8 @@ import (
 const Scheme = "node://"
 
 const (
-	pathJoin          = "/join"
+	pathJoin          = "/join/"
+	pathTrust         = "/trust"
 	pathRenew         = "/renew"
 	pathSettings      = "/settings"
 	pathRequests      = "/requests/"

@@ -15,15 +15,11 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
-	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
 // maxConnections bounds the file descriptors that unknown clients can take from the node.
 const maxConnections = 2048
-
-// errListUnavailable has no details, because unknown clients get it.
-var errListUnavailable = bus.Errorf(bus.Unavailable, "the node cannot read its list of workers; see its status")
 
 // Config configures a Server. All fields are required.
 type Config struct {
@@ -31,10 +27,12 @@ type Config struct {
 	Registry *enrollment.Registry
 	// Sync merges the Registry with the lists of the other replicas. Unknown clients can cause calls at any rate.
 	Sync func(context.Context) error
+	// Ready returns an error while this replica cannot serve workers.
+	Ready func() error
 	// Settings are the network's settings, as a file for workers.
 	Settings []byte
-	// Handlers has a handler for each subject that workers may use.
-	Handlers map[string]Handler
+	// Handlers has for each role a handler for each subject that its workers may use.
+	Handlers map[string]map[string]Handler
 	Log      *slog.Logger
 }
 
@@ -48,20 +46,17 @@ type Server struct {
 	http     *http.Server
 
 	mu sync.Mutex
-	// sessions has the workers that have sent a request, by name.
-	sessions map[string]*session
+	// sessions has the workers that have sent a request.
+	sessions map[enrollment.Worker]*session
 }
 
 type connKey struct{}
 
 // Listen opens the listener. The caller must close it.
 func Listen(ctx context.Context, cfg Config) (*Server, error) {
-	certificate, err := cfg.Registry.ServerCertificate()
-	if err != nil {
-		return nil, err
-	}
 	limits := connlimit.Limits{Connections: maxConnections, PerAddress: maxConnections / 8, Request: handshakeTimeout}
-	s := &Server{cfg: cfg, sessions: make(map[string]*session)}
+	s := &Server{cfg: cfg, sessions: make(map[enrollment.Worker]*session)}
+	var err error
 	s.listener, err = connlimit.Listen(ctx, cfg.Address, "storage", limits, connlimit.NewMetrics("smeshery_bus", nil))
 	if err != nil {
 		return nil, err
@@ -72,8 +67,10 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 		ErrorLog: slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
 		// The handlers check the certificate, so that they can tell a client why it is refused.
 		TLSConfig: &tls.Config{
-			Certificates: []tls.Certificate{certificate}, ClientAuth: tls.RequireAnyClientCert,
-			MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
+			GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+				return cfg.Registry.ListenerCertificate(hello.ServerName), nil
+			},
+			ClientAuth: tls.RequireAnyClientCert, MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
 		},
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, c.(*tls.Conn).NetConn())
@@ -105,6 +102,7 @@ func (s *Server) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST "+pathJoin, s.join)
 	mux.HandleFunc("POST "+pathRenew, s.forWorker(s.renew))
+	mux.HandleFunc("GET "+pathTrust, s.forWorker(s.trust))
 	mux.HandleFunc("GET "+pathSettings, s.forWorker(s.settings))
 	mux.HandleFunc("POST "+pathRequests, s.forWorker(s.request))
 	mux.HandleFunc("GET "+pathNotifications, s.forWorker(s.notifications))
@@ -118,11 +116,16 @@ func (s *Server) forWorker(handle func(http.ResponseWriter, *http.Request, *sess
 	return func(w http.ResponseWriter, r *http.Request) {
 		worker, err := s.admit(r)
 		if err != nil {
-			refuse(w, err)
+			turnAway(w, err)
 			return
 		}
 		if err := worker.rate.Wait(r.Context()); err != nil {
 			return // the client has left
+		}
+		if err := s.cfg.Ready(); err != nil {
+			worker.endFollowers()
+			turnAway(w, bus.Errorf(bus.Unavailable, "%v", err))
+			return
 		}
 		if err := handle(w, r, worker); err != nil {
 			fail(w, err)
@@ -132,31 +135,31 @@ func (s *Server) forWorker(handle func(http.ResponseWriter, *http.Request, *sess
 
 // admit returns the session of a request's worker, and adds the connection to it.
 func (s *Server) admit(r *http.Request) (*session, error) {
-	name, err := s.cfg.Registry.Authenticate(certificateOf(r))
-	if errors.Is(err, enrollment.ErrRevoked) && s.cfg.Sync(r.Context()) == nil { // it may have joined another replica
-		name, err = s.cfg.Registry.Authenticate(certificateOf(r))
-	}
+	cert := certificateOf(r)
+	worker, err := s.authenticate(r.Context(), cert)
 	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.cfg.Registry.IsListed(certificateOf(r)) { // a Disconnect since the check above has missed this connection
-		return nil, enrollment.ErrRevoked
+	// A DisconnectUnlisted since the check above has missed this connection.
+	if err := s.cfg.Registry.CheckListed(cert); err != nil {
+		return nil, forbidden(err)
 	}
-	worker := s.sessions[name]
-	if worker == nil {
-		worker = newSession(name)
-		s.sessions[name] = worker
+	if s.sessions[worker] == nil {
+		s.sessions[worker] = newSession(worker)
 	}
-	worker.addConnection(r.Context().Value(connKey{}).(net.Conn))
-	return worker, nil
+	conn := r.Context().Value(connKey{}).(net.Conn)
+	s.sessions[worker].addConnection(workerConn{Conn: conn, cert: cert})
+	return s.sessions[worker], nil
 }
 
-// refuse answers an unknown client, and ends its connection.
-func refuse(w http.ResponseWriter, reason error) {
+func forbidden(reason error) error { return bus.Errorf(bus.Forbidden, "%v", reason) }
+
+// turnAway replies with an error, and ends the connection.
+func turnAway(w http.ResponseWriter, err error) {
 	w.Header().Set("Connection", "close")
-	fail(w, bus.Errorf(bus.Forbidden, "%v", reason))
+	fail(w, err)
 }
 
 func fail(w http.ResponseWriter, err error) {
@@ -168,45 +171,6 @@ func fail(w http.ResponseWriter, err error) {
 	http.Error(w, failure.Text, http.StatusBadRequest)
 }
 
-func (s *Server) join(w http.ResponseWriter, r *http.Request) {
-	const maxToken = 256
-	text, _ := io.ReadAll(io.LimitReader(r.Body, maxToken)) // a part of a token is no token
-	token, err := enrollment.ParseToken(string(text))
-	if err != nil {
-		refuse(w, err)
-		return
-	}
-	if err := s.cfg.Sync(r.Context()); err != nil { // another replica may have made the token, or seen it used
-		fail(w, errListUnavailable)
-		return
-	}
-	chain, err := s.cfg.Registry.Join(token, certificateOf(r).PublicKey)
-	if err != nil {
-		refuse(w, err)
-		return
-	}
-	name := chain[0].Subject.CommonName
-	s.Disconnect(name) // another machine may have had the name
-	if err := s.cfg.Sync(r.Context()); err != nil {
-		fail(w, errListUnavailable)
-		return
-	}
-	if !s.cfg.Registry.IsListed(chain[0]) { // the token was also used at another replica
-		refuse(w, enrollment.ErrSpent)
-		return
-	}
-	s.cfg.Log.Info("storage worker joined", "worker", name, "address", r.RemoteAddr)
-	_, _ = w.Write(mtls.EncodeCertificates(chain...)) // the client repeats its join
-}
-
-func (s *Server) renew(w http.ResponseWriter, r *http.Request, _ *session) error {
-	chain, err := s.cfg.Registry.Renew(certificateOf(r))
-	if err == nil {
-		_, err = w.Write(mtls.EncodeCertificates(chain...))
-	}
-	return err
-}
-
 func (s *Server) settings(w http.ResponseWriter, _ *http.Request, _ *session) error {
 	_, err := w.Write(s.cfg.Settings)
 	return err
@@ -214,9 +178,9 @@ func (s *Server) settings(w http.ResponseWriter, _ *http.Request, _ *session) er
 
 func (s *Server) request(w http.ResponseWriter, r *http.Request, worker *session) error {
 	subject := strings.TrimPrefix(r.URL.Path, pathRequests)
-	handle := s.cfg.Handlers[subject]
+	handle := s.cfg.Handlers[worker.Role][subject]
 	if handle == nil {
-		return bus.Errorf(bus.Forbidden, "workers may not use the subject %.80q", subject)
+		return bus.Errorf(bus.Forbidden, "%s workers may not use the subject %.80q", worker.Role, subject)
 	}
 	if r.ContentLength < 0 || r.ContentLength > maxMessage {
 		return bus.Errorf(bus.TooLarge, "the request has %d bytes, expected at most %d", r.ContentLength, maxMessage)
@@ -237,7 +201,7 @@ func (s *Server) request(w http.ResponseWriter, r *http.Request, worker *session
 		return bus.Errorf(bus.Busy, "the worker has too many open requests")
 	}
 	defer turns.Release(1) // the reply takes memory until the worker has read it
-	reply, err := handle(ctx, worker.name, body)
+	reply, err := handle(ctx, worker.Name(), body)
 	if err == nil {
 		_, err = w.Write(reply)
 	}
@@ -256,7 +220,10 @@ func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	return body, err
 }
 
-func (*Server) notifications(w http.ResponseWriter, r *http.Request, worker *session) error {
+func (s *Server) notifications(w http.ResponseWriter, r *http.Request, worker *session) error {
+	if usesBus := len(s.cfg.Handlers[worker.Role]) > 0; !usesBus {
+		return bus.Errorf(bus.Forbidden, "%s workers get no notifications", worker.Role)
+	}
 	queue, leave := worker.follow()
 	defer leave()
 	for http.NewResponseController(w).Flush() == nil {
@@ -283,11 +250,12 @@ func (s *Server) Notify(subject string, body []byte) {
 	}
 }
 
-// Disconnect closes all connections of a worker. Its session stays, or it could reset its limits by repeating its join.
-func (s *Server) Disconnect(name string) {
+// DisconnectUnlisted closes the connections whose keys are no longer in the list. Their sessions stay, or a worker
+// could reset its limits by renewing its key.
+func (s *Server) DisconnectUnlisted() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if worker := s.sessions[name]; worker != nil {
-		worker.close()
+	for _, worker := range s.sessions {
+		worker.closeUnlisted(s.cfg.Registry)
 	}
 }

@@ -4,8 +4,10 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/ed25519"
+	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
+	"errors"
 	"log/slog"
 	"net/http"
 	"sync"
@@ -21,7 +23,20 @@ import (
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
-const day = 24 * time.Hour
+const (
+	day     = 24 * time.Hour
+	storage = contract.StorageRole
+)
+
+func newSeed() []byte { return []byte(rand.Text() + rand.Text())[:ed25519.SeedSize] }
+
+func named(server string) enrollment.Worker { return enrollment.Worker{Server: server, Role: storage} }
+
+// worker is a client with its data directory.
+type worker struct {
+	*Client
+	dir string
+}
 
 var quiet = slog.New(slog.DiscardHandler)
 
@@ -32,12 +47,15 @@ type node struct {
 	// ahead is the time.Duration by which its clock is ahead.
 	ahead   atomic.Int64
 	hanging chan struct{}
+	failing atomic.Bool
 }
 
-func newNode(t *testing.T) *node {
+func newNode(t *testing.T) *node { return newReplica(t, newSeed()) }
+
+func newReplica(t *testing.T, caSeed []byte) *node {
 	n := &node{t: t, hanging: make(chan struct{}, 16)}
 	now := func() time.Time { return time.Now().Add(time.Duration(n.ahead.Load())) }
-	registry, err := enrollment.Open(t.TempDir(), nil, now)
+	registry, err := enrollment.Open(t.TempDir(), caSeed, now)
 	require.NoError(t, err)
 	handlers := map[string]Handler{
 		"name": func(_ context.Context, worker string, _ []byte) ([]byte, error) { return []byte(worker), nil },
@@ -49,7 +67,8 @@ func newNode(t *testing.T) *node {
 		"large": func(context.Context, string, []byte) ([]byte, error) { return make([]byte, maxMessage+1), nil },
 	}
 	n.Server, err = Listen(t.Context(), Config{
-		Address: "127.0.0.1:0", Registry: registry, Settings: []byte("settings"), Handlers: handlers, Log: quiet,
+		Address: "127.0.0.1:0", Registry: registry, Settings: []byte("settings"), Log: quiet,
+		Handlers: map[string]map[string]Handler{storage: handlers}, Ready: n.ready,
 		Sync: func(context.Context) error { return nil },
 	})
 	require.NoError(t, err)
@@ -59,29 +78,35 @@ func newNode(t *testing.T) *node {
 	return n
 }
 
+func (n *node) ready() error {
+	if n.failing.Load() {
+		return errors.New("injected")
+	}
+	return nil
+}
+
 func (n *node) invite(name string) enrollment.Token {
-	token, _, err := n.cfg.Registry.Invite(name)
+	token, _, err := n.cfg.Registry.Invite(named(name))
 	require.NoError(n.t, err)
 	return token
 }
 
-func (n *node) joinWith(token enrollment.Token) *Client {
+func (n *node) joinWith(token enrollment.Token) worker {
 	dir := n.t.TempDir()
-	_, err := Join(n.t.Context(), n.Addr().String(), token, dir)
+	_, err := Join(n.t.Context(), n.Addr().String(), token, storage, dir)
 	require.NoError(n.t, err)
 	return n.client(dir)
 }
 
-func (n *node) worker(name string) *Client { return n.joinWith(n.invite(name)) }
+func (n *node) worker(name string) worker { return n.joinWith(n.invite(name)) }
 
-func (n *node) client(dir string) *Client {
-	c, err := NewClient(n.Addr().String(), dir, quiet)
-	require.NoError(n.t, err)
+func (n *node) client(dir string) worker {
+	c := worker{NewClient(n.Addr().String(), dir), dir}
 	n.t.Cleanup(c.Close)
 	return c
 }
 
-func (n *node) requireName(expected string, c *Client) {
+func (n *node) requireName(expected string, c worker) {
 	n.t.Helper()
 	name, err := c.Request(n.t.Context(), "name", nil)
 	require.NoError(n.t, err)
@@ -96,7 +121,7 @@ func inBackground(call func() error) <-chan error {
 }
 
 // follow returns when the client is connected. The channel gets the end of that connection.
-func (n *node) follow(c *Client) <-chan error {
+func (n *node) follow(c worker) <-chan error {
 	connected := make(chan struct{})
 	ended := inBackground(func() error {
 		return c.Follow(n.t.Context(), func() { close(connected) }, func(string, []byte) {})
@@ -110,7 +135,7 @@ func (n *node) follow(c *Client) <-chan error {
 }
 
 // hang returns when a request is being handled. The channel gets its end.
-func (n *node) hang(ctx context.Context, c *Client, size int) <-chan error {
+func (n *node) hang(ctx context.Context, c worker, size int) <-chan error {
 	ended := inBackground(func() error {
 		_, err := c.Request(ctx, "hang", make([]byte, size))
 		return err
@@ -122,7 +147,7 @@ func (n *node) hang(ctx context.Context, c *Client, size int) <-chan error {
 func TestJoin_WorksOnceAndOnlyAtItsNode(t *testing.T) {
 	n, other := newNode(t), newNode(t)
 	token := n.invite("rack1")
-	_, err := Join(t.Context(), other.Addr().String(), token, t.TempDir())
+	_, err := Join(t.Context(), other.Addr().String(), token, storage, t.TempDir())
 	require.ErrorContains(t, err, ErrOtherNode.Error())
 
 	c := n.joinWith(token)
@@ -132,26 +157,27 @@ func TestJoin_WorksOnceAndOnlyAtItsNode(t *testing.T) {
 	require.Equal(t, "settings", string(settings))
 	_, err = other.client(c.dir).Settings(t.Context())
 	require.ErrorContains(t, err, ErrOtherNode.Error())
-	_, err = Join(t.Context(), n.Addr().String(), token, t.TempDir())
+	_, err = Join(t.Context(), n.Addr().String(), token, storage, t.TempDir())
 	require.ErrorIs(t, err, bus.Forbidden)
 }
 
 func TestServer_RefusesUnknownClients(t *testing.T) {
 	n := newNode(t)
-	n.worker("rack1")
+	token := n.invite("rack1")
+	n.joinWith(token)
 	selfSigned, err := enrollment.JoiningKey(t.TempDir())
 	require.NoError(t, err)
-	namesake := newNode(t).worker("rack1").credentials.Load().Certificate
+	namesake := credentialsIn(t, newNode(t).worker("rack1").dir).Certificate
 	for _, certificate := range []tls.Certificate{selfSigned, namesake, {}} {
-		anyNode := func(*x509.Certificate) bool { return true }
-		c := connect(n.Addr().String(), func() *tls.Certificate { return &certificate }, anyNode)
+		config := clientTLS(certificate, token.CAName())
+		c := connect(n.Addr().String(), func() (*tls.Config, error) { return config, nil })
 		expected := bus.Forbidden
 		if certificate.PrivateKey == nil {
 			expected = bus.Unavailable // the handshake fails
 		}
 		for path, method := range map[string]string{
 			pathJoin: http.MethodPost, pathRenew: http.MethodPost, pathRequests + "name": http.MethodPost,
-			pathSettings: http.MethodGet, pathNotifications: http.MethodGet,
+			pathSettings: http.MethodGet, pathNotifications: http.MethodGet, pathTrust: http.MethodGet,
 		} {
 			_, err := c.exchange(t.Context(), method, path, nil)
 			require.ErrorIs(t, err, expected, path)
@@ -169,7 +195,7 @@ func TestDisconnect_CutsARevokedWorkerAtOnce(t *testing.T) {
 	_, err := revoked.Request(t.Context(), "name", nil)
 	require.ErrorIs(t, err, bus.Forbidden, "an open connection is no permission")
 
-	n.Disconnect("rack1")
+	n.DisconnectUnlisted()
 	require.ErrorIs(t, <-following, bus.Unavailable)
 	require.ErrorIs(t, <-waiting, bus.Unavailable)
 	_, err = revoked.Settings(t.Context())
@@ -196,10 +222,10 @@ func TestJoin_DoesNotResetTheLimits(t *testing.T) {
 	sessionNow := func() *session {
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		return n.sessions["rack1"]
+		return n.sessions[named("rack1")]
 	}
 	before := sessionNow()
-	_, err := n.client(c.dir).exchange(t.Context(), http.MethodPost, pathJoin, []byte(token.String()))
+	_, err := n.client(c.dir).exchange(t.Context(), http.MethodPost, pathJoin+storage, []byte(token.String()))
 	require.NoError(t, err)
 	require.Same(t, before, sessionNow())
 }
@@ -209,10 +235,12 @@ func TestClient_RenewsAndOutlivesItsFirstCertificate(t *testing.T) {
 	n.ahead.Store(int64(-60 * day))
 	c := n.worker("rack1")
 	n.ahead.Store(0)
-	require.NoError(t, c.renewIfDue(t.Context()))
-	require.False(t, n.client(c.dir).credentials.Load().NeedsRenewal(time.Now()))
-
 	n.follow(c) // it keeps the connection open that has the first certificate
+	old := credentialsIn(t, c.dir)
+	require.NoError(t, n.member(c.dir, "").Refresh(t.Context(), quiet))
+	require.Equal(t, old.PrivateKey, credentialsIn(t, c.dir).PrivateKey, "a backup of the node stays valid")
+	require.False(t, credentialsIn(t, c.dir).NeedsRenewal(time.Now()))
+
 	n.ahead.Store(int64(330 * day))
 	require.Eventually(t, func() bool {
 		_, err := c.Request(t.Context(), "name", nil)
@@ -249,7 +277,7 @@ func TestServer_LimitsTheRateOfEachWorker(t *testing.T) {
 	n.requireName("greedy", greedy)
 	n.mu.Lock()
 	for range 100 { // these take many minutes to earn
-		n.sessions["greedy"].rate.ReserveN(time.Now(), requestBurst)
+		n.sessions[named("greedy")].rate.ReserveN(time.Now(), requestBurst)
 	}
 	n.mu.Unlock()
 	brief, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -276,7 +304,7 @@ func TestServer_OldestConnectionAndStreamGiveWay(t *testing.T) {
 }
 
 func TestNotify_DoesNotWaitForAWorker(t *testing.T) {
-	worker := newSession("rack1")
+	worker := newSession(named("rack1"))
 	queue, leave := worker.follow()
 	defer leave()
 	for range 2 * queuedNotifications {
@@ -289,7 +317,7 @@ func TestClient_CarriesTheBus(t *testing.T) {
 	n := newNode(t)
 	endpoint, topic := contract.ReportWorker(), contract.DiskRequested()
 	var senders sync.Map
-	n.cfg.Handlers[endpoint.Subject()] = func(_ context.Context, worker string, _ []byte) ([]byte, error) {
+	n.cfg.Handlers[storage][endpoint.Subject()] = func(_ context.Context, worker string, _ []byte) ([]byte, error) {
 		if _, repeated := senders.LoadOrStore(worker, true); repeated {
 			return nil, bus.Errorf(bus.Conflict, "again, %s", worker)
 		}

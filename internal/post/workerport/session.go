@@ -1,6 +1,7 @@
 package workerport
 
 import (
+	"crypto/x509"
 	"net"
 	"slices"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
 // The limits of each worker.
@@ -26,31 +28,38 @@ const (
 
 // session is what one worker uses of the listener.
 type session struct {
-	name  string
+	enrollment.Worker
 	rate  *rate.Limiter
 	bytes *semaphore.Weighted
 
 	mu    sync.Mutex
 	turns map[string]*semaphore.Weighted
-	// connections and followers have the oldest first, which gives way to a new one.
-	connections []net.Conn
+	// connections has the least recently used first, and followers the oldest. The first gives way to a new one.
+	connections []workerConn
 	followers   []chan []byte
 }
 
-func newSession(name string) *session {
+// workerConn is a connection, with the certificate that its client has shown.
+type workerConn struct {
+	net.Conn
+	cert *x509.Certificate
+}
+
+func newSession(worker enrollment.Worker) *session {
 	return &session{
-		name: name, rate: rate.NewLimiter(requestsPerSecond, requestBurst),
+		Worker: worker, rate: rate.NewLimiter(requestsPerSecond, requestBurst),
 		bytes: semaphore.NewWeighted(openRequestBytes), turns: make(map[string]*semaphore.Weighted),
 	}
 }
 
-func (s *session) addConnection(c net.Conn) {
+func (s *session) addConnection(c workerConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if slices.Contains(s.connections, c) {
-		return
+	if at := slices.Index(s.connections, c); at >= 0 {
+		s.connections = slices.Delete(s.connections, at, at+1)
+	} else {
+		connlimit.Authenticated(c.Conn)
 	}
-	connlimit.Authenticated(c)
 	s.connections = append(s.connections, c)
 	if len(s.connections) > connectionsPerWorker {
 		_ = s.connections[0].Close() // it may be closed already
@@ -96,11 +105,25 @@ func (s *session) notify(encoded []byte) {
 	}
 }
 
-func (s *session) close() {
+func (s *session) endFollowers() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, c := range s.connections {
-		_ = c.Close() // it may be closed already
+	for _, queue := range s.followers {
+		close(queue)
 	}
-	s.connections = nil
+	s.followers = nil
+}
+
+func (s *session) closeUnlisted(registry *enrollment.Registry) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var listed []workerConn
+	for _, c := range s.connections {
+		if registry.CheckListed(c.cert) == nil {
+			listed = append(listed, c)
+		} else {
+			_ = c.Close() // it may be closed already
+		}
+	}
+	s.connections = listed
 }

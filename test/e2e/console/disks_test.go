@@ -234,7 +234,7 @@ func (b *barn) drain() {
 func (b *barn) revoke() {
 	b.enter("revoke-worker", "worker", "barn")
 	b.onlyPreviews("#confirm", "2 identities have their data there")
-	b.confirm("Revoke storage worker")
+	b.confirm("Revoke server")
 	require.Eventually(b.tb, func() bool { return strings.Contains(b.worker.Output(), "revoked") },
 		patience, 100*time.Millisecond)
 	b.awaitLabels("last", 2)

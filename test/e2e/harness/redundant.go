@@ -25,7 +25,8 @@ import (
 var Services = []string{"activation", "consensus", "state", "gossip", "poet", "post-worker", "api-gateway"}
 
 // Redundant is a Split with two replicas of each service, the servers nats-1 to nats-3, and Postgres with a
-// synchronous standby. Replicas share no directory, except for the disk of the post-workers.
+// synchronous standby. Replicas share no directory, except for the disk of the post-workers, which are storage
+// workers.
 //
 // Client C of node N reaches server S at the address 127.N.C.S, so that a packet filter can cut single links.
 type Redundant struct {
@@ -44,8 +45,8 @@ type Redundant struct {
 }
 
 type replica struct {
-	client                       int
-	metrics, json, private, poet string
+	client                                int
+	metrics, json, private, poet, workers string
 }
 
 // The numbers of clients that are no replicas, and of the servers after the NATS servers.
@@ -76,7 +77,8 @@ func NewRedundant(t *testing.T, number int) *Redundant {
 		for _, name := range []string{service + "-1", service + "-2"} {
 			require.NoError(t, os.Mkdir(r.dirOf(name), 0o700))
 			r.replicas[name] = &replica{
-				len(r.replicas) + 1, porttest.Reserve(t), porttest.Reserve(t), porttest.Reserve(t), porttest.Reserve(t),
+				client: len(r.replicas) + 1, metrics: porttest.Reserve(t), json: porttest.Reserve(t),
+				private: porttest.Reserve(t), poet: porttest.Reserve(t), workers: porttest.Reserve(t),
 			}
 		}
 	}
@@ -85,7 +87,7 @@ func NewRedundant(t *testing.T, number int) *Redundant {
 	return r
 }
 
-// Start starts the NATS servers, and then each replica with further flags.
+// Start starts the NATS servers, and then each replica. All but the workers get further flags.
 func (r *Redundant) Start(flagsOf func(replica string) []string) {
 	for i, server := range r.NATS {
 		r.run(natsName(i), "run", "nats-server", server.File)
@@ -144,9 +146,14 @@ func (r *Redundant) startReplicas(flagsOf func(replica string) []string) {
 	r.Genesis = time.Now().Add(RedundantLayer/3 - shift).Truncate(RedundantLayer).Add(shift)
 	poets := r.balancePoETs()
 	config := ConfigFile(r.t, Patient)
+	r.prepareWorkers()
 	for _, suffix := range []string{"-1", "-2"} {
 		for _, service := range Services {
 			name := service + suffix
+			if service == "post-worker" {
+				r.runWorker(name)
+				continue
+			}
 			p := r.replicas[name]
 			poet := poets
 			if service == "poet" {
@@ -159,11 +166,17 @@ func (r *Redundant) startReplicas(flagsOf func(replica string) []string) {
 				"--genesis-time", r.Genesis.UTC().Format(time.RFC3339), "--poet-listener", poet,
 				"--grpc-json-listener", p.json, "--grpc-private-listener", p.private, "--metrics-listener", p.metrics,
 			}
-			r.runReplica(name, r.databaseURL(p.client, r.DatabaseParameters), append(flags, flagsOf(name)...)...)
+			if service == "activation" {
+				flags = append(flags, "--worker-listener", r.workerListener(name, "0.0.0.0"),
+					"--key-transfer-secret-file", r.secretFile(name))
+			}
+			database := r.databaseURL(p.client, r.DatabaseParameters)
+			r.runReplica(name, service, database, append(flags, flagsOf(name)...)...)
 		}
 		// Only the first replica knows that the keys are new.
 		require.Eventually(r.t, func() bool { return r.Probe("activation"+suffix, "readyz") == nil }, time.Minute,
 			100*time.Millisecond)
+		r.inviteWorker("post-worker" + suffix)
 	}
 	r.JSON = r.replicas["api-gateway-1"].json
 }

@@ -27,9 +27,9 @@ import (
 )
 
 // Replicas are the replicas of a split network. A name consists of the service, and a number if
-// the service has two.
+// the service has two. The node's worker runs in activation-1.
 var Replicas = []string{
-	"consensus-1", "activation-1", "state-1", "gossip", "consensus-2", "post-worker", "state-2", "activation-2",
+	"consensus-1", "activation-1", "state-1", "gossip", "consensus-2", "state-2", "activation-2",
 	"poet", "api-gateway",
 }
 
@@ -66,7 +66,11 @@ func StartSplit(t *testing.T, identities []string, args ...string) *Split {
 		"--grpc-private-listener", "127.0.0.1:0", "--metrics-listener", "127.0.0.1:0",
 	}, args...)
 	for _, name := range Replicas {
-		s.runReplica(name, database, args...)
+		targets := serviceOf(name)
+		if name == "activation-1" {
+			targets += ",post-worker"
+		}
+		s.runReplica(name, targets, database, args...)
 	}
 	s.AwaitAnswer()
 	return s
@@ -102,15 +106,12 @@ func (s *Split) createKeys(dir string, names []string) (created []keyfile.Identi
 // serviceOf returns the name of a process without its number.
 func serviceOf(name string) string { return strings.TrimRight(name, "-123") }
 
-func (s *Split) runReplica(name, database string, args ...string) {
+func (s *Split) runReplica(name, targets, database string, args ...string) {
 	s.t.Helper()
 	own := []string{
-		"run", "--target", serviceOf(name), "--name", name, "--preset", "standalone",
+		"run", "--target", targets, "--name", name, "--preset", "standalone", "--database", database,
 		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}),
 		"--grpc-public-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
-	}
-	if serviceOf(name) != "post-worker" {
-		own = append(own, "--database", database)
 	}
 	s.run(name, append(own, args...)...)
 }

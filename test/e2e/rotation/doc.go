@@ -7,4 +7,6 @@
 //
 // At the end, each identity must have a reward in each layer and an ATX in each epoch, and the deposits must be exactly
 // the accepted payments. make e2e SUITE=rotation runs the test.
+//
+// TestWorkers rotates and revokes the credentials of a storage worker, a GPU worker and a k2pow worker of a small node.
 package rotation

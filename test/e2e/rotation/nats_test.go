@@ -82,7 +82,9 @@ func (n *node) rotateNATSKeys(t *testing.T, intoLayer time.Duration) {
 
 	before := make(map[string]int)
 	for replica := range n.pids {
-		before[replica] = n.reconnectsOf(replica)
+		if usesNATS := !strings.HasPrefix(replica, "post-worker"); usesNATS {
+			before[replica] = n.reconnectsOf(replica)
+		}
 	}
 	offset := intoLayer - meanReloadDelay
 	layer := n.LayerAt(time.Now().Add(-offset)) + 1

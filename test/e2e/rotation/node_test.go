@@ -48,7 +48,6 @@ func startNode(t *testing.T) *node {
 	n.securePostgres(t)
 	n.secureNATS(t)
 	n.secureAPI(t)
-	n.shell(t, `openssl rand -hex 32 | tee activation-1.secret > activation-2.secret`)
 	n.Start(n.flagsOf)
 	n.AwaitAnswer()
 	n.pids = n.PIDs()
@@ -62,8 +61,6 @@ func (n *node) flagsOf(replica string) []string {
 		"--accounts", fmt.Sprintf("%s=%d", address.Text(hrp, payerAddress), payerBalance),
 	}
 	switch replica {
-	case "activation-1", "activation-2":
-		return append(flags, "--key-transfer-secret-file", n.file(replica+".secret"))
 	case tokenGateway:
 		return append(flags, "--console-listener", n.console, "--console-auth", "session",
 			"--console-operator-token-file", n.file("operator.token"),

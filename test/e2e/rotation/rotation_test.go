@@ -32,6 +32,7 @@ func TestRotation(t *testing.T) {
 	n.step(t, "API token", n.rotateAPIToken)
 	n.step(t, "console tokens", n.rotateConsoleTokens)
 	n.step(t, "webhook", n.rotateWebhook)
+	n.step(t, "CA and keys of workers", n.rotateWorkers)
 	n.step(t, "Postgres passwords", n.rotatePasswords)
 	n.step(t, "Postgres certificates", n.rotatePostgresCertificates)
 	n.step(t, "NATS certificates", n.rotateNATSCertificates)

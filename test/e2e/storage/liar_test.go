@@ -3,7 +3,6 @@ package storage
 import (
 	"context"
 	"crypto/rand"
-	"log/slog"
 	"path/filepath"
 	"sync/atomic"
 
@@ -76,10 +75,9 @@ func (s *site) newLiar(claimed *disk) *liar {
 	token, err := enrollment.ParseToken(s.invite(l.name))
 	require.NoError(s, err)
 	state := s.TempDir()
-	_, err = workerport.Join(s.Context(), s.listener, token, state)
+	_, err = workerport.Join(s.Context(), s.listener, token, contract.StorageRole, state)
 	require.NoError(s, err)
-	client, err := workerport.NewClient(s.listener, state, slog.New(slog.DiscardHandler))
-	require.NoError(s, err)
+	client := workerport.NewClient(s.listener, state)
 	l.conn, err = bus.Connect(bus.Config{Service: contract.PostWorkerService, Proxy: client}, bus.Deps{})
 	require.NoError(s, err)
 	s.Cleanup(l.conn.Close)

@@ -60,7 +60,7 @@ type Config struct {
 	Certifier settings.CertifierClient
 }
 
-// WorkerListener configures the listener for the storage workers of other machines. An empty Address is off.
+// WorkerListener configures the listener for the workers of other machines. An empty Address is off.
 type WorkerListener struct {
 	Address string
 	// Dir has the list of the workers, and the CA of their certificates.

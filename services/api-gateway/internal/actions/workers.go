@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -16,24 +15,24 @@ import (
 
 // InviteWorker implements ActionService. The token is in the reply only, and neither in the audit nor in the log.
 func (s *Server) InviteWorker(ctx context.Context, r *pb.InviteWorkerRequest) (*pb.Change, error) {
-	snapshot, err := s.Monitor.Complete(ctx)
-	if err != nil {
-		return nil, err
-	}
+	snapshot := s.Monitor.Current(ctx) // only a hint depends on it
+	var err error
 	change := new(pb.Change)
-	description := fmt.Sprintf("Invite storage worker %.80q", r.Name)
+	role := cmp.Or(r.Role, pb.WorkerRole_WORKER_ROLE_STORAGE).Name()
+	description := fmt.Sprintf("Invite %s worker %.80q", role, r.Name)
 	change.Action, err = s.runAudited(ctx, description, func(ctx context.Context) error {
-		invitation, err := request(ctx, s.Node, contract.InviteWorker(), contract.WorkerName{Name: r.Name})
+		invited := contract.InviteRequest{Name: r.Name, Role: role}
+		invitation, err := request(ctx, s.Node, contract.InviteWorker(), invited)
 		if err != nil {
 			return err
 		}
-		change.Command = fmt.Sprintf("smeshery run storage-worker %s --token %s",
-			invitation.Address, invitation.Token)
+		change.Token = invitation.Token
+		change.Command = fmt.Sprintf("smeshery run %s-worker %s --token %s", role, invitation.Address, invitation.Token)
 		change.Effects = []string{fmt.Sprintf("The token works once, until %s. Run this command on the new machine.",
 			invitation.Expires.UTC().Format(time.RFC3339))}
 		return nil
 	})
-	if snapshot.IsWorkerRunning(r.Name) {
+	if role == contract.StorageRole && snapshot.IsWorkerRunning(r.Name) {
 		change.Effects = append([]string{"A worker with this name runs. It is locked out when the new machine joins."},
 			change.Effects...)
 	}
@@ -46,41 +45,46 @@ func (s *Server) RevokeWorker(ctx context.Context, r *pb.RevokeWorkerRequest) (*
 	if err != nil {
 		return nil, err
 	}
-	change := &pb.Change{Effects: []string{"The worker is disconnected, and needs a new invitation to return."}}
+	change := &pb.Change{Effects: []string{
+		`All workers of this server are disconnected. It cannot be invited until you run "smeshery worker admit".`,
+	}}
 	if identities := snapshot.IdentitiesOn(snapshot.DisksOf(r.Name)); len(identities) > 0 {
 		change.NeedsConfirmation = true
 		change.Effects = append(change.Effects, fmt.Sprintf(`%d identities have their data there, and can no longer `+
 			`prove. "smeshery worker drain" copies their labels only before the revocation.`, len(identities)))
 	}
-	description := fmt.Sprintf("Revoke storage worker %.80q", r.Name)
+	description := fmt.Sprintf("Revoke server %.80q", r.Name)
 	revoke := send(s, contract.RevokeWorker(), contract.WorkerName{Name: r.Name})
 	return s.apply(ctx, change, r.DryRun, description, revoke)
 }
 
+// AdmitWorker implements ActionService.
+func (s *Server) AdmitWorker(ctx context.Context, r *pb.AdmitWorkerRequest) (*pb.Change, error) {
+	change := &pb.Change{Effects: []string{
+		"The server can be invited again, which the Kubernetes operator does by itself. Its old keys stay invalid.",
+	}}
+	admit := send(s, contract.AdmitWorker(), contract.WorkerName{Name: r.Name})
+	return s.apply(ctx, change, r.DryRun, fmt.Sprintf("Admit server %.80q", r.Name), admit)
+}
+
 // ListWorkers implements ActionService.
 func (s *Server) ListWorkers(ctx context.Context, _ *pb.ListWorkersRequest) (*pb.ListWorkersResponse, error) {
-	snapshot, err := s.Monitor.Complete(ctx)
-	if err != nil {
-		return nil, err
-	}
+	snapshot := s.Monitor.Recent(ctx)
 	enrolled, err := request(ctx, s.Node, contract.ListEnrollments(), contract.None{})
 	if err != nil {
 		return nil, statusOf(err).Err()
 	}
-	out := new(pb.ListWorkersResponse)
-	byName := make(map[string]*pb.StorageWorker)
-	for _, withDisks := range snapshot.Work(0).StorageWorkers {
-		byName[withDisks.Name] = proto.CloneOf(withDisks)
-		out.Workers = append(out.Workers, byName[withDisks.Name])
-	}
+	out := &pb.ListWorkersResponse{Workers: slices.Clone(snapshot.Work(0).StorageWorkers), Revoked: enrolled.Revoked}
 	for _, entry := range enrolled.Workers {
-		worker := byName[entry.Name]
-		if worker == nil {
-			worker = &pb.StorageWorker{Name: entry.Name, Running: snapshot.IsWorkerRunning(entry.Name)}
-			out.Workers = append(out.Workers, worker)
+		out.Enrollments = append(out.Enrollments, &pb.Enrollment{
+			Name: entry.Name, Role: pb.WorkerRoleNamed(entry.Role),
+			Joined: timestampUnlessZero(entry.Joined), InvitedUntil: timestampUnlessZero(entry.InvitedUntil),
+		})
+		hasDisks := slices.ContainsFunc(out.Workers, func(w *pb.StorageWorker) bool { return w.Name == entry.Name })
+		if entry.Role == contract.StorageRole && !hasDisks {
+			running := snapshot.IsWorkerRunning(entry.Name)
+			out.Workers = append(out.Workers, &pb.StorageWorker{Name: entry.Name, Running: running})
 		}
-		worker.Joined = timestampUnlessZero(entry.Joined)
-		worker.InvitedUntil = timestampUnlessZero(entry.InvitedUntil)
 	}
 	slices.SortFunc(out.Workers, func(a, b *pb.StorageWorker) int { return cmp.Compare(a.Name, b.Name) })
 	return out, nil

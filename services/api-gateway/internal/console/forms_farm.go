@@ -8,6 +8,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
 )
 
 const answerNo, answerYes = "no", "yes"
@@ -166,12 +167,21 @@ func (c *Console) drain(ctx context.Context, in *pb.DrainDiskRequest) (*pb.Chang
 }
 
 func (c *Console) workerForms() []form {
-	name := field{Name: "worker", Label: "Name of the storage worker"}
+	name := field{Name: "worker", Label: "Name of the server"}
+	role := field{Name: "role", Label: "Role", Value: contract.StorageRole, Choices: contract.WorkerRoles()}
 	return []form{{
-		Name: "invite-worker", Title: "Invite a worker", Summary: "Let another machine give its disks to the node.",
+		Name: "invite-worker", Title: "Invite a worker", Summary: "Let another machine work for the node.",
 		Effects: []string{"You get a command for the new machine, with a token that works once, within a day."},
-		Fields:  []field{name},
+		Fields:  []field{name, role},
 		do: submitChange(c.Actions.InviteWorker, func(r *request, in *pb.InviteWorkerRequest) {
+			in.Role = pb.WorkerRoleNamed(r.text("role"))
+			in.Name = r.text("worker")
+		}),
+	}, {
+		Name: "admit-worker", Title: "Admit a revoked server", Summary: "End a revocation.", Risky: true,
+		Effects: []string{"The server can be invited again. Its old keys stay invalid."},
+		Fields:  []field{name},
+		do: submitChange(c.Actions.AdmitWorker, func(r *request, in *pb.AdmitWorkerRequest) {
 			in.Name = r.text("worker")
 		}),
 	}, {

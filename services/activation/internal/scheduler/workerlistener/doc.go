@@ -1,5 +1,4 @@
-// Package workerlistener admits the storage workers of other machines, and passes their messages to the bus (ADR
-// 0093).
+// Package workerlistener admits the workers of other machines, and passes their messages to the bus (ADR 0111).
 //
 // Package workerport has the protocol and the limits of each worker, and package enrollment their certificates. This
 // package adds what the messages mean. It puts the name from a worker's certificate into each of its requests, so that

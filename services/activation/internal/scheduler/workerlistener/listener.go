@@ -26,7 +26,7 @@ var errOff = bus.Errorf(bus.Conflict, "the node has no --worker-listener; each r
 // Listener is a node's worker listener. Without an address it is off, and has no workers.
 type Listener struct {
 	cfg config.WorkerListener
-	// secret is empty unless it is configured, as it is for replicas.
+	// secret is what the CA is derived from. Replicas have a configured one.
 	secret keyfile.TransferSecret
 	db     *store.DB
 	bus    *bus.Conn
@@ -61,19 +61,21 @@ func (l *Listener) Open(ctx context.Context) error {
 }
 
 func (l *Listener) open(ctx context.Context) error {
-	key, err := l.caKey()
+	if err := l.prepareDir(); err != nil {
+		return err
+	}
+	seed, err := l.secret.DeriveKey(caPurpose)
 	if err != nil {
 		return err
 	}
-	if l.registry, err = enrollment.Open(l.cfg.Dir, key, time.Now); err != nil {
+	if l.registry, err = enrollment.Open(l.cfg.Dir, seed, time.Now); err != nil {
 		return err
 	}
-	handlers := l.handlers()
-	for subject, handle := range handlers {
-		handlers[subject] = l.whileListIsFresh(handle)
+	handlers := map[string]map[string]workerport.Handler{
+		contract.StorageRole: l.storageHandlers(), contract.K2PowRole: l.k2powHandlers(),
 	}
 	l.server, err = workerport.Listen(ctx, workerport.Config{
-		Address: l.cfg.Address, Registry: l.registry, Sync: l.sync,
+		Address: l.cfg.Address, Registry: l.registry, Sync: l.sync, Ready: l.ready,
 		Settings: l.cfg.Settings, Handlers: handlers, Log: l.log,
 	})
 	if err != nil {
@@ -94,6 +96,7 @@ func (l *Listener) Run(ctx context.Context) error {
 	}
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return l.followList(ctx) })
+	group.Spawn(func() { l.followSecret(ctx) })
 	group.Go(func() error { return l.server.Run(ctx) })
 	return group.Wait()
 }
@@ -105,19 +108,23 @@ func (l *Listener) Close() {
 	}
 }
 
-// Invite returns a token with which a machine joins under a name.
-func (l *Listener) Invite(ctx context.Context, r contract.WorkerName) (contract.Invitation, error) {
+// Invite returns a token with which a machine joins with a name and a role.
+func (l *Listener) Invite(ctx context.Context, r contract.InviteRequest) (contract.Invitation, error) {
 	if l.server == nil {
 		return contract.Invitation{}, errOff
 	}
-	if r.Name == l.cfg.OwnWorker {
+	worker := enrollment.Worker{Server: r.Name, Role: r.Role}
+	if worker.Name() == l.cfg.OwnWorker {
 		return contract.Invitation{}, bus.Errorf(bus.Conflict, "%q is the name of the node's own worker", r.Name)
 	}
-	if err := l.sync(ctx); err != nil { // an outdated entry could bring a revoked key back
+	if err := l.sync(ctx); err != nil { // an outdated entry could bring a replaced key back
 		return contract.Invitation{}, err
 	}
-	token, expires, err := l.registry.Invite(r.Name)
-	if errors.Is(err, enrollment.ErrName) {
+	token, expires, err := l.registry.Invite(worker)
+	if errors.Is(err, enrollment.ErrRevoked) {
+		return contract.Invitation{}, bus.Errorf(bus.Conflict, "%s: %v", r.Name, err)
+	}
+	if errors.Is(err, enrollment.ErrName) || errors.Is(err, enrollment.ErrRole) {
 		return contract.Invitation{}, bus.Errorf(bus.BadRequest, "%v", err)
 	}
 	if err != nil {
@@ -136,7 +143,7 @@ func (l *Listener) address() string {
 	return net.JoinHostPort(host, port)
 }
 
-// Revoke disconnects a worker for good, and withdraws its invitation.
+// Revoke disconnects the workers of a server, and withdraws their invitations.
 func (l *Listener) Revoke(ctx context.Context, name string) error {
 	if l.server == nil {
 		return errOff
@@ -149,14 +156,32 @@ func (l *Listener) Revoke(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	l.server.Disconnect(name)
+	l.server.DisconnectUnlisted()
 	return l.sync(ctx)
 }
 
-// List returns the workers that have joined or are invited.
+// Admit ends the revocation of a server.
+func (l *Listener) Admit(ctx context.Context, r contract.WorkerName) error {
+	if l.server == nil {
+		return errOff
+	}
+	if err := l.sync(ctx); err != nil {
+		return err
+	}
+	err := l.registry.Admit(r.Name)
+	if errors.Is(err, enrollment.ErrNotRevoked) {
+		return bus.Errorf(bus.NotFound, "%.80q: %v", r.Name, err)
+	}
+	if err != nil {
+		return err
+	}
+	return l.sync(ctx)
+}
+
+// List returns the workers that have joined or are invited, and the revoked servers.
 func (l *Listener) List(context.Context, contract.None) (all contract.Enrollments, _ error) {
 	if l.registry != nil {
-		all.Workers = l.registry.List()
+		all = l.registry.List()
 	}
 	return all, nil
 }

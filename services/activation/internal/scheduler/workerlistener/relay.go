@@ -9,16 +9,14 @@ import (
 	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
-// handlers returns a handler for each subject that workers use. Each replaces what a request says about its sender.
-func (l *Listener) handlers() map[string]workerport.Handler {
+// k2powHandlers returns a handler for each subject that a worker without disks may use. Each replaces what a request
+// says about its sender.
+func (l *Listener) k2powHandlers() map[string]workerport.Handler {
 	all := make(map[string]workerport.Handler)
 	relay(l, all, contract.AcquireTasks(), func(r *contract.AcquireRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
 		r.Place = name
-	})
-	relay(l, all, contract.AnnouncePostData(), func(r *contract.AnnounceRequest, name string) {
-		r.Worker = processOf(name, r.Worker)
-		r.Place = contract.Place{Worker: name, Disk: contract.ParsePlace(r.Place).Disk}.String()
+		r.Disks = nil
 	})
 	relay(l, all, contract.ReportWorker(), func(r *contract.ReportRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
@@ -30,6 +28,22 @@ func (l *Listener) handlers() map[string]workerport.Handler {
 	relay(l, all, contract.FinishTask(), func(r *contract.FinishRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
 	})
+	all[contract.Problems(contract.PostWorkerService).Subject()] = l.relayProblems
+	all[contract.Diagnostics(contract.PostWorkerService).Subject()] = l.relayDiagnostics
+	return all
+}
+
+// storageHandlers adds all that concerns disks.
+func (l *Listener) storageHandlers() map[string]workerport.Handler {
+	all := l.k2powHandlers()
+	relay(l, all, contract.AcquireTasks(), func(r *contract.AcquireRequest, name string) {
+		r.Worker = processOf(name, r.Worker)
+		r.Place = name
+	})
+	relay(l, all, contract.AnnouncePostData(), func(r *contract.AnnounceRequest, name string) {
+		r.Worker = processOf(name, r.Worker)
+		r.Place = contract.Place{Worker: name, Disk: contract.ParsePlace(r.Place).Disk}.String()
+	})
 	relay(l, all, contract.RequestK2Pow(), func(r *contract.K2PowRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
 	})
@@ -37,8 +51,6 @@ func (l *Listener) handlers() map[string]workerport.Handler {
 		r.Worker = processOf(name, r.Worker)
 	})
 	relay(l, all, contract.PermitCopy(), func(*contract.CopyPermitRequest, string) {}) // it needs the disk's secret
-	all[contract.Problems(contract.PostWorkerService).Subject()] = l.relayProblems
-	all[contract.Diagnostics(contract.PostWorkerService).Subject()] = l.relayDiagnostics
 	return all
 }
 

@@ -21,7 +21,7 @@ func relayed[Req, Rep any](t *testing.T, l *Listener, e contract.Endpoint[Req, R
 	require.NoError(t, err)
 	encoded, err := e.Request.Encode(&request)
 	require.NoError(t, err)
-	_, err = l.handlers()[e.Subject()](t.Context(), "liar", encoded)
+	_, err = l.storageHandlers()[e.Subject()](t.Context(), "liar", encoded)
 	require.NoError(t, err)
 	return <-received
 }

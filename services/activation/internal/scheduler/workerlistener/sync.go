@@ -2,9 +2,8 @@ package workerlistener
 
 import (
 	"context"
-	"crypto"
-	"crypto/ed25519"
 	"embed"
+	"errors"
 	"fmt"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
-	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
 //go:embed sql/*.sql
@@ -33,18 +31,6 @@ const (
 // listChanged notifies the replicas of a new entry.
 var listChanged = contract.NewRows(contract.ActivationService, contract.FeedEnrollments)
 
-// caKey returns the key that all replicas derive for their CA; nil if they share no secret.
-func (l *Listener) caKey() (crypto.Signer, error) {
-	if l.secret == "" {
-		return nil, nil
-	}
-	seed, err := l.secret.DeriveKey("smeshery storage workers")
-	if err != nil {
-		return nil, err
-	}
-	return ed25519.NewKeyFromSeed(seed), nil
-}
-
 // followList adopts the changes of other replicas until ctx ends.
 func (l *Listener) followList(ctx context.Context) error {
 	var changed actor.Signal
@@ -53,7 +39,7 @@ func (l *Listener) followList(ctx context.Context) error {
 	}
 	for range changed.Every(ctx, repairInterval) {
 		if err := l.sync(ctx); err != nil && ctx.Err() == nil {
-			l.log.Warn("merging the list of storage workers failed; retrying", telemetry.KeyErr, err)
+			l.log.Warn("merging the list of workers failed; retrying", telemetry.KeyErr, err)
 		}
 	}
 	return nil
@@ -79,32 +65,27 @@ func (l *Listener) sync(ctx context.Context) error {
 func (l *Listener) merge(ctx context.Context) error {
 	stored, err := l.db.Exec(ctx, statement("store_newer"), l.registry.Entries())
 	if err != nil {
-		return fmt.Errorf("store the list of storage workers: %w", err)
+		return fmt.Errorf("store the list of workers: %w", err)
 	}
 	if stored.RowsAffected() > 0 {
 		_ = bus.Notify(l.bus, listChanged, contract.None{}) // the other replicas also poll
 	}
 	var shared map[string]enrollment.Entry
 	if err := l.db.QueryRow(ctx, statement("list")).Scan(&shared); err != nil {
-		return fmt.Errorf("read the list of storage workers: %w", err)
+		return fmt.Errorf("read the list of workers: %w", err)
 	}
-	lockedOut, err := l.registry.Merge(shared)
+	err = l.registry.Merge(shared)
 	l.merged.Store(new(time.Now()))
-	for _, name := range lockedOut {
-		l.server.Disconnect(name)
-	}
+	l.server.DisconnectUnlisted()
 	return err
 }
 
-var errListOutdated = bus.Errorf(bus.Unavailable, "this replica cannot read the list of storage workers from Postgres")
+var errListOutdated = errors.New("this replica cannot read the list of workers from Postgres")
 
-// whileListIsFresh returns a handler that refuses requests while this replica could have missed a revocation. It would
-// otherwise pass them to the replicas that still have their database.
-func (l *Listener) whileListIsFresh(handle workerport.Handler) workerport.Handler {
-	return func(ctx context.Context, worker string, request []byte) ([]byte, error) {
-		if merged := l.merged.Load(); merged == nil || time.Since(*merged) > 2*repairInterval {
-			return nil, errListOutdated
-		}
-		return handle(ctx, worker, request)
+// ready returns an error while this replica cannot pass on requests, or could have missed a revocation.
+func (l *Listener) ready() error {
+	if merged := l.merged.Load(); merged == nil || time.Since(*merged) > 2*repairInterval {
+		return errListOutdated
 	}
+	return l.bus.Ready()
 }

@@ -1,6 +1,7 @@
 package workerlistener
 
 import (
+	"context"
 	"log/slog"
 	"path/filepath"
 	"testing"
@@ -61,7 +62,11 @@ func (c *cluster) start(dir string) replica {
 }
 
 func (c *cluster) invite(at replica, name string) enrollment.Token {
-	invitation, err := at.Invite(c.t.Context(), contract.WorkerName{Name: name})
+	return c.inviteAs(at, name, contract.StorageRole)
+}
+
+func (c *cluster) inviteAs(at replica, name, role string) enrollment.Token {
+	invitation, err := at.Invite(c.t.Context(), contract.InviteRequest{Name: name, Role: role})
 	require.NoError(c.t, err)
 	token, err := enrollment.ParseToken(invitation.Token)
 	require.NoError(c.t, err)
@@ -71,13 +76,12 @@ func (c *cluster) invite(at replica, name string) enrollment.Token {
 // join returns the data directory of the new worker.
 func (c *cluster) join(at replica, token enrollment.Token) (dir string, _ error) {
 	dir = c.t.TempDir()
-	_, err := workerport.Join(c.t.Context(), at.address(), token, dir)
+	_, err := workerport.Join(c.t.Context(), at.address(), token, contract.StorageRole, dir)
 	return dir, err
 }
 
 func (c *cluster) connect(to replica, workerDir string) *workerport.Client {
-	client, err := workerport.NewClient(to.address(), workerDir, quiet)
-	require.NoError(c.t, err)
+	client := workerport.NewClient(to.address(), workerDir)
 	c.t.Cleanup(client.Close)
 	return client
 }
@@ -153,5 +157,39 @@ func TestReplicas_OutdatedListServesNoWorker(t *testing.T) {
 
 	first.merged.Store(new(time.Now().Add(-time.Minute)))
 	_, err = c.connect(first, worker).Request(t.Context(), contract.ReportWorker().Subject(), nil)
-	require.ErrorContains(t, err, errListOutdated.Text)
+	require.ErrorContains(t, err, errListOutdated.Error())
+}
+
+func TestRoles_OnlyAStorageWorkerSpeaksForDisks(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	at := c.start(t.TempDir())
+	connectAs := func(role string) *bus.Conn {
+		dir := t.TempDir()
+		_, err := workerport.Join(t.Context(), at.address(), c.inviteAs(at, "rack", role), role, dir)
+		require.NoError(t, err)
+		conn, err := bus.Connect(bus.Config{Service: contract.PostWorkerService, Proxy: c.connect(at, dir)}, bus.Deps{})
+		require.NoError(t, err)
+		t.Cleanup(conn.Close)
+		return conn
+	}
+	received := make(chan contract.AcquireRequest, 2)
+	_, err := bus.Serve(t.Context(), at.bus, contract.AcquireTasks(), bus.Queue{Length: 1},
+		func(_ context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
+			received <- r
+			return contract.AcquireReply{}, nil
+		})
+	require.NoError(t, err)
+
+	claim := contract.AcquireRequest{Place: "rack", Disks: []string{"stolen secret"}}
+	_, err = bus.Request(t.Context(), connectAs(contract.GPURole), contract.AcquireTasks(), claim)
+	require.ErrorIs(t, err, bus.Forbidden)
+	k2pow := connectAs(contract.K2PowRole)
+	_, err = bus.Request(t.Context(), k2pow, contract.AnnouncePostData(), contract.AnnounceRequest{})
+	require.ErrorIs(t, err, bus.Forbidden)
+	_, err = bus.Request(t.Context(), k2pow, contract.AcquireTasks(), claim)
+	require.NoError(t, err)
+	passedOn := <-received
+	require.Equal(t, "rack/k2pow", passedOn.Place)
+	require.Empty(t, passedOn.Disks)
 }

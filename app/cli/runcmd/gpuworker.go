@@ -1,22 +1,25 @@
-package servercmd
+package runcmd
 
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/hardware"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/internal/post/provider"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
 type gpuWorkerFlags struct {
@@ -30,14 +33,14 @@ type gpuWorkerFlags struct {
 // GPUWorker returns the command run gpu-worker.
 func GPUWorker(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "gpu-worker --certs DIR [flags]", Short: "compute labels for disks on other machines",
-		Long: "Computes labels on this machine's GPUs, for run --gpu-workers and for post init --remote.\n" +
-			"It needs no disk, no key and no node. Both sides need certificates, which\n" +
-			"\"smeshery config generate gpu-certs\" creates.",
+		Use: "gpu-worker HOST:PORT [flags]", Short: "compute labels for disks on other machines",
+		Long: "Computes labels on this machine's GPUs, for the storage workers of one node.\n" + joinText,
 	}
 	f := &gpuWorkerFlags{logs: telemetry.DefaultLogConfig()}
 	set := c.Flags()
-	set.StringVar(&f.server.Certs, "certs", "", "`directory` with ca.crt, tls.crt and tls.key")
+	join := newJoinFlags(set, contract.GPURole)
+	set.StringVarP(&f.server.Certs, "data-dir", "d", config.DataDir("gpu-worker"),
+		"`directory` for the worker's certificate")
 	set.StringVar(&f.server.Address, "listen", ":"+gpuworker.Port, "`address` for clients")
 	set.StringVar(&f.admin, "admin", "", "`address` that serves /metrics, /healthz and /readyz, without authentication")
 	set.UintSliceVar(&f.providers, "provider", nil,
@@ -45,18 +48,20 @@ func GPUWorker(ui *terminal.UI) *cobra.Command {
 	set.IntVar(&f.threads, "threads", hardware.DefaultThreads(), "`cores` to use if --provider selects the CPU")
 	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "`level`: debug, info, warn or error")
 	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "`format`: text or json")
-	return command.WithRun(c, func(ctx context.Context) error {
+	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if err := f.parse(); err != nil {
 			return err
 		}
-		return f.serve(ctx, ui)
+		log := telemetry.NewLogger(ui.Log(), f.logs)
+		member, err := join.logIn(ctx, args[0], f.server.Certs, log)
+		if err != nil {
+			return err
+		}
+		return f.serve(ctx, log, member.Member)
 	})
 }
 
 func (f *gpuWorkerFlags) parse() error {
-	if f.server.Certs == "" {
-		return command.Usagef("--certs is missing; smeshery config generate gpu-certs creates certificates")
-	}
 	if f.logs.Format != "text" && f.logs.Format != "json" {
 		return command.Usagef("--log-format: %q, expected text or json", f.logs.Format)
 	}
@@ -68,8 +73,7 @@ func (f *gpuWorkerFlags) parse() error {
 }
 
 // serve serves until ctx ends and the ranges in progress are sent.
-func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
-	log := telemetry.NewLogger(ui.Log(), f.logs)
+func (f *gpuWorkerFlags) serve(ctx context.Context, log *slog.Logger, member *workerport.Member) error {
 	registry := telemetry.NewProcessRegistry(version.Get().Version, version.Get().Commit)
 	registry.MustRegister(mtls.Metrics(), telemetry.DroppedLines())
 	f.server.Log = log
@@ -89,8 +93,9 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
 	}
 	group, background, ctx := actor.NewBackground(ctx)
 	defer group.Stop()
+	group.Spawn(func() { member.Run(background, log) })
 	if probes != nil {
-		checks := map[string]func() error{"gpu-worker": server.Ready}
+		checks := map[string]func() error{"gpu-worker": server.Ready, "node": member.Ready}
 		admin := telemetry.Admin{Metrics: registry, Ready: checks, Log: log}
 		supervisor := actor.Supervisor{Log: log}
 		group.Spawn(func() { supervisor.SuperviseListener(background, "admin server", probes, listen, admin.Serve) })
@@ -99,10 +104,6 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
 	for _, d := range f.server.Devices {
 		log.Info("device selected", "device", d.ID, "name", d.Name)
 	}
-	if err := mtls.In(f.server.Certs).Valid(time.Now()); err != nil {
-		log.Error("gpu-worker not ready", telemetry.KeyErr, err)
-	} else {
-		log.Info("gpu-worker ready", "address", server.Addr().String())
-	}
+	log.Info("gpu-worker ready", "address", server.Addr().String())
 	return server.Run(ctx)
 }

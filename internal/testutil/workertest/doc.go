@@ -1,0 +1,2 @@
+// Package workertest gives workers their credentials in tests that run no node.
+package workertest

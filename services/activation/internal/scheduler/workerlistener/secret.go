@@ -1,0 +1,56 @@
+package workerlistener
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+const (
+	// secretFile has the secret of a node that is configured with none.
+	secretFile = "ca.secret"
+	caPurpose  = "smeshery workers"
+	// secretInterval is how often the secret is read.
+	secretInterval = 5 * time.Second
+)
+
+// prepareDir creates the directory, and a secret unless one is configured.
+func (l *Listener) prepareDir() error {
+	if err := os.MkdirAll(l.cfg.Dir, 0o700); err != nil {
+		return err
+	}
+	if l.secret != "" {
+		return nil
+	}
+	l.secret = keyfile.TransferSecret(filepath.Join(l.cfg.Dir, secretFile))
+	if _, err := os.Stat(string(l.secret)); err == nil { // a start must not need a writable disk
+		return nil
+	}
+	return l.secret.Create()
+}
+
+// followSecret changes the CA whenever the secret changes, until ctx ends.
+func (l *Listener) followSecret(ctx context.Context) {
+	for actor.Sleep(ctx, secretInterval) == nil {
+		if err := l.updateCA(); err != nil {
+			l.log.Warn("CA of workers not updated; retrying", "path", string(l.secret), telemetry.KeyErr, err)
+		}
+	}
+}
+
+func (l *Listener) updateCA() error {
+	seed, err := l.secret.DeriveKey(caPurpose)
+	if err != nil {
+		return err
+	}
+	changed, err := l.registry.SetCA(seed)
+	if changed {
+		l.log.Info("CA of workers replaced")
+	}
+	return err
+}
