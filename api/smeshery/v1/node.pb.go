@@ -3612,8 +3612,10 @@ type StorageWorker struct {
 	ProofsDue uint32 `protobuf:"varint,20,opt,name=proofs_due,json=proofsDue,proto3" json:"proofs_due,omitempty"`
 	// The current or next period in which proofs are due: from shortly before a cycle gap until its end. It moves on to
 	// the next gap as soon as the proofs are made. Not set if no identity proves there.
-	BusyFrom      *timestamppb.Timestamp `protobuf:"bytes,21,opt,name=busy_from,json=busyFrom,proto3" json:"busy_from,omitempty"`
-	BusyUntil     *timestamppb.Timestamp `protobuf:"bytes,22,opt,name=busy_until,json=busyUntil,proto3" json:"busy_until,omitempty"`
+	BusyFrom  *timestamppb.Timestamp `protobuf:"bytes,21,opt,name=busy_from,json=busyFrom,proto3" json:"busy_from,omitempty"`
+	BusyUntil *timestamppb.Timestamp `protobuf:"bytes,22,opt,name=busy_until,json=busyUntil,proto3" json:"busy_until,omitempty"`
+	// The proofs that are still being made after their gap. A reboot delays them, and their ATXs are due with the epoch.
+	ProofsOverdue uint32 `protobuf:"varint,23,opt,name=proofs_overdue,json=proofsOverdue,proto3" json:"proofs_overdue,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3716,6 +3718,13 @@ func (x *StorageWorker) GetBusyUntil() *timestamppb.Timestamp {
 		return x.BusyUntil
 	}
 	return nil
+}
+
+func (x *StorageWorker) GetProofsOverdue() uint32 {
+	if x != nil {
+		return x.ProofsOverdue
+	}
+	return 0
 }
 
 // Copy is a directory with PoST data.
@@ -4661,7 +4670,7 @@ type Capacity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The sum over the disks. It rests on what workers report, and assumes a speed for disks that are not measured yet.
 	Identities uint32 `protobuf:"varint,1,opt,name=identities,proto3" json:"identities,omitempty"`
-	// The disks that can get new data.
+	// The disks that can get new data. Nothing fits on a disk that has PoST data without a key, which may still come.
 	Disks []*DiskCapacity `protobuf:"bytes,2,rep,name=disks,proto3" json:"disks,omitempty"`
 	// The placements of the identities that a program should create now, one for each. More follow when these have made
 	// their first proofs. So a worker that overstates its free space gets only a few identities.
@@ -5671,7 +5680,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
 	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
 	"\ftotal_copies\x18\f \x01(\rR\vtotalCopies\x12C\n" +
-	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xed\x02\n" +
+	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\x94\x03\n" +
 	"\rStorageWorker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -5686,7 +5695,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"proofs_due\x18\x14 \x01(\rR\tproofsDue\x127\n" +
 	"\tbusy_from\x18\x15 \x01(\v2\x1a.google.protobuf.TimestampR\bbusyFrom\x129\n" +
 	"\n" +
-	"busy_until\x18\x16 \x01(\v2\x1a.google.protobuf.TimestampR\tbusyUntil\"\x89\x02\n" +
+	"busy_until\x18\x16 \x01(\v2\x1a.google.protobuf.TimestampR\tbusyUntil\x12%\n" +
+	"\x0eproofs_overdue\x18\x17 \x01(\rR\rproofsOverdue\"\x89\x02\n" +
 	"\x04Copy\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12#\n" +
 	"\ridentity_name\x18\x02 \x01(\tR\fidentityName\x12\x14\n" +

@@ -19,6 +19,8 @@ func rebootText(worker *pb.StorageWorker) string {
 	switch {
 	case worker.ProofsDue > 0:
 		return fmt.Sprintf("do not reboot: %d proofs are due by %s", worker.ProofsDue, Time(worker.BusyUntil))
+	case worker.ProofsOverdue > 0:
+		return fmt.Sprintf("a reboot delays %d proofs that have missed their gap", worker.ProofsOverdue)
 	case worker.BusyFrom != nil:
 		return "a reboot risks no proof until " + Time(worker.BusyFrom)
 	default:
@@ -33,7 +35,7 @@ func showReboot(w io.Writer, status *pb.Status) {
 	for _, worker := range status.StorageWorkers {
 		switch from := worker.BusyFrom; {
 		case from == nil:
-		case !from.AsTime().After(status.Time.AsTime()):
+		case !from.AsTime().After(status.Time.AsTime()), worker.ProofsOverdue > 0:
 			busy = append(busy, workerName(worker.Name))
 		case next == nil || from.AsTime().Before(next.AsTime()):
 			next = from

@@ -133,7 +133,7 @@ func (v *FarmView) awaitsFirstProof(id wire.NodeID) bool {
 
 // takeFreeSpace returns for how many identities a disk has free space, which other disks then cannot share.
 func (f *futureFarm) takeFreeSpace(row *activation.Disk, r *pb.GetCapacityRequest) int {
-	if !row.Place.Matches(r.Placement) {
+	if !row.Place.Matches(r.Placement) || f.hasKeylessData(row) {
 		return 0
 	}
 	disk := activation.DiskAt(f.planned, row.Location())
@@ -142,6 +142,12 @@ func (f *futureFarm) takeFreeSpace(row *activation.Disk, r *pb.GetCapacityReques
 	count := min(freeUnits/uint64(r.Units), maxCapacityOfDisk, uint64(share))
 	activation.Reserve(f.planned, disk, count*uint64(r.Units))
 	return int(count)
+}
+
+// hasKeylessData reports whether a disk may need its time for identities whose keys are not imported or restored yet.
+func (v *FarmView) hasKeylessData(row *activation.Disk) bool {
+	place := placeOf(row)
+	return slices.ContainsFunc(v.copies, func(c *pb.Copy) bool { return c.State == copyKeyless && c.Place == place })
 }
 
 // offer returns the places that should get one identity now, the emptiest first. A disk gets its next identity after

@@ -79,6 +79,14 @@ func TestCapacity_WorkerThatNeverProvesGetsFewIdentities(t *testing.T) {
 	require.Empty(t, followOffer(t, f).Next)
 }
 
+func TestCapacity_LeavesDisksToKeysThatMayComeBack(t *testing.T) {
+	v := newFarmView(emptyDisks(1, 2, 20e12))
+	v.copies = []*pb.Copy{{Place: "rack0:d0", State: copyKeyless}}
+	capacity, err := v.Capacity(&pb.GetCapacityRequest{Units: 16})
+	require.NoError(t, err)
+	require.Equal(t, []string{"rack0:d1"}, capacity.Next)
+}
+
 func BenchmarkCapacity(b *testing.B) {
 	farms := map[string]*farmRows{"120 disks": emptyDisks(10, 12, 20e12), "liar": emptyDisks(1, 512, 1e18)}
 	for name, f := range farms {

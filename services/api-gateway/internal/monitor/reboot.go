@@ -20,6 +20,9 @@ func (v *FarmView) addDueProofs(machine *pb.StorageWorker, row *activation.Disk)
 		return
 	}
 	for _, step := range v.disks[row.Name].smeshing {
+		if step.Step == activation.StepProve && !v.rows.gapCloses(step).After(v.rows.now) {
+			machine.ProofsOverdue++
+		}
 		from, until := v.rows.busyPeriod(step)
 		if machine.BusyFrom == nil || from.Before(machine.BusyFrom.AsTime()) {
 			machine.BusyFrom = timestamppb.New(from)

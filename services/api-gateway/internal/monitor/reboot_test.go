@@ -38,6 +38,7 @@ func TestReboot_WaitsOnlyForProofsThatCanBeInTime(t *testing.T) {
 			c.change(f)
 			machine := newFarmView(f).work.StorageWorkers[0]
 			require.Equal(t, c.due, machine.ProofsDue)
+			require.Equal(t, c.at >= 12*time.Hour, machine.ProofsOverdue > 0)
 			require.WithinDuration(t, mainnet.RoundEnds(c.gap).Add(-time.Hour), machine.BusyFrom.AsTime(), 0)
 			require.WithinDuration(t, mainnet.RoundStart(c.gap+1), machine.BusyUntil.AsTime(), 0)
 		})
