@@ -69,7 +69,10 @@ func (s *Server) AdmitWorker(ctx context.Context, r *pb.AdmitWorkerRequest) (*pb
 
 // ListWorkers implements ActionService.
 func (s *Server) ListWorkers(ctx context.Context, _ *pb.ListWorkersRequest) (*pb.ListWorkersResponse, error) {
-	snapshot := s.Monitor.Recent(ctx)
+	snapshot, err := s.Monitor.RecentComplete(ctx)
+	if err != nil {
+		return nil, err
+	}
 	enrolled, err := request(ctx, s.Node, contract.ListEnrollments(), contract.None{})
 	if err != nil {
 		return nil, statusOf(err).Err()

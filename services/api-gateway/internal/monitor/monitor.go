@@ -151,6 +151,11 @@ func (m *Monitor) Complete(ctx context.Context) (*Snapshot, error) {
 	return requireDatabase(m.Fresh(ctx))
 }
 
+// RecentComplete is Recent with the error of Complete.
+func (m *Monitor) RecentComplete(ctx context.Context) (*Snapshot, error) {
+	return requireDatabase(m.Recent(ctx))
+}
+
 // Recent is Fresh for calls that only read. With many identities it is Current, since reading them takes many times as
 // long as the rest of a call. But a client always sees the effect of the actions that have ended, at any gateway.
 func (m *Monitor) Recent(ctx context.Context) *Snapshot {

@@ -19,7 +19,7 @@ type Server struct {
 func withSnapshot[T any](
 	ctx context.Context, m *Monitor, call func(context.Context, *Snapshot) (*T, error),
 ) (*T, error) {
-	s, err := requireDatabase(m.Recent(ctx))
+	s, err := m.RecentComplete(ctx)
 	if err != nil {
 		return nil, err
 	}
