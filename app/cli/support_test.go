@@ -47,7 +47,7 @@ func unzip(t *testing.T, content string) map[string]string {
 // secretsIn returns the beginnings of the keys, tokens and certificates in a directory, in their usual encodings. The
 // second half of an identity's key is public.
 func secretsIn(t *testing.T, dir string) (secrets []string) {
-	secretFile := regexp.MustCompile(`\.(key|token|pem)$|secret|password|pgpass`)
+	secretFile := regexp.MustCompile(`\.(key|token|pem)$|secret|keys\.json|password|pgpass`)
 	word := regexp.MustCompile(`([\w+/]{24})[\w+/]*`)
 	require.NoError(t, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() || !secretFile.MatchString(entry.Name()) {

@@ -30,6 +30,10 @@ func parse(args []string) (line commandLine, _ error) {
 		word := args[0]
 		args = args[1:]
 		name, value, hasValue := strings.Cut(word, "=")
+		if isJoined := name != "-n" && strings.HasPrefix(name, "-n"); isJoined { // as in -nfarm
+			line.kubectl.flags = append(line.kubectl.flags, word)
+			continue
+		}
 		if name != releaseFlag && !slices.Contains(kubectlFlags, name) {
 			line.command = append(line.command, word)
 			continue

@@ -16,14 +16,15 @@ func TestMain(m *testing.M) { leaktest.Main(m) }
 
 func TestRedact_KeepsOnlySchemesAndHosts(t *testing.T) {
 	for text, expected := range map[string]string{
-		`poet=http://poet:10010 round=3`:            `poet=http://poet:10010 round=3`,
-		`"postgres://ada:hunter2@db:5432/node"`:     `"postgres://db:5432/REDACTED"`,
-		`postgres://ada:hun/ter2@db`:                `postgres://REDACTED`,
-		`postgres://db?password=hun@ter2`:           `postgres://REDACTED`,
-		`nats://hunter2@a,nats://hunter2@b`:         `nats://REDACTED`,
-		`err="Post \"https://chat/hunter2\": EOF"`:  `err="Post \"https://chat/REDACTED\": EOF"`,
-		`host=db password='hun \' ter2' dbname=one`: `host=db password=REDACTED dbname=one`,
-		`--token=hunter2 --token-file=/token`:       `--token=REDACTED --token-file=/token`,
+		`poet=http://poet:10010 round=3`:               `poet=http://poet:10010 round=3`,
+		`"postgres://ada:hunter2@db:5432/node"`:        `"postgres://db:5432/REDACTED"`,
+		`postgres://ada:hun/ter2@db`:                   `postgres://REDACTED`,
+		`postgres://db?password=hun@ter2`:              `postgres://REDACTED`,
+		`nats://hunter2@a,nats://hunter2@b`:            `nats://REDACTED`,
+		`err="Post \"https://chat/hunter2\": EOF"`:     `err="Post \"https://chat/REDACTED\": EOF"`,
+		`host=db password='hun \' ter2' dbname=one`:    `host=db password=REDACTED dbname=one`,
+		`--token=hunter2 --token-file=/token`:          `--token=REDACTED --token-file=/token`,
+		`{"token": "hunter2", "a": "Bearer hunter22"}`: `{"token": "REDACTED", "a": "Bearer REDACTED"}`,
 	} {
 		require.Equal(t, expected, string(Redact("log.txt", []byte(text))))
 		require.Equal(t, expected, string(Redact("log.txt", []byte(expected))), "a second pass")

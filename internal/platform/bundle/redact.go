@@ -16,6 +16,8 @@ var (
 	// afterScheme ends at a blank, or at the quote that ends a string in JSON or in a log.
 	afterScheme = regexp.MustCompile(`://(?:[^\s"\\]|\\[^"])+`)
 	assignment  = regexp.MustCompile(`(?i)(password|token|secret) ?= ?(?:'(?:\\+.|[^'\n])*'|"[^"\s]+"|[^\s"\\]+)`)
+	jsonField   = regexp.MustCompile(`(?i)((?:password|token|secret)": *")(?:[^"\\\n]|\\.)+`)
+	afterWord   = regexp.MustCompile(`(Bearer |--token )[\w.~+/=-]{8,}`)
 )
 
 // Redact returns the content of a file without passwords, and with only the scheme and the host of each URL. Webhooks
@@ -27,6 +29,8 @@ func Redact(name string, content []byte) []byte {
 	text := afterScheme.ReplaceAllStringFunc(string(content), func(match string) string {
 		return "://" + onlyHost(strings.TrimPrefix(match, "://"))
 	})
+	text = jsonField.ReplaceAllString(text, "${1}"+Redacted)
+	text = afterWord.ReplaceAllString(text, "${1}"+Redacted)
 	return []byte(assignment.ReplaceAllString(text, "${1}="+Redacted))
 }
 

@@ -26,15 +26,15 @@ func testCommands(t *testing.T, w *world, _ client.Client) {
 	require.NoError(t, err)
 	for _, method := range []string{"POST", "GET"} { // SPDY and WebSockets
 		execute := func(user *rest.Config, line string) error {
-			options := &corev1.PodExecOptions{Stdout: true, Command: strings.Fields(line)}
+			options := &corev1.PodExecOptions{Container: "smeshery", Stdout: true, Command: strings.Fields(line)}
 			return kubernetes.NewForConfigOrDie(user).CoreV1().RESTClient().Verb(method).
-				Namespace(namespace).Resource("pods").Name("absent").SubResource("exec").
+				Namespace(namespace).Resource("pods").Name("a-api-gateway-0").SubResource("exec").
 				VersionedParams(options, scheme.ParameterCodec).Do(t.Context()).Error()
 		}
 		for _, line := range []string{"sh", "sh kubectl ada", "smeshery config print", "smeshery kubectl bob status"} {
 			denied(t, "permits only kubectl smeshery", func() error { return execute(ada.Config(), line) })
 		}
-		const admitted = `"absent" not found` // the API server looks for the pod only after admission
+		const admitted = "not found" // the API server looks for the pod only after admission
 		require.ErrorContains(t, execute(ada.Config(), "smeshery kubectl ada status"), admitted)
 		require.ErrorContains(t, execute(w.env.Config, "sh"), admitted, "an administrator")
 	}

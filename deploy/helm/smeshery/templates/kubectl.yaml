@@ -23,13 +23,16 @@ spec:
     resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [pods/exec], operations: [CONNECT]}]
   matchConditions:
     - name: has-the-role
-      expression: authorizer.group('smeshery.io').resource('commands').namespace(request.namespace).check('use').allowed()
+      expression: >-
+        [authorizer.group('smeshery.io').resource('commands').namespace(request.namespace).check('use')]
+        .exists(decision, decision.allowed() || decision.errored())
     - name: creates-no-pods
       expression: "!authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed()"
   validations:
     - message: your role permits only kubectl smeshery, in your own name
       reason: Forbidden
       expression: >-
+        request.name.contains('-api-gateway-') && object.container == 'smeshery' &&
         size(object.command) >= 3 && object.command[0] == 'smeshery' && object.command[1] == 'kubectl' &&
         object.command[2] == request.userInfo.username
 ---
