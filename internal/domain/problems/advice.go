@@ -90,14 +90,6 @@ func adviseOnMissingWorker(s Setup, _ Place) string {
 	return ""
 }
 
-func adviseOnUnavailableDisk(s Setup, _ Place) string {
-	if s.Manager == Kubernetes {
-		return "`kubectl describe storageworkers` says what to do. A pod sees a disk that was mounted again only " +
-			"after `kubectl delete pod`. If the disk is dead, add another one to its StorageWorker, and drain this one."
-	}
-	return ""
-}
-
 func adviseOnClock(s Setup, _ Place) string {
 	if s.Manager == Kubernetes || s.Manager == Container {
 		return "A container has the clock of its machine, so synchronise the clocks of the machines with NTP. The " +

@@ -119,7 +119,6 @@ var (
 		Resolution: "If its storage worker does not run, start it. Otherwise repair the disk, or detach it " +
 			"with `umount -l` and mount it again. It is used again within seconds, without a restart. If it is " +
 			"dead, run `smeshery disk replace` or `smeshery disk drain`.",
-		Advice: adviseOnUnavailableDisk,
 	}
 	DriveFailing = &Problem{
 		Name: "DriveFailing", For: 10 * time.Second, Severity: Warning, Partial: true,
