@@ -28,7 +28,7 @@ func InviteWorker() Endpoint[InviteRequest, Invitation] {
 	return farmAction[InviteRequest, Invitation]("invite_worker")
 }
 
-// RevokeWorker replies when all workers of a server are disconnected. NotFound: it was never invited.
+// RevokeWorker replies when all workers of a server are disconnected. The server need not be known.
 func RevokeWorker() Endpoint[WorkerName, None] { return farmAction[WorkerName, None]("revoke_worker") }
 
 // AdmitWorker ends the revocation of a server. NotFound: it is not revoked.

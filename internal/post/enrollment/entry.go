@@ -102,9 +102,13 @@ func (r *Registry) Merge(shared map[string]Entry) error {
 
 // store replaces an entry by a newer version. The caller holds r.mu.
 func (r *Registry) store(name string, entry Entry) error {
-	// The version also rises if the clock of another replica is ahead.
-	entry.Version = max(r.now().UnixMicro(), r.list[name].Version+1)
+	entry.Version = r.nextVersion(name)
 	return r.replaceEntry(name, entry)
+}
+
+// nextVersion also rises if the clock of another replica is ahead.
+func (r *Registry) nextVersion(name string) int64 {
+	return max(r.now().UnixMicro(), r.list[name].Version+1)
 }
 
 // storeRenewal is store for a change that a worker has requested. Its version rises only by one, so that it loses

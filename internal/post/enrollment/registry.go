@@ -25,7 +25,6 @@ const (
 var (
 	ErrName       = errors.New("expected up to 63 letters, digits, dots, - and _")
 	ErrRole       = errors.New("wrong role")
-	ErrUnknown    = errors.New("no server with this name was ever invited")
 	ErrNotRevoked = errors.New("no server with this name is revoked")
 	ErrSpent      = errors.New(`the token has been used, has expired or was withdrawn; ` +
 		`get another with "smeshery worker invite NAME" on the node`)
@@ -36,8 +35,8 @@ var (
 		`or run "smeshery worker invite NAME" on the node`)
 )
 
-// Registry is the node's list of workers. It is safe for concurrent use. A change is on the disk before it takes
-// effect.
+// Registry is the node's list of workers. It is safe for concurrent use. A new key is on the disk before it
+// is accepted.
 type Registry struct {
 	dir string
 	now func() time.Time
@@ -79,15 +78,16 @@ func (r *Registry) Invite(w Worker) (_ Token, expires time.Time, _ error) {
 	return token, entry.InvitedUntil, r.store(w.String(), entry)
 }
 
-// Revoke voids the keys and the invitations of a server in all roles, and refuses new invitations.
+// Revoke voids the keys and the invitations of a server in all roles, and refuses new invitations. The server need not
+// be known yet. The revocation takes effect even if writing the list fails.
 func (r *Registry) Revoke(server string) error {
+	if err := validateName(server); err != nil {
+		return err
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	wasInvited := slices.ContainsFunc(r.list.workers(), func(w Worker) bool { return w.Server == server })
-	if !wasInvited {
-		return ErrUnknown
-	}
-	return r.store(server, Entry{Revoked: true})
+	r.list[server] = Entry{Version: r.nextVersion(server), Revoked: true}
+	return r.replaceList(r.list)
 }
 
 // Admit lets a revoked server be invited again.

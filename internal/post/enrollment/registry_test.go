@@ -138,7 +138,7 @@ func TestRevoke_LastsThroughARestart(t *testing.T) {
 	revoked, kept := n.join(spent), n.join(n.invite("kept"))
 	require.NoError(t, n.Revoke("gone"))
 	require.ErrorIs(t, n.refusal(revoked), ErrRevoked)
-	require.ErrorIs(t, n.Revoke("typo"), ErrUnknown)
+	require.ErrorIs(t, n.Revoke("kept/storage"), ErrName)
 	stored, err := os.ReadFile(filepath.Join(n.dir, workersFile))
 	require.NoError(t, err)
 	require.NotContains(t, string(stored), open.secret)
@@ -215,6 +215,14 @@ func TestRevoke_LastsInAllRolesUntilAdmit(t *testing.T) {
 	_, err = n.Join(gpuToken, contract.GPURole, newPublicKey(t))
 	require.ErrorIs(t, err, ErrSpent)
 	require.NoError(t, n.refusal(n.join(token)))
+}
+
+func TestRevoke_NeedsNeitherAnInvitationNorTheDisk(t *testing.T) {
+	n := newNode(t)
+	require.NoError(t, os.RemoveAll(n.dir))
+	require.Error(t, n.Revoke("rack1"))
+	_, _, err := n.Invite(Worker{"rack1", storage})
+	require.ErrorIs(t, err, ErrRevoked)
 }
 
 // laggingReplica has the list as it is now, and a clock that makes its changes the latest.

@@ -33,9 +33,16 @@ func (w Worker) Name() string {
 	return w.String()
 }
 
+func validateName(server string) error {
+	if !validName.MatchString(server) {
+		return fmt.Errorf("name %.80q: %w", server, ErrName)
+	}
+	return nil
+}
+
 func (w Worker) validate() error {
-	if !validName.MatchString(w.Server) {
-		return fmt.Errorf("name %.80q: %w", w.Server, ErrName)
+	if err := validateName(w.Server); err != nil {
+		return err
 	}
 	if !slices.Contains(contract.WorkerRoles(), w.Role) {
 		return fmt.Errorf("%w: %.80q, expected one of %v", ErrRole, w.Role, contract.WorkerRoles())

@@ -196,6 +196,9 @@ func (s *Server) request(w http.ResponseWriter, r *http.Request, worker *session
 
 	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
 	defer cancel()
+	if err := worker.bandwidth.WaitN(ctx, len(body)); err != nil {
+		return bus.Errorf(bus.Busy, "the worker sends too much")
+	}
 	turns := worker.turnsOf(subject)
 	if err := turns.Acquire(ctx, 1); err != nil {
 		return bus.Errorf(bus.Busy, "the worker has too many open requests")

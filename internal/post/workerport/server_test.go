@@ -287,6 +287,20 @@ func TestServer_LimitsTheRateOfEachWorker(t *testing.T) {
 	n.requireName("other", other)
 }
 
+func TestServer_LimitsTheBandwidthOfEachWorker(t *testing.T) {
+	n := newNode(t)
+	greedy, other := n.worker("greedy"), n.worker("other")
+	n.requireName("greedy", greedy)
+	n.mu.Lock()
+	for range 100 {
+		n.sessions[named("greedy")].bandwidth.ReserveN(time.Now(), maxMessage)
+	}
+	n.mu.Unlock()
+	_, err := greedy.Request(t.Context(), "name", []byte{1})
+	require.ErrorIs(t, err, bus.Busy)
+	n.requireName("other", other)
+}
+
 func TestServer_OldestConnectionAndStreamGiveWay(t *testing.T) {
 	n := newNode(t)
 	c := n.worker("rack1")

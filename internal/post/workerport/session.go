@@ -19,6 +19,8 @@ const (
 	// Thousands of proofs may end at once in a network with small data.
 	requestsPerSecond, requestBurst = 200, 2000
 	openRequestBytes                = 2 * maxMessage
+	// bytesPerSecond protects activation's connection to NATS, which also carries the signatures.
+	bytesPerSecond = 4 << 20
 	// turnsPerSubject is how many of its requests may wait in the queue of an endpoint, which all workers share.
 	turnsPerSubject = 2
 	// followersPerWorker counts its streams of notifications, and queuedNotifications is for each of them.
@@ -29,8 +31,9 @@ const (
 // session is what one worker uses of the listener.
 type session struct {
 	enrollment.Worker
-	rate  *rate.Limiter
-	bytes *semaphore.Weighted
+	rate      *rate.Limiter
+	bandwidth *rate.Limiter
+	bytes     *semaphore.Weighted
 
 	mu    sync.Mutex
 	turns map[string]*semaphore.Weighted
@@ -48,7 +51,8 @@ type workerConn struct {
 func newSession(worker enrollment.Worker) *session {
 	return &session{
 		Worker: worker, rate: rate.NewLimiter(requestsPerSecond, requestBurst),
-		bytes: semaphore.NewWeighted(openRequestBytes), turns: make(map[string]*semaphore.Weighted),
+		bandwidth: rate.NewLimiter(bytesPerSecond, openRequestBytes),
+		bytes:     semaphore.NewWeighted(openRequestBytes), turns: make(map[string]*semaphore.Weighted),
 	}
 }
 

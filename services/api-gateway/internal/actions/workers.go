@@ -53,6 +53,15 @@ func (s *Server) RevokeWorker(ctx context.Context, r *pb.RevokeWorkerRequest) (*
 		change.Effects = append(change.Effects, fmt.Sprintf(`%d identities have their data there, and can no longer `+
 			`prove. "smeshery worker drain" copies their labels only before the revocation.`, len(identities)))
 	}
+	enrolled, err := request(ctx, s.Node, contract.ListEnrollments(), contract.None{})
+	if err != nil {
+		return nil, statusOf(err).Err()
+	}
+	if !slices.ContainsFunc(enrolled.Workers, func(e contract.Enrollment) bool { return e.Name == r.Name }) {
+		change.NeedsConfirmation = true
+		change.Effects[0] = "No worker with this name has a certificate or an invitation, so check its spelling. " +
+			"The revocation only prevents later invitations."
+	}
 	description := fmt.Sprintf("Revoke server %.80q", r.Name)
 	revoke := send(s, contract.RevokeWorker(), contract.WorkerName{Name: r.Name})
 	return s.apply(ctx, change, r.DryRun, description, revoke)

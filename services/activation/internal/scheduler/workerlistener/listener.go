@@ -114,7 +114,7 @@ func (l *Listener) Invite(ctx context.Context, r contract.InviteRequest) (contra
 		return contract.Invitation{}, errOff
 	}
 	worker := enrollment.Worker{Server: r.Name, Role: r.Role}
-	if worker.Name() == l.cfg.OwnWorker {
+	if r.Name == l.cfg.OwnWorker {
 		return contract.Invitation{}, bus.Errorf(bus.Conflict, "%q is the name of the node's own worker", r.Name)
 	}
 	if err := l.sync(ctx); err != nil { // an outdated entry could bring a replaced key back
@@ -148,16 +148,16 @@ func (l *Listener) Revoke(ctx context.Context, name string) error {
 	if l.server == nil {
 		return errOff
 	}
+	if name == l.cfg.OwnWorker {
+		return bus.Errorf(bus.Conflict, "%q is the node's own worker", name)
+	}
 	_ = l.sync(ctx) // this replica locks the worker out in any case, and the second call reports the error
 	err := l.registry.Revoke(name)
-	if errors.Is(err, enrollment.ErrUnknown) {
-		return bus.Errorf(bus.NotFound, "%.80q: %v", name, err)
-	}
-	if err != nil {
-		return err
+	if errors.Is(err, enrollment.ErrName) {
+		return bus.Errorf(bus.BadRequest, "%v", err)
 	}
 	l.server.DisconnectUnlisted()
-	return l.sync(ctx)
+	return errors.Join(err, l.sync(ctx))
 }
 
 // Admit ends the revocation of a server.
