@@ -136,12 +136,11 @@ lab: build ## build bin/smeshery-lab, which measures whole nodes; see docs/bench
 .PHONY: kind kind-status kind-down
 
 kind: build image-programs ## run a network of six nodes in Kubernetes; see deploy/kind
-	@scripts/setup jq
 	@scripts/tools helm kind
-	@deploy/kind/up
+	@go run ./test/cmd/kind-network $(if $(NODES),-nodes $(NODES))
 
 kind-status: ## show and compare the nodes of that network
-	@deploy/kind/status
+	@go run ./test/cmd/kind-network -status
 
 kind-down: ## delete the cluster of that network
 	@deploy/kind/down

@@ -17,7 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// installations are flags of helm, by name. deploy/kind/test has an API server validate the same files.
+// installations are flags of helm, by name. test/e2e/kind has an API server validate the same files.
 var installations = func() map[string]string {
 	out := map[string]string{
 		"standalone": "-f smeshery/examples/standalone.yaml",

@@ -13,4 +13,10 @@ nodes:
       - {listenAddress: 127.0.0.1, hostPort: 30030, containerPort: 30030} # Grafana
   # With PoCL as its device, and tainted as Kubernetes nodes with GPUs are.
   - role: worker
+    labels: {opencl: pocl}
     kubeadmConfigPatches: ["{kind: JoinConfiguration, nodeRegistration: {taints: [{key: opencl, effect: NoSchedule}]}}"]
+# A test writes the address of its registry into that directory.
+containerdConfigPatches:
+  - |-
+    [plugins."io.containerd.grpc.v1.cri".registry]
+      config_path = "/etc/containerd/certs.d"

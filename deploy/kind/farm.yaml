@@ -1,38 +1,42 @@
 # Of node-0's operator. The tainted Kubernetes node has PoCL as its OpenCL device, and the other one has the disks.
 apiVersion: smeshery.io/v1alpha1
 kind: WorkerPool
-metadata: {name: pocl}
+metadata: {name: pocl, namespace: smeshery}
 spec:
   release: node-0
   gpu:
     tolerations: [{key: opencl}]
-    resources: {requests: {cpu: 50m, memory: 384Mi}}
   k2pow:
     workers: 1
     warmUpSeconds: 10
-    nodeSelector: {kubernetes.io/hostname: smeshery-worker}
+    nodeSelector: {opencl: pocl}
     tolerations: [{key: opencl}]
-    resources: {requests: {cpu: 10m, memory: 384Mi}}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: farm-a-data}
+metadata: {name: a, namespace: smeshery-node-0-workers}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 64Mi}}}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: farm-b-data}
+metadata: {name: b, namespace: smeshery-node-0-workers}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 64Mi}}}
 ---
+# With claims, as in a cluster that forbids hostPath. The mounted disks are left to the tutorial.
 apiVersion: smeshery.io/v1alpha1
-kind: StorageWorker
-metadata: {name: rack}
+kind: StoragePool
+metadata: {name: rack, namespace: smeshery}
 spec:
   release: node-0
-  disks: [{name: a, claim: farm-a-data}, {name: b, claim: farm-b-data}]
-  resources: {requests: {cpu: 15m, memory: 384Mi}}
+  claims: [{name: a}, {name: b}]
 ---
 apiVersion: smeshery.io/v1alpha1
 kind: IdentitySet
-metadata: {name: farm}
-spec: {release: node-0, replicas: 1, units: 2, placement: rack}
+metadata: {name: farm, namespace: smeshery}
+spec: {release: node-0, replicas: 1, units: 2}
+---
+# On the network's second schedule, whose PoET has a later phase.
+apiVersion: smeshery.io/v1alpha1
+kind: IdentitySet
+metadata: {name: late, namespace: smeshery}
+spec: {release: node-0, replicas: 1, units: 2, schedule: late}

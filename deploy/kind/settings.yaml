@@ -4,5 +4,4 @@ hare3: {preround-delay: 4s, round-duration: 1s}
 poet: {phase-shift: 50s, cycle-gap: 50s, grace-period: 20s}
 # It ends before the first graceful shutdown of an epoch: a new leader could not continue it.
 beacon: {beacon-proposal-duration: 3s, beacon-first-voting-round-duration: 4s, beacon-rounds-number: 2}
-# All others: the nodes, the second peer of node-0, and the bootnode.
-p2p: {min-peers: 7}
+post: {post-max-numunits: 16}

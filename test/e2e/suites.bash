@@ -230,37 +230,44 @@ suite_operator() { ## the operator with a real API server, node and workers
 	go_test_verbose -tags kubernetes ./services/operator/test
 }
 
-# in_kind SCENARIO... runs scenarios of deploy/kind on a new network.
-in_kind() { with_docker "make kind; deploy/kind/test $*"; }
+# in_kind TEST... runs tests of test/e2e/kind. A scenario builds on those before it, so the first failure ends the suite.
+in_kind() {
+	scripts/setup age e2fsprogs zstd
+	scripts/tools helm kind
+	make build image-programs
+	.ci/with-docker go test -tags e2e -vet=off -count=1 -timeout 60m -v -failfast ./test/e2e/kind \
+		-run "$(tr ' ' '|' <<<"$*")" ${TESTFLAGS:-}
+}
+
+suite_kind-farm() { ## in kind: follow the guide to production, do the tasks of the second day, and restore the farm
+	scripts/tools cloudnative-pg kube-router
+	in_kind TestFarm
+}
+
+suite_kind-datacenter() { ## in kind: that farm loses a machine, a NATS server and the primary of CloudNativePG
+	scripts/tools cloudnative-pg kube-router
+	in_kind TestDatacenter
+}
 
 suite_kind-upgrade() { ## in kind: upgrade from the last release
 	make_last_release image-programs
-	FROM_RELEASE=true in_kind upgrade
+	in_kind TestUpgrade
 }
 
-suite_kind-tutorial() { ## in kind: import a directory, and follow the farm's tutorial
-	in_kind addresses import tutorial
+suite_kind-tutorial() { ## in kind: import a directory of go-spacemesh, and follow the farm's tutorial
+	in_kind TestImport TestTutorial
 }
 
 suite_kind-pods() { ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
-	scripts/tools kube-router # beside the running network, that takes several times as long
-	in_kind values isolation placement resources drain kill post-service peers keys-volume reinstall checkpoint
+	scripts/tools kube-router
+	in_kind TestPods
 }
 
 suite_kind-servers() { ## in kind: lose a Kubernetes node and the servers, and restore backups
-	in_kind kubernetes-node restore-database servers restore
+	in_kind TestServers
 }
 
 suite_kind-registry() { ## in kind: push the images and the charts to a registry, and install from it
-	scripts/setup curl jq
-	scripts/tools helm kind
-	make image-programs
-	with_docker deploy/kind/registry/test
-}
-
-suite_kind-datacenter() { ## in kind: a node on CloudNativePG and three NATS servers
 	scripts/setup jq
-	scripts/tools helm kind cloudnative-pg
-	make build image-programs
-	with_docker deploy/kind/datacenter
+	in_kind TestRegistry
 }

@@ -1,4 +1,6 @@
-# With the services of the network.
+# With the services of the network. In the tests it has most of the weight, so that the other nodes can fail.
+identities: {units: 16}
+single: {resources: {requests: {cpu: 120m}}}
 networkServices:
   poets:
     instances:

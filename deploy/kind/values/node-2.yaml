@@ -1,2 +1,3 @@
-# Tests stop it together with node-0. The others keep two thirds of the weight.
-identities: {units: 2}
+# For the post-service of the tests.
+certificateSecret: node-2-post
+postServices: {caSecret: node-2-post, generateFor: [node-2-post-services]}

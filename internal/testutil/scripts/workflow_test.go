@@ -30,7 +30,7 @@ func TestWorkflow_RunsTheTargetsOfCI(t *testing.T) {
 		wordsOf(t, ".github/workflows/ci.yml", `ALWAYS: '(.*)'`))
 }
 
-func TestSuites_RunEachScenarioOfKindOnce(t *testing.T) {
-	require.ElementsMatch(t, wordsOf(t, "deploy/kind/*.bash", `(?m)^scenario_([\w-]+)\(`),
+func TestSuites_RunEachTestInKindOnce(t *testing.T) {
+	require.ElementsMatch(t, wordsOf(t, "test/e2e/kind/*_test.go", `(?m)^func (Test\w+)\(`),
 		wordsOf(t, suitesFile, `(?m)^\t.*in_kind (.*)`))
 }

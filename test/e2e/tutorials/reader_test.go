@@ -23,7 +23,7 @@ const (
 // TestFollow follows one page on this machine, with its ports and with .build.
 func TestFollow(t *testing.T) {
 	if *page == "" {
-		t.Skip("started by TestTutorials, deploy/compose/test and deploy/kind/test, with -page")
+		t.Skip("started by TestTutorials, deploy/compose/test and test/e2e/kind, with -page")
 	}
 	r := &reader{t: t, variables: filepath.Join(t.TempDir(), "variables"), terminals: make(map[string]*shell)}
 	require.NoError(t, os.WriteFile(r.variables, nil, 0o600))

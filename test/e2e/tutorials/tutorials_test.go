@@ -19,7 +19,7 @@ import (
 // local are the pages that need only this machine.
 var local = []string{"joining", "laptop", "launching", "moving", "storage"}
 
-// withDocker are the pages that deploy/compose/test and the scenario tutorial of deploy/kind/test follow.
+// withDocker are the pages that deploy/compose/test and test/e2e/kind follow.
 var withDocker = []string{"docker", "farm"}
 
 // untested are the first lines of the blocks that no test runs.
@@ -27,7 +27,7 @@ var untested = []string{
 	// The scenario runs in the cluster of this command.
 	"farm: make kind",
 	// It would wait for two more epochs. make kind waits for the rewards of identities that are made in the same way.
-	"farm: kubectl exec deploy/mine-api-gateway -c smeshery -- smeshery reward summary --data-dir /data/node",
+	"farm: kubectl smeshery --release mine reward summary",
 	// It needs a GPU and a terabyte.
 	"joining: bin/smeshery run --config config.json --data-dir ~/.local/share/smeshery/node --smeshing-start " +
 		"--coinbase YOUR-ADDRESS \\",

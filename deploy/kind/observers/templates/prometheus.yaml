@@ -10,7 +10,7 @@ data:
     scrape_configs:
       {{- range .Values.scraped }}
       - job_name: {{ .service }}
-        dns_sd_configs: [{names: [_metrics._tcp.{{ .service }}.{{ $.Release.Namespace }}.svc.cluster.local.], refresh_interval: 15s}]
+        dns_sd_configs: [{names: [_metrics._tcp.{{ .service }}.svc.cluster.local.], refresh_interval: 15s}]
         relabel_configs:
           - {target_label: network, replacement: {{ .network }}}
           {{- with .networkService }}

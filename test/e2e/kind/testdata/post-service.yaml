@@ -1,4 +1,4 @@
-# Of the soak test, which sets the tag.
+# The test sets the tag.
 apiVersion: v1
 kind: Pod
 metadata: {name: post-service}
@@ -13,7 +13,7 @@ spec:
         - |
           cp -r /data/node/post/*/ /tmp/post
           exec smeshery run post-service --dir /tmp/post $(smeshery post flags --preset fastnet) \
-            --address https://node-3-post-services:9095 --ca-cert /tls/ca.crt --cert /tls/client.crt --key /tls/client.key
+            --address https://node-2-post-services:9095 --ca-cert /tls/ca.crt --cert /tls/client.crt --key /tls/client.key
       securityContext: {runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}
       volumeMounts: [{name: data, mountPath: /data, readOnly: true}, {name: tls, mountPath: /tls}]
-  volumes: [{name: data, persistentVolumeClaim: {claimName: data-node-3-node-0}}, {name: tls, secret: {secretName: node-3-post}}]
+  volumes: [{name: data, persistentVolumeClaim: {claimName: data-node-2-node-0}}, {name: tls, secret: {secretName: node-2-post}}]

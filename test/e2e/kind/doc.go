@@ -1,0 +1,8 @@
+// Package kind runs Smeshery in kind, a Kubernetes cluster in Docker, for `make kind` and for the tests of the chart
+// and the operator. Like a user, it reaches the cluster through kubectl, helm and kubectl smeshery. It uses Docker only
+// for what a person does at a server, such as mounting a disk, and for faults.
+//
+// A test creates the cluster and its nodes unless they exist, and leaves them running. So one scenario can be repeated
+// with -run. If the programs or the chart have changed, the test first upgrades its nodes. deploy/kind/README.md lists
+// the suites and their scenarios.
+package kind

@@ -1,0 +1,221 @@
+package kind
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
+
+const (
+	guide = "operations/production"
+	// coinbase is an account without a key.
+	coinbase = "stest1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqhme456"
+
+	// The resources of the chart's examples.
+	storagePool = "storagepool/disks"
+	workerPool  = "workerpool/gpus"
+	identitySet = "identityset/farm"
+	database    = "clusters.postgresql.cnpg.io/db"
+)
+
+// farm is the node of the guide to production. It begins with two disks and two identities on the first server.
+type farm struct {
+	node
+	bucket *bucket
+	// measured has the rows of the table that the test logs at its end.
+	measured *strings.Builder
+}
+
+// openFarm follows the guide, or upgrades the farm of an earlier test.
+func openFarm(t *testing.T) farm {
+	c := open(t).Start().in("farm")
+	f := farm{node: node{c, "node"}, bucket: c.startBucket(t), measured: new(strings.Builder)}
+	f.prepare(t, func() {
+		f.writeExamples()
+		f.write("farm/images.yaml", f.encode(merge(
+			f.parseYAML(f.read(f.path("values.yaml"))), f.parseYAML(f.read(testdata+"/farm-values.yaml")))))
+		if exists(f.path("farm/node.yaml")) {
+			f.install()
+			return
+		}
+		f.installCloudNativePG()
+		f.enforcePolicies()
+		f.startNetwork()
+		f.mountDisk(f.firstServer, "d1")
+		f.mountDisk(f.firstServer, "d2")
+		f.followGuide(t)
+		f.awaitData(2)
+	})
+	return f
+}
+
+// scenario runs a subtest, after which no identity may be cancelled.
+func (f farm) scenario(t *testing.T, name string, run func(farm, *testing.T)) {
+	t.Run(name, func(t *testing.T) {
+		f.Cluster = f.during(t)
+		run(f, t)
+		f.peer().requireNoneMalicious(t)
+	})
+}
+
+// peer returns the node that is the rest of the network.
+func (f farm) peer() node { return node{f.in(f.namespace + "-network"), founder} }
+
+func (f farm) startNetwork() {
+	peer := f.peer()
+	if peer.hasRelease(founder) {
+		return
+	}
+	dir := f.path("farm/network")
+	f.check(os.RemoveAll(dir))
+	peer.launch(dir, quickSettings, "--genesis-time=40s")
+	peer.helm("install", founder, chart, "-f", dir+"/values.yaml", "-f", dir+"/values-services.yaml",
+		"-f", f.path("values.yaml"), "-f", "deploy/kind/values/node-1.yaml",
+		"--set=networkServices.poets.instances.main.service.nodePort=0,config.p2p.min-peers=1,coinbase="+coinbase)
+	service := regexp.MustCompile(founder + `-(poet-main|bootstrap-api|bootnode-0)`)
+	f.write("farm/network.yaml", service.ReplaceAllString(f.read(dir+"/values.yaml"), "${0}."+peer.namespace+".svc"))
+}
+
+func (f farm) followGuide(t *testing.T) {
+	f.await("CloudNativePG accepts the example", func() bool {
+		return f.succeeds("kubectl", "create", "-n", "default", "--dry-run=server", "-f", f.example("cloudnative-pg"))
+	})
+	f.follow(t, guide,
+		"KUBECONFIG="+f.write("farm/kubeconfig", f.read(f.path("kubeconfig"))), // the guide changes its context
+		"NAMESPACE="+f.namespace,
+		"SERVERS="+f.firstServer,
+		"NETWORK="+f.path("farm/network.yaml"),
+		"FARM="+f.path("farm"),
+		"EXAMPLES="+f.path("farm/examples"),
+		"IMAGES="+f.path("farm/images.yaml"),
+		"COINBASE="+coinbase,
+		"BUCKET=farm", "S3_ENDPOINT="+f.bucket.endpoint, "S3_REGION=here",
+		"AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=secret")
+}
+
+// install applies the files of the guide again, and so creates what is missing.
+func (f farm) install() {
+	f.setNamespace("restricted")
+	f.write("farm/bucket/credentials", "[default]\naws_access_key_id = id\naws_secret_access_key = secret\n")
+	f.setSecret("bucket", f.path("farm/bucket"))
+	f.kubectl("apply", "-f", f.example("cloudnative-pg"))
+	f.kubectl("wait", database, "--for=condition=Ready", "--timeout=5m")
+	f.upgrade()
+	if !f.has(identitySet) {
+		f.kubectl("label", "node", f.firstServer, "smeshery.io/storage=true")
+		f.kubectl("apply", "-f", f.example("farm"))
+	}
+	f.awaitReady()
+}
+
+// upgrade keeps the values that scenarios have set.
+func (f farm) upgrade(flags ...string) {
+	files := []string{
+		f.path("farm/network.yaml"), f.example("datacenter"), f.path("farm/node.yaml"), f.path("farm/images.yaml"),
+	}
+	f.helm(append([]string{
+		"upgrade", "--install", f.release, chart, "--reset-then-reuse-values", "--values=" + strings.Join(files, ","),
+	}, flags...)...)
+}
+
+func (f farm) example(name string) string { return f.path("farm/examples/" + name + ".yaml") }
+
+// writeExamples copies the chart's examples with small sizes.
+func (f farm) writeExamples() {
+	f.write("farm/examples/datacenter.yaml", f.read(chart+"/examples/datacenter.yaml"))
+	patches := f.parseYAML(f.read(testdata + "/examples.yaml"))
+	for _, file := range []string{"examples/cloudnative-pg.yaml", "examples/farm.yaml"} {
+		var items []object
+		for document := range strings.SplitSeq(f.read(chart+"/"+file), "\n---\n") {
+			item := f.parseYAML(document)
+			if patch, isUsed := patches[item["kind"].(string)].(object); isUsed {
+				items = append(items, merge(item, patch))
+			}
+		}
+		f.write("farm/"+file, f.encode(object{"apiVersion": "v1", "kind": "List", "items": items}))
+	}
+}
+
+func (c Cluster) parseYAML(text string) (document object) {
+	c.check(yaml.Unmarshal([]byte(text), &document))
+	return document
+}
+
+// merge applies a JSON merge patch to a document, and returns that document.
+func merge(document, patch object) object {
+	for key, value := range patch {
+		inner, hasMap := document[key].(object)
+		innerPatch, patchesMap := value.(object)
+		switch {
+		case value == nil:
+			delete(document, key)
+		case hasMap && patchesMap:
+			merge(inner, innerPatch)
+		default:
+			document[key] = value
+		}
+	}
+	return document
+}
+
+// mountDisk formats a loop device as the guide says, and mounts it unless that path has a disk. It returns the disk's
+// name in the node. flags are those of mkfs.ext4, which not all images of kind have.
+func (f farm) mountDisk(server, name string, flags ...string) (place string) {
+	image := f.write("farm/disk.img", "")
+	format := append([]string{"mkfs.ext4", "-q", "-m", "0", "-E", "root_owner=65532:65532"}, flags...)
+	f.run(append(format, image, "16M")...)
+	// A container has the files of only those devices that existed at its start.
+	const script = `image=$(mktemp -p /var) && cat >"$image"
+		device=$(losetup --find | cut -d' ' -f1)
+		[ -e "$device" ] || mknod "$device" b 7 "${device#/dev/loop}"
+		mkdir -p "$0"
+		mountpoint -q "$0" || mount -o loop "$image" "$0"`
+	f.feed(f.read(image), "docker", "exec", "-i", server, "sh", "-ec", script, filepath.Join(diskRoot, name))
+	return server + ":" + name
+}
+
+func (f farm) unmount(place string) {
+	server, name, _ := strings.Cut(place, ":")
+	f.onServer(server, `umount --lazy "$1"`, filepath.Join(diskRoot, name))
+}
+
+// removeDisk waits for the node, which could otherwise place the next identity on that empty disk.
+func (f farm) removeDisk(place string) {
+	f.unmount(place)
+	f.await(place+" is gone", func() bool { return !f.isUsable(place) })
+}
+
+func (f farm) storagePod(server string) pod { return f.workers().pod("storage-" + server) }
+
+func (f farm) isUsable(place string) bool {
+	disk := f.disk(place)
+	return disk.GetError() == "" && disk.GetFreeForData() > 0
+}
+
+func hasData(i *pb.Identity) bool {
+	return i.GetStorage().GetComplete() && i.GetStorage().GetError() == ""
+}
+
+// awaitData waits until there are so many identities, and all have their data.
+func (f farm) awaitData(count int, flags ...string) {
+	f.t.Helper()
+	f.await("the identities exist", func() bool { return len(f.identities(flags...)) == count })
+	f.awaitAll("the identities have their data", hasData, flags...)
+}
+
+// on returns the flag of `identity list` for the identities of a server or a disk.
+func on(place string) string { return "--placement=" + place }
+
+func (f farm) identityOn(t *testing.T, server string) *pb.Identity {
+	t.Helper()
+	list := f.identities(on(server))
+	require.NotEmpty(t, list, "%s has no identity; the scenario NewServer creates one", server)
+	return list[0]
+}

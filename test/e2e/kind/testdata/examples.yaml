@@ -1,0 +1,22 @@
+# What the tests change in the chart's examples, as merge patches by kind. They leave out the objects of other kinds.
+Cluster:
+  spec:
+    instances: 2
+    imageName: cloudnative-pg:15
+    resources: {requests: {cpu: 60m}}
+    plugins: null
+    smartShutdownTimeout: 1
+StoragePool:
+  spec:
+    tolerations: [{key: opencl}]
+WorkerPool:
+  spec:
+    gpu:
+      minMemory: null
+      runtimeClassName: null
+      resources: null
+      nodeSelector: null
+      tolerations: [{key: opencl}]
+    k2pow: null
+IdentitySet:
+  spec: {units: 2, replicas: 2}
