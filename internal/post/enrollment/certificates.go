@@ -56,6 +56,10 @@ func (r *Registry) Renew(old *x509.Certificate, key crypto.PublicKey) ([]*x509.C
 	if isListed := r.list.check(chain[0]) == nil; isListed {
 		return chain, nil
 	}
+	// Otherwise a thief could lock out the worker, and each worker could make all replicas write their lists.
+	if hasCurrentCA := old.CheckSignatureFrom(r.currentCA().Cert) == nil; hasCurrentCA {
+		return nil, ErrKeyChange
+	}
 	entry.NextKey = mtls.Fingerprint(chain[0])
 	return chain, r.storeRenewal(worker, entry)
 }

@@ -25,6 +25,7 @@ const (
 var (
 	ErrName       = errors.New("expected up to 63 letters, digits, dots, - and _")
 	ErrRole       = errors.New("wrong role")
+	ErrKeyChange  = errors.New("a worker gets a new key only with a new CA or a new token")
 	ErrNotRevoked = errors.New("no server with this name is revoked")
 	ErrSpent      = errors.New(`the token has been used, has expired or was withdrawn; ` +
 		`get another with "smeshery worker invite NAME" on the node`)

@@ -234,6 +234,8 @@ func (n *node) laggingReplica() *node {
 }
 
 func (n *node) renewWithNewKey(old *x509.Certificate) *x509.Certificate {
+	_, err := n.SetCA(newSeed())
+	require.NoError(n.t, err)
 	chain, err := n.Renew(old, newPublicKey(n.t))
 	require.NoError(n.t, err)
 	return chain[0]
@@ -259,13 +261,15 @@ func TestMerge_RenewalDoesNotUndoAJoin(t *testing.T) {
 	honest := n.join(n.invite("rack1"))
 	renewed := other.renewWithNewKey(stolen)
 	require.NoError(t, n.Merge(other.Entries()))
-	require.ErrorIs(t, n.refusal(renewed), ErrUnlisted)
+	require.ErrorIs(t, n.CheckListed(renewed), ErrUnlisted)
 	require.NoError(t, n.refusal(honest))
 }
 
 func TestRenew_OldKeyWorksUntilTheNewOneIsUsed(t *testing.T) {
 	n := newNode(t)
 	old := n.join(n.invite("rack1"))
+	_, err := n.Renew(old, newPublicKey(t))
+	require.ErrorIs(t, err, ErrKeyChange)
 	lost := n.renewWithNewKey(old)
 	require.False(t, n.CompleteRenewal(old))
 	next := n.renewWithNewKey(old)

@@ -90,7 +90,9 @@ func (s *Server) issue(ctx context.Context, change func() ([]*x509.Certificate, 
 		return nil, errListUnavailable
 	}
 	chain, err := change()
-	if errors.Is(err, enrollment.ErrSpent) || errors.Is(err, enrollment.ErrRole) {
+	isRefusal := errors.Is(err, enrollment.ErrSpent) || errors.Is(err, enrollment.ErrRole) ||
+		errors.Is(err, enrollment.ErrKeyChange)
+	if isRefusal {
 		return nil, forbidden(err)
 	}
 	if err != nil {
