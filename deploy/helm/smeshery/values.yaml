@@ -10,6 +10,7 @@ network: ""
 # The address that receives the rewards of identities without their own. It is required, unless identities.count is 0 and the operator is off.
 coinbase: ""
 # More settings, by section, as `smeshery config print` lists them. Other values for those that the chart sets are refused.
+# The operator's workers get the network's settings from the node, and their own settings from their extraArgs.
 config: {}
 
 identities:
