@@ -81,6 +81,7 @@ func newNATSCluster(t *testing.T, m manifests) *natsCluster {
 // mount replaces all files of the Secret at once, as the kubelet does.
 func (c *natsCluster) mount(m manifests) {
 	dir := c.TempDir()
+	require.NoError(c, os.Mkdir(filepath.Join(dir, "other"), 0o700))
 	for _, volume := range m.pods()["nats"].list("volumes") {
 		for _, item := range volume.list("secret", "items") {
 			content := entry(c.T, m[credentials], item["key"].(string))
@@ -99,7 +100,8 @@ func (c *natsCluster) start(server *natsServer) {
 	file := filepath.Join(server.dir, "nats.conf")
 	require.NoError(c, os.WriteFile(file, []byte(config), 0o600))
 	ctx, kill := context.WithCancel(c.Context())
-	cmd := exec.CommandContext(ctx, program, "run", "nats-server", file, "--keys", c.secrets)
+	cmd := exec.CommandContext(ctx, program, "run", "nats-server", file,
+		"--keys", c.secrets, "--keys", c.secrets+"/other")
 	cmd.Env = append(cmd.Environ(), "POD="+server.name)
 	cmd.Stderr = c.Output()
 	require.NoError(c, cmd.Start())

@@ -5,6 +5,7 @@ package helm
 import (
 	"crypto/x509"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,7 +38,7 @@ func TestRotation_ReplacesEverythingWithoutARestart(t *testing.T) {
 		require.Empty(t, refusedCredentials(t, before, after), "step %d", i+1)
 		require.Empty(t, refusedCredentials(t, after, before), "step %d", i+1)
 	}
-	require.Equal(t, []string{"api", "operator", "nats", "postgres"}, refusedCredentials(t, first, last))
+	require.Equal(t, []string{"api", "operator", "nats", "postgres", "key"}, refusedCredentials(t, first, last))
 }
 
 // refusedCredentials returns the credentials in use in one release that the pods of another release do not accept.
@@ -55,6 +56,11 @@ func refusedCredentials(t *testing.T, using, accepting manifests) (refused []str
 	ofServer := strings.Fields(string(entry(t, using[credentials], "services.pgpass")))[0]
 	if !strings.Contains(string(entry(t, accepting[credentials], "activation.pgpass")), ofServer) {
 		refused = append(refused, "postgres")
+	}
+	ofNATS := accepting[credentials]["data"].(object)
+	admitted := []any{ofNATS["state.nk"], ofNATS["state.other.nk"]}
+	if !slices.Contains(admitted, mixed["state.nk"]) {
+		refused = append(refused, "key")
 	}
 	return refused
 }

@@ -20,9 +20,9 @@ func NATSServer(ui *terminal.UI) *cobra.Command {
 			"The server applies changes of that file, of its certificates and of its keys within a second.",
 	}
 	var server bus.Program
-	c.Flags().StringVar(&server.Keys, "keys", "",
+	c.Flags().StringArrayVar(&server.Keys, "keys", nil,
 		"`directory` with the keys of the services, in place of accounts in FILE; "+
-			"a replaced key is valid for ten more minutes")
+			"repeat it to admit old and new keys")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		signal.Ignore(syscall.SIGHUP) // people send it to reload a NATS server, and it would end this one
 		server.File = args[0]

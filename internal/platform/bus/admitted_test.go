@@ -1,31 +1,24 @@
 package bus
 
 import (
-	"os"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/smeshery/smeshery/internal/contract"
 )
 
-func TestAdmittedKeys_DropAReplacedKeyAfterTheOverlap(t *testing.T) {
+func TestAdmittedUsers_HaveEachKeyOnce(t *testing.T) {
 	t.Parallel()
-	dir, start := t.TempDir(), time.Now()
-	var admitted admittedKeys
-	_, err := admitted.read(dir, start)
+	old, next := t.TempDir(), t.TempDir()
+	_, err := admittedUsers([]string{old})
 	require.ErrorContains(t, err, "has no keys")
-	extraKeys := func(after time.Duration) int {
-		keys, err := ReadKeys(dir)
+	var total int
+	for _, dir := range []string{old, next} {
+		keys, err := NewKeys()
 		require.NoError(t, err)
 		require.NoError(t, keys.Write(dir))
-		users, err := admitted.read(dir, start.Add(after))
-		require.NoError(t, err)
-		return len(users) - len(keys)
+		total += len(keys)
 	}
-	require.Zero(t, extraKeys(0))
-	require.NoError(t, os.Remove(keyFile(dir, contract.StateService)))
-	require.Equal(t, 1, extraKeys(keyOverlap))
-	require.Zero(t, extraKeys(keyOverlap+time.Second))
+	users, err := admittedUsers([]string{old, next, old})
+	require.NoError(t, err)
+	require.Len(t, users, total)
 }

@@ -23,10 +23,9 @@ var errFeatureLost = errors.New("only a restart may turn off authentication, TLS
 type Program struct {
 	// File is a configuration file of nats-server.
 	File string
-	// Keys is a directory with key files of services, each of which gets its account; optional.
-	Keys string
+	// Keys are directories with key files of services, each of which gets its account; optional.
+	Keys []string
 
-	admitted admittedKeys
 	// lastRead may be a file that was only half written, so a revision is applied when it is read for the second time.
 	lastRead revision
 }
@@ -61,10 +60,7 @@ func (p *Program) read() (*natsd.Options, error) {
 		return nil, err
 	}
 	options.NoSigs = true
-	if p.Keys == "" {
-		return options, nil
-	}
-	users, err := p.admitted.read(p.Keys, time.Now())
+	users, err := admittedUsers(p.Keys)
 	if err != nil {
 		return nil, err
 	}

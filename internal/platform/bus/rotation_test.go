@@ -179,7 +179,8 @@ func TestProgram_FollowsADirectoryOfKeys(t *testing.T) {
 	p.Configure(t, "authorization {}")
 	running, ctx := actor.NewGroup(t.Context())
 	t.Cleanup(running.Stop)
-	server := &bus.Program{File: p.File, Keys: p.Credentials}
+	_, other := newKeys(t)
+	server := &bus.Program{File: p.File, Keys: []string{p.Credentials, other}}
 	running.Spawn(func() { assert.NoError(t, server.Run(ctx)) })
 	cfg := bus.Config{Service: contract.ActivationService, URL: p.URL, Credentials: p.Credentials}
 	old := eventually(t, cfg)
@@ -187,8 +188,11 @@ func TestProgram_FollowsADirectoryOfKeys(t *testing.T) {
 	_, err := bus.Connect(bus.Config{Service: cfg.Service, URL: p.URL, Credentials: dir}, bus.Deps{})
 	require.ErrorContains(t, err, "Authorization Violation")
 
-	moveKey(t, cfg.Service, dir, p.Credentials)
-	eventually(t, cfg)
+	moveKey(t, cfg.Service, dir, other)
+	eventually(t, bus.Config{Service: cfg.Service, URL: p.URL, Credentials: other})
 	require.NoError(t, bus.EnsureStreams(t.Context(), old))
 	require.Zero(t, old.Client().Stats().Reconnects)
+
+	moveKey(t, cfg.Service, other, p.Credentials)
+	await(t, "the old key is dropped", func() bool { return old.Client().Stats().Reconnects > 0 })
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -52,6 +53,20 @@ func (f farm) requireNoSecret(t *testing.T, text string) {
 		for name, content := range entries {
 			require.False(t, strings.Contains(text, strings.TrimSpace(content)), "it has %s", name)
 		}
+	}
+}
+
+// The usual roles of Kubernetes cover the farm's resources, and not the Secrets of its keys.
+func (f farm) roles(t *testing.T) {
+	for _, role := range []string{"view", "edit"} {
+		f.apply(f.kubectl("create", "rolebinding", role, "--clusterrole="+role, "--user="+role,
+			"--dry-run=client", "--output=json"))
+		may := func(c Cluster, verb, resource string) bool {
+			return c.succeeds(c.kubectlCommand("auth", "can-i", verb, resource, "--as="+role)...)
+		}
+		f.await(role+" may read the pools", func() bool { return may(f.Cluster, "list", "storagepools") })
+		require.Equal(t, role == "edit", may(f.Cluster, "patch", "identitysets"))
+		require.False(t, may(f.keys(), "get", "secrets"))
 	}
 }
 
@@ -125,7 +140,7 @@ func (f farm) compromisedPod(t *testing.T) {
 	f.smeshery("worker", "revoke", server, "--yes")
 	took := f.awaitRefusal(t, stolen)
 	f.workers().kubectl("delete", "pod", victim.Metadata.Name, "--ignore-not-found")
-	f.awaitReason(storagePool, "EnrollmentRefused")
+	f.awaitReason(storagePool, "Revoked")
 	f.awaitRewards(on(f.firstServer))
 	require.False(t, f.isUsable(server+":d1"), "a new pod has ended the revocation")
 
@@ -176,8 +191,9 @@ func (f farm) setVersions(versions ...int) {
 	old := f.credentials()
 	f.upgrade("--set-json=credentialVersions="+f.encode(versions), "--wait", "--wait-for-jobs")
 	var replaced []string
-	for name, content := range f.credentials() {
-		if previous := old[name]; previous != "" && previous != content {
+	current := slices.Collect(maps.Values(f.credentials()))
+	for _, previous := range old {
+		if !slices.Contains(current, previous) {
 			replaced = append(replaced, fmt.Sprintf("%x", sha256.Sum256([]byte(previous))))
 		}
 	}
@@ -185,7 +201,7 @@ func (f farm) setVersions(versions ...int) {
 	f.kubectl("annotate", "pods", "-l", f.selector(), "--overwrite", "versions="+f.encode(versions))
 	f.await("all pods have the new files", func() bool {
 		return all(f.servers(), func(server string) bool {
-			const script = `sha256sum /var/lib/kubelet/pods/*/volumes/*/secrets/*`
+			const script = `find /var/lib/kubelet/pods/*/volumes/*/secrets -type f -exec sha256sum {} +`
 			hashes, err := f.try("docker", "exec", server, "sh", "-c", script)
 			isPresent := func(hash string) bool { return strings.Contains(hashes, hash) }
 			return err == nil && !slices.ContainsFunc(replaced, isPresent)

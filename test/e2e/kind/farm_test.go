@@ -18,6 +18,7 @@ func TestFarm(t *testing.T) {
 	f := openFarm(t)
 	defer func() { t.Logf("\n| task | as measured |\n|---|---|\n%s", f.measured) }()
 	f.scenario(t, "Guide", farm.guideIsShort)
+	f.scenario(t, "Roles", farm.roles)
 	f.scenario(t, "NewServer", farm.newServer)
 	f.scenario(t, "NewDisk", farm.newDisk)
 	f.scenario(t, "OneOwner", farm.oneOwner)

@@ -33,6 +33,8 @@
 {{- range $service := keys .Values.services }}
   {{- $_ := set $files (print $service ".pgpass") (print $lines.reader (get $lines $service)) }}
   {{- $_ := set $files (print $service ".nk") (print "nats/" $service "/" $current.seed | sha256sum) }}
+  {{- /* NATS also admits the keys of the other version. Without one these entries stay, so that its pods do too. */}}
+  {{- $_ := set $files (print $service ".other.nk") (print "nats/" $service "/" (last $versions).seed | sha256sum) }}
 {{- end }}
 
 {{- /* The volume of the chart's Postgres has the owner's password. So it has no versions, and the Secret stays. */}}

@@ -71,6 +71,7 @@ kind: StatefulSet
             - /config/nats.conf
             {{- /* The image's release decides the permissions. The server follows the changes of the Secret. */}}
             - --keys=/secrets
+            - --keys=/secrets/other
             {{- include "smeshery.items" $c.w.extraArgs | indent 12 }}
           ports: [{name: nats, containerPort: 4222}, {name: routes, containerPort: 6222}]
           {{- include "smeshery.probes" $c | indent 10 }}
@@ -90,6 +91,7 @@ kind: StatefulSet
               {{- end }}
               {{- range $service, $_ := .Values.services }}
               - {key: {{ $service }}.nk, path: {{ $service }}.nk}
+              - {key: {{ $service }}.other.nk, path: other/{{ $service }}.nk}
               {{- end }}
 {{- include "smeshery.disruptionBudget" (set $c "pods" $c.w.replicas) }}
 {{- end }}

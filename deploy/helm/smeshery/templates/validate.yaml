@@ -44,8 +44,8 @@
 {{- if and $v.operator.enabled (not $v.identities.initialize) }}
   {{- fail "operator.enabled requires a pattern in identities.initialize, even one that matches no key file" }}
 {{- end }}
-{{- if and $v.operator.enabled (gt (len (include "smeshery.keyNamespace" .)) 63) }}
-  {{- fail (printf "the namespace of keys would be %s, expected at most 63 characters: use shorter names" (include "smeshery.keyNamespace" .)) }}
+{{- if and $v.operator.enabled (gt (len (include "smeshery.workerNamespace" .)) 63) }}
+  {{- fail (printf "the namespace of workers would be %s, expected at most 63 characters: use shorter names" (include "smeshery.workerNamespace" .)) }}
 {{- end }}
 {{- if and $v.operator.enabled (eq (include "smeshery.operatorAccount" .) (include "smeshery.serviceAccount" .)) }}
   {{- fail "operator.serviceAccount.name must differ from serviceAccount.name: only the operator may read the keys of its identities" }}
