@@ -61,7 +61,8 @@ groups:
             {{- else if eq $labels.problem "SigningRecordsRepaired" }}Postgres or the file beside the keys lacked signatures. That follows a restore, a failover that lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.
             {{- else if eq $labels.problem "KeyMissing" }}These identities have weight in this epoch, but they sign nothing and earn nothing.
             {{- else if eq $labels.problem "IdleKeyMissing" }}These identities build no ATXs, so they earn nothing in the coming epochs.
-            {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and a backup of its directory lacks their keys.
+            {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and cannot back them up.
+            {{- else if eq $labels.problem "KeyNotBackedUp" }}PoST data is worthless without its key. A backup counts for three intervals after the node has written it and read it back. A test network without a destination for backups does not have this problem.
             {{- else if eq $labels.problem "SigningWithoutLease" }}This happens once after a change of leases. If it continues, the caller uses outdated rows.
             {{- else if eq $labels.problem "SmeshingStopped" }}The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the coming epochs.
             {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX failed, and is retried.
@@ -197,7 +198,8 @@ groups:
             {{- else if eq $labels.problem "SigningRecordsRepaired" }}Postgres or the file beside the keys lacked signatures. That follows a restore, a failover that lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.
             {{- else if eq $labels.problem "KeyMissing" }}These identities have weight in this epoch, but they sign nothing and earn nothing.
             {{- else if eq $labels.problem "IdleKeyMissing" }}These identities build no ATXs, so they earn nothing in the coming epochs.
-            {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and a backup of its directory lacks their keys.
+            {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and cannot back them up.
+            {{- else if eq $labels.problem "KeyNotBackedUp" }}PoST data is worthless without its key. A backup counts for three intervals after the node has written it and read it back. A test network without a destination for backups does not have this problem.
             {{- else if eq $labels.problem "SigningWithoutLease" }}This happens once after a change of leases. If it continues, the caller uses outdated rows.
             {{- else if eq $labels.problem "SmeshingStopped" }}The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the coming epochs.
             {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX failed, and is retried.
