@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/backup"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/domain/settings"
@@ -151,4 +152,39 @@ func TestBackup_DirectoryMustExistOnAnotherFileSystem(t *testing.T) {
 	require.NoError(t, os.Mkdir(v.address, 0o700))
 	node.generateOnceAccepted()
 	require.Len(t, node.awaitBackupError(backups.ErrSameFileSystem.Error()), 1, "there is no success")
+}
+
+// A replica has no file with the progress of the identities that another replica holds.
+func TestBackup_HasTheRegistrationOfTheDatabase(t *testing.T) {
+	needs.Time(t)
+	stopped := func() Transfer {
+		node := newOwner(t, t.TempDir(), newDatabase(t))
+		node.stop()
+		return NewTransfer(&node.cfg, node.deps.DB, node.deps.Now)
+	}
+	from, to := stopped(), stopped()
+	file := keyfile.Identity{Name: "a.key", Key: signing.NewKey([32]byte{7})}
+	for _, insert := range []string{
+		`challenges (node_id, publish_epoch, sequence, previous, positioning, poet_ref, member_nodes, member_index)
+			VALUES ($1, 3, 1, $1, $1, $1, $1, 0)`,
+		`registrations VALUES ($1, 'http://poet', $1, $1, '2', 5)`,
+		`niposts VALUES ($1, 1, $1, 1, 1, 4, 1, substr($1::bytea, 9))`,
+		`initial_posts VALUES ($1, 1, $1, -1, $1, 4, $1, -1)`,
+		`initializations VALUES ($1, $1, 4, true)`,
+		`identity_options VALUES ($1, 'a.key', 4, '\x00000000'::bytea || substr($1::bytea, 13), 'rack')`,
+	} {
+		_, err := from.DB.Exec(t.Context(), "INSERT INTO "+insert, file.Key.NodeID())
+		require.NoError(t, err)
+	}
+	archived := func(node Transfer) backup.Identity {
+		archive, err := node.Archive(t.Context(), []keyfile.Identity{file}, time.Time{})
+		require.NoError(t, err)
+		return archive.Identities[0]
+	}
+	saved := archived(from)
+	require.Len(t, saved.Records.Progress.Registrations, 1)
+	require.Empty(t, saved.Records.Progress.Challenge.PoetRef, "the backup lacks that proof")
+	require.NotEmpty(t, saved.Options.Coinbase)
+	require.NoError(t, to.Restore(t.Context(), saved))
+	require.Equal(t, saved, archived(to))
 }
