@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 )
 
 var activations = []string{"activation-1", "activation-2"}
@@ -39,7 +41,7 @@ func (r *Redundant) prepareWorkers() {
 	require.NoError(r.t, os.Mkdir(r.dirOf("post"), 0o700))
 	secret := []byte(rand.Text() + rand.Text())
 	for _, name := range activations {
-		require.NoError(r.t, os.WriteFile(r.secretFile(name), secret, 0o600))
+		require.NoError(r.t, atomicfile.Replace(r.secretFile(name), secret, 0o600))
 	}
 }
 
@@ -60,5 +62,5 @@ func (r *Redundant) inviteWorker(name string) {
 		assert.NoError(t, err)
 	}, time.Minute, 200*time.Millisecond)
 	_, token, _ := bytes.Cut(command, []byte("--token "))
-	require.NoError(r.t, os.WriteFile(r.tokenFile(name), token, 0o600))
+	require.NoError(r.t, atomicfile.Replace(r.tokenFile(name), token, 0o600))
 }
