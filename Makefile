@@ -32,7 +32,7 @@ help: ## show the targets
 setup: ## install a C compiler, PostgreSQL and RandomX, which a node and go test need
 	@scripts/setup
 
-build: setup ## build bin/smeshery and bin/kubectl-smeshery
+build: setup ## build bin/smeshery, and the plugin bin/kubectl-smeshery
 	@$(THRIFTY) scripts/compile ./cmd/smeshery
 	@$(THRIFTY) go build -ldflags "$(GO_LDFLAGS)" -o $(BIN)/ ./cmd/smeshery ./cmd/kubectl-smeshery
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -14,14 +13,11 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
-// profileTime is the length of the CPU profiles in a support bundle.
-const profileTime = 5 * time.Second
-
 func (n *Node) newDiagnostics(metrics prometheus.Gatherer) *diagnostics.Process {
 	// Processes with different services may have the same name.
 	name := strings.Join(slices.Concat([]string{n.cfg.replicaName()}, n.cfg.Settings.Smeshery.Targets), ".")
 	return &diagnostics.Process{
-		Name: name, Settings: n.cfg.sharedSettings, Metrics: metrics, Log: n.log, ProfileTime: profileTime,
+		Name: name, Settings: n.cfg.sharedSettings, Metrics: metrics, Log: n.log,
 	}
 }
 

@@ -4,23 +4,23 @@ import (
 	"io"
 	"path"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/diagnostics"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 func TestDiagnostics_ComeFromEachProcessOverNATS(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	g := start(t)
 	process := func(name string, services ...string) *diagnostics.Process {
 		p := &diagnostics.Process{
 			Name: name, Settings: func() ([]byte, error) { return []byte("https://ada:hunter2@" + name), nil },
 			Metrics: telemetry.NewRegistry(), Log: telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig()),
-			ProfileTime: time.Second,
 		}
 		for _, service := range services {
 			require.NoError(t, p.Serve(t.Context(), g.Connect(service)))

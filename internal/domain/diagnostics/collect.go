@@ -2,6 +2,7 @@ package diagnostics
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -10,11 +11,21 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
+
+const (
+	// firstReplyTime is how long a process has for its first file.
+	firstReplyTime = 10 * time.Second
+	// collectTimeout is how long it has for all files. A node that needs a support bundle is often overloaded.
+	collectTimeout = time.Minute
+)
+
+var errIncomplete = errors.New("a process has not sent all its files within a minute")
 
 // unsafeInName matches what a name of a directory must not have.
 var unsafeInName = regexp.MustCompile(`[^\w.-]|^\.|^$`)
@@ -23,7 +34,7 @@ var unsafeInName = regexp.MustCompile(`[^\w.-]|^\.|^$`)
 func (p *Process) Collect(ctx context.Context, conn *bus.Conn, send func(path string, content []byte) error) error {
 	c := &collection{bundle: 1 + rand.Uint64N(math.MaxUint64), files: make(map[string][]byte)}
 	p.lastBundle.Store(c.bundle)
-	listening, cancel := context.WithTimeout(ctx, 2*p.ProfileTime)
+	listening, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
 	// Nothing waits for this goroutine, because the metrics of a hung process may never arrive.
 	new(actor.Group).Spawn(func() {
@@ -34,11 +45,11 @@ func (p *Process) Collect(ctx context.Context, conn *bus.Conn, send func(path st
 		})
 	})
 	requestErr := c.request(listening, conn)
-	<-listening.Done() // the files of this process are worth the wait, also after an error
+	incompleteErr := c.awaitComplete(listening) // after an error, the files of this process may be under way
 	if err := c.sendAll(send); err != nil {
 		return err
 	}
-	return requestErr
+	return errors.Join(requestErr, incompleteErr)
 }
 
 // collection has the compressed files by their paths. They are sent on later, so that a slow client loses none.
@@ -48,7 +59,7 @@ type collection struct {
 	files  map[string][]byte
 }
 
-// request asks the other processes, and adds their files until ctx ends.
+// request asks the other processes, and adds their files.
 func (c *collection) request(ctx context.Context, conn *bus.Conn) error {
 	for _, service := range contract.Services() {
 		receive := func(_ context.Context, file contract.DiagnosticFile) { c.add(service, file) }
@@ -59,8 +70,30 @@ func (c *collection) request(ctx context.Context, conn *bus.Conn) error {
 		defer replies.Drain(ctx)
 	}
 	err := bus.Notify(conn, contract.DiagnosticsRequests(), contract.DiagnosticsRequest{Bundle: c.bundle})
-	<-ctx.Done()
+	if actor.Sleep(ctx, firstReplyTime) == nil {
+		_ = c.awaitComplete(ctx) // the caller reports that
+	}
 	return err
+}
+
+// awaitComplete waits until each process that has sent a file has sent all its files.
+func (c *collection) awaitComplete(ctx context.Context) error {
+	for !c.isComplete() {
+		if actor.Sleep(ctx, time.Second) != nil {
+			return errIncomplete
+		}
+	}
+	return nil
+}
+
+func (c *collection) isComplete() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	processes := make(map[string]bool)
+	for name := range c.files {
+		processes[path.Dir(name)] = true
+	}
+	return len(processes) > 0 && len(c.files) == len(processes)*len(sources)
 }
 
 func (c *collection) add(service string, file contract.DiagnosticFile) {

@@ -1,6 +1,7 @@
 package diagnostics
 
 import (
+	"context"
 	"io/fs"
 	"testing"
 
@@ -28,4 +29,15 @@ func FuzzCollection_ConfinesAWorker(f *testing.F) {
 			return nil
 		}))
 	})
+}
+
+func TestCollection_ReportsAProcessThatIsIncomplete(t *testing.T) {
+	expired, cancel := context.WithCancel(t.Context())
+	cancel()
+	c := &collection{files: make(map[string][]byte)}
+	for _, s := range sources {
+		require.ErrorIs(t, c.awaitComplete(expired), errIncomplete)
+		c.add(contract.StateService, contract.DiagnosticFile{Process: "a", Name: s.name})
+	}
+	require.NoError(t, c.awaitComplete(expired))
 }

@@ -21,14 +21,15 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/version"
 )
 
+// profileTime is the length of the CPU profile.
+const profileTime = 5 * time.Second
+
 // Process has the sources of a process's files. All exported fields are required.
 type Process struct {
 	Name     string
 	Settings func() ([]byte, error)
 	Metrics  prometheus.Gatherer
 	Log      *slog.Logger
-	// ProfileTime is the length of the CPU profile. A collection takes twice as long.
-	ProfileTime time.Duration
 
 	// lastBundle is the last request that was claimed. All services of the process receive it, and one replies.
 	lastBundle atomic.Uint64
@@ -90,12 +91,12 @@ func profile(name string) func(*Process, context.Context, io.Writer) error {
 	}
 }
 
-func (p *Process) writeCPUProfile(ctx context.Context, w io.Writer) error {
+func (*Process) writeCPUProfile(ctx context.Context, w io.Writer) error {
 	if err := pprof.StartCPUProfile(w); err != nil {
 		return err
 	}
 	defer pprof.StopCPUProfile()
-	return actor.Sleep(ctx, p.ProfileTime)
+	return actor.Sleep(ctx, profileTime)
 }
 
 func (p *Process) writeMetrics(_ context.Context, w io.Writer) error {
