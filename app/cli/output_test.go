@@ -21,7 +21,7 @@ var createNothing = []string{
 	"run post-service", "run storage-worker", "run k2pow-worker",
 	// These print a text for another program, or for a person.
 	"completion", "completion bash", "completion fish", "completion powershell", "completion zsh", "help",
-	"config check", "config print", "post flags",
+	"config check", "config print", "identity backup manifest", "post flags",
 	// These only change or delete what exists, or wait.
 	"identity resume", "node snapshot discard", "node wait", "post nonce", "post reset", "testnet heal",
 	"testnet kill", "testnet partition", "testnet start", "testnet stop",

@@ -10,6 +10,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// addKey adds a key that is loaded and backed up.
+func (r *farmRows) addKey(id wire.NodeID) {
+	r.keys[id] = true
+	r.backups = append(r.backups, activation.BackupResult{Ended: r.now, Identities: []wire.NodeID{id}})
+}
+
 func TestBackups_CountKeysByTheirIDs(t *testing.T) {
 	rows := &farmRows{network: new(network.Mainnet()), keys: map[wire.NodeID]bool{{1}: true, {2}: true}}
 	require.EqualValues(t, 2, rows.describeBackups().MissingKeys)

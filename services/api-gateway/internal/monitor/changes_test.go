@@ -16,7 +16,8 @@ import (
 func withData() *farmRows {
 	f := onDisks()
 	id := wire.NodeID{9} // the zero id is no identity's
-	f.steps[0].Node, f.details[0].Node, f.keys[id] = id, id, true
+	f.steps[0].Node, f.details[0].Node = id, id
+	f.addKey(id)
 	for i := range f.details {
 		f.details[i].DataComplete, f.details[i].Weight, f.disks[i].Listed = true, 1, true
 		c := f.copyOn(i)

@@ -62,7 +62,8 @@ func TestDisks_DataWithoutFreeSpaceIsAProblemBeforeItsTurn(t *testing.T) {
 	f := onDisks()
 	add := func(disk string) *activation.Task {
 		id := wire.NodeID{byte(len(f.steps))}
-		f.keys[id], f.steps = true, append(f.steps, activation.IdentityStep{Node: id, Step: activation.StepInit})
+		f.addKey(id)
+		f.steps = append(f.steps, activation.IdentityStep{Node: id, Step: activation.StepInit})
 		f.tasks = append(f.tasks, activation.Task{
 			ID: int64(id[0]), Kind: contract.PostInit, State: contract.TaskStateWaiting, Node: id, Units: 4, Disk: disk,
 			Reserved: 4, Created: f.now.Add(-time.Hour),

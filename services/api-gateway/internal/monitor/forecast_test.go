@@ -31,7 +31,8 @@ func fullDisk(at time.Duration) *farmRows {
 				Created: f.now, Heartbeat: &f.now, Deadline: new(mainnet.PublishEnds(30)),
 			})
 		}
-		f.keys[id], f.steps = true, append(f.steps, activation.IdentityStep{
+		f.addKey(id)
+		f.steps = append(f.steps, activation.IdentityStep{
 			Node: id, Step: step, Publish: 30, Units: 16,
 		})
 		f.details = append(f.details, activation.LocalDetails{Node: id, Disk: "disk"})

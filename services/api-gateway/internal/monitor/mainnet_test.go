@@ -91,8 +91,7 @@ func (f *farm) rehearse(disk string, rate uint64) {
 
 func (f *farm) add(disk string, step activation.Step) *activation.IdentityStep {
 	id := wire.NodeID{byte(len(f.steps))}
-	f.keys[id] = true
-	f.backups = append(f.backups, activation.BackupResult{Ended: f.now, Identities: []wire.NodeID{id}})
+	f.addKey(id)
 	f.details = append(f.details, activation.LocalDetails{Node: id, Disk: disk, Signing: signing.Guarded})
 	f.steps = append(f.steps, activation.IdentityStep{Node: id, Name: fmt.Sprint(id[0]), Step: step})
 	return &f.steps[len(f.steps)-1]

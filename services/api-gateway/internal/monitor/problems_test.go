@@ -36,10 +36,11 @@ func healthy() *farmRows {
 	n := network.Mainnet()
 	f := &farmRows{
 		network: &n, schedules: schedule.Only(&n),
-		earnings: new(earnings), keys: map[wire.NodeID]bool{{0}: true, {1}: true},
+		earnings: new(earnings), keys: make(map[wire.NodeID]bool),
 	}
 	f.now = mainnet.RoundStart(31).Add(-10 * time.Hour)
 	for i := range byte(2) {
+		f.addKey(wire.NodeID{i})
 		f.steps = append(f.steps, activation.IdentityStep{
 			Node: wire.NodeID{i}, Name: fmt.Sprint(i, ".key"), Step: activation.StepProve, Publish: 30, Units: 4,
 		})
