@@ -85,14 +85,24 @@ func checkSettings(t *testing.T, m manifests) {
 			}
 			require.NoError(t, os.Symlink(target, filepath.Join(dir, file)))
 		}
-		for _, text := range c["data"].(object) {
-			path := filepath.Join(dir, "config.json")
-			require.NoError(t, os.WriteFile(path,
-				[]byte(strings.NewReplacer("/secrets", dir, "/data", dir).Replace(text.(string))), 0o600))
-			out, err := exec.Command("../../bin/smeshery", "config", "check", "--config", path).CombinedOutput()
-			require.NoError(t, err, "%s\n%s", text, out)
+		paths := strings.NewReplacer("/secrets", dir, "/data", dir, "/config", dir)
+		for _, path := range mountConfig(t, c, dir, paths) {
+			out, err := exec.Command(program, "config", "check", "--config", path).CombinedOutput()
+			require.NoError(t, err, "%s\n%s", c["data"], out)
 		}
 	}
+}
+
+// mountConfig writes the files of a ConfigMap with some replacements, and returns the paths of its configurations.
+func mountConfig(t *testing.T, configMap object, dir string, replacer *strings.Replacer) (configs []string) {
+	for name, text := range configMap["data"].(object) {
+		path := filepath.Join(dir, name)
+		require.NoError(t, os.WriteFile(path, []byte(replacer.Replace(text.(string))), 0o600))
+		if filepath.Ext(name) == ".json" {
+			configs = append(configs, path)
+		}
+	}
+	return configs
 }
 
 func checkPods(t *testing.T, m manifests) {
@@ -100,7 +110,8 @@ func checkPods(t *testing.T, m manifests) {
 		require.Equal(t, name == "operator", pod["automountServiceAccountToken"], name)
 		require.Equal(t, true, pod.at("securityContext", "runAsNonRoot"), name)
 		yields := name == "gpu-workers" || name == "k2pow-workers"
-		require.Equal(t, yields, pod["priorityClassName"] == nil, name)
+		hasOwnClass := len(m.kind("PriorityClass")) > 0
+		require.Equal(t, yields && hasOwnClass, pod["priorityClassName"] == nil, name)
 		require.Equal(t, strings.HasSuffix(name, "-workers"), pod.at("securityContext", "fsGroup") == nil, name)
 		for _, c := range pod.containers() {
 			require.Equal(t, true, c.at("securityContext", "readOnlyRootFilesystem"), name)

@@ -46,7 +46,7 @@ func checkPodConventions(t *testing.T, name string, template object) {
 	require.Equal(t, name != "operator" && !isWorker, pod["serviceAccountName"] == "ours")
 	ends := name == "migrate" || name == "test"
 	require.Contains(t, namesOf(pod.list("volumes")), "trust")
-	require.Equal(t, !isWorker, slices.Contains(namesOf(pod.list("volumes")), "token"))
+	require.Equal(t, !isWorker, slices.Contains(namesOf(pod.list("volumes")), "password"))
 	require.Equal(t, !ends, slices.Contains(namesOf(pod.list("containers")), "sidecar"))
 
 	main := pod.list("containers")[0]
@@ -81,7 +81,7 @@ func checkContainerConventions(t *testing.T, c object, isWorker bool) {
 	require.Contains(t, fmt.Sprint(c["env"]), "name:NO_PROXY value:.example,.svc")
 	require.Equal(t, !isWorker, c["envFrom"] != nil)
 	require.Contains(t, namesOf(c.list("volumeMounts")), "trust")
-	require.Equal(t, !isWorker, slices.Contains(namesOf(c.list("volumeMounts")), "token"))
+	require.Equal(t, !isWorker, slices.Contains(namesOf(c.list("volumeMounts")), "password"))
 }
 
 func checkObjectConventions(t *testing.T, o object) {

@@ -114,27 +114,22 @@ func (c created) start(name string) pod {
 	p := pod{c.T, porttest.Reserve(c.T), porttest.Reserve(c.T), filepath.Join(dir, "log")}
 	_, port, _ := net.SplitHostPort(p.clients)
 	spec := c.pods()[name]
-	config := strings.NewReplacer(
+	local := strings.NewReplacer(
 		`":9090"`, `"`+p.metrics+`"`, `":10010"`, `"`+p.clients+`"`, `":8080"`, `"`+p.clients+`"`,
 		"/ip4/0.0.0.0/tcp/7513", "/ip4/127.0.0.1/tcp/"+port, "/ip6/::/tcp/7513", "/ip6/::1/tcp/"+port, "/data", dir,
-		"/secrets/key", filepath.Join(c.dir, "keys", secretFiles(spec)["key"]),
+		"/secrets/key", filepath.Join(c.dir, "keys", secretFiles(spec)["key"]), "/config", dir,
 		// No name is resolved, and nothing listens on these ports.
 		"/dns/n-bootnode-0/tcp/7513", "/ip4/127.0.0.1/tcp/1", "/dns/n-bootnode-1/tcp/7513", "/ip4/127.0.0.1/tcp/2",
 		"n-bootstrap-api.default.svc:8080", "127.0.0.1:1", "n-poet-main.default.svc:10010", "127.0.0.1:1",
 		"n-poet-late.default.svc:10010", "127.0.0.1:2",
-	).Replace(c.manifests["ConfigMap/n-"+name].at("data", "config.json").(string))
-	require.NoError(c, os.WriteFile(filepath.Join(dir, "config.json"), []byte(config), 0o600))
+	)
+	mountConfig(c.T, c.manifests["ConfigMap/n-"+name], dir, local)
 
 	container := spec.list("containers")[0]
 	cmd := exec.CommandContext(c.Context(), program)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	for _, arg := range container["args"].([]any) {
 		cmd.Args = append(cmd.Args, strings.Replace(arg.(string), "=/config", "="+dir, 1))
-	}
-	for _, e := range container.list("env") {
-		key, err := os.ReadFile(filepath.Join(c.dir, "keys", e.at("valueFrom", "secretKeyRef", "key").(string)))
-		require.NoError(c, err)
-		cmd.Env = append(cmd.Environ(), fmt.Sprintf("%s=%s", e["name"], key))
 	}
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	require.NoError(c, err)

@@ -25,8 +25,8 @@ extraEnv: [{name: TZ, value: UTC}]
 extraEnvFrom: [{configMapRef: {name: site}}]
 extraArgs: [--log-level=debug]
 extraContainers: [{name: sidecar, image: sidecar, resources: {requests: {cpu: 1m, memory: 1Mi}, limits: {cpu: 1, memory: 1Gi}}}]
-volumes: [{name: trust, configMap: {name: trust}}, {name: token, secret: {secretName: token}}]
-volumeMounts: [{name: trust, mountPath: /trust}, {name: token, mountPath: /token}]
+volumes: [{name: trust, configMap: {name: trust}}, {name: password, secret: {secretName: password}}]
+volumeMounts: [{name: trust, mountPath: /trust}, {name: password, mountPath: /password}]
 podDnsPolicy: None
 podDnsConfig: {nameservers: [192.0.2.53]}
 hostAliases: [{ip: 192.0.2.1, hostnames: [a.example]}]
