@@ -93,6 +93,7 @@ func (w *mountWatcher) removeUnmounted(mounts []hostos.Mount) (paths []string) {
 		w.disks.remove(d)
 		w.running.stopMatching(func(j *job) bool { return j.disk == d }, errDiskChanged)
 		d.watching.Stop()
+		diskwatch.MarkDetached(d.Path)
 		d.markKnown()
 		d.forgetDirs()
 		close(d.removed)

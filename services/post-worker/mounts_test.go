@@ -49,7 +49,7 @@ func (s *shelf) bay(name string) string {
 func (s *shelf) start() {
 	s.world = start(s.t, "", func(c *Config, d *Deps) {
 		c.Storage = settings.Storage{DiskRoot: s.root}
-		c.StateDir = s.t.TempDir()
+		c.StateDir = filepath.Join(s.t.TempDir(), "disks")
 		c.Scan = 20 * time.Millisecond
 		d.Engine = s.engine
 	})
@@ -142,10 +142,11 @@ func TestMounts_DetachedDiskIsReleasedAndItsTaskRetried(t *testing.T) {
 	require.Eventually(t, func() bool { return s.heartbeat(1).Done > 0 }, 20*time.Second, time.Millisecond)
 	require.NotZero(t, openFilesOn(t, disk.Dir))
 	detach()
+	s.await("d1", isVacant)
+	close(gate) // an engine finishes its batch
 	end := <-s.queue.finished
 	require.Equal(t, contract.TaskRetry, end.Outcome, end.Text)
 	require.False(t, end.Release, "its labels may come back")
-	s.await("d1", isVacant)
 	require.Zero(t, openFilesOn(t, disk.Dir))
 }
 

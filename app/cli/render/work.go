@@ -105,7 +105,7 @@ func drainText(d *pb.Disk) string {
 		return fmt.Sprintf("draining: %s, do not remove it: %s", Percent(p), d.DrainObstacle)
 	}
 	if p.Done == p.Total {
-		return "drained: it can be removed"
+		return d.DrainedText()
 	}
 	if onlyVerifies := p.Total-p.Done == uint64(d.DrainVerifying); onlyVerifies {
 		return fmt.Sprintf("draining: %s, the node verifies %d new copies", Percent(p), d.DrainVerifying)

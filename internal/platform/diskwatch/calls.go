@@ -18,6 +18,7 @@ type call struct {
 	read   bool
 	// late is set when a Run has seen the call take a timeout, and queued when it has seen it wait behind a read.
 	late, queued atomic.Bool
+	detached     atomic.Bool
 }
 
 // readTimeouts is the patience with a bad sector. A desktop drive retries it until Linux has reset the drive six times,
@@ -39,6 +40,18 @@ func Read(dir string) (done func() (late bool)) {
 	return func() bool {
 		c.end()
 		return c.late.Load() || time.Since(c.began) >= DefaultTimeout // its Run may have ended
+	}
+}
+
+// MarkDetached records that the running calls on a directory belong to a file system that is gone. Run notices that by
+// itself only for calls that were slow before the unmount.
+func MarkDetached(dir string) {
+	calls.Lock()
+	defer calls.Unlock()
+	for c := range calls.all {
+		if within(c.dir, dir) {
+			c.detached.Store(true)
+		}
 	}
 }
 
@@ -75,7 +88,8 @@ func (c *call) end() {
 func (w *watch) slow() []*call {
 	slow := slices.DeleteFunc(slowCalls(func(c *call) bool { return within(w.dir, c.dir) }), func(c *call) bool {
 		then := c.mounts()
-		return !c.began.After(w.began) && then != mountsOf(c.dir)
+		isDetached := c.detached.Load() || then != mountsOf(c.dir)
+		return !c.began.After(w.began) && isDetached
 	})
 	slices.SortFunc(slow, func(a, b *call) int { return a.began.Compare(b.began) })
 	return slow

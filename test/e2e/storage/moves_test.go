@@ -152,6 +152,14 @@ func replaceDeadDisk(s *site, inSameBay bool) {
 	s.requireRefusal("--yes", command...)
 	s.cli.Run(append(command, "--yes")...)
 	s.awaitAllOn(successor)
+	if inSameBay { // the successor dies too, while the first disk is still listed
+		s.requireRefusal("is still mounted", command...)
+		s.remove(successor)
+		third := s.plug(m, dead.bay, s.newFileSystem(8))
+		s.keepNumber(third)
+		require.Contains(s, s.cli.Run(append(command, "--yes")...), "to initialize again: 2")
+		s.awaitAllOn(third)
+	}
 }
 
 // shareFileSystem gives two machines a directory each on one file system, which has free space for three identities.

@@ -63,15 +63,15 @@ func (s *Server) findReplaced(
 	if err != nil {
 		return nil, nil, err
 	}
-	old, err := findRealDisk(snapshot, r.Disk, monitor.AwaitsDrain, monitor.IsMissing)
+	old, err := findRealDisk(snapshot, r.Disk, monitor.AwaitsDrain, monitor.IsMissed, monitor.IsMounted)
 	return snapshot, old, err
 }
 
-// previewSuccessor asks the worker what is mounted in the place of a disk, unless the successor is named or known. The
+// previewSuccessor asks the worker what is mounted in the place of a disk, unless the successor is named. The
 // worker also announces that, so the next snapshot has a swap that was made a moment ago.
 func (s *Server) previewSuccessor(ctx context.Context, r *pb.ReplaceDiskRequest) (contract.DiskResult, error) {
-	snapshot, old, err := s.findReplaced(ctx, r)
-	if err != nil || r.Destination != "" || snapshot.SuccessorOf(old) != nil {
+	_, old, err := s.findReplaced(ctx, r)
+	if err != nil || r.Destination != "" {
 		return contract.DiskResult{}, err
 	}
 	preview := contract.DiskRequest{Place: old.Place.String(), DryRun: true}

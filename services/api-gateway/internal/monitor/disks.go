@@ -67,7 +67,7 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 	case !row.Mounted && reported.Error == "":
 		disk.Error = "no disk is mounted in its place"
 		if r.successorOf(row) != nil {
-			disk.Error = "another disk is mounted in its place"
+			disk.Error = pb.DiskReplaced
 		}
 	case !r.isWorkerUp(row.Seen):
 		disk.Error = "its storage worker is not running, or was started without it"

@@ -15,8 +15,11 @@ type DiskChoice func(*activation.Disk) bool
 // AwaitsDrain chooses a missing disk that still has identities, unless it is drained already. A missing disk without
 // any may only be the earlier name of a read-only disk that is still there.
 func AwaitsDrain(disk *activation.Disk) bool {
-	return !disk.Mounted && !disk.Draining && disk.Identities > 0
+	return IsMissed(disk) && !disk.Draining
 }
+
+// IsMissed chooses a missing disk that still has identities, and not one that was replaced there earlier.
+func IsMissed(disk *activation.Disk) bool { return !disk.Mounted && disk.Identities > 0 }
 
 // IsMissing chooses a disk that is not mounted.
 func IsMissing(disk *activation.Disk) bool { return !disk.Mounted }
