@@ -59,14 +59,15 @@ func TestCapacity_FillsWithinFreeSpaceAndForecast(t *testing.T) {
 	f := emptyDisks(1, 3, 20e12)
 	f.disks[1].Capacity = 3e12
 	f.disks[2].Draining = true
-	require.EqualValues(t, 8+2, followOffer(t, f).Identities)
+	require.EqualValues(t, 8+2, followOffer(t, f).Identities, "with the assumed number of nonces")
+	const inTime = 9 // with the nonces that 32 cores allow for two disks
 	waiting := followOffer(t, f)
-	require.EqualValues(t, 7+1, waiting.Identities, "identities without a task count")
+	require.EqualValues(t, inTime-1+1, waiting.Identities, "identities without a task count")
 	require.Empty(t, waiting.Next)
 	for makeFirstProofs(f); followOffer(t, f).Identities > 0; {
 		makeFirstProofs(f)
 	}
-	require.Len(t, f.steps, 8+2)
+	require.Len(t, f.steps, inTime+2)
 	require.Positive(t, newFarmView(f).work.Disks[0].Gaps[0].Margin.AsDuration())
 }
 
