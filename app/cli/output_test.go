@@ -52,6 +52,6 @@ func TestOutput_JSONDescribesWhatWasCreated(t *testing.T) {
 		require.True(t, json.Valid([]byte(stdout)), "%s: %s", line, stdout)
 		require.Regexp(t, expected, stdout, line)
 	}
-	require.ElementsMatch(t, []string{"node", "w.json", "demo", "certs", "keys"}, filesIn(t, "."))
+	require.ElementsMatch(t, []string{"node", "w.json", "demo", "keys"}, filesIn(t, "."))
 	require.FileExists(t, "demo/config.json")
 }
