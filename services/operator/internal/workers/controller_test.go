@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	clientgo "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -49,7 +50,9 @@ func newWorld(t *testing.T, k kind, resource client.Object, others ...client.Obj
 	w.snapshot.Workers = new(pb.ListWorkersResponse)
 	w.snapshot.Actions = &w.inviter
 	scheme := runtime.NewScheme()
-	require.NoError(t, clientgo.AddToScheme(scheme))
+	require.NoError(t, corev1.AddToScheme(scheme))
+	require.NoError(t, batchv1.AddToScheme(scheme))
+	require.NoError(t, policyv1.AddToScheme(scheme))
 	api.AddToScheme(scheme)
 	for _, role := range []string{roleStorage, roleGPU, roleK2Pow} {
 		others = append(others, &corev1.PodTemplate{
