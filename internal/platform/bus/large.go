@@ -33,7 +33,10 @@ func (c *Conn) offerBody(reader string, m *nats.Msg, sent func()) (withdraw func
 	if err != nil {
 		return nil, err
 	}
-	m.Header = nats.Header{referenceHeader: {text}}
+	if m.Header == nil {
+		m.Header = nats.Header{}
+	}
+	m.Header[referenceHeader] = []string{text}
 	m.Data = nil
 	return withdraw, nil
 }

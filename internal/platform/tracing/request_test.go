@@ -1,6 +1,7 @@
 package tracing_test
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -34,7 +35,8 @@ type api struct {
 }
 
 func (a api) Check(ctx context.Context, _ *healthpb.HealthCheckRequest) (*healthpb.HealthCheckResponse, error) {
-	_, err := bus.Request(ctx, a.conn, contract.SubmitTransaction(), []byte("secret"))
+	inPieces := bytes.Repeat([]byte("secret"), bus.MaxInline/4)
+	_, err := bus.Request(ctx, a.conn, contract.SubmitTransaction(), inPieces)
 	return &healthpb.HealthCheckResponse{}, err
 }
 
