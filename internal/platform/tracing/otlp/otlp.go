@@ -61,6 +61,7 @@ func Start(ctx context.Context, service string, log *slog.Logger) (stop func()) 
 		defer cancel()
 		if err := provider.Shutdown(flushing); err != nil {
 			warn(err)
+			_ = exporter.Shutdown(flushing) // the provider would let it go on retrying
 		}
 	}
 }
