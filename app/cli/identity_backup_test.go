@@ -82,6 +82,7 @@ func TestBackupManifest_HasNoResourceForAMovedIdentity(t *testing.T) {
 	manifest := command(exitOK, "identity", "backup", "manifest", source, "--moved", "farm-1.k8s.key")
 	require.Contains(t, manifest, `"smeshery.io/set": "farm"`)
 	require.Contains(t, manifest, `"farm-1-key"`)
+	require.Contains(t, manifest, `"smeshery.io/retired": "true"`)
 	identities, err := importer.Unpack([]byte(manifest))
 	require.NoError(t, err)
 	require.Len(t, identities, 1)

@@ -9,8 +9,11 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 )
 
-// labelSet is copied from services/operator/api, which is in another module.
-const labelSet = "smeshery.io/set"
+// These labels are copied from services/operator/api, which is in another module.
+const (
+	labelSet     = "smeshery.io/set"
+	labelRetired = "smeshery.io/retired"
+)
 
 // memberName matches the name of an identity of an IdentitySet, and has the name of that set.
 var memberName = regexp.MustCompile(`^(.*[a-z0-9])-(?:0|[1-9]\d{0,4})$`)
@@ -31,10 +34,12 @@ func (m *Manifest) EncodeBackup(archive *backup.Archive) (_ []byte, others []str
 		}
 		key := m.secret(name, keySuffix, keyEntry, keyfile.Format(identity.Key.Key))
 		key.Immutable = true
-		secrets = append(secrets, m.secret(name, recordsSuffix, recordsEntry, records), key)
-		if !identity.Retired {
+		if identity.Retired {
+			key.Metadata.Labels[labelRetired] = "true"
+		} else {
 			resources = append(resources, m.restoredIdentity(name, identity.Options))
 		}
+		secrets = append(secrets, m.secret(name, recordsSuffix, recordsEntry, records), key)
 	}
 	raw, err := json.MarshalIndent(list{APIVersion: "v1", Kind: "List", Items: append(secrets, resources...)}, "", "  ")
 	return append(raw, '\n'), others, err

@@ -27,6 +27,8 @@ func TestDrain(t *testing.T) {
 	set.Spec.Fill = true
 	w.create(set)
 	w.awaitReason(set, "NoFreeSpace")
+	turnOff := client.RawPatch(client.Merge.Type(), []byte(`{"spec": {"fill": null}}`))
+	require.ErrorContains(t, w.Patch(t.Context(), set, turnOff), "fill cannot be turned off")
 	w.mount("d1")
 	w.await(set, func() bool { return set.Status.Initialized == 2 })
 

@@ -75,7 +75,7 @@ spec:
               fill:
                 description: |-
                   Add identities only where a disk has free space for them, and can prove them in time. Replicas is then the upper
-                  limit. The set never shrinks by itself, and adds no identity while existingKey is set.
+                  limit. The set adds no identity while existingKey is set. Fill cannot be turned off.
                 type: boolean
               placement:
                 description: |-
@@ -93,8 +93,8 @@ spec:
                 - message: the release cannot be changed
                   rule: self == oldSelf
               replicas:
-                description: The number of identities, or with fill their upper limit.
-                  A lower number retires the last identities.
+                description: The number of identities; a lower number retires the
+                  last ones. With fill it is a limit, and retires none.
                 format: int32
                 maximum: 100000
                 minimum: 0
@@ -179,6 +179,11 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              fitWithMoreSchedules:
+                description: With fill, up to this many more identities would fit
+                  on the disks if the node had more PoET schedules.
+                format: int64
+                type: integer
               initialized:
                 description: Identities with complete PoST data.
                 format: int32
@@ -208,6 +213,10 @@ spec:
         x-kubernetes-validations:
         - message: the name must have at most 50 characters
           rule: size(self.metadata.name) <= 50
+        - message: fill cannot be turned off; to stop filling, keep fill and set replicas
+            to 0, which retires no identity
+          rule: '!has(oldSelf.spec.fill) || !oldSelf.spec.fill || (has(self.spec.fill)
+            && self.spec.fill)'
     served: true
     storage: true
     subresources:

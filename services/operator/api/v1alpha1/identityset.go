@@ -12,6 +12,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:metadata:annotations="argocd.argoproj.io/sync-options=Prune=false,Delete=false"
 // +kubebuilder:metadata:annotations="kustomize.toolkit.fluxcd.io/prune=disabled"
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 50",message="the name must have at most 50 characters"
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.spec.fill) || !oldSelf.spec.fill || (has(self.spec.fill) && self.spec.fill)",message="fill cannot be turned off; to stop filling, keep fill and set replicas to 0, which retires no identity"
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name=Desired,type=integer,JSONPath=.spec.replicas
 // +kubebuilder:printcolumn:name=Ready,type=integer,JSONPath=.status.ready
@@ -29,12 +30,12 @@ type IdentitySet struct {
 
 // IdentitySetSpec is the spec of each identity, and their number.
 type IdentitySetSpec struct {
-	// The number of identities, or with fill their upper limit. A lower number retires the last identities.
+	// The number of identities; a lower number retires the last ones. With fill it is a limit, and retires none.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=100000
 	Replicas int32 `json:"replicas"`
 	// Add identities only where a disk has free space for them, and can prove them in time. Replicas is then the upper
-	// limit. The set never shrinks by itself, and adds no identity while existingKey is set.
+	// limit. The set adds no identity while existingKey is set. Fill cannot be turned off.
 	Fill         bool `json:"fill,omitempty"`
 	IdentitySpec `json:",inline"`
 }
@@ -49,6 +50,8 @@ type IdentitySetStatus struct {
 	Initialized int32 `json:"initialized"`
 	// The sum of the weights of their last ATXs.
 	Weight int64 `json:"weight"`
+	// With fill, up to this many more identities would fit on the disks if the node had more PoET schedules.
+	FitWithMoreSchedules int64 `json:"fitWithMoreSchedules,omitempty"`
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`

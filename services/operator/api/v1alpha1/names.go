@@ -29,6 +29,9 @@ const (
 	LabelRole = "smeshery.io/role"
 )
 
+// LabelRetired marks the Secret of a key that may sign on another node. No set creates an Identity for that key.
+const LabelRetired = "smeshery.io/retired"
+
 // MovedTo is an annotation of a key's Secret. With an identity's ticket as its value, it states that no other node
 // signs with the key, or ever will.
 const MovedTo = "smeshery.io/moved-to"

@@ -3,7 +3,8 @@ package identityset
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -23,6 +24,8 @@ type reconciler struct {
 	*cluster.Client
 	// uncached reads from the API server.
 	uncached client.Reader
+	// cache has the metadata of the keys' Secrets.
+	cache    client.Reader
 	snapshot func() *node.Snapshot
 	interval time.Duration
 }
@@ -32,7 +35,7 @@ type reconciler struct {
 func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
 	return builder.ControllerManagedBy(m).
 		For(&api.IdentitySet{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Complete(reconcile.AsReconciler(c, &reconciler{c, m.GetAPIReader(), n.Latest, n.Interval / 2}))
+		Complete(reconcile.AsReconciler(c, &reconciler{c, m.GetAPIReader(), m.GetCache(), n.Latest, n.Interval / 2}))
 }
 
 // Reconcile implements reconcile.ObjectReconciler.
@@ -51,55 +54,55 @@ func (r *reconciler) Reconcile(ctx context.Context, set *api.IdentitySet) (recon
 			members[i.Name] = i
 		}
 	}
+	skipped, err := r.skippedNames(ctx, members)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
 	old := set.DeepCopy()
 	notReady := summarizeMembers(set, members)
-	snapshot := r.snapshot()
-	places, fillErr := r.freePlaces(ctx, set, snapshot)
-	if len(places) > 0 {
-		fillErr = cluster.Progress("Scaling", "the disks have free space for more identities")
+	var wanted placements
+	var fillErr error
+	if set.Spec.Fill {
+		wanted, fillErr = r.planFill(ctx, set, members, skipped)
+	} else {
+		wanted = planFixed(set, skipped)
 	}
-	scaleErr := r.scale(ctx, set, members, snapshot, places)
+	notReady = cmp.Or(notReady, checkCount(&set.Status, int32(len(wanted))))
+	scaleErr := r.scale(ctx, set, members, wanted)
 	if _, err := r.Save(ctx, old, set, &set.Status.Conditions, cmp.Or(scaleErr, notReady, fillErr)); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: r.interval}, nil
 }
 
-// scale creates or updates the identities that the set should have, and deletes its other identities. A set that fills
-// gets a new identity for each of places. scale removes entries from members, whose identities belong to the cache.
+// scale creates or updates the identities that the set should have, and deletes its other identities. The members
+// belong to the cache.
 func (r *reconciler) scale(
-	ctx context.Context, set *api.IdentitySet, members map[string]*api.Identity, s *node.Snapshot, places []string,
+	ctx context.Context, set *api.IdentitySet, members map[string]*api.Identity, wanted placements,
 ) error {
 	var batch cluster.Batch
-	for n := range set.Spec.Replicas {
-		name := fmt.Sprintf("%s-%d", set.Name, n)
+	for _, name := range slices.Sorted(maps.Keys(wanted)) {
 		spec := set.Spec.IdentitySpec
-		switch i := members[name]; {
-		case i != nil:
-			r.update(ctx, &batch, set, i)
-		case !set.Spec.Fill, s.Named[name] != "": // an earlier member already has its space
-			batch.Go(func() error { return r.create(ctx, set, name, spec) })
-		case len(places) > 0:
-			spec.Placement = places[0]
-			places = places[1:]
+		spec.Placement = wanted[name]
+		if i := members[name]; i != nil {
+			r.update(ctx, &batch, set, i, spec)
+		} else {
 			batch.Go(func() error { return r.create(ctx, set, name, spec) })
 		}
-		delete(members, name)
 	}
-	for _, i := range members {
-		if i.DeletionTimestamp == nil && metav1.IsControlledBy(i, set) {
+	for name, i := range members {
+		_, isWanted := wanted[name]
+		if !isWanted && i.DeletionTimestamp == nil && metav1.IsControlledBy(i, set) {
 			batch.Go(func() error { return client.IgnoreNotFound(r.Delete(ctx, i.DeepCopy())) })
 		}
 	}
 	return batch.Wait()
 }
 
-// update gives a member the set's spec. It also adopts the orphan of an earlier set.
-func (r *reconciler) update(ctx context.Context, batch *cluster.Batch, set *api.IdentitySet, i *api.Identity) {
-	spec := set.Spec.IdentitySpec
-	if set.Spec.Fill { // the node has chosen its disk
-		spec.Placement = i.Spec.Placement
-	}
+// update gives a member its spec. It also adopts the orphan of an earlier set.
+func (r *reconciler) update(
+	ctx context.Context, batch *cluster.Batch, set *api.IdentitySet, i *api.Identity, spec api.IdentitySpec,
+) {
 	if i.Spec == spec && len(i.OwnerReferences) > 0 {
 		return
 	}
@@ -156,15 +159,15 @@ func summarizeMembers(set *api.IdentitySet, members map[string]*api.Identity) er
 			why = c
 		}
 	}
-	expected := set.Spec.Replicas
-	if set.Spec.Fill {
-		expected = min(expected, s.Replicas)
-	}
-	switch {
-	case why != nil: // Progress causes no event: the identity has reported its own
+	if why != nil { // Progress causes no event: the identity has reported its own
 		return cluster.Progress(why.Reason, "%d of %d identities are not ready; %s: %s",
 			s.Replicas-s.Ready, s.Replicas, first, why.Message)
-	case s.Ready != expected || s.Replicas != expected:
+	}
+	return nil
+}
+
+func checkCount(s *api.IdentitySetStatus, expected int32) error {
+	if s.Ready != expected || s.Replicas != expected {
 		return cluster.Progress("Scaling", "%d identities exist, and %d are ready", s.Replicas, s.Ready)
 	}
 	return nil

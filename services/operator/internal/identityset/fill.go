@@ -18,13 +18,9 @@ import (
 // capacityTimeout bounds the call that all other sets wait for.
 const capacityTimeout = 15 * time.Second
 
-// freePlaces returns a disk for each identity that a set may add now to fill the free space. The node's reply is only
-// true if the node had all identities when it was asked. So each step of a fill waits for the step before it.
-func (r *reconciler) freePlaces(ctx context.Context, set *api.IdentitySet, s *node.Snapshot) ([]string, error) {
-	mayGrow := set.Spec.Fill && !set.Spec.ExistingKey && set.Status.Replicas < set.Spec.Replicas
-	if !mayGrow {
-		return nil, nil
-	}
+// freeCapacity returns where a set may place identities now. The node's reply is only true if the node had all
+// identities when it was asked. So each step of a fill waits for the step before it.
+func (r *reconciler) freeCapacity(ctx context.Context, set *api.IdentitySet, s *node.Snapshot) (*pb.Capacity, error) {
 	if err := s.Available(); err != nil {
 		return nil, cluster.Progress("NodeUnavailable", "the free space is unknown: %v", err) // pools have the event
 	}
@@ -37,17 +33,17 @@ func (r *reconciler) freePlaces(ctx context.Context, set *api.IdentitySet, s *no
 			return nil, cluster.Progress("Scaling", "the node has not yet accepted the Identity %s", i.Name)
 		}
 	}
-	places, err := requestPlaces(ctx, set, s)
+	capacity, err := requestCapacity(ctx, set, s)
 	if err != nil {
 		return nil, err
 	}
-	if len(places) == 0 {
-		return nil, checkNotEmpty(set)
+	if len(capacity.Next) == 0 {
+		return capacity, checkNotEmpty(set)
 	}
 	if err := r.checkCache(ctx, &cached); err != nil {
 		return nil, err
 	}
-	return places, nil
+	return capacity, nil
 }
 
 func checkNotEmpty(set *api.IdentitySet) error {
@@ -59,17 +55,19 @@ func checkNotEmpty(set *api.IdentitySet) error {
 		set.Spec.Units, set.Namespace)
 }
 
-// isCounted reports whether the node knows how much space an identity needs.
+// isCounted reports whether the node knows how much space an identity needs, and where.
 func isCounted(i *api.Identity, set *api.IdentitySet, s *node.Snapshot) bool {
 	units := i.Spec.Units
 	if i.Labels[api.LabelSet] == set.Name { // it may still get the set's new spec
 		units = set.Spec.Units
 	}
 	row := s.Identities[s.Named[i.Name]]
-	return row.Options.GetUnits() == uint32(units) || row.Signing.Stopped()
+	isReassigned := row.Unplaced != "" && row.Options.GetPlacement() != i.Spec.Placement
+	isCurrent := row.Options.GetUnits() == uint32(units) && !isReassigned
+	return isCurrent || row.Signing.Stopped()
 }
 
-func requestPlaces(ctx context.Context, set *api.IdentitySet, s *node.Snapshot) ([]string, error) {
+func requestCapacity(ctx context.Context, set *api.IdentitySet, s *node.Snapshot) (*pb.Capacity, error) {
 	ctx, cancel := context.WithTimeout(ctx, capacityTimeout)
 	defer cancel()
 	capacity, err := s.Queries.GetCapacity(ctx, &pb.GetCapacityRequest{
@@ -78,7 +76,7 @@ func requestPlaces(ctx context.Context, set *api.IdentitySet, s *node.Snapshot) 
 	if status.Code(err) == codes.InvalidArgument {
 		return nil, cluster.Problem("InvalidSpec", "%s", status.Convert(err).Message())
 	}
-	return capacity.GetNext(), cluster.Unavailable(err)
+	return capacity, cluster.Unavailable(err)
 }
 
 // checkCache fails if the API server has an identity that the cache lacks, or has with an older spec.

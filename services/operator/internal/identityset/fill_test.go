@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
@@ -32,6 +33,7 @@ type farm struct {
 func newFarm(t *testing.T, limit int32) *farm {
 	scheme := runtime.NewScheme()
 	api.AddToScheme(scheme)
+	require.NoError(t, corev1.AddToScheme(scheme))
 	objects := fake.NewClientBuilder().WithScheme(scheme).WithStatusSubresource(new(api.IdentitySet))
 	spec := api.IdentitySetSpec{Fill: true, Replicas: limit, IdentitySpec: api.IdentitySpec{Release: "node", Units: 4}}
 	for _, name := range []string{"a", "b"} {
@@ -41,7 +43,7 @@ func newFarm(t *testing.T, limit int32) *farm {
 	f.snapshot = node.Snapshot{Queries: f, Named: map[string]string{}, Identities: map[string]node.Identity{}}
 	f.controller = &reconciler{
 		Client:   &cluster.Client{Client: f.server, Events: new(events.FakeRecorder), Release: "node"},
-		uncached: f.server, snapshot: func() *node.Snapshot { return &f.snapshot },
+		uncached: f.server, cache: f.server, snapshot: func() *node.Snapshot { return &f.snapshot },
 	}
 	return f
 }
@@ -50,6 +52,7 @@ func (f *farm) GetCapacity(context.Context, *pb.GetCapacityRequest, ...grpc.Call
 	reply := new(pb.Capacity)
 	for n := len(f.snapshot.Named); n < f.disks; n++ {
 		reply.Next = append(reply.Next, fmt.Sprint("d", n))
+		reply.Disks = append(reply.Disks, &pb.DiskCapacity{Place: fmt.Sprint("d", n), Identities: 1, BySpace: 4})
 	}
 	return reply, nil
 }
@@ -105,6 +108,53 @@ func TestFill_RecreatesEarlierMembersOnFullDisks(t *testing.T) {
 	f := newFarm(t, 100)
 	f.accept("a-0", "a-7")
 	f.expect("a-0@", "a-7@")
+}
+
+func (f *farm) set(name string) *api.IdentitySet {
+	set := new(api.IdentitySet)
+	require.NoError(f.t, f.server.Get(f.t.Context(), client.ObjectKey{Name: name}, set))
+	return set
+}
+
+func TestFill_LimitsTheCountAndDeletesNothing(t *testing.T) {
+	f := newFarm(t, 2)
+	f.accept("a-0", "a-7", "a-10")
+	f.expect("a-0@", "a-7@")
+	set := f.set("a")
+	set.Spec.Replicas = 0
+	require.NoError(t, f.server.Update(t.Context(), set))
+	f.expect("a-0@", "a-7@")
+}
+
+func TestSets_SkipRetiredKeys(t *testing.T) {
+	f := newFarm(t, 2)
+	fixed := f.set("b")
+	fixed.Spec.Fill = false
+	require.NoError(t, f.server.Update(t.Context(), fixed))
+	for _, name := range []string{"a-0", "b-0"} {
+		labels := map[string]string{api.LabelIdentity: name, api.LabelRetired: "true"}
+		key := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name + "-key", Labels: labels}}
+		require.NoError(t, f.server.Create(t.Context(), key))
+	}
+	f.expect("a-1@d0", "a-2@d1", "b-1@")
+}
+
+func TestFill_ReassignsAMemberWhoseDiskIsGone(t *testing.T) {
+	f := newFarm(t, 2)
+	f.expect("a-0@d0", "a-1@d1")
+	f.accept("a-0", "a-1")
+	f.snapshot.Identities["a-1"] = node.Identity{
+		Options: &pb.IdentityOptions{Units: 4, Placement: "d1"}, Unplaced: "no such disk",
+	}
+	f.disks = 3
+	f.expect("a-0@d0", "a-1@d2")
+}
+
+func TestFill_ReportsTheSpaceThatProofsLeave(t *testing.T) {
+	f := newFarm(t, 100)
+	_, err := f.controller.Reconcile(t.Context(), f.set("a"))
+	require.NoError(t, err)
+	require.EqualValues(t, 6, f.set("a").Status.FitWithMoreSchedules)
 }
 
 // emptyCache has not yet seen any identity.
