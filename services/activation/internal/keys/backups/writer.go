@@ -68,6 +68,8 @@ type Writer struct {
 	// head is the newest backup when the destination was last read. It is nil before that, and unread says why.
 	head   *backup.Head
 	unread error
+	// lost has the sorted names of the head's keys that this replica lacked then.
+	lost []string
 }
 
 // New returns a Writer; it does no I/O. Without a destination, the Writer does nothing.
@@ -82,15 +84,20 @@ func New(cfg Config) (_ *Writer, err error) {
 }
 
 // CheckNewKey refuses a key that would take the name of another key in the newest backup. That happens when a node has
-// lost everything, and its resources in Kubernetes are applied before the backup is restored.
+// lost everything, and its resources in Kubernetes are applied before the backup is restored. While keys are
+// lost it also refuses new names, because their keys would get no backup.
 func (w *Writer) CheckNewKey(name string, id wire.NodeID) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.head == nil {
 		return w.unread
 	}
-	if saved, found := w.head.Keys[name]; found && saved.ID != id {
+	saved, found := w.head.Keys[name]
+	switch {
+	case found && saved.ID != id:
 		return w.lostKeysError(name)
+	case !found && len(w.lost) > 0:
+		return w.lostKeysError(w.lost[0])
 	}
 	return nil
 }
@@ -124,11 +131,13 @@ func (w *Writer) backUpIfDue(ctx context.Context) (err error) {
 	if current == w.attempted && began.Before(w.due) {
 		return nil
 	}
+	// Each poll compares again until that succeeds, so a replica that was only late with a copy soon accepts new keys.
+	w.due = began
 	head, err := w.readHead(ctx)
 	if err != nil {
 		return err
 	}
-	files, err := w.keysSucceeding(ctx, head)
+	files, err := w.loadKeysUnlessLost(ctx, head)
 	if err != nil || len(files) == 0 {
 		return err
 	}
@@ -138,7 +147,7 @@ func (w *Writer) backUpIfDue(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := w.vouch(ctx, file, files); err != nil {
+	if err := w.markBackedUp(ctx, file, files); err != nil {
 		return err
 	}
 	w.due = began.Add(w.cfg.Interval - pollInterval)
@@ -153,12 +162,12 @@ func (w *Writer) readHead(ctx context.Context) (*backup.Head, error) {
 		w.unread = fmt.Errorf("%w: %w", ErrUnread, err)
 		return nil, err
 	}
-	w.head = head
 	return head, nil
 }
 
-// keysSucceeding reads the key files. It fails unless they include each key of the head that is not retired.
-func (w *Writer) keysSucceeding(ctx context.Context, head *backup.Head) ([]keyfile.Identity, error) {
+// loadKeysUnlessLost reads the key files. It fails unless they include each key of the head that is not retired.
+// It keeps the head and the lost keys for CheckNewKey.
+func (w *Writer) loadKeysUnlessLost(ctx context.Context, head *backup.Head) ([]keyfile.Identity, error) {
 	files, err := keyfile.Load(w.cfg.Transfer.Keys)
 	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
 		return nil, err
@@ -176,8 +185,13 @@ func (w *Writer) keysSucceeding(ctx context.Context, head *backup.Head) ([]keyfi
 			lost = append(lost, name)
 		}
 	}
+	slices.Sort(lost)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.head = head
+	w.lost = lost
 	if len(lost) > 0 {
-		return nil, w.lostKeysError(slices.Min(lost))
+		return nil, w.lostKeysError(lost[0])
 	}
 	return files, nil
 }
@@ -197,8 +211,8 @@ func (w *Writer) write(ctx context.Context, head *backup.Head, files []keyfile.I
 	return file, nil
 }
 
-// vouch stores that keys are backed up, if their backup would outlive them.
-func (w *Writer) vouch(ctx context.Context, file string, files []keyfile.Identity) error {
+// markBackedUp stores that keys are backed up, if their backup would outlive them.
+func (w *Writer) markBackedUp(ctx context.Context, file string, files []keyfile.Identity) error {
 	shared, err := w.destination.SharesFileSystem(ctx, w.cfg.Transfer.Keys)
 	if err != nil {
 		return err
