@@ -118,6 +118,26 @@ func TestAppend_NoticesADestinationThatLies(t *testing.T) {
 	require.Empty(t, store.files)
 }
 
+// staleListing is a store that lists no new file.
+type staleListing struct{ memory }
+
+func (staleListing) List(context.Context) ([]string, error) { return nil, nil }
+
+func TestAppend_FailsIfARestoreWouldNotFindTheBackup(t *testing.T) {
+	_, recipients := newKey(t)
+	planted, err := json.Marshal(indexOf(archiveOf(1), recipients))
+	require.NoError(t, err)
+	for name, destination := range map[string]Destination{
+		"stale listing": {staleListing{memory{files: make(map[string][]byte)}}},
+		"last number":   {memory{files: map[string][]byte{"backup-999999999999999999-a-b.json": planted}}},
+	} {
+		head, err := destination.Head(t.Context())
+		require.NoError(t, err, name)
+		_, err = destination.Append(t.Context(), head, archiveOf(1), recipients)
+		require.ErrorIs(t, err, ErrUnlisted, name)
+	}
+}
+
 func TestPrune_KeepsTheLastBackupOfEachKeyAndRecipient(t *testing.T) {
 	store := memory{files: map[string][]byte{"notes.json": nil}}
 	destination := Destination{store}

@@ -30,6 +30,7 @@ const (
 var (
 	ErrNoBackup = errors.New("no backup found")
 	ErrReadBack = errors.New("the destination returns other data than were written")
+	ErrUnlisted = errors.New("the destination does not list the new backup, so a restore would not find it")
 )
 
 var indexName = regexp.MustCompile(`^(backup-(\d{8,18})-\w+-\w+)\.json$`)
@@ -119,6 +120,9 @@ func (d Destination) Append(ctx context.Context, head *Head, archive *Archive, t
 	if err == nil {
 		err = d.writeVerified(ctx, name+indexExtension, index, maxIndexBytes)
 	}
+	if err == nil {
+		err = d.checkListed(ctx, name)
+	}
 	if err != nil {
 		_ = d.remove(ctx, name) // the first error is the cause
 		return "", err
@@ -136,6 +140,18 @@ func (d Destination) writeVerified(ctx context.Context, file string, content []b
 	}
 	if !bytes.Equal(found, content) {
 		return fmt.Errorf("%s: %w", file, ErrReadBack)
+	}
+	return nil
+}
+
+// checkListed looks for a backup as a restore does. It need not be the newest, because other replicas write too.
+func (d Destination) checkListed(ctx context.Context, name string) error {
+	all, err := d.list(ctx)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(all, func(s stored) bool { return s.name == name }) {
+		return fmt.Errorf("%s: %w", name, ErrUnlisted)
 	}
 	return nil
 }
