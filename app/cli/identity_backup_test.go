@@ -49,6 +49,16 @@ func backupOf(t *testing.T, names ...string) (destination, keyFlag string) {
 	return destination, "--key=" + keyFile
 }
 
+func TestBackupManifest_PrintsOnlyOneKey(t *testing.T) {
+	source, key := backupOf(t, "farm-0.k8s.key", "farm-1.k8s.key")
+	command := commandsOf(t, key)
+	manifest := command(exitOK, "identity", "backup", "manifest", source, "--only-key-of", "farm-1")
+	require.Contains(t, manifest, `"farm-1-key"`)
+	require.NotRegexp(t, `farm-0|-records|"Identity"`, manifest)
+	require.Contains(t, command(exitError, "identity", "backup", "manifest", source, "--only-key-of", "farm-2"),
+		"no Identity resource")
+}
+
 func TestBackupRestore_ReplacesNoKeyAndResumesNoMovedOne(t *testing.T) {
 	needs.Time(t)
 	source, key := backupOf(t, "a.key", "b.key")

@@ -135,9 +135,17 @@ with its ticket that no other node signs for it.` + sourceText,
 	manifest := importer.Manifest{Name: "backup"}
 	set.StringVar(&manifest.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
 	set.StringVar(&manifest.Release, "release", "smeshery", "`name` of the node's Helm release")
+	onlyKey := set.String("only-key-of", "", "print only the key's Secret of the Identity with this `name`")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		archive, err := flags.load(ctx, args[0])
 		if err != nil {
+			return err
+		}
+		if *onlyKey != "" {
+			secret, err := manifest.EncodeKeySecret(archive, *onlyKey)
+			if err == nil {
+				_, err = ui.Stdout.Write(secret)
+			}
 			return err
 		}
 		objects, others, err := manifest.EncodeBackup(archive)
