@@ -72,9 +72,16 @@ func loadPeers(dir string) (peers Peers, _ error) {
 // Side is tls.Client or tls.Server.
 type Side func(net.Conn, *tls.Config) *tls.Conn
 
+// PeerConn is a connection between two workers.
+type PeerConn interface {
+	net.Conn
+	// Peer identifies the other worker by its value in Peers. The name in its certificate is not verified.
+	Peer() string
+}
+
 // SecurePeer runs mutual TLS between two workers, with the files in a worker's data directory. The connection closes
 // itself when the peer is no longer listed. After an error, the caller must close raw.
-func SecurePeer(ctx context.Context, raw net.Conn, side Side, dir, protocol string) (net.Conn, error) {
+func SecurePeer(ctx context.Context, raw net.Conn, side Side, dir, protocol string) (PeerConn, error) {
 	own, err := LoadCredentials(dir)
 	if err != nil {
 		return nil, err
@@ -126,6 +133,9 @@ func (c *peerConn) checkListed() {
 	}
 	time.AfterFunc(peerCheckInterval, c.checkListed)
 }
+
+// Peer implements PeerConn.
+func (c *peerConn) Peer() string { return c.peer }
 
 // Close implements net.Conn.
 func (c *peerConn) Close() error {

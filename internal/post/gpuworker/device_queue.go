@@ -1,10 +1,10 @@
 package gpuworker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
-	"net/netip"
 	"slices"
 	"sync"
 
@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
-// deviceQueue shares the devices among requests, strictly in the order of request.before.
+// deviceQueue shares the devices equally among clients. A client is an enrolled worker, with all its connections.
 type deviceQueue struct {
 	devices []*device
 	metrics *serverMetrics
@@ -20,9 +20,9 @@ type deviceQueue struct {
 	reference func(n uint64) (labeler, error)
 
 	mu      sync.Mutex
-	waiting []*turn // by rank
+	waiting []*turn // in the order in which their clients are served
 	// granted counts the turns of each client until their labels are sent, which bounds its memory.
-	granted map[netip.Prefix]int
+	granted map[string]int
 	// assigned counts the turns of each device.
 	assigned map[*device]int
 }
@@ -31,7 +31,7 @@ type deviceQueue struct {
 type turn struct {
 	request
 	queue  *deviceQueue
-	client netip.Prefix
+	client string
 	// decided is closed when device or err is set.
 	decided chan struct{}
 	device  *device
@@ -41,7 +41,7 @@ type turn struct {
 
 func newDeviceQueue(devices []provider.Device, log *slog.Logger, r metric.Registry) *deviceQueue {
 	q := &deviceQueue{
-		metrics: newServerMetrics(r), granted: make(map[netip.Prefix]int), assigned: make(map[*device]int),
+		metrics: newServerMetrics(r), granted: make(map[string]int), assigned: make(map[*device]int),
 	}
 	for _, d := range devices {
 		q.devices = append(q.devices, newDevice(d, log, q.metrics))
@@ -53,16 +53,10 @@ func newDeviceQueue(devices []provider.Device, log *slog.Logger, r metric.Regist
 }
 
 // acquire returns a turn on a device that is prepared for the request. The caller must end the turn.
-func (q *deviceQueue) acquire(ctx context.Context, client netip.Prefix, r request) (*turn, error) {
+func (q *deviceQueue) acquire(ctx context.Context, client string, r request) (*turn, error) {
 	for {
 		t := &turn{request: r, queue: q, client: client, decided: make(chan struct{})}
-		q.change(func() {
-			after := slices.IndexFunc(q.waiting, func(other *turn) bool { return r.before(other.request) })
-			if after < 0 {
-				after = len(q.waiting)
-			}
-			q.waiting = slices.Insert(q.waiting, after, t)
-		})
+		q.change(func() { q.waiting = append(q.waiting, t) })
 		select {
 		case <-ctx.Done():
 			t.end()
@@ -110,24 +104,47 @@ func (q *deviceQueue) change(f func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	f()
-	broken := q.ready()
-	free := q.freeDevice()
-	q.waiting = slices.DeleteFunc(q.waiting, func(t *turn) bool {
-		switch {
-		case broken != nil:
+	if broken := q.ready(); broken != nil {
+		for _, t := range q.waiting {
 			t.err = broken
-		case free == nil || q.granted[t.client] >= deviceConnections*len(q.devices):
-			return false
-		default:
-			t.device = free
-			q.granted[t.client]++
-			q.assigned[free]++
-			free = q.freeDevice()
+			close(t.decided)
 		}
+		q.waiting = nil
+	}
+	for free := q.freeDevice(); free != nil && len(q.waiting) > 0; free = q.freeDevice() {
+		client := q.nextClient()
+		if q.granted[client] >= deviceConnections*len(q.devices) {
+			break
+		}
+		t := q.takeRequestOf(client)
+		t.device = free
+		q.granted[client]++
+		q.assigned[free]++
 		close(t.decided)
-		return true
-	})
+	}
 	q.metrics.waiting.Set(float64(len(q.waiting)))
+}
+
+// nextClient returns the first of the waiting clients that hold the fewest turns. So a client cannot collect the
+// devices by being slow.
+func (q *deviceQueue) nextClient() string {
+	byTurns := func(a, b *turn) int { return cmp.Compare(q.granted[a.client], q.granted[b.client]) }
+	return slices.MinFunc(q.waiting, byTurns).client
+}
+
+// takeRequestOf removes the most urgent request of a client, and moves its other requests to the end of the queue.
+func (q *deviceQueue) takeRequestOf(client string) *turn {
+	var own, others []*turn
+	for _, t := range q.waiting {
+		if t.client == client {
+			own = append(own, t)
+		} else {
+			others = append(others, t)
+		}
+	}
+	slices.SortStableFunc(own, func(a, b *turn) int { return a.compare(b.request) })
+	q.waiting = slices.Concat(others, own[1:])
+	return own[0]
 }
 
 // freeDevice returns the working device with the fewest turns; nil if all are busy.

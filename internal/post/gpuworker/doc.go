@@ -11,7 +11,7 @@
 //
 //	server: hello     the number of its devices, once
 //	client: request   a rank and the scrypt cost
-//	server: waiting   every 5 s, while better ranks use the devices
+//	server: waiting   every 5 s, while other requests use the devices
 //	server: offer     a device is reserved, for so many labels
 //	client: order     the range; it is empty if the client has none any more
 //	server: labels    or failure, with a text

@@ -3,6 +3,7 @@ package gpuworker
 import (
 	"context"
 	"encoding/binary"
+	"fmt"
 	"log/slog"
 	"net"
 	"net/netip"
@@ -83,7 +84,7 @@ type farm struct {
 }
 
 // handler is the server's side of a connection.
-type handler func(conn net.Conn, client netip.Prefix)
+type handler func(conn net.Conn, client string)
 
 func newFarm(t *testing.T) *farm {
 	f := &farm{t: t, workers: make(map[netip.Addr]handler)}
@@ -118,7 +119,7 @@ func serving(ctx context.Context, cards ...provider.Engine) handler {
 	if s.queue.reference != nil {
 		s.queue.reference = func(uint64) (labeler, error) { return cheap{}, nil }
 	}
-	return func(conn net.Conn, client netip.Prefix) {
+	return func(conn net.Conn, client string) {
 		_ = s.serve(ctx, conn, client)
 		if ctx.Err() != nil {
 			_ = conn.Close()
@@ -136,7 +137,11 @@ const testWindow = 1 << 17
 
 func (f *farm) client() *Client {
 	f.clients++
-	from := netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 0, 1, f.clients}), 32)
+	return f.clientOn(fmt.Sprint("rack", f.clients))
+}
+
+// clientOn returns a client with the certificate of a storage server.
+func (f *farm) clientOn(from string) *Client {
 	return &Client{
 		names: []string{"gpus:" + Port}, log: discard, workers: newWorkers(discard), window: testWindow,
 		labeler: func(uint64) (labeler, error) { return cheap{}, nil },
@@ -152,7 +157,7 @@ func (f *farm) client() *Client {
 	}
 }
 
-func (f *farm) dial(address string, from netip.Prefix) (net.Conn, error) {
+func (f *farm) dial(address string, from string) (net.Conn, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	h := f.workers[netip.MustParseAddrPort(address).Addr()]

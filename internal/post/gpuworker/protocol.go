@@ -1,6 +1,7 @@
 package gpuworker
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -61,10 +62,10 @@ type reply struct {
 // request asks for a turn on a device. Missing is the number of labels that the client's data lacks.
 type request struct{ Rank, Missing, N uint64 }
 
-// before reports whether r is served before another request. Of equal ranks, the data that is closest to complete
-// is first, which increases its lead: so identities finish one after another.
-func (r request) before(other request) bool {
-	return r.Rank < other.Rank || r.Rank == other.Rank && r.Missing < other.Missing
+// compare orders the requests of one client. Of equal ranks, the data that is closest to complete is first, which
+// increases its lead: so the client's identities finish one after another.
+func (r request) compare(other request) int {
+	return cmp.Or(cmp.Compare(r.Rank, other.Rank), cmp.Compare(r.Missing, other.Missing))
 }
 
 // order is a range of labels.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/netip"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -104,11 +103,11 @@ func (s *Server) accept(ctx context.Context, raw net.Conn) error {
 	}
 	defer conn.Close()
 	connlimit.Authenticated(raw)
-	return s.serve(ctx, conn, connlimit.AddressOf(raw.RemoteAddr()))
+	return s.serve(ctx, conn, conn.Peer())
 }
 
 // serve returns why the connection has ended.
-func (s *Server) serve(ctx context.Context, conn net.Conn, client netip.Prefix) error {
+func (s *Server) serve(ctx context.Context, conn net.Conn, client string) error {
 	err := send(conn, reply{kindHello, uint32(len(s.queue.devices))})
 	for err == nil && ctx.Err() == nil {
 		err = s.exchange(ctx, conn, client)
@@ -117,7 +116,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn, client netip.Prefix) 
 }
 
 // exchange serves one request. Once a range is offered, the end of ctx does not interrupt it.
-func (s *Server) exchange(ctx context.Context, conn net.Conn, client netip.Prefix) error {
+func (s *Server) exchange(ctx context.Context, conn net.Conn, client string) error {
 	disarm := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer disarm()
 	setTimeout(conn, idleTimeout)
@@ -140,7 +139,7 @@ func (s *Server) exchange(ctx context.Context, conn net.Conn, client netip.Prefi
 }
 
 // await returns a turn, and sends heartbeats until then.
-func (s *Server) await(ctx context.Context, conn net.Conn, client netip.Prefix, r request) (*turn, error) {
+func (s *Server) await(ctx context.Context, conn net.Conn, client string, r request) (*turn, error) {
 	if r.N > maxCost || !(post.Scrypt{N: r.N, R: 1, P: 1}).Valid() {
 		return nil, fmt.Errorf("scrypt N is %d, expected a power of two from 2 to %d", r.N, maxCost)
 	}

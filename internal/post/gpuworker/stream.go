@@ -24,7 +24,7 @@ type Data struct {
 	N uint64
 	// End is the index after the last label that the caller needs.
 	End uint64
-	// Rank orders the streams of all clients: servers work for the lowest.
+	// Rank orders the streams that have the same certificate: their share of the turns goes to the lowest.
 	Rank uint64
 }
 

@@ -7,7 +7,6 @@ import (
 	"io"
 	"math"
 	"net"
-	"net/netip"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -84,7 +83,7 @@ func TestStream_FollowsItsCaller(t *testing.T) {
 
 // scripted returns a worker which offers ranges at once, and replies to orders with a function.
 func scripted(devices, offer uint32, respond func(net.Conn, order)) handler {
-	return func(conn net.Conn, _ netip.Prefix) {
+	return func(conn net.Conn, _ string) {
 		_ = send(conn, reply{kindHello, devices})
 		for {
 			if _, err := receive[request](conn); err != nil {
@@ -107,7 +106,7 @@ func sendLabels(conn net.Conn, o order) {
 
 // greeting returns a worker that replies to the first request of a connection with a function.
 func greeting(respond func(net.Conn)) handler {
-	return func(conn net.Conn, _ netip.Prefix) {
+	return func(conn net.Conn, _ string) {
 		_ = send(conn, reply{kindHello, 1})
 		if _, err := receive[request](conn); err == nil {
 			respond(conn)
@@ -250,7 +249,26 @@ func TestChecker_SamplesEveryPart(t *testing.T) {
 	require.NotEqual(t, all, samples(maxOffer))
 }
 
-func TestServer_ServesIdentitiesOneAfterAnother(t *testing.T) {
+func TestServer_SharesTurnsWhateverRankAClientStates(t *testing.T) {
+	inFarm(t, func(t *testing.T, f *farm) {
+		f.server(&card{speed: speed})
+		const labels = 20 * speed
+		var reading sync.WaitGroup
+		for range 5 {
+			s := open(t, f.clientOn("greedy"), Data{End: labels})
+			reading.Go(func() { read(t, s, post.LabelJob{}, labels) })
+		}
+		took := make([]float64, 2)
+		for i := range took {
+			s := open(t, f.client(), Data{End: labels, Rank: 9})
+			reading.Go(func() { took[i] = read(t, s, post.LabelJob{}, labels).Seconds() })
+		}
+		reading.Wait()
+		require.InDeltaSlice(t, []float64{60, 60}, took, 5, "each of three servers gets a third")
+	})
+}
+
+func TestServer_ServesIdentitiesOfAClientOneAfterAnother(t *testing.T) {
 	inFarm(t, func(t *testing.T, f *farm) {
 		f.server(&card{speed: speed}, &card{speed: speed})
 		f.server(&card{speed: 2 * speed})
@@ -259,7 +277,7 @@ func TestServer_ServesIdentitiesOneAfterAnother(t *testing.T) {
 		took, clients := make([]float64, len(all)), make([]*Client, len(all))
 		var reading sync.WaitGroup
 		for i, data := range all {
-			clients[i] = f.client()
+			clients[i] = f.clientOn("rack")
 			s := open(t, clients[i], data)
 			reading.Go(func() { took[i] = read(t, s, post.LabelJob{}, data.End).Seconds() })
 		}
@@ -300,7 +318,7 @@ func TestServer_HidesBrokenDevice(t *testing.T) {
 		require.Empty(t, c.Status().Dropped)
 
 		q := newDeviceQueue(devicesOf(new(broken)), discard, nil)
-		_, err := q.acquire(t.Context(), netip.Prefix{}, request{N: 2})
+		_, err := q.acquire(t.Context(), "other", request{N: 2})
 		require.ErrorContains(t, err, "fell off the bus")
 		require.Error(t, q.ready())
 		time.Sleep(deviceBackoff.Initial)
@@ -324,7 +342,7 @@ func TestServer_BoundsBadClient(t *testing.T) {
 				gpu := &card{speed: speed}
 				address := f.server(gpu)
 				for range c.connections {
-					conn, err := f.dial(address, netip.Prefix{})
+					conn, err := f.dial(address, "other")
 					require.NoError(t, err)
 					t.Cleanup(func() { conn.Close() })
 					f.running.Go(func() {
@@ -389,7 +407,7 @@ func FuzzServer_ReleasesEveryTurn(f *testing.F) {
 	f.Add(encoded(request{N: 2}, order{Count: 3}, request{N: 4}, order{}, request{N: 2}, order{Count: 1 << 30}))
 	f.Fuzz(func(t *testing.T, received []byte) {
 		s := &Server{queue: newDeviceQueue([]provider.Device{{Engine: new(card)}}, discard, nil)}
-		require.Error(t, s.serve(t.Context(), recording{received: bytes.NewReader(received)}, netip.Prefix{}))
+		require.Error(t, s.serve(t.Context(), recording{received: bytes.NewReader(received)}, "other"))
 		require.Empty(t, s.queue.granted)
 		require.Zero(t, s.queue.assigned[s.queue.devices[0]])
 	})

@@ -187,6 +187,15 @@ func TestRank_ReachableRegistrationFirst(t *testing.T) {
 	require.IsIncreasing(t, slicesx.Map(all[:4], func(c **claim) uint64 { return (*c).initInput(t).Rank }))
 }
 
+func TestRank_OtherWorkersShareTheSpeedButDoNotGoFirst(t *testing.T) {
+	running := []runningInit{{Worker: "a"}, {Worker: "b"}, {Worker: "b"}}
+	own, workers := splitByWorker(running, "a")
+	require.Equal(t, running[:1], own)
+	require.Equal(t, 2, workers)
+	_, workers = splitByWorker(running, "idle")
+	require.Equal(t, 3, workers)
+}
+
 func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
 	q := queue(t, Config{Activation: settings.Activation{CheckInterval: 24 * time.Hour}})
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1), data(2))

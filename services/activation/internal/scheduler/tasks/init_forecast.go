@@ -16,23 +16,24 @@ func (q *Queue) phaseOf(registration time.Time) int64 {
 	return registration.UnixMilli() % q.cfg.Epoch.Milliseconds()
 }
 
-// initForecast estimates when an initialization would end.
+// initForecast estimates when an initialization of one worker would end.
 type initForecast struct {
 	now           time.Time
 	epoch         time.Duration
 	labelsPerUnit uint64
-	// labelsPerSecond is the speed of all workers together; 0 is unknown.
+	// labelsPerSecond is the worker's share of the speed of all workers; 0 is unknown.
 	labelsPerSecond float64
 	running         []runningInit
 }
 
 type runningInit struct {
+	Worker       string
 	Registration int64
 	Units        uint32
 	Done         uint64
 }
 
-func (q *Queue) loadInitForecast(ctx context.Context) (*initForecast, error) {
+func (q *Queue) loadInitForecast(ctx context.Context, worker string) (*initForecast, error) {
 	speed, err := store.Query[float64](ctx, q.db, statement("init_speed")).One()
 	if err != nil {
 		return nil, err
@@ -42,10 +43,23 @@ func (q *Queue) loadInitForecast(ctx context.Context) (*initForecast, error) {
 	if err != nil {
 		return nil, err
 	}
+	own, workers := splitByWorker(running, worker)
 	return &initForecast{
 		now: q.cfg.Now(), epoch: q.cfg.Epoch, labelsPerUnit: q.labelsPerUnit(),
-		labelsPerSecond: speed, running: running,
+		labelsPerSecond: speed / float64(workers), running: own,
 	}, nil
+}
+
+// splitByWorker returns the initializations of a worker, and among how many workers the GPUs are shared if it runs one.
+func splitByWorker(running []runningInit, worker string) (own []runningInit, workers int) {
+	sharing := map[string]bool{worker: true}
+	for _, task := range running {
+		sharing[task.Worker] = true
+		if task.Worker == worker {
+			own = append(own, task)
+		}
+	}
+	return own, len(sharing)
 }
 
 func (f *initForecast) labelsLeft(units uint32, done uint64) float64 {
@@ -53,7 +67,7 @@ func (f *initForecast) labelsLeft(units uint32, done uint64) float64 {
 }
 
 // firstReachableRegistration returns the first registration before which some labels can be ready, if the running
-// initializations that are at least as urgent go first.
+// initializations of the worker that are at least as urgent go first.
 func (f *initForecast) firstReachableRegistration(phase int64, labels float64) int64 {
 	withoutOthers := f.registrationAfter(phase, labels)
 	for _, other := range f.running {

@@ -103,7 +103,7 @@ func (q *Queue) mostUrgentInit(ctx context.Context, worker *requester) (*initial
 	if err != nil || len(fitting) == 0 {
 		return nil, err
 	}
-	forecast, err := q.loadInitForecast(ctx)
+	forecast, err := q.loadInitForecast(ctx, worker.name)
 	if err != nil {
 		return nil, err
 	}

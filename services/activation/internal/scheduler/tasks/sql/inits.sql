@@ -65,7 +65,7 @@ GROUP BY units, dir, phase, done, target_disk, target_place, placement, disk, pl
 	data_units, data_labels, complete, finished, is_recovery, is_leaving, move_to, avoid, reserved
 
 -- name: running_inits
-SELECT registration, units, done
+SELECT worker, registration, units, done
 FROM tasks
 WHERE kind = 'PostInit'
 	AND state = 'running'
