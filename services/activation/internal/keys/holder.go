@@ -73,7 +73,7 @@ func (h *Holder) Run(ctx context.Context) error {
 	group.Go(func() error { return h.leases.Run(ctx) })
 	group.Go(func() error { return h.runRebalancing(ctx, h.reconcile) })
 	group.Go(func() error { return h.runRebalancing(ctx, h.moveLeases) })
-	group.Go(func() error { return h.runRebalancing(ctx, h.guard.MergeRevisions) })
+	group.Spawn(func() { h.runMerging(ctx) })
 	group.Go(func() error { return h.auditLeaseChanges(ctx) })
 	group.Go(func() error { return h.runCopying(ctx) })
 	group.Spawn(func() { h.backups.Run(ctx) })

@@ -135,3 +135,15 @@ func (h *Holder) runRebalancing(ctx context.Context, step func(context.Context) 
 	}
 	return nil
 }
+
+// mergeInterval is long, because each merge causes another comparison of all signing records.
+const mergeInterval = 30 * time.Second
+
+// runMerging keeps the revisions of the signing records few, until ctx ends.
+func (h *Holder) runMerging(ctx context.Context) {
+	for range actor.Every(ctx, mergeInterval) {
+		if err := h.guard.MergeRevisions(ctx); err != nil && ctx.Err() == nil {
+			h.deps.Log.Warn("merging the revisions of signing records failed; retrying", "err", err)
+		}
+	}
+}

@@ -55,7 +55,7 @@ func (g *Guard) compareIfChanged(ctx context.Context) (differ []wire.NodeID, lis
 	return differ, listening, err
 }
 
-// MergeRevisions replaces the rows that changes of records have added by one row. Call it every few seconds. Signing
+// MergeRevisions replaces the rows that changes of records have added by one row. Call it periodically. Signing
 // does not do that itself, because it takes ever longer while a snapshot keeps the deleted rows.
 func (g *Guard) MergeRevisions(ctx context.Context) error {
 	return store.Exec(ctx, g.deps.DB, statement("merge_revisions"))

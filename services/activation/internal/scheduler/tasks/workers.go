@@ -42,8 +42,7 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (rep
 	} else {
 		batch.Queue(statement("store_worker"), report.Name, report)
 	}
-	batch.Queue(statement("forget_lost_workers"), report.Name, report.Place)
-	batch.Queue(statement("forget_excess_workers"), report.Place, maxProcessesPerWorker)
+	batch.Queue(statement("forget_other_workers"), report.Name, report.Place, maxProcessesPerWorker)
 	for _, result := range r.Results {
 		result.Error = sanitize(result.Error)
 		result.Doubt = sanitize(result.Doubt)

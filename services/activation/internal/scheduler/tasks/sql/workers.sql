@@ -10,17 +10,19 @@ WITH its_disks AS (
 )
 DELETE FROM workers WHERE name = $1
 
--- name: forget_lost_workers
+-- name: forget_other_workers
 -- A restarted worker has a new name $1, and replaces the lost worker of its place $2. Other lost workers stay for a day.
-DELETE FROM workers
-WHERE name <> $1
-	AND (report->>'place' = $2 AND seen < clock.clock_timestamp() - interval '12 s'
-		OR seen < clock.clock_timestamp() - interval '1 day')
-
--- name: forget_excess_workers
--- A worker that invents processes displaces only its own rows.
-DELETE FROM workers
-WHERE name IN (SELECT name FROM workers WHERE report->>'place' = $1 ORDER BY seen DESC OFFSET $2)
+-- A place keeps $3 rows, so a worker that invents processes displaces only its own.
+WITH lost AS (
+	SELECT name
+	FROM workers
+	WHERE name <> $1
+		AND (report->>'place' = $2 AND seen < clock.clock_timestamp() - interval '12 s'
+			OR seen < clock.clock_timestamp() - interval '1 day')
+), excess AS (
+	SELECT name FROM workers WHERE report->>'place' = $2 ORDER BY seen DESC OFFSET $3
+)
+DELETE FROM workers WHERE name IN (TABLE lost UNION TABLE excess)
 
 -- name: forget_workers_of_place
 DELETE FROM workers WHERE report->>'place' = $1
