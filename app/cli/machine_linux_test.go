@@ -23,7 +23,7 @@ func TestCommands_RefuseToStartWithoutRandomX(t *testing.T) {
 		for _, args := range [][]string{
 			{"standalone", "-d", dir},
 			{"run", "-d", dir, "-p", "fastnet", "--genesis-time=2026-01-01T00:00:00Z"},
-			{"run", "storage-worker", "127.0.0.1:1", "--disk", t.TempDir(), "-d", joinedWorker(t)},
+			{"run", "storage-worker", "127.0.0.1:1,127.0.0.1:2", "--disk", t.TempDir(), "-d", joinedWorker(t)},
 			{"run", "post-service", "--dir", t.TempDir(), "--address", "http://127.0.0.1:1"},
 			{"run", "k2pow", "--bind-address", "127.0.0.1:0"},
 		} {

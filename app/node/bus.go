@@ -25,9 +25,9 @@ func (c *Config) bus(service string, embedded *bus.Server) bus.Config {
 	return cfg
 }
 
-// nodeAddress returns the worker listener to which a storage worker connects in place of NATS.
+// nodeAddress returns the worker listeners to which a worker connects in place of NATS.
 func (c *Config) nodeAddress() (_ string, isStorageWorker bool) {
-	return strings.CutPrefix(c.NATS.URL, workerport.Scheme)
+	return strings.ReplaceAll(c.NATS.URL, workerport.Scheme, ""), strings.HasPrefix(c.NATS.URL, workerport.Scheme)
 }
 
 // connect returns the connection of a service.

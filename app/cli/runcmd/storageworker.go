@@ -87,10 +87,11 @@ func (w *postWorker) run(ctx context.Context, addresses string, flagsOfRole ...s
 	if err := updateSettings(ctx, addresses, dir); err != nil {
 		return err
 	}
+	urls := workerport.Scheme + strings.ReplaceAll(addresses, ",", ","+workerport.Scheme)
 	resolve := nodeconfig.ResolveFrom(config.Input{Path: filepath.Join(dir, workerSettingsFile)})
 	cfg, err := resolve(slices.Concat(w.flags, flagsOfRole, []string{
 		"--target=" + contract.PostWorkerService, "--smeshing-start=false",
-		"--nats=" + workerport.Scheme + addresses, "--data-dir=" + dir, "--name=" + member.server,
+		"--nats=" + urls, "--data-dir=" + dir, "--name=" + member.server,
 	}))
 	if err != nil {
 		return err
