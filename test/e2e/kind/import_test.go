@@ -35,7 +35,7 @@ func (n node) importIdentity(t *testing.T) {
 	remove()
 	dir, config := n.oldNode(t)
 	if os.Geteuid() == 0 { // no worker runs as root
-		n.run("chown", "-R", "1000:1000", dir+"/post")
+		n.run("chown", "-R", "1000:1000", dir)
 	}
 	n.feed(n.feed("", "tar", "-c", "--numeric-owner", "-C", dir, "post"), "docker", "exec", "-i", n.firstServer,
 		"sh", "-ec", "rm -rf /var/old; mkdir /var/old; tar -x --numeric-owner -C /var/old")
