@@ -133,11 +133,12 @@ func (n Network) install(release string, from source, flags ...string) {
 
 // awaitStart shows the table of the nodes until they all earn and agree.
 func (n Network) awaitStart() {
-	var shown uint32
+	const layersPerTable = 4
+	var next uint32
 	n.awaitWithin(startPatience, "all nodes earn", func() bool {
 		rows := n.table()
-		if layer := currentLayer(rows); layer > shown {
-			shown = layer
+		if layer := currentLayer(rows); len(rows) > 0 && layer >= next {
+			next = layer + layersPerTable
 			n.t.Logf("\n%s", n.run(n.observerCommand("status")...))
 		}
 		return all(rows, func(r row) bool { return r.Synced && r.Rewarded > 0 })

@@ -3,7 +3,6 @@ package kind
 import (
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -142,8 +141,8 @@ func (n testnet) kill(t *testing.T) {
 // Two new nodes sync. Their only peer is node-2, at a hostPort and at a NodePort of its Kubernetes node.
 func (n testnet) peers(t *testing.T) {
 	host := n.pod("node-2-node-0").Status.HostIP
-	peer := regexp.MustCompile(`/p2p/\w+`).FindString(node{n.Cluster, singleNode}.smeshery("peers", "--json"))
-	require.NotEmpty(t, peer)
+	addresses := query(node{n.Cluster, singleNode}, new(pb.ListPeersResponse), "peers").Addresses
+	peer := filepath.Base(addresses[0])
 	n.setNamespace("privileged")
 	n.install(singleNode, n.workingTree(),
 		"--set=p2p.hostPort=7513,p2p.service.type=NodePort,p2p.service.nodePort=30513")
@@ -152,7 +151,7 @@ func (n testnet) peers(t *testing.T) {
 		n.helm("upgrade", "--install", "via-"+port, chart,
 			"-f", n.path("network/values.yaml"), "-f", n.path("values.yaml"),
 			"--set=identities.count=0,config.p2p.disable-dht=true",
-			fmt.Sprintf("--set=config.p2p.bootnodes={/ip4/%s/tcp/%s%s}", host, port, peer))
+			fmt.Sprintf("--set=config.p2p.bootnodes={/ip4/%s/tcp/%s/p2p/%s}", host, port, peer))
 	}
 	for _, port := range ports {
 		newcomer := node{n.Cluster, "via-" + port}
