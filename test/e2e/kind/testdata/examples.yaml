@@ -5,6 +5,8 @@ Cluster:
     imageName: cloudnative-pg:15
     resources: {requests: {cpu: 60m}}
     plugins: null
+    # That image lacks LLVM, which a query of pg_rewind would need.
+    postgresql: {parameters: {jit: "off"}}
     smartShutdownTimeout: 1
 StoragePool:
   spec:
