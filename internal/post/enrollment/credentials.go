@@ -22,6 +22,7 @@ const (
 	// joiningFile has the key of a join or a renewal that has not succeeded yet.
 	joiningFile = "joining.pem"
 	peersFile   = "peers.json"
+	scryptFile  = "scrypt.json"
 )
 
 // renewalAge is the age of a certificate at which it is renewed. So a worker may be switched off for eleven months.

@@ -30,6 +30,8 @@ type Trust struct {
 	// CA is the CAName of the current CA.
 	CA    string `json:"ca"`
 	Peers Peers  `json:"peers"`
+	// ScryptN is the scrypt cost of the network's labels.
+	ScryptN uint64 `json:"scryptN"`
 }
 
 // TrustOf returns whom the workers of a role must trust.
@@ -63,6 +65,20 @@ func (l list) keysOf(role string) Peers {
 
 // Store replaces the peers in a worker's data directory.
 func (p Peers) Store(dir string) error { return writeJSON(filepath.Join(dir, peersFile), p) }
+
+// Store updates a worker's data directory. The cost is first, so that no peer is accepted without it.
+func (t Trust) Store(dir string) error {
+	if err := writeJSON(filepath.Join(dir, scryptFile), t.ScryptN); err != nil {
+		return err
+	}
+	return t.Peers.Store(dir)
+}
+
+// LoadScryptN returns the Trust.ScryptN in a worker's data directory; 0 if there is none.
+func LoadScryptN(dir string) (n uint64, _ error) {
+	err := readJSON(filepath.Join(dir, scryptFile), &n)
+	return n, err
+}
 
 func loadPeers(dir string) (peers Peers, _ error) {
 	err := readJSON(filepath.Join(dir, peersFile), &peers)

@@ -138,10 +138,26 @@ func (s *Server) exchange(ctx context.Context, conn net.Conn, client string) err
 	return deliver(conn, t)
 }
 
+// checkCost refuses any scrypt cost but the node's. A device may need minutes to prepare for another cost, so a client
+// that alternates between two would stall all others.
+func (s *Server) checkCost(n uint64) error {
+	if n > maxCost || !(post.Scrypt{N: n, R: 1, P: 1}).Valid() {
+		return fmt.Errorf("scrypt N is %d, expected a power of two from 2 to %d", n, maxCost)
+	}
+	expected, err := enrollment.LoadScryptN(s.certs)
+	if err != nil {
+		return err
+	}
+	if expected != 0 && n != expected {
+		return fmt.Errorf("%w: N is %d, expected the node's %d", post.ErrScryptParams, n, expected)
+	}
+	return nil
+}
+
 // await returns a turn, and sends heartbeats until then.
 func (s *Server) await(ctx context.Context, conn net.Conn, client string, r request) (*turn, error) {
-	if r.N > maxCost || !(post.Scrypt{N: r.N, R: 1, P: 1}).Valid() {
-		return nil, fmt.Errorf("scrypt N is %d, expected a power of two from 2 to %d", r.N, maxCost)
+	if err := s.checkCost(r.N); err != nil {
+		return nil, err
 	}
 	heartbeats, ctx := actor.NewGroup(ctx)
 	defer heartbeats.Stop()

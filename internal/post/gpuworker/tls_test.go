@@ -57,6 +57,23 @@ func TestServer_ServesOnlyTheStorageWorkersOfItsNode(t *testing.T) {
 	}
 }
 
+func TestServer_RefusesAnotherCostThanItsNodes(t *testing.T) {
+	farm := workertest.New(t)
+	gpu := farm.Join("gpu1", contract.GPURole)
+	require.NoError(t, enrollment.Trust{ScryptN: 2}.Store(gpu))
+	address := listen(t, gpu, &cores{hook: func([]byte) {}})
+	client := newClient(t, farm.Join("rack1", contract.StorageRole), address)
+	ask := func(n uint64) error {
+		conn, _, err := client.connect(t.Context(), address)
+		require.NoError(t, err)
+		defer conn.Close()
+		_, err = awaitOffer(conn, request{N: n})
+		return err
+	}
+	require.ErrorContains(t, ask(4), "N is 4, expected the node's 2")
+	require.NoError(t, ask(2))
+}
+
 func TestRevocation_EndsOpenConnections(t *testing.T) {
 	for _, revoked := range []string{"gpu1", "rack1"} {
 		t.Run(revoked, func(t *testing.T) {

@@ -170,7 +170,7 @@ func Join(
 	return nil, err
 }
 
-// Refresh stores the worker's peers, and renews its certificate if that is due.
+// Refresh stores the node's enrollment.Trust, and renews its certificate if that is due.
 func (m *Member) Refresh(ctx context.Context, log *slog.Logger) error {
 	reply, err := m.client.exchange(ctx, http.MethodGet, pathTrust, nil)
 	if err != nil {
@@ -180,7 +180,7 @@ func (m *Member) Refresh(ctx context.Context, log *slog.Logger) error {
 	if err := json.Unmarshal(reply, &trust); err != nil {
 		return fmt.Errorf("%s: %w", pathTrust, err)
 	}
-	if err := trust.Peers.Store(m.cfg.Dir); err != nil {
+	if err := trust.Store(m.cfg.Dir); err != nil {
 		return err
 	}
 	old, err := enrollment.LoadCredentials(m.cfg.Dir)

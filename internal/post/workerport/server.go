@@ -31,6 +31,8 @@ type Config struct {
 	Ready func() error
 	// Settings are the network's settings, as a file for workers.
 	Settings []byte
+	// ScryptN is the only scrypt cost for which GPU workers compute labels.
+	ScryptN uint64
 	// Handlers has for each role a handler for each subject that its workers may use.
 	Handlers map[string]map[string]Handler
 	Log      *slog.Logger

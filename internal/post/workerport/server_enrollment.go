@@ -110,5 +110,7 @@ func (s *Server) issue(ctx context.Context, change func() ([]*x509.Certificate, 
 }
 
 func (s *Server) trust(w http.ResponseWriter, _ *http.Request, worker *session) error {
-	return json.NewEncoder(w).Encode(s.cfg.Registry.TrustOf(worker.Role))
+	trust := s.cfg.Registry.TrustOf(worker.Role)
+	trust.ScryptN = s.cfg.ScryptN
+	return json.NewEncoder(w).Encode(trust)
 }

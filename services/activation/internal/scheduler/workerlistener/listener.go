@@ -25,7 +25,8 @@ var errOff = bus.Errorf(bus.Conflict, "the node has no --worker-listener; each r
 
 // Listener is a node's worker listener. Without an address it is off, and has no workers.
 type Listener struct {
-	cfg config.WorkerListener
+	cfg     config.WorkerListener
+	scryptN uint64
 	// secret is what the CA is derived from. Replicas have a configured one.
 	secret keyfile.TransferSecret
 	db     *store.DB
@@ -45,7 +46,10 @@ type Listener struct {
 
 // New returns a listener; it does no I/O.
 func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger) *Listener {
-	return &Listener{cfg: cfg.WorkerListener, secret: cfg.TransferSecret, db: db, bus: conn, log: log}
+	return &Listener{
+		cfg: cfg.WorkerListener, scryptN: uint64(cfg.Network.Post.ScryptN), secret: cfg.TransferSecret,
+		db: db, bus: conn, log: log,
+	}
 }
 
 // Open reads the list of workers, and listens. If it succeeds, Run or Close must be called.
@@ -76,7 +80,7 @@ func (l *Listener) open(ctx context.Context) error {
 	}
 	l.server, err = workerport.Listen(ctx, workerport.Config{
 		Address: l.cfg.Address, Registry: l.registry, Sync: l.sync, Ready: l.ready,
-		Settings: l.cfg.Settings, Handlers: handlers, Log: l.log,
+		Settings: l.cfg.Settings, ScryptN: l.scryptN, Handlers: handlers, Log: l.log,
 	})
 	if err != nil {
 		return err
