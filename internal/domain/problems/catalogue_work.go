@@ -118,7 +118,8 @@ var (
 			"identities; `dmesg` on its machine; the NFS server or the FUSE daemon.",
 		Resolution: "If its storage worker does not run, start it. Otherwise repair the disk, or detach it " +
 			"with `umount -l` and mount it again. It is used again within seconds, without a restart. If it is " +
-			"dead, run `smeshery disk replace` or `smeshery disk drain`.",
+			"dead, run `smeshery disk replace` or `smeshery disk drain`. If you have revoked its machine, " +
+			"`smeshery worker drain` computes its data again on other machines, including unfinished data.",
 	}
 	DriveFailing = &Problem{
 		Name: "DriveFailing", For: 10 * time.Second, Severity: Warning, Partial: true,

@@ -49,6 +49,9 @@ func (p *Plan) provingPreferences(current *Copy) []preference {
 		prefer((*Copy).isHealthy),
 		preferFewestWrongLabels,
 
+		// New or grown data waits for its sample. Another worker must not win by reporting one sooner.
+		prefer(func(c *Copy) bool { return !c.isMereClaimAgainst(current) }),
+
 		// The identity leaves its disk for a drain or a move, but not for a copy that only its worker vouches for.
 		prefer(func(c *Copy) bool { return !c.Leaving && p.isCredible(c) }),
 
@@ -61,6 +64,17 @@ func (p *Plan) provingPreferences(current *Copy) []preference {
 }
 
 func preferFewestWrongLabels(a, b *Copy) int { return cmp.Compare(len(b.Wrong), len(a.Wrong)) }
+
+// isMereClaimAgainst reports whether only the word of another worker speaks for a copy, while the identity has no
+// reason to leave its current copy. An older copy is exempt, so that a worker that was away gets its identities back.
+func (c *Copy) isMereClaimAgainst(current *Copy) bool {
+	canStay := current != nil && current.Reachable && current.isHealthy() && !current.Leaving
+	if !canStay || c.Preferred {
+		return false
+	}
+	isNewer := c.ID > current.ID
+	return isNewer && c.On.Place.Worker != current.On.Place.Worker
+}
 
 // wasTested reports whether a sample or a proof has run on a copy, with any result.
 func (c *Copy) wasTested() bool { return c.isVerified() || c.Preferred || c.Failure != "" }

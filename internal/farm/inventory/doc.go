@@ -26,7 +26,8 @@
 //
 // Invariants:
 //   - An identity with a complete copy on an available disk has data. No other place can mark it as missing.
-//   - A copy that was verified or has proved goes before a copy that was not, unless it is too small.
+//   - A copy that was verified or has proved goes before a copy that was not, unless it is too small. But a sample
+//     of a newer copy does not take an identity from a healthy, reachable copy of another worker.
 //   - A worker's word does not take an identity from the copy that proves for it (ADR 0037).
 //   - Labels are not computed if any worker can supply them. Lost labels are computed only on an operator's request.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
