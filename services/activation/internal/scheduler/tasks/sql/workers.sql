@@ -13,16 +13,14 @@ DELETE FROM workers WHERE name = $1
 -- name: forget_other_workers
 -- A restarted worker has a new name $1, and replaces the lost worker of its place $2. Other lost workers stay for a day.
 -- A place keeps $3 rows, so a worker that invents processes displaces only its own.
-WITH lost AS (
-	SELECT name
-	FROM workers
-	WHERE name <> $1
-		AND (report->>'place' = $2 AND seen < clock.clock_timestamp() - interval '12 s'
-			OR seen < clock.clock_timestamp() - interval '1 day')
-), excess AS (
+WITH excess AS (
 	SELECT name FROM workers WHERE report->>'place' = $2 ORDER BY seen DESC OFFSET $3
 )
-DELETE FROM workers WHERE name IN (TABLE lost UNION TABLE excess)
+DELETE FROM workers
+WHERE name <> $1
+	AND (name IN (SELECT name FROM excess)
+		OR report->>'place' = $2 AND seen < clock.clock_timestamp() - interval '12 s'
+		OR seen < clock.clock_timestamp() - interval '1 day')
 
 -- name: forget_workers_of_place
 DELETE FROM workers WHERE report->>'place' = $1
