@@ -229,6 +229,10 @@ func (s *shared) exec(ctx context.Context, sql string) (err error) {
 	if _, err := conn.Exec(ctx, sql); err != nil {
 		return errors.Join(fmt.Errorf("%s: %w", sql, err), conn.Close(ctx))
 	}
+	// After a slow write, pgx leaves a goroutine reading the connection, which leaktest would report.
+	if err := conn.PgConn().SyncConn(ctx); err != nil {
+		return errors.Join(err, conn.Close(ctx))
+	}
 	select {
 	case s.idle <- conn:
 		return nil
