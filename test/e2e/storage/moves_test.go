@@ -159,7 +159,10 @@ func replaceDeadDisk(s *site, inSameBay bool) {
 		s.keepNumber(third)
 		require.Contains(s, s.cli.Run(append(command, "--yes")...), "to initialize again: 2")
 		s.awaitAllOn(third)
+		return
 	}
+	s.cli.Run("disk", "forget", dead.place(), "--yes")
+	s.Await("the dead disk is forgotten", func() bool { return s.statusOf(dead) == nil })
 }
 
 // shareFileSystem gives two machines a directory each on one file system, which has free space for three identities.

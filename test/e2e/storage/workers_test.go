@@ -23,12 +23,13 @@ func joinWithEqualNames(s *site) {
 	require.Error(s, clone.Wait(), "a machine has chosen its name")
 
 	s.move("worker", "drain", first.machine.name, "--to", second.machine.name)
-	s.followAdvice("the first machine is empty", func() bool { return first.removed })
-	s.Await("the disk is missed", func() bool {
-		return strings.Contains(s.statusOf(first).GetError(), "no disk is mounted")
+	s.Await("the old copy is deleted", func() bool {
+		s.repeatIfAdvised()
+		s.pruneIfAdvised()
+		return len(first.find("postdata_*")) == 0 && len(s.unusedCopies()) == 0
 	})
-	s.cli.Run("disk", "forget", first.place())
-	s.Await("the disk is forgotten", func() bool { return s.statusOf(first) == nil })
+	s.followAdvice("the first machine is empty", func() bool { return first.removed })
+	s.Await("the empty disk is no longer listed", func() bool { return s.statusOf(first) == nil })
 	s.revoke(first.machine)
 	s.requireRefusal("--yes", "worker", "revoke", second.machine.name)
 	s.cli.Run("identity", "check-data", "--disk", second.place())
