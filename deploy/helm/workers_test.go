@@ -68,9 +68,9 @@ func TestChart_OnlyStorageWorkersReachOtherWorkers(t *testing.T) {
 func TestChart_PrometheusReachesTheWorkers(t *testing.T) {
 	for flags, expected := range map[string]string{
 		"": "monitoring/:9090",
-		" --set networkPolicy.metricsFrom[0].podSelector.matchLabels.app=prometheus": "default/:9090",
+		"--set networkPolicy.metricsFrom[0].podSelector.matchLabels.app=prometheus": "default/:9090",
 	} {
-		m := render(t, "smeshery", installations["datacenter"]+flags)
+		m := render(t, "smeshery", installations["datacenter"]+" "+flags)
 		require.Equal(t, []string{expected}, permitted(m["NetworkPolicy/n-workers"], "ingress"))
 		monitor := m["ServiceMonitor/n-metrics"]
 		require.Contains(t, monitor.at("spec", "namespaceSelector", "matchNames"), workerNamespace)

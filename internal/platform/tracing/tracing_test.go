@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.opentelemetry.io/otel/attribute"
 	sdk "go.opentelemetry.io/otel/sdk/trace"
@@ -76,9 +77,9 @@ func TestMux_ContinuesOnlyTheTracesOfLocalClients(t *testing.T) {
 		spans := record(t)
 		mux := http.NewServeMux()
 		mux.HandleFunc("GET /pages/{id}", func(w http.ResponseWriter, r *http.Request) {
-			require.True(t, tracing.InTrace(r.Context()))
+			assert.True(t, tracing.InTrace(r.Context()))
 			w.WriteHeader(http.StatusServiceUnavailable)
-			require.NoError(t, http.NewResponseController(w).Flush())
+			assert.NoError(t, http.NewResponseController(w).Flush())
 		})
 		request := httptest.NewRequest(http.MethodGet, "/pages/7?token=secret", nil)
 		request.RemoteAddr = client

@@ -77,21 +77,25 @@ func (s *Search) Run(ctx context.Context) (found Candidates, _ error) {
 		case err != nil && !errors.Is(err, fs.ErrNotExist):
 			found.noteMissed(err)
 		}
-		if l.truncated {
-			found.noteMissed(fmt.Errorf("%s has more than %d entries", dir, searchEntries))
-		}
-		if l.key != "" && found.KeyFile == "" {
-			found.KeyFile = filepath.Join(dir.String(), l.key)
-		}
-		if l.other != "" && found.OtherFile == "" {
-			found.OtherFile = filepath.Join(dir.String(), l.other)
-		}
-		if l.data {
-			found.Dirs = append(found.Dirs, dir)
-		}
+		found.addFiles(dir, &l)
 		queue = s.descend(queue, dir, l.dirs, &found)
 	}
 	return found, context.Cause(ctx)
+}
+
+func (c *Candidates) addFiles(dir Dir, l *listing) {
+	if l.truncated {
+		c.noteMissed(fmt.Errorf("%s has more than %d entries", dir, searchEntries))
+	}
+	if l.key != "" && c.KeyFile == "" {
+		c.KeyFile = filepath.Join(dir.String(), l.key)
+	}
+	if l.other != "" && c.OtherFile == "" {
+		c.OtherFile = filepath.Join(dir.String(), l.other)
+	}
+	if l.data {
+		c.Dirs = append(c.Dirs, dir)
+	}
 }
 
 // descend adds subdirectories to the queue.

@@ -24,19 +24,24 @@ func (v *FarmView) addDueProofs(machine *pb.StorageWorker, row *activation.Disk)
 			machine.ProofsOverdue++
 		}
 		from, until := v.rows.busyPeriod(step)
-		if machine.BusyFrom == nil || from.Before(machine.BusyFrom.AsTime()) {
-			machine.BusyFrom = timestamppb.New(from)
-			if machine.ProofsDue == 0 {
-				machine.BusyUntil = timestamppb.New(until)
-			}
-		}
-		if isDue := !from.After(v.rows.now); !isDue {
-			continue
-		}
-		machine.ProofsDue++
-		if until.After(machine.BusyUntil.AsTime()) {
+		addBusyPeriod(machine, from, until, v.rows.now)
+	}
+}
+
+// addBusyPeriod keeps the earliest period of a machine, and extends it to the end of each period that has begun.
+func addBusyPeriod(machine *pb.StorageWorker, from, until, now time.Time) {
+	if machine.BusyFrom == nil || from.Before(machine.BusyFrom.AsTime()) {
+		machine.BusyFrom = timestamppb.New(from)
+		if machine.ProofsDue == 0 {
 			machine.BusyUntil = timestamppb.New(until)
 		}
+	}
+	if isDue := !from.After(now); !isDue {
+		return
+	}
+	machine.ProofsDue++
+	if until.After(machine.BusyUntil.AsTime()) {
+		machine.BusyUntil = timestamppb.New(until)
 	}
 }
 
