@@ -64,7 +64,7 @@ var faults = []fault{
 	{"The disk of the data directory is full", withSystemDisk, fillSystemDisk,
 		"DiskFull", "are free", "Free space", ""},
 	{"A TLS certificate has expired", standalone, expireCertificate,
-		"CertificateExpired", "has expired", "Replace the certificate", ""},
+		"CertificateExpired", "has expired", "Replace the files of the certificate", ""},
 
 	{"The PoET is dead", withForeignPoet, killPoet,
 		"PoetFailing", "connection refused", "Check that the PoET runs", ""},
