@@ -87,6 +87,7 @@ func TestSupportBundle_HasEveryProcessAndNoSecret(t *testing.T) {
 	require.Eventually(t, func() bool { return strings.Contains(kubectl(exitOK, "disk list"), "rack1:d1") },
 		time.Minute, 200*time.Millisecond)
 	kubectl(exitError, "node test-webhook") // its failure is in the audit
+	require.Contains(t, kubectl(exitError, "identity backup create"), "the node has no destination for backups")
 
 	files := unzip(t, kubectl(exitOK, "node support-bundle -"))
 	require.Empty(t, files["missing.txt"])

@@ -73,7 +73,7 @@ func contracts() map[string]contract {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
-				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(),
+				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(), CreateBackup(),
 				DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
 				InviteWorker(), RevokeWorker(), AdmitWorker(), ListEnrollments(),
 			},

@@ -25,3 +25,6 @@ func Smeshing(replica string) Endpoint[SmeshingRequest, SmeshingReply] {
 		Request: message[SmeshingRequest](), Reply: message[SmeshingReply](),
 	}
 }
+
+// CreateBackup has any replica write a backup now. Conflict: that has failed. A repeat writes another backup.
+func CreateBackup() Endpoint[None, WrittenBackup] { return farmAction[None, WrittenBackup]("backup") }

@@ -232,3 +232,16 @@ func (m *RetireReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "records"}, &m.Records, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "since"}, &m.Since, protobuf.Time)
 }
+
+// WrittenBackup is a backup that was written and read back.
+type WrittenBackup struct {
+	// Address is the path or URL of the encrypted file.
+	Address string `json:"address,omitzero"`
+	Keys    uint32 `json:"keys,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *WrittenBackup) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "address", MaxLen: 8192}, &m.Address, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "keys"}, &m.Keys, protobuf.Uint)
+}

@@ -105,6 +105,7 @@ var messages = map[string]protobuf.Message{
 	"KeyTransfer":              new(contract.KeyTransfer),
 	"ImportKeyReply":           new(contract.ImportKeyReply),
 	"RetireReply":              new(contract.RetireReply),
+	"WrittenBackup":            new(contract.WrittenBackup),
 	"ProblemReport":            new(contract.ProblemReport),
 	"ProblemFinding":           new(contract.ProblemFinding),
 	"WebhookState":             new(contract.WebhookState),

@@ -12,11 +12,13 @@ import (
 	"filippo.io/age"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/backup"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/fakes3"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -27,9 +29,10 @@ import (
 
 // vault is a destination of backups, with the key that opens them.
 type vault struct {
-	t       *testing.T
-	address string
-	key     *age.X25519Identity
+	t        *testing.T
+	address  string
+	key      *age.X25519Identity
+	interval time.Duration
 }
 
 func newVault(t *testing.T) *vault {
@@ -38,14 +41,14 @@ func newVault(t *testing.T) *vault {
 	t.Cleanup(server.Close)
 	key, err := age.GenerateX25519Identity()
 	require.NoError(t, err)
-	return &vault{t: t, address: "s3://backups/farm?endpoint=" + server.URL, key: key}
+	return &vault{t: t, address: "s3://backups/farm?endpoint=" + server.URL, key: key, interval: 100 * time.Millisecond}
 }
 
 // newNode starts an empty node that backs up to the vault.
 func (v *vault) newNode() *owner {
 	return newOwner(v.t, v.t.TempDir(), newDatabase(v.t), func(s *setup) {
 		s.config.Backup = settings.Backup{
-			Destination: v.address, Recipients: []string{v.key.Recipient().String()}, Interval: 100 * time.Millisecond,
+			Destination: v.address, Recipients: []string{v.key.Recipient().String()}, Interval: v.interval,
 		}
 	})
 }
@@ -80,6 +83,37 @@ func (o *owner) awaitBackupResult(matches func(read.BackupResult) bool) (all []r
 
 func (o *owner) awaitBackupError(text string) []read.BackupResult {
 	return o.awaitBackupResult(func(r read.BackupResult) bool { return strings.Contains(r.Error, text) })
+}
+
+func (o *owner) createBackup() (contract.WrittenBackup, error) {
+	return bus.Request(o.t.Context(), o.conn, contract.CreateBackup(), contract.None{})
+}
+
+func TestBackup_OnRequestHasTheLatestSignature(t *testing.T) {
+	v := newVault(t)
+	v.interval = time.Hour
+	node := v.newNode()
+	_, err := node.createBackup()
+	require.ErrorContains(t, err, "no keys")
+	node.generateOnceAccepted()
+	_, err = node.createBackup()
+	require.NoError(t, err)
+
+	require.True(t, node.signs(1), "a signature makes no backup due")
+	written, err := node.createBackup()
+	require.NoError(t, err)
+	require.EqualValues(t, 1, written.Keys)
+	archive, err := backup.Load(t.Context(), written.Address, []age.Identity{v.key})
+	require.NoError(t, err)
+	require.True(t, hasSigned(archive.Identities[0]))
+	require.True(t, archive.Identities[0].Records.Stale)
+
+	for range 10 {
+		if _, err = node.createBackup(); err != nil {
+			break
+		}
+	}
+	require.ErrorContains(t, err, "too many backups")
 }
 
 func TestBackup_EmptyNodeWaitsForItsKeys(t *testing.T) {
@@ -152,6 +186,8 @@ func TestBackup_DirectoryMustExistOnAnotherFileSystem(t *testing.T) {
 	require.NoError(t, os.Mkdir(v.address, 0o700))
 	node.generateOnceAccepted()
 	require.Len(t, node.awaitBackupError(backups.ErrSameFileSystem.Error()), 1, "there is no success")
+	_, err = node.createBackup()
+	require.ErrorContains(t, err, backups.ErrSameFileSystem.Error())
 }
 
 // A replica has no file with the progress of the identities that another replica holds.

@@ -227,6 +227,104 @@ func (x *Action) GetCreated() []string {
 	return nil
 }
 
+type CreateBackupRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CreateBackupRequest) Reset() {
+	*x = CreateBackupRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CreateBackupRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CreateBackupRequest) ProtoMessage() {}
+
+func (x *CreateBackupRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CreateBackupRequest.ProtoReflect.Descriptor instead.
+func (*CreateBackupRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{1}
+}
+
+type CreateBackupResponse struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Action *Action                `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
+	// The path or URL of the encrypted file, as "smeshery identity backup verify" accepts it.
+	Address string `protobuf:"bytes,2,opt,name=address,proto3" json:"address,omitempty"`
+	// How many keys the backup has.
+	Keys          uint32 `protobuf:"varint,3,opt,name=keys,proto3" json:"keys,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CreateBackupResponse) Reset() {
+	*x = CreateBackupResponse{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CreateBackupResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CreateBackupResponse) ProtoMessage() {}
+
+func (x *CreateBackupResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CreateBackupResponse.ProtoReflect.Descriptor instead.
+func (*CreateBackupResponse) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *CreateBackupResponse) GetAction() *Action {
+	if x != nil {
+		return x.Action
+	}
+	return nil
+}
+
+func (x *CreateBackupResponse) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *CreateBackupResponse) GetKeys() uint32 {
+	if x != nil {
+		return x.Keys
+	}
+	return 0
+}
+
 type StartSmeshingRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -235,7 +333,7 @@ type StartSmeshingRequest struct {
 
 func (x *StartSmeshingRequest) Reset() {
 	*x = StartSmeshingRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -247,7 +345,7 @@ func (x *StartSmeshingRequest) String() string {
 func (*StartSmeshingRequest) ProtoMessage() {}
 
 func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -260,7 +358,7 @@ func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StartSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{1}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
 }
 
 type StopSmeshingRequest struct {
@@ -271,7 +369,7 @@ type StopSmeshingRequest struct {
 
 func (x *StopSmeshingRequest) Reset() {
 	*x = StopSmeshingRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -283,7 +381,7 @@ func (x *StopSmeshingRequest) String() string {
 func (*StopSmeshingRequest) ProtoMessage() {}
 
 func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -296,7 +394,7 @@ func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StopSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{2}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
 }
 
 type AddIdentitiesRequest struct {
@@ -321,7 +419,7 @@ type AddIdentitiesRequest struct {
 
 func (x *AddIdentitiesRequest) Reset() {
 	*x = AddIdentitiesRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -333,7 +431,7 @@ func (x *AddIdentitiesRequest) String() string {
 func (*AddIdentitiesRequest) ProtoMessage() {}
 
 func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -346,7 +444,7 @@ func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*AddIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *AddIdentitiesRequest) GetCount() uint32 {
@@ -410,7 +508,7 @@ type SetCoinbaseRequest struct {
 
 func (x *SetCoinbaseRequest) Reset() {
 	*x = SetCoinbaseRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -422,7 +520,7 @@ func (x *SetCoinbaseRequest) String() string {
 func (*SetCoinbaseRequest) ProtoMessage() {}
 
 func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -435,7 +533,7 @@ func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCoinbaseRequest.ProtoReflect.Descriptor instead.
 func (*SetCoinbaseRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *SetCoinbaseRequest) GetCoinbase() string {
@@ -468,7 +566,7 @@ type SetScheduleRequest struct {
 
 func (x *SetScheduleRequest) Reset() {
 	*x = SetScheduleRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -480,7 +578,7 @@ func (x *SetScheduleRequest) String() string {
 func (*SetScheduleRequest) ProtoMessage() {}
 
 func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -493,7 +591,7 @@ func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleRequest.ProtoReflect.Descriptor instead.
 func (*SetScheduleRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SetScheduleRequest) GetIdentities() []string {
@@ -539,7 +637,7 @@ type SetScheduleResponse struct {
 
 func (x *SetScheduleResponse) Reset() {
 	*x = SetScheduleResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -551,7 +649,7 @@ func (x *SetScheduleResponse) String() string {
 func (*SetScheduleResponse) ProtoMessage() {}
 
 func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -564,7 +662,7 @@ func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleResponse.ProtoReflect.Descriptor instead.
 func (*SetScheduleResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SetScheduleResponse) GetAction() *Action {
@@ -605,7 +703,7 @@ type ScheduleChange struct {
 
 func (x *ScheduleChange) Reset() {
 	*x = ScheduleChange{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -617,7 +715,7 @@ func (x *ScheduleChange) String() string {
 func (*ScheduleChange) ProtoMessage() {}
 
 func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -630,7 +728,7 @@ func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduleChange.ProtoReflect.Descriptor instead.
 func (*ScheduleChange) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ScheduleChange) GetFrom() string {
@@ -687,7 +785,7 @@ type InitializeDataRequest struct {
 
 func (x *InitializeDataRequest) Reset() {
 	*x = InitializeDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -699,7 +797,7 @@ func (x *InitializeDataRequest) String() string {
 func (*InitializeDataRequest) ProtoMessage() {}
 
 func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -712,7 +810,7 @@ func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InitializeDataRequest.ProtoReflect.Descriptor instead.
 func (*InitializeDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *InitializeDataRequest) GetIdentity() string {
@@ -744,7 +842,7 @@ type CheckDataRequest struct {
 
 func (x *CheckDataRequest) Reset() {
 	*x = CheckDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -756,7 +854,7 @@ func (x *CheckDataRequest) String() string {
 func (*CheckDataRequest) ProtoMessage() {}
 
 func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -769,7 +867,7 @@ func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckDataRequest.ProtoReflect.Descriptor instead.
 func (*CheckDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *CheckDataRequest) GetIdentity() string {
@@ -818,7 +916,7 @@ type SetUnitsRequest struct {
 
 func (x *SetUnitsRequest) Reset() {
 	*x = SetUnitsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -830,7 +928,7 @@ func (x *SetUnitsRequest) String() string {
 func (*SetUnitsRequest) ProtoMessage() {}
 
 func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -843,7 +941,7 @@ func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsRequest.ProtoReflect.Descriptor instead.
 func (*SetUnitsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SetUnitsRequest) GetIdentities() []string {
@@ -892,7 +990,7 @@ type SetUnitsResponse struct {
 
 func (x *SetUnitsResponse) Reset() {
 	*x = SetUnitsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -904,7 +1002,7 @@ func (x *SetUnitsResponse) String() string {
 func (*SetUnitsResponse) ProtoMessage() {}
 
 func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -917,7 +1015,7 @@ func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsResponse.ProtoReflect.Descriptor instead.
 func (*SetUnitsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SetUnitsResponse) GetAction() *Action {
@@ -955,7 +1053,7 @@ type SizeChange struct {
 
 func (x *SizeChange) Reset() {
 	*x = SizeChange{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -967,7 +1065,7 @@ func (x *SizeChange) String() string {
 func (*SizeChange) ProtoMessage() {}
 
 func (x *SizeChange) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -980,7 +1078,7 @@ func (x *SizeChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SizeChange.ProtoReflect.Descriptor instead.
 func (*SizeChange) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SizeChange) GetIdentity() string {
@@ -1054,7 +1152,7 @@ type DrainDiskRequest struct {
 
 func (x *DrainDiskRequest) Reset() {
 	*x = DrainDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1066,7 +1164,7 @@ func (x *DrainDiskRequest) String() string {
 func (*DrainDiskRequest) ProtoMessage() {}
 
 func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1079,7 +1177,7 @@ func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskRequest.ProtoReflect.Descriptor instead.
 func (*DrainDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *DrainDiskRequest) GetDisk() string {
@@ -1150,7 +1248,7 @@ type DrainDiskResponse struct {
 
 func (x *DrainDiskResponse) Reset() {
 	*x = DrainDiskResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1162,7 +1260,7 @@ func (x *DrainDiskResponse) String() string {
 func (*DrainDiskResponse) ProtoMessage() {}
 
 func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1175,7 +1273,7 @@ func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskResponse.ProtoReflect.Descriptor instead.
 func (*DrainDiskResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *DrainDiskResponse) GetAction() *Action {
@@ -1248,7 +1346,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1260,7 +1358,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1273,7 +1371,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Change) GetAction() *Action {
@@ -1332,7 +1430,7 @@ type MoveIdentitiesRequest struct {
 
 func (x *MoveIdentitiesRequest) Reset() {
 	*x = MoveIdentitiesRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1344,7 +1442,7 @@ func (x *MoveIdentitiesRequest) String() string {
 func (*MoveIdentitiesRequest) ProtoMessage() {}
 
 func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1357,7 +1455,7 @@ func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*MoveIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *MoveIdentitiesRequest) GetIdentities() []string {
@@ -1399,7 +1497,7 @@ type AddDiskRequest struct {
 
 func (x *AddDiskRequest) Reset() {
 	*x = AddDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1411,7 +1509,7 @@ func (x *AddDiskRequest) String() string {
 func (*AddDiskRequest) ProtoMessage() {}
 
 func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1424,7 +1522,7 @@ func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDiskRequest.ProtoReflect.Descriptor instead.
 func (*AddDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AddDiskRequest) GetDisk() string {
@@ -1460,7 +1558,7 @@ type FillDiskRequest struct {
 
 func (x *FillDiskRequest) Reset() {
 	*x = FillDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1472,7 +1570,7 @@ func (x *FillDiskRequest) String() string {
 func (*FillDiskRequest) ProtoMessage() {}
 
 func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1485,7 +1583,7 @@ func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FillDiskRequest.ProtoReflect.Descriptor instead.
 func (*FillDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *FillDiskRequest) GetDisk() string {
@@ -1550,7 +1648,7 @@ type ReplaceDiskRequest struct {
 
 func (x *ReplaceDiskRequest) Reset() {
 	*x = ReplaceDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1562,7 +1660,7 @@ func (x *ReplaceDiskRequest) String() string {
 func (*ReplaceDiskRequest) ProtoMessage() {}
 
 func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1575,7 +1673,7 @@ func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplaceDiskRequest.ProtoReflect.Descriptor instead.
 func (*ReplaceDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ReplaceDiskRequest) GetDisk() string {
@@ -1623,7 +1721,7 @@ type PruneDataRequest struct {
 
 func (x *PruneDataRequest) Reset() {
 	*x = PruneDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1635,7 +1733,7 @@ func (x *PruneDataRequest) String() string {
 func (*PruneDataRequest) ProtoMessage() {}
 
 func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1648,7 +1746,7 @@ func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneDataRequest.ProtoReflect.Descriptor instead.
 func (*PruneDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *PruneDataRequest) GetDisk() string {
@@ -1697,7 +1795,7 @@ type ForgetDiskRequest struct {
 
 func (x *ForgetDiskRequest) Reset() {
 	*x = ForgetDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1709,7 +1807,7 @@ func (x *ForgetDiskRequest) String() string {
 func (*ForgetDiskRequest) ProtoMessage() {}
 
 func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1722,7 +1820,7 @@ func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDiskRequest.ProtoReflect.Descriptor instead.
 func (*ForgetDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ForgetDiskRequest) GetDisk() string {
@@ -1751,7 +1849,7 @@ type InviteWorkerRequest struct {
 
 func (x *InviteWorkerRequest) Reset() {
 	*x = InviteWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1763,7 +1861,7 @@ func (x *InviteWorkerRequest) String() string {
 func (*InviteWorkerRequest) ProtoMessage() {}
 
 func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1776,7 +1874,7 @@ func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteWorkerRequest.ProtoReflect.Descriptor instead.
 func (*InviteWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *InviteWorkerRequest) GetName() string {
@@ -1803,7 +1901,7 @@ type AdmitWorkerRequest struct {
 
 func (x *AdmitWorkerRequest) Reset() {
 	*x = AdmitWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1815,7 +1913,7 @@ func (x *AdmitWorkerRequest) String() string {
 func (*AdmitWorkerRequest) ProtoMessage() {}
 
 func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1828,7 +1926,7 @@ func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitWorkerRequest.ProtoReflect.Descriptor instead.
 func (*AdmitWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AdmitWorkerRequest) GetName() string {
@@ -1855,7 +1953,7 @@ type RevokeWorkerRequest struct {
 
 func (x *RevokeWorkerRequest) Reset() {
 	*x = RevokeWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1867,7 +1965,7 @@ func (x *RevokeWorkerRequest) String() string {
 func (*RevokeWorkerRequest) ProtoMessage() {}
 
 func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1880,7 +1978,7 @@ func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeWorkerRequest.ProtoReflect.Descriptor instead.
 func (*RevokeWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *RevokeWorkerRequest) GetName() string {
@@ -1905,7 +2003,7 @@ type ListWorkersRequest struct {
 
 func (x *ListWorkersRequest) Reset() {
 	*x = ListWorkersRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1917,7 +2015,7 @@ func (x *ListWorkersRequest) String() string {
 func (*ListWorkersRequest) ProtoMessage() {}
 
 func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1930,7 +2028,7 @@ func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersRequest.ProtoReflect.Descriptor instead.
 func (*ListWorkersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
 }
 
 type ListWorkersResponse struct {
@@ -1947,7 +2045,7 @@ type ListWorkersResponse struct {
 
 func (x *ListWorkersResponse) Reset() {
 	*x = ListWorkersResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1959,7 +2057,7 @@ func (x *ListWorkersResponse) String() string {
 func (*ListWorkersResponse) ProtoMessage() {}
 
 func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1972,7 +2070,7 @@ func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersResponse.ProtoReflect.Descriptor instead.
 func (*ListWorkersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ListWorkersResponse) GetWorkers() []*StorageWorker {
@@ -2011,7 +2109,7 @@ type Enrollment struct {
 
 func (x *Enrollment) Reset() {
 	*x = Enrollment{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2023,7 +2121,7 @@ func (x *Enrollment) String() string {
 func (*Enrollment) ProtoMessage() {}
 
 func (x *Enrollment) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2036,7 +2134,7 @@ func (x *Enrollment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enrollment.ProtoReflect.Descriptor instead.
 func (*Enrollment) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Enrollment) GetName() string {
@@ -2082,7 +2180,7 @@ type ImportKeyRequest struct {
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2094,7 +2192,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2107,7 +2205,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -2154,7 +2252,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2166,7 +2264,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2179,7 +2277,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -2224,7 +2322,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2236,7 +2334,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2249,7 +2347,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -2284,7 +2382,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2296,7 +2394,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2309,7 +2407,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -2338,7 +2436,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2350,7 +2448,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2363,7 +2461,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -2390,7 +2488,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2402,7 +2500,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2415,7 +2513,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -2435,7 +2533,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2447,7 +2545,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2460,7 +2558,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -2482,7 +2580,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2494,7 +2592,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2507,7 +2605,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -2532,7 +2630,7 @@ type TestWebhookRequest struct {
 
 func (x *TestWebhookRequest) Reset() {
 	*x = TestWebhookRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2544,7 +2642,7 @@ func (x *TestWebhookRequest) String() string {
 func (*TestWebhookRequest) ProtoMessage() {}
 
 func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2557,7 +2655,7 @@ func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
 func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
 }
 
 type ListActionsRequest struct {
@@ -2570,7 +2668,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2582,7 +2680,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2595,7 +2693,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -2615,7 +2713,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2627,7 +2725,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2640,7 +2738,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -2662,7 +2760,12 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vdescription\x18\x04 \x01(\tR\vdescription\x12\x14\n" +
 	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x14\n" +
 	"\x05error\x18\x06 \x01(\tR\x05error\x12\x18\n" +
-	"\acreated\x18\a \x03(\tR\acreated\"\x16\n" +
+	"\acreated\x18\a \x03(\tR\acreated\"\x15\n" +
+	"\x13CreateBackupRequest\"q\n" +
+	"\x14CreateBackupResponse\x12+\n" +
+	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
+	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x12\n" +
+	"\x04keys\x18\x03 \x01(\rR\x04keys\"\x16\n" +
 	"\x14StartSmeshingRequest\"\x15\n" +
 	"\x13StopSmeshingRequest\"\xc6\x01\n" +
 	"\x14AddIdentitiesRequest\x12\x14\n" +
@@ -2847,7 +2950,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x17WORKER_ROLE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13WORKER_ROLE_STORAGE\x10\x01\x12\x13\n" +
 	"\x0fWORKER_ROLE_GPU\x10\x02\x12\x15\n" +
-	"\x11WORKER_ROLE_K2POW\x10\x032\xb3\x0e\n" +
+	"\x11WORKER_ROLE_K2POW\x10\x032\x88\x0f\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -2871,7 +2974,8 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vListWorkers\x12\x1f.smeshery.v1.ListWorkersRequest\x1a .smeshery.v1.ListWorkersResponse\x12J\n" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
 	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
-	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12C\n" +
+	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12S\n" +
+	"\fCreateBackup\x12 .smeshery.v1.CreateBackupRequest\x1a!.smeshery.v1.CreateBackupResponse\x12C\n" +
 	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
 	"\vTestWebhook\x12\x1f.smeshery.v1.TestWebhookRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
 	"\vListActions\x12\x1f.smeshery.v1.ListActionsRequest\x1a .smeshery.v1.ListActionsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
@@ -2889,128 +2993,133 @@ func file_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 39)
+var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
 var file_smeshery_v1_actions_proto_goTypes = []any{
 	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
 	(WorkerRole)(0),                // 1: smeshery.v1.WorkerRole
 	(*Action)(nil),                 // 2: smeshery.v1.Action
-	(*StartSmeshingRequest)(nil),   // 3: smeshery.v1.StartSmeshingRequest
-	(*StopSmeshingRequest)(nil),    // 4: smeshery.v1.StopSmeshingRequest
-	(*AddIdentitiesRequest)(nil),   // 5: smeshery.v1.AddIdentitiesRequest
-	(*SetCoinbaseRequest)(nil),     // 6: smeshery.v1.SetCoinbaseRequest
-	(*SetScheduleRequest)(nil),     // 7: smeshery.v1.SetScheduleRequest
-	(*SetScheduleResponse)(nil),    // 8: smeshery.v1.SetScheduleResponse
-	(*ScheduleChange)(nil),         // 9: smeshery.v1.ScheduleChange
-	(*InitializeDataRequest)(nil),  // 10: smeshery.v1.InitializeDataRequest
-	(*CheckDataRequest)(nil),       // 11: smeshery.v1.CheckDataRequest
-	(*SetUnitsRequest)(nil),        // 12: smeshery.v1.SetUnitsRequest
-	(*SetUnitsResponse)(nil),       // 13: smeshery.v1.SetUnitsResponse
-	(*SizeChange)(nil),             // 14: smeshery.v1.SizeChange
-	(*DrainDiskRequest)(nil),       // 15: smeshery.v1.DrainDiskRequest
-	(*DrainDiskResponse)(nil),      // 16: smeshery.v1.DrainDiskResponse
-	(*Change)(nil),                 // 17: smeshery.v1.Change
-	(*MoveIdentitiesRequest)(nil),  // 18: smeshery.v1.MoveIdentitiesRequest
-	(*AddDiskRequest)(nil),         // 19: smeshery.v1.AddDiskRequest
-	(*FillDiskRequest)(nil),        // 20: smeshery.v1.FillDiskRequest
-	(*ReplaceDiskRequest)(nil),     // 21: smeshery.v1.ReplaceDiskRequest
-	(*PruneDataRequest)(nil),       // 22: smeshery.v1.PruneDataRequest
-	(*ForgetDiskRequest)(nil),      // 23: smeshery.v1.ForgetDiskRequest
-	(*InviteWorkerRequest)(nil),    // 24: smeshery.v1.InviteWorkerRequest
-	(*AdmitWorkerRequest)(nil),     // 25: smeshery.v1.AdmitWorkerRequest
-	(*RevokeWorkerRequest)(nil),    // 26: smeshery.v1.RevokeWorkerRequest
-	(*ListWorkersRequest)(nil),     // 27: smeshery.v1.ListWorkersRequest
-	(*ListWorkersResponse)(nil),    // 28: smeshery.v1.ListWorkersResponse
-	(*Enrollment)(nil),             // 29: smeshery.v1.Enrollment
-	(*ImportKeyRequest)(nil),       // 30: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),            // 31: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),      // 32: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),  // 33: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil), // 34: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),  // 35: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil), // 36: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),     // 37: smeshery.v1.SetLogLevelRequest
-	(*TestWebhookRequest)(nil),     // 38: smeshery.v1.TestWebhookRequest
-	(*ListActionsRequest)(nil),     // 39: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 40: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 41: google.protobuf.Timestamp
-	(*StorageWorker)(nil),          // 42: smeshery.v1.StorageWorker
-	(*IdentityOptions)(nil),        // 43: smeshery.v1.IdentityOptions
+	(*CreateBackupRequest)(nil),    // 3: smeshery.v1.CreateBackupRequest
+	(*CreateBackupResponse)(nil),   // 4: smeshery.v1.CreateBackupResponse
+	(*StartSmeshingRequest)(nil),   // 5: smeshery.v1.StartSmeshingRequest
+	(*StopSmeshingRequest)(nil),    // 6: smeshery.v1.StopSmeshingRequest
+	(*AddIdentitiesRequest)(nil),   // 7: smeshery.v1.AddIdentitiesRequest
+	(*SetCoinbaseRequest)(nil),     // 8: smeshery.v1.SetCoinbaseRequest
+	(*SetScheduleRequest)(nil),     // 9: smeshery.v1.SetScheduleRequest
+	(*SetScheduleResponse)(nil),    // 10: smeshery.v1.SetScheduleResponse
+	(*ScheduleChange)(nil),         // 11: smeshery.v1.ScheduleChange
+	(*InitializeDataRequest)(nil),  // 12: smeshery.v1.InitializeDataRequest
+	(*CheckDataRequest)(nil),       // 13: smeshery.v1.CheckDataRequest
+	(*SetUnitsRequest)(nil),        // 14: smeshery.v1.SetUnitsRequest
+	(*SetUnitsResponse)(nil),       // 15: smeshery.v1.SetUnitsResponse
+	(*SizeChange)(nil),             // 16: smeshery.v1.SizeChange
+	(*DrainDiskRequest)(nil),       // 17: smeshery.v1.DrainDiskRequest
+	(*DrainDiskResponse)(nil),      // 18: smeshery.v1.DrainDiskResponse
+	(*Change)(nil),                 // 19: smeshery.v1.Change
+	(*MoveIdentitiesRequest)(nil),  // 20: smeshery.v1.MoveIdentitiesRequest
+	(*AddDiskRequest)(nil),         // 21: smeshery.v1.AddDiskRequest
+	(*FillDiskRequest)(nil),        // 22: smeshery.v1.FillDiskRequest
+	(*ReplaceDiskRequest)(nil),     // 23: smeshery.v1.ReplaceDiskRequest
+	(*PruneDataRequest)(nil),       // 24: smeshery.v1.PruneDataRequest
+	(*ForgetDiskRequest)(nil),      // 25: smeshery.v1.ForgetDiskRequest
+	(*InviteWorkerRequest)(nil),    // 26: smeshery.v1.InviteWorkerRequest
+	(*AdmitWorkerRequest)(nil),     // 27: smeshery.v1.AdmitWorkerRequest
+	(*RevokeWorkerRequest)(nil),    // 28: smeshery.v1.RevokeWorkerRequest
+	(*ListWorkersRequest)(nil),     // 29: smeshery.v1.ListWorkersRequest
+	(*ListWorkersResponse)(nil),    // 30: smeshery.v1.ListWorkersResponse
+	(*Enrollment)(nil),             // 31: smeshery.v1.Enrollment
+	(*ImportKeyRequest)(nil),       // 32: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),            // 33: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),      // 34: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),  // 35: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil), // 36: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),  // 37: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil), // 38: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),     // 39: smeshery.v1.SetLogLevelRequest
+	(*TestWebhookRequest)(nil),     // 40: smeshery.v1.TestWebhookRequest
+	(*ListActionsRequest)(nil),     // 41: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 42: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 43: google.protobuf.Timestamp
+	(*StorageWorker)(nil),          // 44: smeshery.v1.StorageWorker
+	(*IdentityOptions)(nil),        // 45: smeshery.v1.IdentityOptions
 }
 var file_smeshery_v1_actions_proto_depIdxs = []int32{
-	41, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
-	2,  // 1: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
-	9,  // 2: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
-	0,  // 3: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	41, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
-	2,  // 5: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
-	14, // 6: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
-	2,  // 7: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
-	2,  // 8: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
-	1,  // 9: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
-	42, // 10: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
-	29, // 11: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
-	1,  // 12: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
-	41, // 13: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
-	41, // 14: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
-	31, // 15: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	43, // 16: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
-	41, // 17: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	2,  // 18: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	3,  // 19: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	4,  // 20: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	5,  // 21: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	6,  // 22: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	7,  // 23: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	10, // 24: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	11, // 25: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	12, // 26: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
-	15, // 27: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
-	18, // 28: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
-	19, // 29: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
-	20, // 30: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
-	21, // 31: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
-	22, // 32: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
-	23, // 33: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
-	24, // 34: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
-	26, // 35: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
-	25, // 36: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
-	27, // 37: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
-	30, // 38: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	33, // 39: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	35, // 40: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	37, // 41: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	38, // 42: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	39, // 43: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	2,  // 44: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	2,  // 45: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	2,  // 46: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	2,  // 47: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	8,  // 48: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	2,  // 49: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	2,  // 50: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	13, // 51: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	16, // 52: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	17, // 53: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
-	17, // 54: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
-	17, // 55: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
-	17, // 56: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
-	17, // 57: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
-	17, // 58: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
-	17, // 59: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
-	17, // 60: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
-	17, // 61: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
-	28, // 62: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
-	32, // 63: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	34, // 64: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	36, // 65: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	2,  // 66: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	2,  // 67: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	40, // 68: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	44, // [44:69] is the sub-list for method output_type
-	19, // [19:44] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	43, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	2,  // 1: smeshery.v1.CreateBackupResponse.action:type_name -> smeshery.v1.Action
+	2,  // 2: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
+	11, // 3: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
+	0,  // 4: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
+	43, // 5: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	2,  // 6: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
+	16, // 7: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
+	2,  // 8: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
+	2,  // 9: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
+	1,  // 10: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
+	44, // 11: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
+	31, // 12: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
+	1,  // 13: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
+	43, // 14: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
+	43, // 15: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
+	33, // 16: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	45, // 17: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	43, // 18: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	2,  // 19: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	5,  // 20: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	6,  // 21: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	7,  // 22: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	8,  // 23: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	9,  // 24: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	12, // 25: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	13, // 26: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	14, // 27: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	17, // 28: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	20, // 29: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
+	21, // 30: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
+	22, // 31: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
+	23, // 32: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
+	24, // 33: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
+	25, // 34: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
+	26, // 35: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
+	28, // 36: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
+	27, // 37: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
+	29, // 38: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
+	32, // 39: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	35, // 40: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	37, // 41: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	3,  // 42: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
+	39, // 43: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	40, // 44: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	41, // 45: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	2,  // 46: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	2,  // 47: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	2,  // 48: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	2,  // 49: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	10, // 50: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	2,  // 51: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	2,  // 52: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	15, // 53: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	18, // 54: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	19, // 55: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
+	19, // 56: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
+	19, // 57: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
+	19, // 58: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
+	19, // 59: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
+	19, // 60: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
+	19, // 61: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
+	19, // 62: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
+	19, // 63: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
+	30, // 64: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
+	34, // 65: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	36, // 66: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	38, // 67: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	4,  // 68: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
+	2,  // 69: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	2,  // 70: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	42, // 71: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	46, // [46:72] is the sub-list for method output_type
+	20, // [20:46] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_actions_proto_init() }
@@ -3025,7 +3134,7 @@ func file_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   39,
+			NumMessages:   41,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -41,6 +41,7 @@ const (
 	ActionService_ImportKey_FullMethodName      = "/smeshery.v1.ActionService/ImportKey"
 	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
 	ActionService_ExportIdentity_FullMethodName = "/smeshery.v1.ActionService/ExportIdentity"
+	ActionService_CreateBackup_FullMethodName   = "/smeshery.v1.ActionService/CreateBackup"
 	ActionService_SetLogLevel_FullMethodName    = "/smeshery.v1.ActionService/SetLogLevel"
 	ActionService_TestWebhook_FullMethodName    = "/smeshery.v1.ActionService/TestWebhook"
 	ActionService_ListActions_FullMethodName    = "/smeshery.v1.ActionService/ListActions"
@@ -113,6 +114,9 @@ type ActionServiceClient interface {
 	// ExportIdentity retires an identity and returns the records of what it signed, without its key.
 	// FAILED_PRECONDITION: it is not active, so the node may lack a part of the records; nothing was changed.
 	ExportIdentity(ctx context.Context, in *ExportIdentityRequest, opts ...grpc.CallOption) (*ExportIdentityResponse, error)
+	// CreateBackup writes a backup of the keys and signing records now, to the destination and for the recipients in the
+	// node's settings. FAILED_PRECONDITION: the node has no destination, or the keys are not backed up.
+	CreateBackup(ctx context.Context, in *CreateBackupRequest, opts ...grpc.CallOption) (*CreateBackupResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error)
 	// TestWebhook sends a test message to the webhook, and a heartbeat to the heartbeat URL, from this gateway.
@@ -350,6 +354,16 @@ func (c *actionServiceClient) ExportIdentity(ctx context.Context, in *ExportIden
 	return out, nil
 }
 
+func (c *actionServiceClient) CreateBackup(ctx context.Context, in *CreateBackupRequest, opts ...grpc.CallOption) (*CreateBackupResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CreateBackupResponse)
+	err := c.cc.Invoke(ctx, ActionService_CreateBackup_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Action)
@@ -447,6 +461,9 @@ type ActionServiceServer interface {
 	// ExportIdentity retires an identity and returns the records of what it signed, without its key.
 	// FAILED_PRECONDITION: it is not active, so the node may lack a part of the records; nothing was changed.
 	ExportIdentity(context.Context, *ExportIdentityRequest) (*ExportIdentityResponse, error)
+	// CreateBackup writes a backup of the keys and signing records now, to the destination and for the recipients in the
+	// node's settings. FAILED_PRECONDITION: the node has no destination, or the keys are not backed up.
+	CreateBackup(context.Context, *CreateBackupRequest) (*CreateBackupResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error)
 	// TestWebhook sends a test message to the webhook, and a heartbeat to the heartbeat URL, from this gateway.
@@ -529,6 +546,9 @@ func (UnimplementedActionServiceServer) RetireIdentity(context.Context, *RetireI
 }
 func (UnimplementedActionServiceServer) ExportIdentity(context.Context, *ExportIdentityRequest) (*ExportIdentityResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ExportIdentity not implemented")
+}
+func (UnimplementedActionServiceServer) CreateBackup(context.Context, *CreateBackupRequest) (*CreateBackupResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CreateBackup not implemented")
 }
 func (UnimplementedActionServiceServer) SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetLogLevel not implemented")
@@ -956,6 +976,24 @@ func _ActionService_ExportIdentity_Handler(srv interface{}, ctx context.Context,
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_CreateBackup_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CreateBackupRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).CreateBackup(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_CreateBackup_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).CreateBackup(ctx, req.(*CreateBackupRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_SetLogLevel_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SetLogLevelRequest)
 	if err := dec(in); err != nil {
@@ -1104,6 +1142,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ExportIdentity",
 			Handler:    _ActionService_ExportIdentity_Handler,
+		},
+		{
+			MethodName: "CreateBackup",
+			Handler:    _ActionService_CreateBackup_Handler,
 		},
 		{
 			MethodName: "SetLogLevel",

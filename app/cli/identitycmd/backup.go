@@ -12,8 +12,11 @@ import (
 	"filippo.io/age"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"google.golang.org/grpc"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/importer"
 	"github.com/smeshery/smeshery/internal/domain/backup"
@@ -28,9 +31,19 @@ NAME.age. See docs/operations/backups.md.`
 var errNoResources = errors.New("the backup has no identities of the operator; use smeshery identity backup restore")
 
 func identityBackup(ui *terminal.UI) *cobra.Command {
-	return command.Parent(ui, "backup", "verify and restore the backups of identities",
+	return command.Parent(ui, "backup", "create, verify and restore the backups of identities",
 		"A node writes its backups itself, if it runs with --backup-destination and --backup-recipients.",
-		backupVerify(ui), backupRestore(ui), backupManifest(ui))
+		backupCreate(ui), backupVerify(ui), backupRestore(ui), backupManifest(ui))
+}
+
+func backupCreate(ui *terminal.UI) *cobra.Command {
+	return nodeapi.Command(ui, "create", "write a backup now, and print where it is",
+		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.CreateBackupResponse, error) {
+			return pb.NewActionServiceClient(conn).CreateBackup(ctx, new(pb.CreateBackupRequest))
+		},
+		func(t *terminal.Table, written *pb.CreateBackupResponse) {
+			fmt.Fprintf(t, "backup\t%s\nkeys\t%d\n", written.Address, written.Keys)
+		})
 }
 
 // backupFlags say how a backup is read.

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"filippo.io/age"
 
@@ -37,6 +38,13 @@ var indexName = regexp.MustCompile(`^(backup-(\d{8,18})-\w+-\w+)\.json$`)
 
 // archiveAddress splits the address of one archive into its directory, its name, and the parameters of its bucket.
 var archiveAddress = regexp.MustCompile(`^([^?]*[/\\])?([^/\\?]+\.age)(\?.*)?$`)
+
+// Address returns the address of one archive in a destination, as Load accepts it.
+func Address(destination, file string) string {
+	directory, _, _ := strings.Cut(destination, "?")
+	parameters := strings.TrimPrefix(destination, directory)
+	return strings.TrimSuffix(directory, "/") + "/" + file + parameters
+}
 
 // Destination has the backups of one node.
 type Destination struct{ blobstore.Store }

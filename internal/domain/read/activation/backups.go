@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// BackupResult is how an attempt to back up the keys has ended. It has either a file with its identities, or an error.
+// BackupResult is how an attempt to back up the keys has ended. It has either identities or an error.
 type BackupResult struct {
 	Ended      time.Time
 	File       string

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/sharding"
@@ -82,8 +83,9 @@ func (h *Holder) Run(ctx context.Context) error {
 
 // Serve handles requests for signatures and about keys, until the connection drains.
 func (h *Holder) Serve(ctx context.Context) error {
+	_, backupErr := bus.Serve(ctx, h.deps.Bus, contract.CreateBackup(), bus.Queue{Length: 4}, h.backups.Create)
 	return errors.Join(h.serveSigning(ctx), h.serveSightings(ctx), h.serveIdentities(ctx), h.serveImports(ctx),
-		h.serveAudit(ctx))
+		h.serveAudit(ctx), backupErr)
 }
 
 // Close leaves the identities to other processes. Call it after Run has returned.

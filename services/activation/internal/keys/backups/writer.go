@@ -9,8 +9,11 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
 
 	"github.com/jackc/pgx/v5"
+	"golang.org/x/sync/semaphore"
+	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/domain/backup"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
@@ -60,6 +63,11 @@ type revision struct {
 type Writer struct {
 	cfg         Config
 	destination backup.Destination
+	// requests keeps a client of the API from filling the destination.
+	requests *rate.Limiter
+
+	// turn is held during an attempt, and guards due and attempted. Unlike with a mutex, a request can stop waiting.
+	turn *semaphore.Weighted
 	// The next backup is written when it is due, or when the revision is no longer the attempted one.
 	due       time.Time
 	attempted revision
@@ -74,7 +82,10 @@ type Writer struct {
 
 // New returns a Writer; it does no I/O. Without a destination, the Writer does nothing.
 func New(cfg Config) (_ *Writer, err error) {
-	w := &Writer{cfg: cfg, unread: ErrUnread}
+	w := &Writer{
+		cfg: cfg, unread: ErrUnread, turn: semaphore.NewWeighted(1),
+		requests: rate.NewLimiter(rate.Every(pollInterval), requestBurst),
+	}
 	if cfg.Destination == "" {
 		w.head = new(backup.Head)
 		return w, nil
@@ -113,45 +124,52 @@ func (w *Writer) Run(ctx context.Context) {
 		return
 	}
 	for range actor.Every(ctx, min(w.cfg.Interval, pollInterval)) {
-		if err := w.backUpIfDue(ctx); err != nil && ctx.Err() == nil {
+		if _, err := w.backUpIf(ctx, w.isDue); err != nil && ctx.Err() == nil {
 			err = errors.Join(err, w.save(ctx, result{failure: err.Error()}))
 			w.cfg.Log.Warn("backup failed; retrying", telemetry.KeyErr, err)
 		}
 	}
 }
 
-func (w *Writer) backUpIfDue(ctx context.Context) (err error) {
+func (w *Writer) isDue(current revision) bool {
+	return current != w.attempted || !time.Now().Before(w.due)
+}
+
+// backUpIf writes a backup if one is needed, and the node has keys. Otherwise its result is empty.
+func (w *Writer) backUpIf(ctx context.Context, isNeeded func(revision) bool) (_ result, err error) {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
+	if err := w.turn.Acquire(ctx, 1); err != nil {
+		return result{}, fmt.Errorf("an earlier backup still waits for the destination: %w", err)
+	}
+	defer w.turn.Release(1)
 	began := time.Now()
 	current := revision{keys: w.cfg.Transfer.Guard.CountKeys()}
-	if current.rows, err = store.Query[int64](ctx, w.cfg.Transfer.DB, statement("revision")).One(); err != nil {
-		return err
-	}
-	if current == w.attempted && began.Before(w.due) {
-		return nil
+	current.rows, err = store.Query[int64](ctx, w.cfg.Transfer.DB, statement("revision")).One()
+	if err != nil || !isNeeded(current) {
+		return result{}, err
 	}
 	// Each poll compares again until that succeeds, so a replica that was only late with a copy soon accepts new keys.
 	w.due = began
 	head, err := w.readHead(ctx)
 	if err != nil {
-		return err
+		return result{}, err
 	}
 	files, err := w.loadKeysUnlessLost(ctx, head)
 	if err != nil || len(files) == 0 {
-		return err
+		return result{}, err
 	}
 	w.attempted = current
 	w.due = began.Add(w.cfg.Interval / retriesPerInterval)
 	file, err := w.write(ctx, head, files)
 	if err != nil {
-		return err
+		return result{}, err
 	}
-	if err := w.markBackedUp(ctx, file, files); err != nil {
-		return err
+	written, err := w.markBackedUp(ctx, file, files)
+	if err == nil {
+		w.due = began.Add(w.cfg.Interval - pollInterval)
 	}
-	w.due = began.Add(w.cfg.Interval - pollInterval)
-	return nil
+	return written, err
 }
 
 func (w *Writer) readHead(ctx context.Context) (*backup.Head, error) {
@@ -212,19 +230,21 @@ func (w *Writer) write(ctx context.Context, head *backup.Head, files []keyfile.I
 }
 
 // markBackedUp stores that keys are backed up, if their backup would outlive them.
-func (w *Writer) markBackedUp(ctx context.Context, file string, files []keyfile.Identity) error {
+func (w *Writer) markBackedUp(ctx context.Context, file string, files []keyfile.Identity) (result, error) {
 	shared, err := w.destination.SharesFileSystem(ctx, w.cfg.Transfer.Keys)
 	if err != nil {
-		return err
+		return result{}, err
 	}
+	written := result{file: file}
 	if shared {
-		return w.save(ctx, result{failure: ErrSameFileSystem.Error()})
+		written.failure = ErrSameFileSystem.Error()
+	} else {
+		written.identities = slicesx.Map(files, func(f *keyfile.Identity) wire.NodeID { return f.Key.NodeID() })
 	}
-	ids := slicesx.Map(files, func(f *keyfile.Identity) wire.NodeID { return f.Key.NodeID() })
-	return w.save(ctx, result{file: file, identities: ids})
+	return written, w.save(ctx, written)
 }
 
-// result has either a file with its identities, or a failure.
+// result has either the identities that its file protects, or a failure.
 type result struct {
 	file       string
 	identities []wire.NodeID
@@ -235,10 +255,14 @@ func (w *Writer) save(ctx context.Context, r result) error {
 	if err := store.Exec(ctx, w.cfg.Transfer.DB, statement("delete_expired")); err != nil {
 		return err
 	}
-	// The text may come from the destination's server.
-	failure := strings.ToValidUTF8(fmt.Sprintf("%.1000s", r.failure), "")
 	return store.Exec(ctx, w.cfg.Transfer.DB, statement("save_result"), pgx.StrictNamedArgs{
 		"instance": w.cfg.Replica, "validity": validIntervals * max(w.cfg.Interval, pollInterval),
-		"file": r.file, "identities": r.identities, "error": strings.ReplaceAll(failure, "\x00", ""),
+		"file": r.file, "identities": r.identities, "error": sanitize(r.failure),
 	})
+}
+
+// sanitize makes an error safe for Postgres and for terminals, because its text may come from the destination's server.
+func sanitize(text string) string {
+	valid := strings.ToValidUTF8(fmt.Sprintf("%.1000s", text), "")
+	return strings.Join(strings.FieldsFunc(valid, unicode.IsControl), " ")
 }
