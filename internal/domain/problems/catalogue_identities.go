@@ -155,9 +155,10 @@ var (
 		Summary: "{count} identities have no recent backup",
 		Meaning: "PoST data is worthless without its key. A backup counts for three intervals after the node has " +
 			"written it and read it back. A test network without a destination for backups does not have this problem.",
-		Diagnosis: "The error in the status; logs `backup failed` of activation.",
-		Resolution: "Remove the cause of the error. Without an error, set a destination and a recipient for the " +
-			"backups: see `docs/operations/backups.md`.",
+		Diagnosis: "The error in the status; logs `backup failed` of activation. The problem is a notice only if " +
+			"the last backup has succeeded.",
+		Resolution: "Run `smeshery identity backup create`, and remove the cause of its error. The node needs a " +
+			"destination and a recipient for its backups: see `docs/operations/backups.md`.",
 	}
 	SmeshingStopped = &Problem{
 		Name: "SmeshingStopped", For: 10 * time.Minute, Severity: Warning, Partial: true,

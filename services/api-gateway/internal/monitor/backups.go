@@ -52,5 +52,7 @@ func (v *FarmView) checkBackups() {
 	}
 	found := newProblem(problems.KeyNotBackedUp, "", cmp.Or(v.backup.Error, detail))
 	found.Value = float64(v.backup.MissingKeys)
+	backupsWork := v.backup.Time != nil && v.backup.Error == "" // so the next one will have the new keys
+	found.needsAction = !backupsWork
 	v.problems = append(v.problems, found)
 }

@@ -29,3 +29,16 @@ func TestBackups_CountKeysByTheirIDs(t *testing.T) {
 	require.Equal(t, "a.age", described.File)
 	require.Equal(t, "denied", described.Error)
 }
+
+func TestBackups_MissingKeyIsANoticeOnlyWhileBackupsWork(t *testing.T) {
+	isNotice := func(results ...activation.BackupResult) bool {
+		rows := &farmRows{network: new(network.Mainnet()), keys: map[wire.NodeID]bool{{1}: true}, backups: results}
+		view := &FarmView{backup: rows.describeBackups()}
+		view.checkBackups()
+		return view.problems[0].mayEndByItself()
+	}
+	written := activation.BackupResult{File: "a.age"}
+	require.True(t, isNotice(written))
+	require.False(t, isNotice(), "the node has no destination")
+	require.False(t, isNotice(written, activation.BackupResult{Error: "denied"}))
+}

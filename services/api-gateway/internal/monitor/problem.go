@@ -32,6 +32,8 @@ type problem struct {
 	reported, ofWorker bool
 	// due is set once the problem has lasted for its delay.
 	due bool
+	// needsAction is set if this case of a Transient problem is not expected to end by itself.
+	needsAction bool
 }
 
 // scope is a set of ids of identities, of PoETs' addresses, and of keys of workers.
@@ -57,7 +59,7 @@ func (p *problem) key() string {
 func (p *problem) isHidden() bool { return p.reported && !p.due }
 
 // mayEndByItself reports whether a healthy node could have the problem for as long as it has lasted.
-func (p *problem) mayEndByItself() bool { return p.Transient && !p.due }
+func (p *problem) mayEndByItself() bool { return p.Transient && !p.due && !p.needsAction }
 
 // isUrgent reports whether rewards are being lost now, whatever the cause is.
 func (p *problem) isUrgent() bool {
