@@ -128,6 +128,8 @@ type Task struct {
 	SourceWorker *LabelServer `json:"source_worker,omitzero"`
 	// SourceRate is the most bytes that are read from the disk of the source in a second; 0 is no limit.
 	SourceRate uint64 `json:"source_rate,omitzero"`
+	// Traceparent names the trace of the request that has submitted the task; empty if there is none.
+	Traceparent string `json:"traceparent,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -147,6 +149,7 @@ func (m *Task) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "deletable"}, &m.Deletable, protobuf.Uint)
 	protobuf.Optional(c, protobuf.Field{Number: 16, Name: "source_worker"}, &m.SourceWorker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 17, Name: "source_rate"}, &m.SourceRate, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 20, Name: "traceparent", MaxLen: 55}, &m.Traceparent, protobuf.String)
 }
 
 // LabelServer says how a storage worker serves its labels to other workers.
@@ -817,6 +820,8 @@ type DiskRequest struct {
 	// Place is WORKER:DISK.
 	Place  string `json:"place,omitzero"`
 	DryRun bool   `json:"dry_run,omitzero"`
+	// Traceparent is set by the queue; empty outside of a trace.
+	Traceparent string `json:"traceparent,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -824,6 +829,7 @@ func (m *DiskRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Int)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "dry_run"}, &m.DryRun, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "traceparent", MaxLen: 55}, &m.Traceparent, protobuf.String)
 }
 
 // DiskResult is a worker's answer to a DiskRequest.

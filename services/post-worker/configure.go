@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 )
 
 // configurer confirms disks at the request of operators. It runs beside the reports, because a disk may hang.
@@ -72,7 +73,9 @@ func (c *configurer) run(ctx context.Context) {
 		if !found {
 			continue
 		}
-		result, err := c.add(ctx, &request)
+		span := tracing.Continue(request.Traceparent, "AddDisk")
+		result, err := c.add(span.Attach(ctx), &request)
+		span.EndWith(err)
 		result.ID = request.ID
 		if err != nil {
 			result.Error = reason(withPermissionHint(err))

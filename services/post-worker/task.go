@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
@@ -76,7 +77,7 @@ func (s *Service) runJob(ctx context.Context, j *job) {
 			j.disk.markOutdated(j.task.Node)
 		}
 	}
-	s.finish(ctx, j, end)
+	s.finish(tracing.WithTraceparent(ctx, j.task.Traceparent), j, end)
 }
 
 // runAndLog runs a task, and counts and logs its outcome. It returns the request that finishes the task, or nil.
@@ -84,7 +85,9 @@ func (s *Service) runAndLog(ctx context.Context, j *job) *contract.FinishRequest
 	kind := j.task.Kind.String()
 	s.metrics.running.WithLabelValues(kind).Inc()
 	began := time.Now()
-	result, err := s.runTask(ctx, j)
+	span := tracing.Continue(j.task.Traceparent, kind)
+	result, err := s.runTask(span.Attach(ctx), j)
+	span.EndWith(err)
 	took := time.Since(began)
 	j.ended.Store(true)
 	s.metrics.running.WithLabelValues(kind).Dec()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 )
 
 // Proxy takes the place of NATS for a process that may not reach it. It carries requests and notifications of any size
@@ -99,6 +100,7 @@ func (t *proxyTransport) deliver(subject string, body []byte) {
 }
 
 func (t *proxyTransport) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
+	ctx = tracing.WithTraceparent(ctx, firstHeader(m.Header, tracing.Header)) // a proxy gets no headers
 	body, err := t.proxy.Request(ctx, m.Subject, m.Data)
 	if err != nil && ctx.Err() != nil {
 		return nil, ctx.Err()

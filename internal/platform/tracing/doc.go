@@ -1,9 +1,10 @@
 // Package tracing follows a request across the services with OpenTelemetry (ADR 0115).
 //
 //	API call ── bus request ── its handler ─┬─ SQL statement
+//	                                        ├─ task ── its worker ── request with the result
 //	                                        └─ row of the outbox ── consumer of the stream
 //
-// A trace begins with a call of the API, or with a request on the bus. Statements and stream messages only continue a
+// A trace begins with a call of the API, or with a request on the bus. Statements, tasks and messages only continue a
 // trace. Within a process the span travels in the context, and between processes as a W3C traceparent. So a service
 // only has to pass its context on.
 //

@@ -53,6 +53,15 @@ func Start(ctx context.Context, kind trace.SpanKind, name string, attributes ...
 	return Span{span}
 }
 
+// Continue starts a span for work that another process has asked for, if that process has named a trace.
+func Continue(traceparent, name string) Span {
+	sender := WithTraceparent(context.Background(), traceparent)
+	if !InTrace(sender) {
+		return Span{}
+	}
+	return Start(sender, trace.SpanKindConsumer, name)
+}
+
 // InTrace reports whether ctx has a span that accepts children.
 func InTrace(ctx context.Context) bool {
 	if Provider() == nil {
@@ -83,6 +92,15 @@ func (s Span) End(errorCode string) {
 		s.span.SetStatus(codes.Error, "")
 	}
 	s.span.End()
+}
+
+// EndWith is End for an error without a code. Its text may have data, so the span does not get it.
+func (s Span) EndWith(err error) {
+	if err != nil {
+		s.End("failed")
+		return
+	}
+	s.End("")
 }
 
 // Batch selects the parent for work that several requests share: the first span that is sampled.
@@ -117,4 +135,14 @@ func WithTraceparent(ctx context.Context, traceparent string) context.Context {
 		return ctx
 	}
 	return propagation.TraceContext{}.Extract(ctx, propagation.MapCarrier{Header: traceparent})
+}
+
+// WithUntrustedTraceparent is WithTraceparent for a sender that may lie. It continues only a sampled trace, and only if
+// allow agrees. Otherwise the local sampler decides, so the sender can neither hide nor fill the collector.
+func WithUntrustedTraceparent(ctx context.Context, traceparent string, allow func() bool) context.Context {
+	continued := WithTraceparent(ctx, traceparent)
+	if trace.SpanContextFromContext(continued).IsSampled() && allow() {
+		return continued
+	}
+	return ctx
 }

@@ -14,6 +14,7 @@ import (
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 	"go.opentelemetry.io/otel/trace"
+	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/internal/platform/tracing/listeners"
@@ -91,6 +92,18 @@ func TestMux_ContinuesOnlyTheTracesOfLocalClients(t *testing.T) {
 		require.Equal(t, []attribute.KeyValue{attribute.String("error.type", "503")}, span.Attributes())
 		require.Equal(t, isLocal, span.SpanContext().TraceID().String() == clientTrace, client)
 	}
+}
+
+func TestWithUntrustedTraceparent_LeavesTheRestToTheSampler(t *testing.T) {
+	record(t)
+	once := rate.NewLimiter(rate.Every(time.Hour), 1)
+	continued := func(header string) string {
+		return tracing.Traceparent(tracing.WithUntrustedTraceparent(t.Context(), header, once.Allow))
+	}
+	require.Empty(t, continued(notSampled))
+	require.Empty(t, continued("malformed"))
+	require.Equal(t, sampled, continued(sampled))
+	require.Empty(t, continued(sampled))
 }
 
 // What a client sends reaches the headers of NATS and the rows of the outbox.

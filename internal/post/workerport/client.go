@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
@@ -150,6 +151,9 @@ func (c *connection) open(ctx context.Context, method, path string, body []byte)
 	request, err := http.NewRequestWithContext(ctx, method, "https://"+enrollment.NodeName+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, c.unavailable(err)
+	}
+	if traceparent := tracing.Traceparent(ctx); traceparent != "" {
+		request.Header.Set(tracing.Header, traceparent)
 	}
 	response, err := c.transport.RoundTrip(request)
 	if err != nil {

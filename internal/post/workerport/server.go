@@ -15,6 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
@@ -206,6 +207,7 @@ func (s *Server) request(w http.ResponseWriter, r *http.Request, worker *session
 		return bus.Errorf(bus.Busy, "the worker has too many open requests")
 	}
 	defer turns.Release(1) // the reply takes memory until the worker has read it
+	ctx = tracing.WithUntrustedTraceparent(ctx, r.Header.Get(tracing.Header), worker.traces.Allow)
 	reply, err := handle(ctx, worker.Name(), body)
 	if err == nil {
 		_, err = w.Write(reply)

@@ -23,6 +23,8 @@ const (
 	bytesPerSecond = 4 << 20
 	// turnsPerSubject is how many of its requests may wait in the queue of an endpoint, which all workers share.
 	turnsPerSubject = 2
+	// tracesPerSecond bounds the requests for which it overrides the node's sampler.
+	tracesPerSecond, traceBurst = 5, 200
 	// followersPerWorker counts its streams of notifications, and queuedNotifications is for each of them.
 	followersPerWorker  = 4
 	queuedNotifications = 1024
@@ -33,6 +35,7 @@ type session struct {
 	enrollment.Worker
 	rate      *rate.Limiter
 	bandwidth *rate.Limiter
+	traces    *rate.Limiter
 	bytes     *semaphore.Weighted
 
 	mu    sync.Mutex
@@ -52,6 +55,7 @@ func newSession(worker enrollment.Worker) *session {
 	return &session{
 		Worker: worker, rate: rate.NewLimiter(requestsPerSecond, requestBurst),
 		bandwidth: rate.NewLimiter(bytesPerSecond, openRequestBytes),
+		traces:    rate.NewLimiter(tracesPerSecond, traceBurst),
 		bytes:     semaphore.NewWeighted(openRequestBytes), turns: make(map[string]*semaphore.Weighted),
 	}
 }

@@ -453,6 +453,8 @@ CREATE TABLE tasks (
 	source_disk   text NOT NULL DEFAULT '',
 	source_dir    text NOT NULL DEFAULT '',
 	deletable     bigint NOT NULL DEFAULT 0,
+	-- The span that has submitted the task; empty outside of a trace.
+	traceparent   text NOT NULL DEFAULT '',
 	UNIQUE (kind, node_id, key),
 	CONSTRAINT running_has_worker CHECK ((state = 'running') = (worker IS NOT NULL AND heartbeat IS NOT NULL)),
 	CONSTRAINT completed_has_result CHECK ((state = 'completed') = (result IS NOT NULL)),

@@ -143,6 +143,7 @@ func (a *assignment) columnsWithCopy() store.Columns {
 	columns := store.Columns{
 		"disk": &a.task.Disk, "place": &a.task.Place, "dir": &a.task.Dir, "deletable": &a.task.Deletable,
 		"source_disk": &a.task.SourceDisk, "source_dir": &a.task.SourceDir, "due": &a.due,
+		"traceparent": &a.task.Traceparent,
 	}
 	maps.Copy(columns, a.columns())
 	return columns

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -119,6 +120,7 @@ func (q *Queue) ForgetWorker(ctx context.Context, name string) error {
 // error is Conflict if the worker refuses it, or does not answer.
 func (q *Queue) ConfigureDisk(ctx context.Context, r contract.DiskRequest) (contract.DiskResult, error) {
 	worker := contract.ParsePlace(r.Place).Worker
+	r.Traceparent = tracing.Traceparent(ctx)
 	timeout := diskRequestTimeout.Milliseconds()
 	id, err := store.Query[int64](ctx, q.db, statement("add_disk_request"), worker, r, timeout).One()
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -110,6 +111,7 @@ func (s *submission) insertOrLock(ctx context.Context, tx pgx.Tx) (submitted, er
 	args["kind"] = s.kind
 	args["node_id"] = s.node
 	args["key"] = notNull(s.key())
+	args["traceparent"] = tracing.Traceparent(ctx)
 	args["phase"] = s.phase
 	args["timeout_ms"] = s.timeoutMillis()
 	args["due_ms"] = s.due.Milliseconds()

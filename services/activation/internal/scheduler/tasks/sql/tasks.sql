@@ -14,13 +14,15 @@ WITH chosen AS (
 )
 
 -- name: insert_or_lock
--- Returns the task with a key, which is new or exists already. An existing task only gets the newer times.
-INSERT INTO tasks AS t (kind, node_id, key, input, units, dir, phase, deadline, due)
-VALUES (@kind, @node_id, @key, @input, @units, @dir, coalesce(@phase::bigint, 0),
+-- Returns the task with a key, which is new or exists already. An existing task only gets the newer times and trace.
+INSERT INTO tasks AS t (kind, node_id, key, input, units, dir, traceparent, phase, deadline, due)
+VALUES (@kind, @node_id, @key, @input, @units, @dir, @traceparent, coalesce(@phase::bigint, 0),
 	coalesce(clock.clock_timestamp() + nullif(@timeout_ms::bigint, 0) * interval '1 millisecond', 'infinity'),
 	clock.clock_timestamp() + nullif(@due_ms::bigint, 0) * interval '1 millisecond')
 ON CONFLICT (kind, node_id, key) DO UPDATE
-SET phase = coalesce(@phase::bigint, t.phase), deadline = greatest(t.deadline, excluded.deadline), due = excluded.due
+SET phase = coalesce(@phase::bigint, t.phase), deadline = greatest(t.deadline, excluded.deadline), due = excluded.due,
+	traceparent = CASE WHEN t.state = 'waiting' AND excluded.traceparent = '' THEN t.traceparent
+		ELSE excluded.traceparent END
 RETURNING id, state, coalesce(result, '') AS result, error AS text, input = @input AS same_input, deletable, done,
 	created_at, nullif(deadline, 'infinity') AS deadline, clock.clock_timestamp() AS now
 

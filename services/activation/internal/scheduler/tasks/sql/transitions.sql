@@ -14,7 +14,7 @@ WHERE t.id = chosen.id
 	AND t.state::text IN ('waiting', 'running')
 RETURNING t.id, t.attempts, t.kind, t.node_id, t.input, chosen.worker_lost,
 	nullif(t.deadline, 'infinity') AS deadline, t.due, clock.clock_timestamp() AS now,
-	chosen.disk, chosen.place, chosen.dir, t.source_disk, t.source_dir, t.deletable
+	chosen.disk, chosen.place, chosen.dir, t.source_disk, t.source_dir, t.deletable, t.traceparent
 
 -- name: take_remote
 -- A post-service has no copy in the inventory, and reports no progress that could be measured.
@@ -29,6 +29,7 @@ RETURNING t.id, t.attempts, t.kind, t.node_id, t.input, chosen.worker_lost,
 -- name: retry
 UPDATE tasks AS t
 SET state = 'waiting', worker = NULL, heartbeat = NULL, error = @error,
+	traceparent = '', -- a task may fail for months, and its trace must not grow for ever
 	not_before = clock.clock_timestamp() + @delay_ms::bigint * interval '1 millisecond'
 FROM chosen
 WHERE t.id = chosen.id
