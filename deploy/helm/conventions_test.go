@@ -198,7 +198,7 @@ func TestChart_AccountsAndObjectsOfTheUser(t *testing.T) {
 	require.Contains(t, m, "ServiceMonitor/n-metrics")
 }
 
-// The alert DatabaseVolumeLow finds the volumes of Postgres by this label.
+// The alerts find the volumes and the backups of Postgres by this label.
 func TestChart_NamesItsPostgresForPrometheus(t *testing.T) {
 	const external = ",postgres.ownerSecret=db-app,postgres.url=postgres://"
 	for values, label := range map[string]string{
@@ -208,6 +208,11 @@ func TestChart_NamesItsPostgresForPrometheus(t *testing.T) {
 	} {
 		m := render(t, "smeshery", "--set mode=split,serviceMonitor.enabled=true"+values)
 		require.Contains(t, fmt.Sprint(m["ServiceMonitor/n-metrics"]), "replacement:"+label+" ")
+		if isCloudNativePG := values != ""; isCloudNativePG {
+			require.Contains(t, fmt.Sprint(m["PodMonitor/n-metrics"]), "replacement:"+label+" ")
+		} else {
+			require.Empty(t, m.kind("PodMonitor"))
+		}
 	}
 }
 

@@ -26,6 +26,7 @@ var keptKinds = map[string]bool{
 	"Service": false, "Ingress": false, "NetworkPolicy": false, "PodDisruptionBudget": false, "PriorityClass": false,
 	"ServiceAccount": false, "Role": false, "RoleBinding": false, "ClusterRole": false, "ClusterRoleBinding": false,
 	"ServiceMonitor": false, "Issuer": false, "IdentitySet": false, "StoragePool": false, "WorkerPool": false,
+	"PodMonitor": false,
 }
 
 // mustBeKept decides by the kind, except for an admission policy and its binding. Those must be kept if the policy

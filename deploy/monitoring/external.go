@@ -117,6 +117,21 @@ var external = []struct {
 		},
 	},
 	{
+		nodesWithoutDatabaseBackup(),
+		problems.Problem{
+			Name: "DatabaseNotBackedUp", For: time.Hour, Severity: problems.Warning,
+			Summary: "The Postgres {{ $labels.postgres }} reports no recent backup",
+			Meaning: "The node's cluster of CloudNativePG reports no full backup of the last eight days, or does not " +
+				"archive its WAL. After a loss of the database, the node would have to sync what the backup lacks. " +
+				"WAL that is not archived also fills the volumes.",
+			Diagnosis: "`kubectl get backups.postgresql.cnpg.io`; the condition `ContinuousArchiving` of the " +
+				"Cluster; logs of its containers `plugin-barman-cloud`; its targets in Prometheus.",
+			Resolution: "Repair the access to the bucket. If a full backup has failed, create a resource Backup, " +
+				"because CloudNativePG does not retry it. If you do not use the Barman Cloud plugin, silence the " +
+				"alert.",
+		},
+	},
+	{
 		nodesPerLabel() + " > 1",
 		problems.Problem{
 			Name: "NodesShareLabel", For: 10 * time.Minute, Severity: problems.Warning,

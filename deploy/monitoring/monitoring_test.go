@@ -61,6 +61,8 @@ func TestMetrics_Exist(t *testing.T) {
 	known := map[string]bool{monitoring.OperatorResources: true, "up": true, "ALERTS": true}
 	known[monitoring.VolumeAvailable] = true
 	known[monitoring.VolumeCapacity] = true
+	known[monitoring.LastFullBackup] = true
+	known[monitoring.LastArchivedWAL] = true
 	for _, m := range everyMetric(t) {
 		known[m.Name] = true
 	}

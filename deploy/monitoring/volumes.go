@@ -20,7 +20,10 @@ func freeDatabaseShare() string {
 	for _, claim := range []string{cloudNativePGClaim, chartClaim} { // the later match wins
 		volumes = "label_replace(" + volumes + `, "postgres", "$1/$2", "claim", "` + claim + `")`
 	}
-	// A full volume can keep the node's processes from starting.
-	nodes := nodesWith(lastWithin(processMemory, buildInfo+`{postgres!=""}`), "postgres")
-	return nodes + "\n* on (postgres) group_left () min by (postgres) (" + volumes + ")"
+	return nodesByPostgres() + "\n* on (postgres) group_left () min by (postgres) (" + volumes + ")"
+}
+
+// nodesByPostgres also has the nodes that ran recently, because a full volume can keep their processes from starting.
+func nodesByPostgres() string {
+	return nodesWith(lastWithin(processMemory, buildInfo+`{postgres!=""}`), "postgres")
 }

@@ -9,6 +9,9 @@ tests:
       - {series: 'smeshery_build_info{postgres="farm/db"}', values: '1x2020'}
       - {series: 'kubelet_volume_stats_available_bytes{namespace="farm",persistentvolumeclaim="db-1"}', values: '50x2020'}
       - {series: 'kubelet_volume_stats_capacity_bytes{namespace="farm",persistentvolumeclaim="db-1"}', values: '100x2020'}
+      - {series: 'up{instance="db-1",postgres="farm/db"}', values: '1x2020'}
+      - {series: 'barman_cloud_cloudnative_pg_io_last_available_backup_timestamp{postgres="farm/db"}', values: '1x1020 612000x1000'}
+      - {series: 'cnpg_pg_stat_archiver_last_archived_time{postgres="farm/db"}', values: '0+600x2020'}
       - {series: 'smeshery_build_info{network_service="poet-main",instance="a"}', values: '1x999 stale'}
       - {series: 'smeshery_build_info{network_service="poet-main",instance="b"}', values: '_x1000 1x1020'}
       - {series: 'smeshery_api_gateway_status_age_seconds', values: '70x2020'}
@@ -27,6 +30,9 @@ tests:
       - {series: 'smeshery_build_info{postgres="farm/db"}', values: '1x2750'}
       - {series: 'kubelet_volume_stats_available_bytes{namespace="farm",persistentvolumeclaim="db-1"}', values: '50x2735 9x14'}
       - {series: 'kubelet_volume_stats_capacity_bytes{namespace="farm",persistentvolumeclaim="db-1"}', values: '100x2750'}
+      - {series: 'up{instance="db-1",postgres="farm/db"}', values: '1x2750'}
+      - {series: 'barman_cloud_cloudnative_pg_io_last_available_backup_timestamp{postgres="farm/db"}', values: '1x2750'}
+      - {series: 'cnpg_pg_stat_archiver_last_archived_time{postgres="farm/db"}', values: '0+300x2750'}
       - {series: 'smeshery_build_info{network_service="poet-main"}', values: '1x2735 stale'}
       - {series: 'smeshery_api_gateway_status_age_seconds', values: '5x2735 stale'}
       - {series: 'smeshery_api_gateway_problem{problem="DiskUnavailable",severity="critical"}', values: '_x2736 1x14'}
@@ -51,6 +57,7 @@ tests:
           - {labels: '{alertname="GatewayMissing"}', value: 1}
           - {labels: '{alertname="ProcessDown"}', value: 1}
           - {labels: '{alertname="DatabaseVolumeLow"}', value: 1}
+          - {labels: '{alertname="DatabaseNotBackedUp"}', value: 1}
           - {labels: '{alertname="NodesShareLabel"}', value: 1}
           - {labels: '{alertname="NetworkServiceMissing"}', value: 1}
           - {labels: '{alertname="ProcessRestarting"}', value: 1}

@@ -166,6 +166,33 @@ tests:
         eval_time: 23m
         exp_samples: [{labels: '{alertname="OperatorMissing"}', value: 1}]
 
+  - name: a cluster of CloudNativePG must show a full backup and a current archive
+    interval: 1m
+    input_series:
+      - {series: 'smeshery_build_info{network="healthy",postgres="healthy/db"}', values: '1x90'}
+      - {series: 'up{postgres="healthy/db"}', values: '1x90'}
+      - {series: 'barman_cloud_cloudnative_pg_io_last_available_backup_timestamp{postgres="healthy/db"}', values: '1x90'}
+      - {series: 'cnpg_pg_stat_archiver_last_archived_time{postgres="healthy/db"}', values: '0+60x90'}
+      - {series: 'smeshery_build_info{network="old",postgres="old/db"}', values: '1x90'}
+      - {series: 'up{postgres="old/db"}', values: '1x90'}
+      - {series: 'barman_cloud_cloudnative_pg_io_last_available_backup_timestamp{postgres="old/db"}', values: '-700000x90'}
+      - {series: 'cnpg_pg_stat_archiver_last_archived_time{postgres="old/db"}', values: '0+60x90'}
+      - {series: 'smeshery_build_info{network="stuck",postgres="stuck/db"}', values: '1x90'}
+      - {series: 'up{postgres="stuck/db"}', values: '1x90'}
+      - {series: 'barman_cloud_cloudnative_pg_io_last_available_backup_timestamp{postgres="stuck/db"}', values: '1x90'}
+      - {series: 'cnpg_pg_stat_archiver_last_archived_time{postgres="stuck/db"}', values: '1x90'}
+      - {series: 'smeshery_build_info{network="no-plugin",postgres="no-plugin/db"}', values: '1x90'}
+      - {series: 'up{postgres="no-plugin/db"}', values: '1x90'}
+      - {series: 'cnpg_pg_stat_archiver_last_archived_time{postgres="no-plugin/db"}', values: '0+60x90'}
+      - {series: 'smeshery_build_info{network="other-postgres",postgres="other/db"}', values: '1x90'}
+    promql_expr_test:
+      - expr: count by (network) (ALERTS{alertname="DatabaseNotBackedUp", alertstate="firing"})
+        eval_time: 80m
+        exp_samples:
+          - {labels: '{network="old"}', value: 1}
+          - {labels: '{network="stuck"}', value: 1}
+          - {labels: '{network="no-plugin"}', value: 1}
+
   - name: only the volumes of a node's own Postgres are watched
     interval: 1m
     input_series:

@@ -29,11 +29,29 @@ spec:
       {{- /* For the alert DatabaseVolumeLow. The host of CloudNativePG is CLUSTER-rw, or begins with CLUSTER-rw.NAMESPACE. */}}
       {{- $host := regexFind "//[^:/,?]+" .Values.postgres.url | trimPrefix "//" | default (print (include "smeshery.fullname" .) "-postgres") }}
       {{- $names := append (splitList "." $host) $namespace }}
+      {{- $cluster := first $names | trimSuffix "-rw" }}
+      {{- $postgres := print (index $names 1) "/" $cluster }}
       metricRelabelings:
         - action: replace
           sourceLabels: [__name__, network]
           regex: {{ print "smeshery_build_info;" $node | quote }}
           targetLabel: postgres
-          replacement: {{ print (index $names 1) "/" (first $names | trimSuffix "-rw") | quote }}
+          replacement: {{ quote $postgres }}
+{{- if hasSuffix "-rw" (first $names) }}
+---
+{{- /* For the alert DatabaseNotBackedUp. The Services of CloudNativePG have no port for metrics. */}}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  namespaceSelector: {matchNames: [{{ index $names 1 | quote }}]}
+  selector:
+    matchLabels: {cnpg.io/cluster: {{ quote $cluster }}, cnpg.io/podRole: instance}
+  podMetricsEndpoints:
+    - port: metrics
+      interval: {{ $monitor.interval }}
+      relabelings:
+        - {action: replace, targetLabel: postgres, replacement: {{ quote $postgres }}}
+{{- end }}
       {{- end }}
 {{- end }}
