@@ -249,6 +249,12 @@ suite_kind-datacenter() { ## in kind: that farm loses a machine, a NATS server a
 	in_kind TestDatacenter
 }
 
+suite_kind-postgres() { ## in kind: CloudNativePG backs up the database of that farm, and restores it
+	scripts/setup openssl
+	scripts/tools cloudnative-pg barman-cloud kube-router
+	in_kind TestPostgresBackup
+}
+
 suite_kind-upgrade() { ## in kind: upgrade from the last release
 	make_last_release image-programs
 	in_kind TestUpgrade

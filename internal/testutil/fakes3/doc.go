@@ -1,3 +1,3 @@
-// Package fakes3 is a server in memory with the part of S3's API that package blobstore uses. Every bucket exists, and
-// every request is authorized.
+// Package fakes3 is a server in memory with the part of S3's API that package blobstore and Barman use. Every bucket
+// exists, and every request is authorized.
 package fakes3

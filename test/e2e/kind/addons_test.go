@@ -35,14 +35,43 @@ func (c Cluster) installCloudNativePG() {
 	}
 	c.buildAddOn(postgresImage, testdata+"/cloudnative-pg/Dockerfile", "cloudnative-pg")
 	c.load(c.firstServer, postgresImage)
-	program, err := exec.LookPath("cloudnative-pg")
+	dir, version := c.moduleOf("cloudnative-pg")
+	manifest := c.read(dir + "/releases/cnpg-" + strings.TrimPrefix(version, "v") + ".yaml")
+	manifest = regexp.MustCompile(`ghcr.io/cloudnative-pg/cloudnative-pg:.*`).ReplaceAllString(manifest, postgresImage)
+	manifest = strings.ReplaceAll(manifest, "imagePullPolicy: Always", "imagePullPolicy: Never")
+	c.feed(manifest, system.kubectlCommand("apply", "--server-side", "--filename=-")...)
+}
+
+// installBarmanCloud installs that plugin of CloudNativePG with the manifest of its release, but without cert-manager.
+func (c Cluster) installBarmanCloud() {
+	const name, image = "barman-cloud", "barman-cloud:kind"
+	system := c.in("cnpg-system")
+	if system.has("deployment/" + name) {
+		return
+	}
+	c.buildAddOn(image, testdata+"/barman-cloud/Dockerfile", name)
+	c.load(c.firstServer, image)
+	key := c.write(name+"/tls.key", "")
+	c.run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN="+name,
+		"-addext", "subjectAltName=DNS:"+name, "-keyout", key, "-out", c.path(name+"/tls.crt"))
+	system.setSecret(name+"-client-tls", c.path(name))
+	system.setSecret(name+"-server-tls", c.path(name))
+
+	dir, _ := c.moduleOf(name)
+	manifest, _, _ := strings.Cut(c.read(dir+"/manifest.yaml"), "---\napiVersion: cert-manager.io")
+	manifest = regexp.MustCompile(`image: ghcr.io/.*`).ReplaceAllString(manifest, "image: "+image)
+	sidecar := regexp.MustCompile(`valueFrom:\s+secretKeyRef:\s+key: SIDECAR_IMAGE\s+name: .*`)
+	system.apply(sidecar.ReplaceAllString(manifest, "value: "+image))
+	system.kubectl("rollout", "status", "deployment/"+name, "--timeout=5m")
+}
+
+// moduleOf returns the source code of a program in the PATH.
+func (c Cluster) moduleOf(name string) (dir, version string) {
+	program, err := exec.LookPath(name)
 	c.check(err)
 	build, err := buildinfo.ReadFile(program)
 	c.check(err)
 	var module struct{ Dir string }
 	c.decode(c.run("go", "-C", "/", "mod", "download", "-json", build.Main.Path+"@"+build.Main.Version), &module)
-	manifest := c.read(module.Dir + "/releases/cnpg-" + strings.TrimPrefix(build.Main.Version, "v") + ".yaml")
-	manifest = regexp.MustCompile(`ghcr.io/cloudnative-pg/cloudnative-pg:.*`).ReplaceAllString(manifest, postgresImage)
-	manifest = strings.ReplaceAll(manifest, "imagePullPolicy: Always", "imagePullPolicy: Never")
-	c.feed(manifest, system.kubectlCommand("apply", "--server-side", "--filename=-")...)
+	return module.Dir, build.Main.Version
 }

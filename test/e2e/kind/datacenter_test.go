@@ -80,12 +80,12 @@ func (f farm) frozenNATS(t *testing.T) {
 }
 
 func (f farm) killedPrimary(t *testing.T) {
-	old := f.field(database, ".status.currentPrimary")
+	old := f.primary()
 	require.NoError(t, f.signal(f.pod(old), "SIGKILL"))
 	f.kubectl("delete", "pod", old, "--wait=false")
 	f.awaitReason(workerPool, "NodeUnavailable")
 	f.awaitReason(workerPool, "Ready")
-	require.NotEqual(t, old, f.field(database, ".status.currentPrimary"), "expected a failover")
+	require.NotEqual(t, old, f.primary(), "expected a failover")
 	f.awaitRewards()
 }
 
