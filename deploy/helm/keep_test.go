@@ -78,7 +78,8 @@ var kindLine = regexp.MustCompile(`(?m)^kind: (\w+)$`)
 
 func TestChart_MarksWhatMustBeKept(t *testing.T) {
 	rendered := make(map[string]bool)
-	for _, flags := range everything {
+	cloudNativePG := everything["split"] + ",postgres.ownerSecret=db-superuser,postgres.url=postgres://db-rw/smeshery"
+	for _, flags := range []string{everything["single"], everything["split"], cloudNativePG} {
 		m := render(t, "smeshery", flags)
 		checkKept(t, m)
 		for _, o := range m {
