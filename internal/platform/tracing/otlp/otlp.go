@@ -39,11 +39,12 @@ func Start(ctx context.Context, service string, log *slog.Logger) (stop func()) 
 		warnings.Do(func() { log.Warn("exporting traces failed", telemetry.KeyReason, err) })
 	}
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(warn))
-	exporter, err := newExporter(ctx)
+	first, err := newExporter(ctx)
 	if err != nil {
 		warn(err)
 		return func() {}
 	}
+	exporter := &renewing{current: first}
 	defaults := resource.WithAttributes(
 		attribute.String("service.name", service),
 		attribute.String("service.version", version.Get().Version),
