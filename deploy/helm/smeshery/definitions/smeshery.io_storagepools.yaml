@@ -348,10 +348,14 @@ spec:
                       type: string
                     name:
                       type: string
+                    proofsDueFrom:
+                      description: The start of the current or the next period in
+                        which the server should not be rebooted.
+                      format: date-time
+                      type: string
                     proofsDueUntil:
-                      description: Set while the server should not be rebooted. A
-                        drain waits until its proofs are done, but not beyond this
-                        time.
+                      description: The end of that period. A drain waits until the
+                        server's proofs are done, but not beyond this time.
                       format: date-time
                       type: string
                     reason:

@@ -104,7 +104,9 @@ type Space struct {
 type ServerStatus struct {
 	Name  string `json:"name"`
 	Space `json:",inline"`
-	// Set while the server should not be rebooted. A drain waits until its proofs are done, but not beyond this time.
+	// The start of the current or the next period in which the server should not be rebooted.
+	ProofsDueFrom *metav1.Time `json:"proofsDueFrom,omitempty"`
+	// The end of that period. A drain waits until the server's proofs are done, but not beyond this time.
 	ProofsDueUntil *metav1.Time `json:"proofsDueUntil,omitempty"`
 	// Why it is not ready, as in the condition Ready.
 	Reason string `json:"reason,omitempty"`

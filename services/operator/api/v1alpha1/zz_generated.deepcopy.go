@@ -319,6 +319,10 @@ func (in *Scheduling) DeepCopy() *Scheduling {
 func (in *ServerStatus) DeepCopyInto(out *ServerStatus) {
 	*out = *in
 	in.Space.DeepCopyInto(&out.Space)
+	if in.ProofsDueFrom != nil {
+		in, out := &in.ProofsDueFrom, &out.ProofsDueFrom
+		*out = (*in).DeepCopy()
+	}
 	if in.ProofsDueUntil != nil {
 		in, out := &in.ProofsDueUntil, &out.ProofsDueUntil
 		*out = (*in).DeepCopy()

@@ -50,7 +50,7 @@ func (p *storagePass) protect(ctx context.Context, base *corev1.Pod, servers []*
 func (s *server) setBudget(
 	ctx context.Context, batch *cluster.Batch, base *corev1.Pod, existing *policyv1.PodDisruptionBudget,
 ) error {
-	timer, err := s.timer(ctx, base, s.reported.BusyUntil.AsTime())
+	timer, err := s.timer(ctx, base, s.dueUntil.Time)
 	if err != nil {
 		return client.IgnoreAlreadyExists(err) // the cache has the timer in the next pass
 	}

@@ -56,3 +56,22 @@ func TestBudget_BeginsAndStaysWithoutTheNode(t *testing.T) {
 	w.run("NodeUnavailable", both...)
 	require.Equal(t, map[string]time.Duration{"a": 12 * time.Hour}, w.budgets())
 }
+
+func TestBudget_BeginsAfterARestartWithoutTheNode(t *testing.T) {
+	w, pool := newFarm(t)
+	w.setGap(time.Hour)
+	w.run(api.Ready, both...)
+	w.snapshot.Err = errors.New("no gateway")
+	w.snapshot.Work = nil
+	w.run("NodeUnavailable", both...)
+	require.Empty(t, w.budgets())
+
+	w.now = w.now.Add(time.Hour)
+	w.run("NodeUnavailable", both...)
+	require.Equal(t, map[string]time.Duration{"a": 12 * time.Hour}, w.budgets())
+
+	w.now = w.now.Add(12 * time.Hour)
+	w.run("NodeUnavailable", both...)
+	require.Zero(t, w.budgets()["a"], "its timer has run out")
+	require.Zero(t, pool.Status.Proving)
+}

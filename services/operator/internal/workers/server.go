@@ -3,7 +3,9 @@ package workers
 import (
 	"context"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -22,6 +24,8 @@ type server struct {
 	// reported and disks are from the node's last reply. They are nil if the node does not know the worker.
 	reported *pb.StorageWorker
 	disks    []*pb.Disk
+	// dueFrom and dueUntil are the period of its next proofs. They are nil if it has none.
+	dueFrom, dueUntil *metav1.Time
 	// obstacle is why it cannot get a pod.
 	obstacle error
 }
@@ -96,9 +100,31 @@ func (s *server) mayBeProving() bool {
 	return s.hasProofsDue() && !isBroken
 }
 
-// hasProofsDue compares the node's last reply with the clock, so it also changes while the node is unavailable.
+// duePeriod returns the period of the node's last reply. An operator that has had no reply since its start uses what
+// its predecessor has stored in the pool's status.
+func (s *server) duePeriod() (from, until *metav1.Time) {
+	if s.snapshot.Work == nil {
+		for _, stored := range s.pool.Status.Servers {
+			if stored.Name == s.worker {
+				return stored.ProofsDueFrom, stored.ProofsDueUntil
+			}
+		}
+	}
+	return wholeSeconds(s.reported.GetBusyFrom()), wholeSeconds(s.reported.GetBusyUntil())
+}
+
+// wholeSeconds returns a time as Kubernetes stores it, so that an unchanged status is not written again.
+func wholeSeconds(t *timestamppb.Timestamp) *metav1.Time {
+	if t == nil {
+		return nil
+	}
+	return new(metav1.Unix(t.Seconds, 0))
+}
+
+// hasProofsDue compares the period with the clock, so it also changes while the node is unavailable.
 func (s *server) hasProofsDue() bool {
-	from := s.reported.GetBusyFrom().AsTime()
-	until := s.reported.GetBusyUntil().AsTime()
-	return !s.now.Before(from) && s.now.Before(until)
+	if s.dueFrom == nil || s.dueUntil == nil {
+		return false
+	}
+	return !s.now.Before(s.dueFrom.Time) && s.now.Before(s.dueUntil.Time)
 }

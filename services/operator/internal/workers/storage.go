@@ -80,6 +80,9 @@ func (p *storagePass) newServers(names []string) (servers []*server) {
 			s.disks = append(s.disks, disk)
 		}
 	}
+	for _, s := range servers {
+		s.dueFrom, s.dueUntil = s.duePeriod()
+	}
 	return servers
 }
 

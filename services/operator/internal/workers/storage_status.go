@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -31,13 +30,14 @@ func (p *storagePass) describe(ctx context.Context, servers []*server) error {
 	var problems []error
 	var working int
 	for _, s := range servers {
-		row := api.ServerStatus{Name: s.worker, Space: spaceOf(s.neededDisks())}
+		row := api.ServerStatus{
+			Name: s.worker, Space: spaceOf(s.neededDisks()), ProofsDueFrom: s.dueFrom, ProofsDueUntil: s.dueUntil,
+		}
 		disks = append(disks, s.neededDisks()...)
 		if s.pod != nil && ready(s.pod) {
 			working++
 		}
 		if s.hasProofsDue() {
-			row.ProofsDueUntil = new(metav1.Unix(s.reported.BusyUntil.Seconds, 0))
 			status.Proving++
 		}
 		if problem := s.problem(ctx); problem != nil {
