@@ -83,3 +83,17 @@ func TestChart_AdmitsOtherMachinesOnlyOnRequest(t *testing.T) {
 	require.Equal(t, "activation", m["Service/n-workers"].at("spec", "selector", component))
 	require.Equal(t, []string{"*:9097"}, permitted(m["NetworkPolicy/n-activation"], "ingress"))
 }
+
+func TestDatacenter_NoTokenDependsOnOneMachine(t *testing.T) {
+	m := render(t, "smeshery", installations["datacenter"])
+	for _, name := range []string{"Deployment/n-operator", "Deployment/n-api-gateway", "StatefulSet/n-nats"} {
+		require.Greater(t, m[name].at("spec", "replicas"), 1, name)
+		spread := m[name].list("spec", "template", "spec", "topologySpreadConstraints")
+		require.Equal(t, "DoNotSchedule", spread[0]["whenUnsatisfiable"], name)
+	}
+	avoided := m["Deployment/n-activation"].list("spec", "template", "spec", "affinity", "podAntiAffinity",
+		"requiredDuringSchedulingIgnoredDuringExecution")
+	require.Len(t, avoided, 1)
+	require.Subset(t, m["StatefulSet/n-activation-replica"].at("spec", "template", "metadata", "labels"),
+		avoided[0].at("labelSelector", "matchLabels"))
+}

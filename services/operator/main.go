@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"os"
+	"time"
 
 	"github.com/go-logr/logr"
 	batchv1 "k8s.io/api/batch/v1"
@@ -20,16 +21,22 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/identity"
 	"github.com/smeshery/smeshery/services/operator/internal/identityset"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
 	"github.com/smeshery/smeshery/services/operator/internal/workers"
 )
+
+// headStart lets a standby acquire the released lease before this replica has restarted.
+const headStart = 10 * time.Second
 
 func main() {
 	stderr := telemetry.NewOutput(os.Stderr)
@@ -63,11 +70,16 @@ func run(ctx context.Context, cfg *config) error {
 		identityset.Register(m, c, n),
 		workers.Register(m, c, n, cfg.certificates),
 		m.Add(cluster.Metrics{Client: c}),
+		m.Add(manager.RunnableFunc(func(ctx context.Context) error { return node.RequireContact(ctx, n.Ping) })),
 	)
 	if err != nil {
 		return err
 	}
-	return m.Start(ctx)
+	err = m.Start(ctx)
+	if errors.Is(err, node.ErrCutOff) {
+		_ = actor.Sleep(ctx, headStart) // the process ends in any case
+	}
+	return err
 }
 
 func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {

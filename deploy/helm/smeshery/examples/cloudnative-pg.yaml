@@ -11,6 +11,8 @@ metadata:
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   instances: 3
+  # The loss of a machine with two of them would stop all commits.
+  affinity: {podAntiAffinityType: required}
   storage: {size: 256Gi}
   # Only a superuser can create the trigger that keeps a compromised service from blocking signatures.
   enableSuperuserAccess: true

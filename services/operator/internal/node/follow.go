@@ -18,7 +18,8 @@ import (
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-// maxSilence is how long a gateway may send no status. That is longer than it waits for Postgres.
+// maxSilence is how long a gateway may send no status, or report that actions would fail. That is longer than it waits
+// for Postgres. The fault may be the gateway's own, and the next connection can reach another one.
 const maxSilence = 75 * time.Second
 
 var errSilent = fmt.Errorf("the API gateway sent no status for %s", maxSilence)
@@ -61,7 +62,7 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-silent.C:
-			return errSilent
+			return cmp.Or(checkActions(s.status), errSilent)
 		case c := <-changes:
 			s.add(c)
 		case s.work = <-work:
@@ -72,8 +73,7 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 		case s.workers = <-workers:
 			s.refresh()
 		case s.status = <-statuses:
-			silent.Reset(maxSilence)
-			if err := unavailable(s.status, postgres); err != nil {
+			if err := checkStatus(s.status, silent); err != nil {
 				return err
 			}
 			if work == nil {
@@ -83,6 +83,14 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 			s.refresh()
 		}
 	}
+}
+
+// checkStatus fails if a gateway cannot read the node. It restarts the timer if the gateway can also change the node.
+func checkStatus(reported *pb.Status, silent *time.Timer) error {
+	if checkActions(reported) == nil {
+		silent.Reset(maxSilence)
+	}
+	return unavailable(reported, postgres)
 }
 
 // poll repeats a call with an empty request, and passes its replies to a channel. A failure ends the group.

@@ -33,8 +33,10 @@ type Snapshot struct {
 }
 
 // Available returns why actions would fail now.
-func (s *Snapshot) Available() error {
-	return cmp.Or(s.Err, unavailable(s.Status, nats), unavailable(s.Status, activation))
+func (s *Snapshot) Available() error { return cmp.Or(s.Err, checkActions(s.Status)) }
+
+func checkActions(status *pb.Status) error {
+	return cmp.Or(unavailable(status, nats), unavailable(status, activation))
 }
 
 // IsRevoked reports whether a person has revoked a server, and not admitted it again.

@@ -2,6 +2,7 @@
 Cluster:
   spec:
     instances: 2
+    affinity: {podAntiAffinityType: preferred}
     imageName: cloudnative-pg:15
     resources: {requests: {cpu: 60m}}
     plugins: null
