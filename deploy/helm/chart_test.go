@@ -343,6 +343,7 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"networkServices.certifier.url=https://a":                 "require each other",
 		"networkServices.bootnodes.instances.a.storage=1Gi":       "advertise",
 		"networkServices.bootnodes.instances.a.advertise=/dns4/a": "keySecret is missing",
+		"networkServices.poets.instances.a.nodeSelector.a=b":      "nodeSelector",
 		"networkServices.poets.instances.a.phase=1h":              "phase",
 		"networkServices.poets.instances.a.cycleGap=60":           "cycleGap",
 		"networkServices.poets.instances.A.cycleGap=1h":           "pattern",

@@ -125,18 +125,19 @@ func TestChart_EachKindOfPodHasItsOwnValues(t *testing.T) {
 		"nats": "nats.server", "operator": "operator", "storage-workers": "operator.storageWorkers",
 		"gpu-workers": "operator.gpuWorkers", "k2pow-workers": "operator.k2powWorkers", "migrate": "migration",
 		"test": "test", "certifier": "networkServices.certifier",
-		"poet-main": "networkServices.poets.instances.main", "bootnode-1": "networkServices.bootnodes.instances.1",
+		"poet-main": "networkServices.poets", "poet-late": "networkServices.poets",
+		"bootnode-0": "networkServices.bootnodes", "bootnode-1": "networkServices.bootnodes",
 	}
 	flags := everything["split"] + " -f testdata/cluster/conventions.yaml"
-	for name, path := range paths {
-		flags += fmt.Sprintf(" --set %[1]s.podLabels.tier=%[2]s,%[1]s.resources.limits.cpu=3,%[1]s.image.tag=own"+
-			",%[1]s.extraArgs={--own},%[1]s.volumes[0].name=own,%[1]s.volumes[0].configMap.name=own", path, name)
+	for _, path := range paths {
+		flags += fmt.Sprintf(" --set %[1]s.podLabels.tier=%[1]s,%[1]s.resources.limits.cpu=3,%[1]s.image.tag=own"+
+			",%[1]s.extraArgs={--own},%[1]s.volumes[0].name=own,%[1]s.volumes[0].configMap.name=own", path)
 	}
 	m := render(t, "smeshery", flags)
 	for name, template := range m.podTemplates() {
-		_, hasOwn := paths[name]
+		path, hasOwn := paths[name]
 		main := template.list("spec", "containers")[0]
-		require.Equal(t, hasOwn, template.at("metadata", "labels", "tier") == name, name)
+		require.Equal(t, hasOwn, template.at("metadata", "labels", "tier") == path, name)
 		require.Equal(t, hasOwn, main.at("resources", "limits", "cpu") == 3, name)
 		require.Equal(t, "1G", main.at("resources", "limits", "memory"), name)
 		require.Equal(t, hasOwn, strings.HasSuffix(main["image"].(string), ":own"), name)

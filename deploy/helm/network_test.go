@@ -69,7 +69,7 @@ func TestChart_NetworkServicesHaveTheirOwnValues(t *testing.T) {
 	require.Empty(t, m["Service/n-bootnode-1"].at("metadata", "annotations"))
 	require.Equal(t, 31514, m["Service/n-bootnode-1"].list("spec", "ports")[0]["nodePort"])
 	require.Equal(t, "fast", m.pods()["poet-late"].at("nodeSelector", "cores"))
-	require.Empty(t, m.pods()["poet-main"]["nodeSelector"])
+	require.Empty(t, m.pods()["bootnode-0"]["nodeSelector"])
 	require.Equal(t, []object{{"address": "http://n-poet-main.default.svc:10010"}},
 		m.settings(t, "activation").list("main", "poet-servers"), "the other PoET has another phase")
 }

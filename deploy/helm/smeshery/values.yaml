@@ -274,7 +274,7 @@ networkServices:
   keySecret: ""
   # Each bootnode is a whole node in one pod that does not smesh. New members connect to it first.
   bootnodes:
-    # The bootnodes by name. Each has advertise, its public multiaddress without the peer id, and can override the values below.
+    # The bootnodes by name. Each has advertise, its public multiaddress without the peer id, and can override service and storage.
     instances: {}
     # RELEASE-bootnode-NAME, on 7513.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
@@ -282,7 +282,7 @@ networkServices:
     storage: 128Gi
   # Each PoET is one pod with its own database, so it does not depend on the node or on other PoETs.
   poets:
-    # The PoETs by name. Each can have its own phaseShift and cycleGap instead of those in config.poet, and can override the values below.
+    # The PoETs by name. Each can have its own phaseShift and cycleGap instead of those in config.poet, and can override service, ingress and storage.
     # Unless config names PoETs, the node's identities register at those that have no times of their own.
     instances: {}
     # RELEASE-poet-NAME, on 10010.

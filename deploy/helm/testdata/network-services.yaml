@@ -8,9 +8,10 @@ networkServices:
       "0": {advertise: /dns4/boot-0.example/tcp/7513, service: {annotations: {address: 192.0.2.7}}}
       "1": {advertise: /ip4/192.0.2.8/tcp/31514, service: {type: NodePort, nodePort: 31514}}
   poets:
+    nodeSelector: {cores: fast}
     instances:
       main: {}
-      late: {phaseShift: 288h, cycleGap: 30m, nodeSelector: {cores: fast}}
+      late: {phaseShift: 288h, cycleGap: 30m}
   certifier:
     enabled: true
     url: https://certifier.example
