@@ -14,12 +14,22 @@ func (n *Node) Capacity(disks []Disk, added Identity, limits []int) []int {
 	counts := slices.Clone(limits)
 	added.slowness = 1
 	for _, s := range n.servers(disks) {
+		if !s.isGrowing(counts) {
+			continue
+		}
 		wasLate := s.with(added, make([]int, len(disks))).lateDevices()
 		for reduced := true; reduced; {
 			reduced = s.reduce(counts, wasLate, s.with(added, counts).lateDevices())
 		}
 	}
 	return counts
+}
+
+// isGrowing reports whether any disk of the server gets identities.
+func (s *server) isGrowing(counts []int) bool {
+	return slices.ContainsFunc(s.devices, func(d *device) bool {
+		return slices.ContainsFunc(d.disks, func(disk int) bool { return counts[disk] > 0 })
+	})
 }
 
 // reduce takes new identities from the devices that are late, and reports whether it has taken any. If such a device

@@ -177,9 +177,9 @@ func shareFileSystem(s *site) {
 	fill := func(d *disk, count string) []string {
 		return []string{"disk", "fill", d.place(), "--units", "1", "--count", count, "--yes"}
 	}
-	s.requireRefusal("free space for 3 more units", fill(disks[0], "4")...)
+	s.requireRefusal("at most 3 more identities", fill(disks[0], "4")...)
 	s.cli.Run(fill(disks[0], "2")...)
-	s.requireRefusal("free space for 1 more units", fill(disks[1], "2")...)
+	s.requireRefusal("at most 1 more identities", fill(disks[1], "2")...)
 	s.cli.Run(fill(disks[1], "1")...)
 	s.Await("all identities are complete", func() bool {
 		complete := 0

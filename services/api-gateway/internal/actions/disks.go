@@ -77,7 +77,7 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 		return nil, invalid("units is missing: the size of each identity")
 	}
 	coinbase, err := s.parseCoinbase(r.Coinbase)
-	if err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule)); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	snapshot, err := s.Monitor.Complete(ctx)
@@ -88,8 +88,11 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 	if err != nil {
 		return nil, err
 	}
-	freeUnits := snapshot.FreeUnits(disk)
-	count, err := countToFill(r, disk, freeUnits)
+	capacity, err := capacityOf(snapshot, disk, r)
+	if err != nil {
+		return nil, err
+	}
+	count, err := countToFill(r, capacity)
 	if err != nil {
 		return nil, err
 	}
@@ -107,25 +110,46 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 	change := &pb.Change{NeedsConfirmation: true, Effects: []string{
 		fmt.Sprintf("%d identities of %d units are created, %s to %s.",
 			count, r.Units, names[0], names[len(names)-1]),
-		fmt.Sprintf("%s are computed, and %s stay free.", humanize.IBytes(filled*unitBytes),
-			humanize.IBytes((freeUnits-filled)*unitBytes)),
+		fmt.Sprintf("%s are computed, and space for %d more such identities stays free.",
+			humanize.IBytes(filled*unitBytes), capacity.BySpace-count),
 	}}
+	if capacity.Identities < capacity.BySpace {
+		change.Effects = append(change.Effects, fmt.Sprintf("By the forecast, the disk can prove %d new identities "+
+			"in time. With more than that, some may earn only in every second epoch.", capacity.Identities))
+	}
 	return s.apply(ctx, change, r.DryRun, describeAddition(addition, names), s.addAll(addition, names, coinbase))
 }
 
-func countToFill(r *pb.FillDiskRequest, disk *activation.Disk, freeUnits uint64) (uint32, error) {
-	fitting := freeUnits / uint64(r.Units)
-	switch {
-	case !disk.Writable():
-		return 0, refused("%.512s is not available, is read-only, or is being drained", r.Disk)
-	case fitting == 0, uint64(r.Count) > fitting:
-		return 0, refused("%.512s has free space for %d more units, and so for %d identities of %d units",
-			r.Disk, freeUnits, fitting, r.Units)
-	case r.Count == 0 && fitting > maxFilled:
-		return 0, refused("%d identities fit, and one action creates at most %d; choose more units, or a count",
-			fitting, maxFilled)
+// capacityOf returns what GetCapacity would offer an IdentitySet on the disk.
+func capacityOf(snapshot *monitor.Snapshot, disk *activation.Disk, r *pb.FillDiskRequest) (*pb.DiskCapacity, error) {
+	place := disk.Place.String()
+	capacity, err := snapshot.Capacity(&pb.GetCapacityRequest{Units: r.Units, Schedule: r.Schedule, Placement: place})
+	if err != nil {
+		return nil, err
 	}
-	return cmp.Or(r.Count, uint32(fitting)), nil
+	for _, offered := range capacity.Disks {
+		if offered.Place == place {
+			return offered, nil
+		}
+	}
+	return nil, refused("%.512s is not available, is read-only, or is being drained", r.Disk)
+}
+
+// countToFill lets an explicit count exceed the forecast, as the replicas of an IdentitySet without fill may.
+func countToFill(r *pb.FillDiskRequest, capacity *pb.DiskCapacity) (uint32, error) {
+	count := cmp.Or(r.Count, capacity.Identities)
+	switch {
+	case capacity.BySpace == 0:
+		return 0, refused("%.512s has no free space for an identity of %d units, or has PoST data whose key is missing",
+			r.Disk, r.Units)
+	case count > capacity.BySpace:
+		return 0, refused("%.512s can take at most %d more identities of %d units now",
+			r.Disk, capacity.BySpace, r.Units)
+	case count == 0:
+		return 0, refused("%.512s has free space, but could not prove another identity within the cycle gap; "+
+			"choose another PoET schedule, or accept late proofs with a count", r.Disk)
+	}
+	return count, nil
 }
 
 // prefixFor names identities after their disk, if that gives a valid name.

@@ -89,17 +89,28 @@ func TestCapacity_LeavesDisksToKeysThatMayComeBack(t *testing.T) {
 }
 
 func BenchmarkCapacity(b *testing.B) {
-	farms := map[string]*farmRows{"120 disks": emptyDisks(10, 12, 20e12), "liar": emptyDisks(1, 512, 1e18)}
-	for name, f := range farms {
-		for i := range f.disks { // the cores of a worker count only when it has identities
+	for name, c := range map[string]struct {
+		farm       *farmRows
+		identities int
+		units      uint32
+	}{
+		// The cores of a worker count only when it has identities.
+		"new":   {emptyDisks(10, 12, 20e12), 120, 16},
+		"10000": {emptyDisks(10, 12, 30e12), 10_000, 4},
+		"liar":  {emptyDisks(1, 512, 1e18), 512, 16},
+	} {
+		f := c.farm
+		for i := range c.identities {
 			id := wire.NodeID{byte(i), byte(i >> 8)}
-			f.steps = append(f.steps, activation.IdentityStep{Node: id, Units: 16})
-			f.details = append(f.details, activation.LocalDetails{Node: id, Disk: f.disks[i].Name})
+			disk := &f.disks[i%len(f.disks)]
+			disk.Units += uint64(c.units)
+			f.steps = append(f.steps, activation.IdentityStep{Node: id, Units: c.units})
+			f.details = append(f.details, activation.LocalDetails{Node: id, Disk: disk.Name})
 		}
 		v := newFarmView(f)
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				_, err := v.Capacity(&pb.GetCapacityRequest{Units: 16})
+				_, err := v.Capacity(&pb.GetCapacityRequest{Units: c.units})
 				require.NoError(b, err)
 			}
 		})

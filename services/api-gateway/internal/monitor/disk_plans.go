@@ -9,21 +9,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
-// FreeUnits returns how many units of new data fit on a disk, beside all data that waits for it.
-func (v *FarmView) FreeUnits(disk *activation.Disk) uint64 {
-	planned := activation.DiskAt(v.plannedDisks, disk.Location())
-	free := planned.FreeForData(v.rows.unitBytes()) / v.rows.unitBytes()
-	// A new identity has no task until the node is synced.
-	for _, identity := range v.identities {
-		storage := identity.GetStorage()
-		isUnplanned := storage.GetDisk() == "" && storage.GetTask() == nil && !storage.GetComplete()
-		if isUnplanned && identity.GetOptions().GetPlacement() == disk.Place.String() {
-			free = saturatingSub(free, uint64(identity.Options.Units))
-		}
-	}
-	return free
-}
-
 // Prunable is an unused copy for which a deletion can be confirmed, or has been.
 type Prunable struct {
 	contract.Deletion

@@ -62,17 +62,29 @@ func (r *reconciler) Reconcile(ctx context.Context, set *api.IdentitySet) (recon
 	notReady := summarizeMembers(set, members)
 	var wanted placements
 	var fillErr error
+	began := time.Now()
 	if set.Spec.Fill {
 		wanted, fillErr = r.planFill(ctx, set, members, skipped)
 	} else {
 		wanted = planFixed(set, skipped)
 	}
+	pause := r.pauseAfter(time.Since(began))
 	notReady = cmp.Or(notReady, checkCount(&set.Status, int32(len(wanted))))
 	scaleErr := r.scale(ctx, set, members, wanted)
 	if _, err := r.Save(ctx, old, set, &set.Status.Conditions, cmp.Or(scaleErr, notReady, fillErr)); err != nil {
 		return reconcile.Result{}, err
 	}
-	return reconcile.Result{RequeueAfter: r.interval}, nil
+	return reconcile.Result{RequeueAfter: pause}, nil
+}
+
+// pauseAfter returns the time until a set's next pass. The plan of a fill costs the node a forecast of the whole farm,
+// so the pause grows with the duration of that plan. A change of the spec does not wait for it.
+func (r *reconciler) pauseAfter(planning time.Duration) time.Duration {
+	const (
+		idleFactor = 20
+		maxPause   = 2 * time.Minute
+	)
+	return max(r.interval, min(idleFactor*planning, maxPause))
 }
 
 // scale creates or updates the identities that the set should have, and deletes its other identities. The members

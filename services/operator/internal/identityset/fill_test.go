@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
@@ -28,6 +30,7 @@ type farm struct {
 	server     client.Client
 	snapshot   node.Snapshot
 	disks      int
+	forecast   time.Duration
 }
 
 func newFarm(t *testing.T, limit int32) *farm {
@@ -49,6 +52,7 @@ func newFarm(t *testing.T, limit int32) *farm {
 }
 
 func (f *farm) GetCapacity(context.Context, *pb.GetCapacityRequest, ...grpc.CallOption) (*pb.Capacity, error) {
+	<-time.After(f.forecast)
 	reply := new(pb.Capacity)
 	for n := len(f.snapshot.Named); n < f.disks; n++ {
 		reply.Next = append(reply.Next, fmt.Sprint("d", n))
@@ -155,6 +159,22 @@ func TestFill_ReportsTheSpaceThatProofsLeave(t *testing.T) {
 	_, err := f.controller.Reconcile(t.Context(), f.set("a"))
 	require.NoError(t, err)
 	require.EqualValues(t, 6, f.set("a").Status.FitWithMoreSchedules)
+}
+
+func TestFill_AsksASlowNodeLessOften(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFarm(t, 100)
+		f.disks = 0
+		f.controller.interval = time.Second
+		for forecast, pause := range map[time.Duration]time.Duration{
+			time.Millisecond: time.Second, time.Second: 20 * time.Second, capacityTimeout: 2 * time.Minute,
+		} {
+			f.forecast = forecast
+			result, err := f.controller.Reconcile(t.Context(), f.set("a"))
+			require.NoError(t, err)
+			require.Equal(t, pause, result.RequeueAfter)
+		}
+	})
 }
 
 // emptyCache has not yet seen any identity.
