@@ -81,9 +81,14 @@ func (c *checker) storage() {
 	if root := c.Smeshery.DiskRoot; root != "" && !filepath.IsAbs(root) {
 		c.add("smeshery.disk-root", "%q is not an absolute path", root)
 	}
-	for _, address := range c.Smeshery.CopyAddresses {
+	c.dialable("smeshery.copy-addresses", c.Smeshery.CopyAddresses)
+	c.dialable("smeshery.worker-addresses", c.Smeshery.WorkerAddresses)
+}
+
+func (c *checker) dialable(path string, addresses []string) {
+	for _, address := range addresses {
 		if host, port, _ := net.SplitHostPort(address); host == "" || port == "" {
-			c.add("smeshery.copy-addresses", "%q, expected HOST:PORT", address)
+			c.add(path, "%q, expected HOST:PORT", address)
 		}
 	}
 }

@@ -355,6 +355,7 @@ type Smeshery struct {
 	NATSTLSCert              string        `mapstructure:"nats-tls-cert"`
 	NATSTLSKey               string        `mapstructure:"nats-tls-key"`
 	WorkerListener           string        `mapstructure:"worker-listener"`
+	WorkerAddresses          []string      `mapstructure:"worker-addresses"`
 	NATSReplicas             int           `mapstructure:"nats-replicas"`
 	LeaseTTL                 time.Duration `mapstructure:"lease-ttl"`
 	Database                 string        `mapstructure:"database"`

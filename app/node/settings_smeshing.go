@@ -36,7 +36,7 @@ func (c *Config) activation() activation.Config {
 	}
 	out.LeaseTTL = c.identityLeaseTTL()
 	out.WorkerListener = activation.WorkerListener{
-		Address: c.WorkerListener, Dir: filepath.Join(c.DataDir, workersDir),
+		Address: c.WorkerListener, Advertised: s.Smeshery.WorkerAddresses, Dir: filepath.Join(c.DataDir, workersDir),
 		Settings: c.workerSettings, OwnWorker: c.workerName(),
 	}
 	if c.DatabaseURL == "" {

@@ -97,3 +97,13 @@ func TestDatacenter_NoTokenDependsOnOneMachine(t *testing.T) {
 	require.Subset(t, m["StatefulSet/n-activation-replica"].at("spec", "template", "metadata", "labels"),
 		avoided[0].at("labelSelector", "matchLabels"))
 }
+
+func TestChart_InvitationsNameTheService(t *testing.T) {
+	for flags, address := range map[string]string{
+		"": "n-workers.default.svc:9097",
+		"--set config.smeshery.worker-addresses={farm.example:31000}": "farm.example:31000",
+	} {
+		m := render(t, "smeshery", installations["operator"]+" "+flags)
+		require.Equal(t, []any{address}, m.settings(t, "activation").at("smeshery", "worker-addresses"))
+	}
+}

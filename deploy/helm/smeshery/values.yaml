@@ -244,6 +244,7 @@ operator:
 workers:
   # RELEASE-workers, on 9097, where storage, GPU and k2pow workers join. With ClusterIP it is only for the operator's workers.
   # Another type also admits the machines that you invite with `kubectl smeshery worker invite`.
+  # For their invitations, set config.smeshery.worker-addresses to its external address.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
 
 p2p:

@@ -77,6 +77,10 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- with include "smeshery.poetServers" .root | fromJsonArray }}{{ $_ := set $defaults "main" (dict "poet-servers" .) }}{{ end }}
 {{- /* Behind a proxy all clients would share the limit of one address. Another type of Service bypasses the proxy. */}}
 {{- if and $ports.bootstrap ($v.networkServices.bootstrap.ingress).host (eq $v.networkServices.bootstrap.service.type "ClusterIP") }}{{ $_ := set $defaults "smeshery" (dict "bootstrap-bandwidth" 0) }}{{ end }}
+{{- if $ports.workers }}
+  {{- $service := print (include "smeshery.host" (list .root "workers")) ":9097" }}
+  {{- $_ := merge $defaults (dict "smeshery" (dict "worker-addresses" (list $service))) }}
+{{- end }}
 {{- include "smeshery.completeAddresses" (list .root (mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson)) }}
 {{- end }}
 

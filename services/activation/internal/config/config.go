@@ -63,6 +63,8 @@ type Config struct {
 // WorkerListener configures the listener for the workers of other machines. An empty Address is off.
 type WorkerListener struct {
 	Address string
+	// Advertised are the addresses for invitations, such as the address of a load balancer; optional.
+	Advertised []string
 	// Dir has the list of the workers, and the CA of their certificates.
 	Dir string
 	// Settings are the network's settings, as a file for the workers.

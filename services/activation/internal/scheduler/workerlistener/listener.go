@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -137,8 +138,11 @@ func (l *Listener) Invite(ctx context.Context, r contract.InviteRequest) (contra
 	return contract.Invitation{Address: l.address(), Token: token.String(), Expires: expires}, l.sync(ctx)
 }
 
-// address returns where workers connect. For a listener on all interfaces it has the name of this machine.
+// address returns where workers connect. By default, a listener on all interfaces has the name of this machine.
 func (l *Listener) address() string {
+	if len(l.cfg.Advertised) > 0 {
+		return strings.Join(l.cfg.Advertised, ",")
+	}
 	host, _, _ := net.SplitHostPort(l.cfg.Address) // it listens there
 	_, port, _ := net.SplitHostPort(l.server.Addr().String())
 	if host == "" || net.ParseIP(host).IsUnspecified() {

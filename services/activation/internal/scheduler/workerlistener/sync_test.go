@@ -193,3 +193,8 @@ func TestRoles_OnlyAStorageWorkerSpeaksForDisks(t *testing.T) {
 	require.Equal(t, "rack/k2pow", passedOn.Place)
 	require.Empty(t, passedOn.Disks)
 }
+
+func TestAddress_IsTheAdvertisedOne(t *testing.T) {
+	l := Listener{cfg: config.WorkerListener{Address: ":9097", Advertised: []string{"a:1", "b:2"}}}
+	require.Equal(t, "a:1,b:2", l.address())
+}
