@@ -75,3 +75,21 @@ func (c Cluster) moduleOf(name string) (dir, version string) {
 	c.decode(c.run("go", "-C", "/", "mod", "download", "-json", build.Main.Path+"@"+build.Main.Version), &module)
 	return module.Dir, build.Main.Version
 }
+
+// acceptMonitoring stands in for the Prometheus Operator: the cluster stores its resources, and nothing reads them.
+func (c Cluster) acceptMonitoring() {
+	const group = "monitoring.coreos.com"
+	anything := object{"openAPIV3Schema": object{"type": "object", "x-kubernetes-preserve-unknown-fields": true}}
+	for _, kind := range []string{"ServiceMonitor", "PodMonitor", "PrometheusRule"} {
+		plural := strings.ToLower(kind) + "s"
+		c.apply(c.encode(object{
+			"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+			"metadata": object{"name": plural + "." + group},
+			"spec": object{
+				"group": group, "scope": "Namespaced", "names": object{"kind": kind, "plural": plural},
+				"versions": []object{{"name": "v1", "served": true, "storage": true, "schema": anything}},
+			},
+		}))
+	}
+	c.in("monitoring").setNamespace("restricted")
+}

@@ -15,7 +15,9 @@ import (
 
 const (
 	guide = "operations/production"
-	// coinbase is an account without a key.
+	// pushedImages has the values that make images-push writes.
+	pushedImages = ".build/images.yaml"
+	// coinbase is an account without a key, for the rest of the network.
 	coinbase = "stest1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqhme456"
 
 	// The resources of the chart's examples.
@@ -39,9 +41,9 @@ func openFarm(t *testing.T) farm {
 	f := farm{node: node{c, "node"}, bucket: c.startBucket(t), measured: new(strings.Builder)}
 	f.prepare(t, func() {
 		f.writeExamples()
-		f.write("farm/images.yaml", f.encode(merge(
-			f.parseYAML(f.read(f.path("values.yaml"))), f.parseYAML(f.read(testdata+"/farm-values.yaml")))))
+		f.acceptMonitoring()
 		if exists(f.path("farm/node.yaml")) {
+			f.pushChangedImages(t)
 			f.install()
 			return
 		}
@@ -83,7 +85,35 @@ func (f farm) startNetwork() {
 	f.write("farm/network.yaml", service.ReplaceAllString(f.read(dir+"/values.yaml"), "${0}."+peer.namespace+".svc"))
 }
 
+// openRegistry starts a registry from which both servers can pull, and returns the guide's variable for it.
+func (f farm) openRegistry(t *testing.T) string {
+	address := f.startRegistry(t)
+	dir := "/etc/containerd/certs.d/" + address
+	hosts := f.onServer(f.firstServer, `cat "$1/hosts.toml"`, dir)
+	f.onServer(f.secondServer, `mkdir -p "$1" && echo "$2" >"$1/hosts.toml"`, dir, hosts)
+	return "REGISTRY=" + address + "/spacemesh"
+}
+
+// imageValues returns the name of the farm's copy of pushedImages, which other tests overwrite.
+func (f farm) imageValues() string { return "farm/images-" + f.tag + ".yaml" }
+
+// pushChangedImages repeats the first step of the guide if the working tree has changed since.
+func (f farm) pushChangedImages(t *testing.T) {
+	if !exists(f.path(f.imageValues())) {
+		f.run("make", "images-push", "PREBUILT=true", f.openRegistry(t))
+		f.write(f.imageValues(), f.read(pushedImages))
+	}
+}
+
+// withoutPassword stands in for a reader who leaves the password of the wallet empty.
+const withoutPassword = `smeshery() {
+	if [ "$1" = wallet ]; then set -- "$@" --password-file /dev/null; fi
+	command smeshery "$@"
+}
+`
+
 func (f farm) followGuide(t *testing.T) {
+	registry := f.openRegistry(t)
 	f.await("CloudNativePG accepts the example", func() bool {
 		return f.succeeds("kubectl", "create", "-n", "default", "--dry-run=server", "-f", f.example("cloudnative-pg"))
 	})
@@ -94,10 +124,11 @@ func (f farm) followGuide(t *testing.T) {
 		"NETWORK="+f.path("farm/network.yaml"),
 		"FARM="+f.path("farm"),
 		"EXAMPLES="+f.path("farm/examples"),
-		"IMAGES="+f.path("farm/images.yaml"),
-		"COINBASE="+coinbase,
+		"IMAGES="+pushedImages, registry, "PREBUILT=true",
+		"HRP=stest", "BASH_ENV="+f.write("farm/bashrc", withoutPassword),
 		"BUCKET=farm", "S3_ENDPOINT="+f.bucket.endpoint, "S3_REGION=here",
 		"AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=secret")
+	f.write(f.imageValues(), f.read(pushedImages))
 }
 
 // install applies the files of the guide again, and so creates what is missing.
@@ -118,7 +149,7 @@ func (f farm) install() {
 // upgrade keeps the values that scenarios have set.
 func (f farm) upgrade(flags ...string) {
 	files := []string{
-		f.path("farm/network.yaml"), f.example("datacenter"), f.path("farm/node.yaml"), f.path("farm/images.yaml"),
+		f.path("farm/network.yaml"), f.example("datacenter"), f.path("farm/node.yaml"), f.path(f.imageValues()),
 	}
 	f.helm(append([]string{
 		"upgrade", "--install", f.release, chart, "--reset-then-reuse-values", "--values=" + strings.Join(files, ","),
@@ -129,7 +160,15 @@ func (f farm) example(name string) string { return f.path("farm/examples/" + nam
 
 // writeExamples copies the chart's examples with small sizes.
 func (f farm) writeExamples() {
-	f.write("farm/examples/datacenter.yaml", f.read(chart+"/examples/datacenter.yaml"))
+	// Only the loaded image has an OpenCL driver, which the runtime of a real server would add to the pushed image.
+	withDriver := object{"registry": "docker.io/library", "tag": f.tag, "pullPolicy": "Never"}
+	values := object{"operator": object{"gpuWorkers": object{"image": withDriver}}}
+	for _, file := range []string{
+		chart + "/examples/datacenter.yaml", "deploy/kind/values/all.yaml", testdata + "/farm-values.yaml",
+	} {
+		merge(values, f.parseYAML(f.read(file)))
+	}
+	f.write("farm/examples/datacenter.yaml", f.encode(values))
 	patches := f.parseYAML(f.read(testdata + "/examples.yaml"))
 	for _, file := range []string{"examples/cloudnative-pg.yaml", "examples/farm.yaml"} {
 		var items []object

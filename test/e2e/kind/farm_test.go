@@ -18,6 +18,7 @@ func TestFarm(t *testing.T) {
 	f := openFarm(t)
 	defer func() { t.Logf("\n| task | as measured |\n|---|---|\n%s", f.measured) }()
 	f.scenario(t, "Guide", farm.guideIsShort)
+	f.scenario(t, "Installed", farm.installed)
 	f.scenario(t, "Roles", farm.roles)
 	f.scenario(t, "NewServer", farm.newServer)
 	f.scenario(t, "NewDisk", farm.newDisk)
@@ -54,8 +55,18 @@ func (f farm) guideIsShort(t *testing.T) {
 	for _, step := range steps {
 		followed += min(1, count("(?m)^```sh( repeat)?$", step))
 	}
-	require.NotZero(t, followed)
+	require.Len(t, steps, followed, "the test leaves out a step")
 	f.record("from a cluster to production", "%d steps, of which the test follows %d", len(steps), followed)
+}
+
+// The farm uses the images, the wallet and the alerts of the guide.
+func (f farm) installed(t *testing.T) {
+	require.Regexp(t, `/spacemesh/smeshery:.+@sha256:`, f.storagePod(f.firstServer).Spec.Containers[0].Image)
+	address := f.run("smeshery", "wallet", "address", "--file="+f.path("farm/wallet.json"), "--hrp=stest")
+	require.Contains(t, f.field("configmap/node-activation", ".data"), address)
+	const selectedBy = ".metadata.labels.release"
+	require.Equal(t, "prometheus", f.field("servicemonitor/node-metrics", selectedBy))
+	require.Equal(t, "prometheus", f.in("monitoring").field("prometheusrule/smeshery-rules", selectedBy))
 }
 
 // secondSet returns a set with one identity on the second server.

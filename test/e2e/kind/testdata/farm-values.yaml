@@ -1,5 +1,4 @@
 # For the node of the guide to production, after the values of a small node.
-serviceMonitor: {enabled: false}
 backup: {interval: 1m}
 services:
   # One replica is on each server.
