@@ -9,7 +9,9 @@ import (
 )
 
 func TestChart_Console(t *testing.T) {
-	require.Empty(t, render(t, "smeshery", installations["split"]).kind("Ingress"))
+	private := render(t, "smeshery", installations["split"])
+	require.Empty(t, private.kind("Ingress"))
+	require.Contains(t, private["ConfigMap/n-api-gateway"].at("data", "config.json"), `"console-auth":"forwarded"`)
 	for mode, gateway := range map[string]string{"single": "node", "split": "api-gateway"} {
 		m := render(t, "smeshery", "--set console.host=node.example,console.tokenSecret=tokens,mode="+mode)
 		checkSettings(t, m)

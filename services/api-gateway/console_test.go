@@ -60,7 +60,6 @@ func visit(t testing.TB, g *gateway, c settings.Console, change ...func(*apigate
 	jar, _ := cookiejar.New(nil)
 	return &visitor{t, g.another(t, func(cfg *apigateway.Config) {
 		cfg.Console, cfg.ConsoleAnyPort = c, true
-		cfg.Standalone = cfg.Standalone || c.Auth == "forwarded"
 		for _, f := range change {
 			f(cfg)
 		}
@@ -79,7 +78,6 @@ func (v *visitor) send(line string, headers ...string) (*http.Response, string) 
 	for h := range slices.Chunk(headers, 2) {
 		r.Header.Add(h[0], h[1])
 	}
-	r.Header.Set("Connection", cmp.Or(r.Header.Get("Connection"), "keep-alive")) // as a browser does
 	r.Host = r.Header.Get("Host")
 	resp, err := v.client.Do(r)
 	require.NoError(v.t, err)
@@ -166,30 +164,6 @@ func TestConsole_Proxy(t *testing.T) {
 	visit(t, v.gateway, c).expect(401, "behind a proxy", "GET /", "User", "ada", "X-Forwarded-For", "10.0.0.1")
 }
 
-func TestConsole_Local(t *testing.T) {
-	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"})
-	v.expect(200, "Sign in", "GET /", "Host", "localhost:1")
-	v.expect(403, "as localhost", "GET /", "Host", "rebound.example")
-	v.expect(403, "actions need the operator", "POST /actions/stop")
-	taken := v.service.Addr(apigateway.Console).String()
-	visit(t, v.gateway, settings.Console{Auth: "local", Listener: taken}).expect(200,
-		"Overview", "GET /")
-}
-
-func TestConsole_LocalNeedsASessionBehindAProxy(t *testing.T) {
-	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"})
-	nginx := []string{"Connection", "close"}
-	for _, line := range []string{"GET /identities", "GET /identities.csv"} {
-		reply, body := v.send(line, nginx...)
-		require.Equal(t, http.StatusUnauthorized, reply.StatusCode)
-		require.NotContains(t, body, v.tokenFile)
-	}
-	v.expect(303, "", "POST /login token="+viewerToken, nginx...)
-	v.expect(200, "Identities", "GET /identities", nginx...)
-}
-
 func TestConsole_Forwarded(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "forwarded"})
@@ -207,7 +181,7 @@ func TestConsole_Forwarded(t *testing.T) {
 
 func TestConsole_RefusesToBeOpen(t *testing.T) {
 	for expected, c := range map[string]settings.Console{
-		"only for a standalone network":   {Listener: ":80", Auth: "forwarded"},
+		"everyone who reaches :81":        {Listener: ":81", Auth: "forwarded"},
 		"everyone who reaches :80":        {Listener: ":80", Auth: "local"},
 		"everyone who reaches 0.0.0.0:80": {Listener: "0.0.0.0:80", Auth: "local"},
 		`not "none"`:                      {Listener: ":80", Auth: "none"},
@@ -227,7 +201,7 @@ func TestConsole_RefusesToBeOpen(t *testing.T) {
 
 func TestConsole_BadInput(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "forwarded"})
 	v.expect(303, "", "POST /login token="+operatorToken)
 	for line, text := range map[string]string{
 		"GET /layers/-1":  "expected a number",
@@ -263,7 +237,7 @@ func TestConsole_BadInput(t *testing.T) {
 func TestConsole_LinkedPagesRender(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "forwarded"})
 	var smesher []byte
 	require.NoError(t, storetest.Open(t, v.URL, "activation").QueryRow(t.Context(),
 		"SELECT node_id FROM atxs").Scan(&smesher))
@@ -293,7 +267,7 @@ func FuzzConsole_Addresses(f *testing.F) {
 		f.Add(uint8(i), "<injected>\x00\xff")
 		f.Add(uint8(i), "200000")
 	}
-	v := visit(f, nil, settings.Console{Auth: "local"})
+	v := visit(f, nil, settings.Console{Auth: "forwarded"})
 	f.Fuzz(func(t *testing.T, path uint8, text string) {
 		resp, body := (&visitor{t, v.gateway, v.client, v.tokenFile}).send("GET " + paths[int(path)%len(paths)] +
 			url.QueryEscape(text[:min(len(text), 1000)]))
@@ -305,7 +279,7 @@ func FuzzConsole_Addresses(f *testing.F) {
 func TestConsole_SearchAndExport(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "forwarded"})
 	db := storetest.Open(t, v.URL, "state")
 	var sender, id, block []byte
 	var touched int
@@ -353,7 +327,7 @@ func (v *visitor) addIdentity(name string) {
 
 func TestConsole_SpellsOutTheStateOfAnIdentity(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "forwarded"})
 	v.addIdentity("known.key")
 	_, err := storetest.Open(t, v.URL, "activation").Exec(t.Context(), "UPDATE steps SET step = 'waiting_for_poet'")
 	require.NoError(t, err)
@@ -369,7 +343,7 @@ func TestConsole_SpellsOutTheStateOfAnIdentity(t *testing.T) {
 
 func TestConsole_DatabaseUnavailable(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "forwarded"})
 	v.addIdentity("known.key")
 	owner, err := store.Connect(t.Context(), v.URL)
 	require.NoError(t, err)
@@ -387,14 +361,14 @@ func TestConsole_DatabaseUnavailable(t *testing.T) {
 
 func TestConsole_FutureIsNotPast(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "forwarded"})
 	v.expect(200, `<span class="badge idle">not begun</span></td><td class="number">–</td><td class="number">0 SMH`,
 		"GET /")
 
 	token := filepath.Join(t.TempDir(), "token")
 	require.NoError(t, os.WriteFile(token, []byte(operatorToken), 0o600))
 	v.gateway = v.another(t, func(cfg *apigateway.Config) {
-		cfg.Console = settings.Console{Auth: "local", Listener: "127.0.0.1:0", OperatorTokenFile: token}
+		cfg.Console = settings.Console{Auth: "forwarded", Listener: "127.0.0.1:0", OperatorTokenFile: token}
 		cfg.Network.Genesis.Time = v.Seed.Now().Add(time.Hour)
 	})
 	v.expect(200, "The network has not begun", "GET /")

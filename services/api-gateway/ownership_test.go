@@ -53,9 +53,9 @@ func TestOwnership_IsDecidedForEveryAction(t *testing.T) {
 
 func TestOwnership_RefusesWhatAResourceOwns(t *testing.T) {
 	t.Parallel()
-	managed := visit(t, nil, settings.Console{Auth: "local"}, withOperator)
+	managed := visit(t, nil, settings.Console{Auth: "forwarded"}, withOperator)
 	managed.addIdentity("farm-0.k8s.key")
-	plain := visit(t, managed.gateway, settings.Console{Auth: "local"})
+	plain := visit(t, managed.gateway, settings.Console{Auth: "forwarded"})
 
 	for name, action := range ownedActions {
 		refusal := managed.act(t, name, action.request)
@@ -84,7 +84,7 @@ func TestOwnership_RefusesWhatAResourceOwns(t *testing.T) {
 
 func TestOwnership_LeavesOtherIdentitiesToCommands(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, settings.Console{Auth: "local"}, withOperator)
+	v := visit(t, nil, settings.Console{Auth: "forwarded"}, withOperator)
 	v.addIdentity("local.key")
 	require.Contains(t, v.act(t, "SetCoinbase", `{"identity": "local.key"}`).Message(), unaudited)
 	v.expect(200, "/actions/coinbase", "GET /identities/local.key")

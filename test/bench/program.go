@@ -89,7 +89,6 @@ func get(ctx context.Context, url string) ([]byte, error) {
 		return nil, err
 	}
 	request.Header.Set("Accept-Encoding", "identity")
-	request.Header.Set("Connection", "keep-alive") // the console expects a browser
 	reply, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, err

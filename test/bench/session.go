@@ -206,6 +206,7 @@ func (s *session) configure(ctx context.Context, all settings) (err error) {
 		}
 		all[path] = *address
 	}
+	all["smeshery.console-auth"] = "forwarded" // this process has listeners, as a proxy has
 	all["smeshery.database"], err = store.WithoutUser(s.run.adminURL())
 	if err != nil {
 		return err

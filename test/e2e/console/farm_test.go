@@ -73,7 +73,8 @@ func newFarm(t testing.TB, database string, size farmSize) *farm {
 	cfg.Network.Genesis.Time = time.Now().Add(-farmLayer * cfg.Network.LayerDuration)
 	cfg.PublicListener, cfg.PrivateListener, cfg.PrivateAuth = "", "127.0.0.1:0", apigateway.AuthNone
 	cfg.Console = settings.Console{
-		Listener: "127.0.0.1:0", Auth: "local", OperatorTokenFile: filepath.Join(t.TempDir(), "private-api.token"),
+		Listener: "127.0.0.1:0", Auth: "forwarded",
+		OperatorTokenFile: filepath.Join(t.TempDir(), "private-api.token"),
 	}
 	require.NoError(t, os.WriteFile(cfg.Console.OperatorTokenFile, []byte(farmToken), 0o600))
 	coinbase := wire.Address(f.bytes("SELECT coinbase FROM farm WHERE n = 0"))

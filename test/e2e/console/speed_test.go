@@ -42,7 +42,6 @@ func BenchmarkConsole(b *testing.B) {
 func download(ctx context.Context, page, accept string) error {
 	r, _ := http.NewRequestWithContext(ctx, http.MethodGet, page, nil)
 	r.Header.Set("Accept", accept)
-	r.Header.Set("Connection", "keep-alive") // as a browser does
 	resp, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return err

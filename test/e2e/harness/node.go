@@ -54,6 +54,7 @@ func NewStandalone(t *testing.T, args ...string) *Node {
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--grpc-json-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
+		"--console-auth", "forwarded", // tests and their browsers have listeners, as proxies have
 	}, args...)...)
 }
 

@@ -112,6 +112,7 @@ func (s *Split) runReplica(name, targets, database string, args ...string) {
 		"run", "--target", targets, "--name", name, "--preset", "standalone", "--database", database,
 		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}),
 		"--grpc-public-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
+		"--console-auth", "forwarded", // tests and their browsers have listeners, as proxies have
 	}
 	s.run(name, append(own, args...)...)
 }

@@ -73,10 +73,7 @@ func (s *soak) visit(epoch int) {
 }
 
 func (s *soak) get(address string) []byte {
-	request, err := http.NewRequest(http.MethodGet, "http://"+address, nil)
-	require.NoError(s.t, err)
-	request.Header.Set("Connection", "keep-alive") // as a browser does, or the console would suspect a proxy
-	reply, err := http.DefaultClient.Do(request)
+	reply, err := http.Get("http://" + address)
 	require.NoError(s.t, err)
 	defer reply.Body.Close()
 	body, err := io.ReadAll(reply.Body)

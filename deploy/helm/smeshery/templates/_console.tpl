@@ -14,6 +14,9 @@
   {{- else }}
     {{- $_ := merge $out (dict "console-auth" "session" "console-operator-token-file" "/secrets/console-operator" "console-viewer-token-file" "/secrets/console-viewer") }}
   {{- end }}
+{{- else if and .w.ports.grpc (not (dig "smeshery" "console-auth" "" .root.Values.config)) }}
+  {{- /* Kubernetes decides who may forward a port to the loopback address of a pod. */}}
+  {{- $out = dict "console-auth" "forwarded" }}
 {{- end }}
 {{- toJson $out }}
 {{- end }}

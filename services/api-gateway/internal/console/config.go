@@ -12,10 +12,10 @@ import (
 
 // How users authenticate.
 const (
-	// AuthLocal lets the users of this machine read. Actions, and requests through a proxy, need a session.
+	// AuthLocal lets the programs of the node's user read. Actions, and requests through a proxy, need a session.
 	AuthLocal = "local"
-	// AuthForwarded is AuthLocal for a container, whose host forwards a loopback port to a listener that has another
-	// address. The node cannot check who else reaches that listener, so only a standalone network may use it.
+	// AuthForwarded lets everyone read who reaches the listener, as through a forwarded port of a pod or a container.
+	// Only a standalone network may use it with another address than loopback.
 	AuthForwarded = "forwarded"
 	// AuthSession requires a session, for which users enter a token.
 	AuthSession = "session"
@@ -52,10 +52,7 @@ func (c *Config) Validate() error {
 		return err
 	case c.Auth == AuthForwarded && c.Standalone:
 		return nil
-	case c.Auth == AuthForwarded:
-		return errors.New("console-auth=forwarded is only for a standalone network, because everyone who reaches " +
-			"the listener could read the console; use --console-auth=session")
-	case c.Auth != AuthLocal:
+	case !c.readsWithoutSession():
 		return fmt.Errorf("console-auth is local, forwarded, session or proxy, not %q", c.Auth)
 	case !isLoopback(c.Listener):
 		return fmt.Errorf("console-listener: everyone who reaches %s could read the console; use a loopback address, "+

@@ -109,6 +109,7 @@ func (c *Console) Run(ctx context.Context) error {
 		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: maxRequest,
 		ErrorLog: slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
 	})
+	inspectClients(server)
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })() // open pages reconnect
 	c.Log.Info("listening", "listener", Name, "address", c.Addr().String())
 	if err := server.Serve(c.listener); !errors.Is(err, http.ErrServerClosed) {

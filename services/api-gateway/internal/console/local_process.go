@@ -1,0 +1,97 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"slices"
+	"strconv"
+
+	"github.com/prometheus/procfs"
+)
+
+// comesFromPureClient reports whether the process at the other end of a connection is known, and serves no TCP port.
+// Unless the node runs as root, Linux shows it only the processes of its own user, who can read the token anyway.
+func comesFromPureClient(conn net.Conn) bool {
+	sockets, err := tcpSockets()
+	if err != nil {
+		return false
+	}
+	client, ok := otherEnd(sockets, conn)
+	if !ok {
+		return false
+	}
+	files, ok := filesOfHolder(client)
+	serving := servingSockets(sockets)
+	return ok && !slices.ContainsFunc(files, func(file string) bool { return serving[file] })
+}
+
+// tcpSockets returns the sockets of all processes in our network namespace.
+func tcpSockets() (procfs.NetTCP, error) {
+	self, err := procfs.NewFS("/proc/self")
+	if err != nil {
+		return nil, err
+	}
+	v4, err := self.NetTCP()
+	if err != nil {
+		return nil, err
+	}
+	v6, err := self.NetTCP6()
+	if errors.Is(err, fs.ErrNotExist) { // IPv6 is switched off
+		return v4, nil
+	}
+	return append(v4, v6...), err
+}
+
+// socketName returns the name of a socket among the open files of a process.
+func socketName(inode uint64) string { return fmt.Sprintf("socket:[%d]", inode) }
+
+// otherEnd returns the name of the socket to which conn is connected.
+func otherEnd(sockets procfs.NetTCP, conn net.Conn) (name string, ok bool) {
+	address := func(ip net.IP, port uint64) string {
+		return net.JoinHostPort(ip.String(), strconv.FormatUint(port, 10))
+	}
+	ours := conn.LocalAddr().String()
+	theirs := conn.RemoteAddr().String()
+	for _, s := range sockets {
+		if address(s.LocalAddr, s.LocalPort) == theirs && address(s.RemAddr, s.RemPort) == ours {
+			return socketName(s.Inode), true
+		}
+	}
+	return "", false
+}
+
+// servingSockets returns the names of the listeners, and of the connections that they have accepted. The child of a
+// proxy that forks has only such a connection.
+func servingSockets(sockets procfs.NetTCP) map[string]bool {
+	const stateListen = 10
+	served := make(map[uint64]bool)
+	for _, s := range sockets {
+		if s.St == stateListen {
+			served[s.LocalPort] = true
+		}
+	}
+	names := make(map[string]bool)
+	for _, s := range sockets {
+		if served[s.LocalPort] {
+			names[socketName(s.Inode)] = true
+		}
+	}
+	return names
+}
+
+// filesOfHolder returns the open files of a process that has a socket.
+func filesOfHolder(socket string) (files []string, ok bool) {
+	processes, err := procfs.AllProcs()
+	if err != nil {
+		return nil, false
+	}
+	for _, process := range slices.Backward(processes) { // clients are mostly young
+		files, _ := process.FileDescriptorTargets() // it fails for the processes of other users
+		if slices.Contains(files, socket) {
+			return files, true
+		}
+	}
+	return nil, false
+}
