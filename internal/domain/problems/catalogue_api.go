@@ -4,10 +4,10 @@ import "time"
 
 var apiProblems = []*Problem{
 	{
-		Name: "ApiErrors", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
+		Name: "ApiErrors", For: time.Minute, Severity: Warning, Window: quietTime,
 		Check: func(m Metrics) Values {
 			calls := metric("api_gateway_calls_total").by("method")
-			failed := m.Rise(calls.where("code", "Internal|Unknown|Unavailable|DataLoss"), 5*time.Minute)
+			failed := keepsRising(calls.where("code", "Internal|Unknown|Unavailable|DataLoss"), 0, 5*time.Minute)(m)
 			return failed.per(m.Rise(calls, 5*time.Minute)).above(0.05)
 		},
 		Summary:    "{percent} of calls of {subject} fail",

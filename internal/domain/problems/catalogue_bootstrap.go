@@ -24,8 +24,8 @@ var bootstrapProblems = []*Problem{
 		Resolution: "The network continues by itself. If this repeats, find out why the protocols fail.",
 	},
 	{
-		Name: "BootstrapRequestsFailing", For: time.Minute, Severity: Warning, Window: 10 * time.Minute,
-		Check:      rises(metric("bootstrap_requests_total").by("document").where("status", "5.."), 0, 10*time.Minute),
+		Name: "BootstrapRequestsFailing", For: time.Minute, Severity: Warning, Window: quietTime,
+		Check:      rises(metric("bootstrap_requests_total").by("document").where("status", "5.."), 0, quietTime),
 		Summary:    "The bootstrap server cannot send {subject}",
 		Meaning:    "Nodes cannot download the active set or the checkpoint.",
 		Diagnosis:  "Whether Postgres is available, and whether the file of `--checkpoint-file` can be read.",

@@ -53,8 +53,8 @@ var busProblems = []*Problem{
 		Resolution: "Fix the cause; restart the process if the handler does not return.",
 	},
 	{
-		Name: "CallsFailing", For: 2 * time.Minute, Severity: Warning, Window: 5 * time.Minute,
-		Check: rises(
+		Name: "CallsFailing", For: 2 * time.Minute, Severity: Warning, Window: quietTime,
+		Check: keepsRising(
 			metric("*_bus_calls_total").by("subject").where("code", "unavailable|internal|late|failed"),
 			5, 5*time.Minute),
 		CanCause:   []string{"ApiErrors"},

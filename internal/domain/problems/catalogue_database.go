@@ -1,6 +1,9 @@
 package problems
 
-import "time"
+import (
+	"maps"
+	"time"
+)
 
 var databaseProblems = []*Problem{
 	DatabaseDown,
@@ -42,9 +45,12 @@ var databaseProblems = []*Problem{
 	},
 	{
 		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
-		Check: rises(
-			metric("*_database_query_errors_total").by("class").where("class", "connection|53|57|58|XX"),
-			0, 5*time.Minute),
+		Check: func(m Metrics) Values {
+			failed := metric("*_database_query_errors_total").by("class")
+			found := m.Rise(failed.where("class", "53|58|XX"), 5*time.Minute)
+			maps.Copy(found, m.Rise(failed.where("class", "connection|57"), quietTime)) // each failover has these
+			return found.above(0)
+		},
 		CanCause: []string{"PoetRequestsFailing"},
 		Summary:  "Postgres has failed queries of {service}, with errors of the class {subject}",
 		Meaning: "`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: " +

@@ -31,8 +31,9 @@ var identitiesProblems = []*Problem{
 	KeyNotCopied,
 	KeyNotBackedUp,
 	{
-		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning, Window: 10 * time.Minute,
-		Check:      rises(metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
+		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning, Window: quietTime,
+		Check: keepsRising(
+			metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
 		Summary:    "Signatures were requested from a process without the identity's lease",
 		Meaning:    "This happens once after a change of leases. If it continues, the caller uses outdated rows.",
 		Diagnosis:  "Leases on dashboard Identities; logs of consensus for identities and their holders.",

@@ -20,8 +20,8 @@ var poetProblems = []*Problem{
 		Resolution: "Restart it: the round resumes from its last checkpoint. Reserve a core for it.",
 	},
 	{
-		Name: "PoetRequestsFailing", For: time.Minute, Severity: Warning, Window: 10 * time.Minute,
-		Check:      rises(metric("poet_request_seconds").by("operation").where("status", "5.."), 0, 10*time.Minute),
+		Name: "PoetRequestsFailing", For: time.Minute, Severity: Warning, Window: quietTime,
+		Check:      rises(metric("poet_request_seconds").by("operation").where("status", "5.."), 0, quietTime),
 		CanCause:   []string{"PoetFailing"},
 		Summary:    "The PoET returns internal errors for {subject}",
 		Meaning:    "Members cannot register or fetch proofs.",

@@ -47,15 +47,15 @@ var servicesProblems = []*Problem{
 		Resolution: "Reduce the load of Postgres or of the machine. Until then run a single process of the service.",
 	},
 	{
-		Name: "LeaseRenewalFailing", For: 30 * time.Second, Severity: Warning, Window: 5 * time.Minute,
-		Check:     rises(metric("*_lease_renewals_failed_total"), 2, 5*time.Minute),
+		Name: "LeaseRenewalFailing", For: 30 * time.Second, Severity: Warning, Window: quietTime,
+		Check:     keepsRising(metric("*_lease_renewals_failed_total"), 2, 5*time.Minute),
 		CanCause:  []string{"LeaseFlapping"},
 		Logs:      []string{"lease renewal failed"},
 		Summary:   "{service} cannot renew its leases",
 		Meaning:   "Renewals fail. After the trust window the holder stops signing and writing.",
 		Diagnosis: "Logs for `lease renewal failed` with the reason; dashboard Database.",
 		Resolution: "Correct what the error names: a process renews its leases only while it reaches Postgres " +
-			"and NATS. The problem ends within five minutes.",
+			"and NATS. The problem ends a minute after the last failure.",
 	},
 }
 

@@ -182,6 +182,9 @@ func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
 					*h.SampleCount++
 				}
 			}
+			if failuresOfAFailover[name] != "" {
+				countAgain(families)
+			}
 		}
 	}
 }
@@ -208,5 +211,42 @@ func TestMainnet_DeadlinesLeaveTimeToAct(t *testing.T) {
 			require.True(t, now.Before(c.by), name)
 		}
 		require.True(t, now.After(c.from), name)
+	}
+}
+
+func countAgain(families []*dto.MetricFamily) {
+	for _, f := range families {
+		for _, m := range f.Metric {
+			if m.Counter != nil {
+				*m.Counter.Value++
+			}
+		}
+	}
+}
+
+// failuresOfAFailover has the series that rise until a standby has taken over, by their problems.
+var failuresOfAFailover = map[string]string{
+	"CallsFailing":             `gossip_bus_calls_total{code="unavailable"}`,
+	"ApiErrors":                `api_gateway_calls_total{code="Unavailable"}`,
+	"LeaseRenewalFailing":      "state_lease_renewals_failed_total",
+	"SigningWithoutLease":      `activation_signatures_total{outcome="not_held"}`,
+	"DatabaseErrors":           `state_database_query_errors_total{class="connection"}`,
+	"PoetRequestsFailing":      `poet_request_seconds_count{status="503"}`,
+	"BootstrapRequestsFailing": `bootstrap_requests_total{status="500"}`,
+}
+
+func TestMainnet_FailuresAreAlertsOnlyWhileTheyGoOn(t *testing.T) {
+	const outage = 3 * time.Minute
+	for name, series := range failuresOfAFailover {
+		p := newProcess()
+		var alerts []string
+		for passed := time.Duration(0); passed <= outage+time.Minute; passed += contract.ProblemsInterval {
+			failures := min(passed, outage).Seconds()
+			alerts = p.alerts(gapOpens.Add(passed), parse(t, fmt.Sprint(series, " ", failures)))
+			if passed == outage {
+				require.Equal(t, []string{name}, alerts)
+			}
+		}
+		require.Empty(t, alerts, name)
 	}
 }

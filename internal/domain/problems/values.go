@@ -97,3 +97,15 @@ func exceeds(q Query, limit float64) func(Metrics) Values {
 func rises(q Query, limit float64, window time.Duration) func(Metrics) Values {
 	return func(m Metrics) Values { return m.Rise(q, window).above(limit) }
 }
+
+// quietTime is how long nothing must have failed until failures count as over.
+const quietTime = time.Minute
+
+// keepsRising is like rises, for failures that need action only while they go on. Those of a failover would otherwise
+// be reported for the whole window.
+func keepsRising(q Query, limit float64, window time.Duration) func(Metrics) Values {
+	return func(m Metrics) Values {
+		recent := m.Rise(q, quietTime).above(0)
+		return m.Rise(q, window).above(limit).and(recent)
+	}
+}
