@@ -34,7 +34,7 @@ type subject interface {
 // serves follow from the endpoints' owners.
 type contract struct {
 	// calls are endpoints; publishes and subscribes are topics. It consumes the streams of
-	// the topics in consumes, and reads the size of those in measures.
+	// the topics in consumes, and reads the size or the age of those in measures.
 	calls, publishes, subscribes, consumes, measures []subject
 }
 
@@ -59,6 +59,7 @@ func contracts() map[string]contract {
 		},
 		StateService: {
 			publishes: append(outgoing(StateService), NewRows(StateService, "*"), Events(StateService, "*")),
+			measures:  []subject{GossipOut(TopicTransaction)},
 		},
 		GossipService: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{

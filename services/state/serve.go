@@ -59,6 +59,7 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 	background.Spawn(func() { s.updateLists(relayCtx) })
 	background.Spawn(func() { s.sweep(relayCtx) })
 	background.Spawn(func() { s.republish(relayCtx) })
+	background.Spawn(func() { bus.Refill(relayCtx, s.deps.Bus, contract.GossipOutStream, s.republishLost) })
 	background.Spawn(func() { s.followLateCommits(relayCtx) })
 	term.Serving()
 	s.log.Info("serving", "layer", s.ledger.Tip().ID, "term", term.Term)
@@ -101,11 +102,17 @@ const republishInterval = 4 * time.Minute
 
 // republish repeats the gossip of the pending transactions of local clients, until ctx ends.
 func (s *Service) republish(ctx context.Context) {
-	for range actor.Every(ctx, republishInterval) {
+	for actor.Sleep(ctx, republishInterval) == nil {
 		if err := s.txs.Republish(ctx, republishInterval); err != nil && ctx.Err() == nil {
 			s.log.Warn("publishing pending transactions again failed", "err", err)
 		}
 	}
+}
+
+// republishLost does not wait for the interval, because the peers would let later nonces overtake the transactions
+// of a lost stream. It also runs when a leader starts, and then includes all that are overdue.
+func (s *Service) republishLost(ctx context.Context, streamAge time.Duration) error {
+	return s.txs.Republish(ctx, min(streamAge, republishInterval))
 }
 
 // sweep deletes the surplus of unexecuted transactions whenever many were stored, until ctx ends.

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
@@ -105,6 +106,24 @@ func TestFollow_EndsWithALostVolume(t *testing.T) {
 	s.publish(2, 3, 4)
 	require.Contains(t, s.next(), "the stream was created again")
 	relay("after")
+}
+
+func TestRefill_NoticesALostVolume(t *testing.T) {
+	s := startFollowed(t, 0)
+	creations := make(chan time.Time, 8)
+	running, ctx := actor.NewGroup(t.Context())
+	defer running.Stop()
+	running.Spawn(func() {
+		bus.Refill(ctx, s.state, contract.GossipOutStream, func(_ context.Context, age time.Duration) error {
+			creations <- time.Now().Add(-age)
+			return nil
+		})
+	})
+	<-creations
+	lost := time.Now()
+	s.restart(func() error { return os.RemoveAll(s.volume) })
+	created := <-creations
+	require.WithinRange(t, created, lost, time.Now())
 }
 
 func TestFollow_EndsWithADeletedStream(t *testing.T) {

@@ -232,6 +232,17 @@ func TestRegossip_RepeatsATXs(t *testing.T) {
 	require.NoError(t, <-ended)
 }
 
+func TestRegossipLost_RepeatsTheATXsFromBeforeTheStream(t *testing.T) {
+	n := testNetwork()
+	n.RegossipATXInterval = 2 * time.Hour
+	w := newSite(t, n, 3, 300).start(t, newDB(t), nil, nil)
+	w.drive(t, func() bool { return w.published(t) == 3 })
+	require.NoError(t, w.RegossipLost(t.Context(), 24*time.Hour))
+	require.EqualValues(t, 3, w.published(t))
+	require.NoError(t, w.RegossipLost(t.Context(), 0))
+	require.EqualValues(t, 6, w.published(t))
+}
+
 // The memory of an identity that waits.
 func BenchmarkWaitingIdentities(b *testing.B) {
 	const many = 1000

@@ -47,9 +47,25 @@ func (s *Smesher) regossipShard(ctx context.Context, shard int, now time.Time) e
 	if len(ids) == 0 {
 		return nil
 	}
+	return s.gossipBlobs(ctx, statement("epoch_blobs"), ids, int64(s.calendar.EpochAt(now)))
+}
+
+// RegossipLost publishes the local ATXs of the current epoch again that are older than gossip's stream. The next turn
+// of Regossip may come only after their epoch. It needs no leases, which a replica that starts does not have yet.
+func (s *Smesher) RegossipLost(ctx context.Context, streamAge time.Duration) error {
+	if s.cfg.Network.RegossipATXInterval <= 0 {
+		return nil
+	}
+	now := s.now()
+	created := now.Add(-streamAge)
+	return s.gossipBlobs(ctx, statement("epoch_blobs_before"), int64(s.calendar.EpochAt(now)), created.UnixNano())
+}
+
+// gossipBlobs adds the ATXs that a query returns to the outbox.
+func (s *Smesher) gossipBlobs(ctx context.Context, query string, args ...any) error {
 	defer s.deps.NotifyOutbox()
 	return store.InTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
-		blobs, err := store.Query[[]byte](ctx, tx, statement("epoch_blobs"), ids, int64(s.calendar.EpochAt(now))).All()
+		blobs, err := store.Query[[]byte](ctx, tx, query, args...).All()
 		if err != nil {
 			return err
 		}
