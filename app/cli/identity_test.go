@@ -99,8 +99,8 @@ func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
 			require.Contains(t, command(exitError, append([]string{"identity"}, args...)...), reason)
 		}
 	}
-	refused(`INSERT INTO activation.members (instance, identities, expires_at)
-		VALUES ('one', '', now() + interval '1 hour')`, "activation runs on this database (one)")
+	refused(`INSERT INTO activation.lease_holders VALUES ('one', now() + interval '1 day');
+		INSERT INTO activation.members VALUES ('one', '', 'one')`, "activation runs on this database (one)")
 	refused("DELETE FROM activation.members; DROP SCHEMA poet CASCADE", "run smeshery node migrate")
 	command(exitOK, "node", "migrate")
 	command(exitOK, "identity", "resume", "local", "--yes")

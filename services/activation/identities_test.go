@@ -66,7 +66,8 @@ func TestReplicas_ShareIdentities(t *testing.T) {
 	stop()
 	d.clock.ElapseUntil(t, renewal, func() bool { return w.heldBy(t)[own] == 20 })
 	_, err := w.db.Exec(t.Context(),
-		"INSERT INTO members SELECT 'gone', identities, clock.now() + $1::interval FROM members LIMIT 1",
+		`WITH heartbeat AS (INSERT INTO lease_holders VALUES ('gone', clock.now() + $1::interval))
+		INSERT INTO members SELECT 'gone', identities, 'gone' FROM members LIMIT 1`,
 		lease.DefaultTTL)
 	require.NoError(t, err)
 	d.clock.Elapse(lease.DefaultTTL - renewal)

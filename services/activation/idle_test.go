@@ -62,7 +62,7 @@ func rowVersions(t *testing.T, admin *store.DB) map[string]string {
 	return versions
 }
 
-func TestIdle_WritesOnlyHeartbeats(t *testing.T) {
+func TestIdle_WritesOnlyOneHeartbeat(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()
 	const count = 200
@@ -86,7 +86,7 @@ func TestIdle_WritesOnlyHeartbeats(t *testing.T) {
 			written = append(written, table)
 		}
 	}
-	require.ElementsMatch(t, []string{"activation.lease_holders", "activation.members"}, written)
+	require.ElementsMatch(t, []string{"activation.lease_holders"}, written)
 }
 
 // idleNode holds the leases of identities, and has a Postgres of its own. The identities have no workers.

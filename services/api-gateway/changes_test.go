@@ -22,7 +22,8 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 	g.serveAudit(t)
 	_, err := storetest.Open(t, g.URL, "activation").Exec(ctx, `
 		INSERT INTO steps (node_id, name, step) VALUES (sha256('a'), 'a.key', 'waiting_for_window');
-		INSERT INTO members (instance, identities, expires_at) VALUES ('one', sha256('a'), now() + interval '1 day');
+		INSERT INTO lease_holders VALUES ('one', now() + interval '1 day');
+		INSERT INTO members (instance, identities, holder) VALUES ('one', sha256('a'), 'one');
 		INSERT INTO disks (name, place) VALUES ('d', 'rack1:d1');
 		INSERT INTO copies (disk, place, dir, node_id, commitment, units, complete, bytes, extent, used)
 		VALUES ('d', 'rack1:d1', '/a', sha256('a'), sha256('c'), 8, true, 1::bigint << 40, 0, true);

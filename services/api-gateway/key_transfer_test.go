@@ -18,8 +18,9 @@ func TestImportKey_SucceedsBesideABrokenReplica(t *testing.T) {
 	g, ctx := start(t), t.Context()
 	g.serveAudit(t)
 	_, err := storetest.Open(t, g.URL, "activation").Exec(ctx, `
-		INSERT INTO members (instance, identities, expires_at, waits_until)
-		VALUES ('broken', '', now() + interval '1 day', 'infinity'), ('working', '', now() + interval '1 day', now())`)
+		INSERT INTO lease_holders VALUES ('alive', now() + interval '1 day');
+		INSERT INTO members (instance, identities, holder, waits_until)
+		VALUES ('broken', '', 'alive', 'infinity'), ('working', '', 'alive', now())`)
 	require.NoError(t, err)
 	conn := g.Connect(contract.ActivationService)
 	for _, replica := range []string{"broken", "working"} {

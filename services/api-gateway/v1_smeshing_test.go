@@ -98,7 +98,8 @@ func (g *gateway) activation(
 		all = append(all, id[:]...)
 	}
 	g.write(t, "activation",
-		"INSERT INTO members (instance, identities, expires_at) VALUES ('one', $1, now() + interval '1 hour')", all)
+		`WITH heartbeat AS (INSERT INTO lease_holders VALUES ('one', now() + interval '1 day'))
+		INSERT INTO members (instance, identities, holder) VALUES ('one', $1, 'one')`, all)
 	requested = new(atomic.Pointer[contract.SmeshingRequest])
 	var now contract.SmeshingReply
 	if local != (wire.NodeID{}) {

@@ -19,6 +19,14 @@ func (h *Holder) lag() time.Duration {
 	return 0
 }
 
+// Heartbeat is Renew without moving any lease, for a process that does not know yet which leases it will request.
+func (h *Holder) Heartbeat(ctx context.Context) error {
+	h.renewing.Lock()
+	defer h.renewing.Unlock()
+	_, err := h.heartbeat(ctx)
+	return err
+}
+
 // heartbeat renews all leases. Their new trust window begins only when the lost ones are dropped.
 func (h *Holder) heartbeat(ctx context.Context) (strays map[string]Term, _ error) {
 	start := h.cfg.now()

@@ -182,3 +182,26 @@ func TestHeartbeat_OfAnEndedProcessIsForgotten(t *testing.T) {
 	require.NoError(t, err)
 	require.ElementsMatch(t, []string{"leader", "new"}, left)
 }
+
+func TestHeartbeat_GoesOnWithoutLeasesOnceTheyAreReleased(t *testing.T) {
+	t.Parallel()
+	db, clock := newDatabase(t)
+	h := requesting(t, db, "a", clock, "x")
+	isAlive := func() bool {
+		alive, err := store.Query[bool](t.Context(), db, "SELECT expires_at > clock.now() FROM lease_holders").One()
+		require.NoError(t, err)
+		return alive
+	}
+	require.Error(t, h.Resign(cancelled()))
+	clock.Advance(ttl)
+	require.NoError(t, store.InTx(t.Context(), db, func(tx pgx.Tx) error {
+		require.NoError(t, store.Exec(t.Context(), tx, "SELECT FROM lease FOR SHARE"))
+		blocked, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+		defer cancel()
+		require.Error(t, h.Renew(blocked))
+		return nil
+	}))
+	require.False(t, isAlive(), "a lease that cannot be released must expire")
+	require.NoError(t, h.Renew(t.Context()))
+	require.True(t, isAlive())
+}

@@ -136,6 +136,9 @@ func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
 	return h, nil
 }
 
+// ID names the holder's row in lease_holders. Other rows name it to expire together with this process.
+func (h *Holder) ID() string { return h.tables.holder }
+
 // Request adds leases to those that the holder acquires and renews.
 func (h *Holder) Request(names ...string) {
 	h.mu.Lock()
@@ -219,7 +222,7 @@ func (h *Holder) Run(ctx context.Context) error {
 	return nil
 }
 
-// Renew renews the held leases, and tries to acquire the requested ones, once. Each of its statements is
+// Renew writes the heartbeat, and tries to acquire the requested ones, once. Each of its statements is
 // cancelled after the time of a trust window.
 func (h *Holder) Renew(ctx context.Context) error {
 	h.renewing.Lock()
@@ -229,8 +232,8 @@ func (h *Holder) Renew(ctx context.Context) error {
 		return fmt.Errorf("this process cannot work: %w", err)
 	}
 	h.checkDuty()
-	if h.countRequested() == 0 {
-		return nil
+	if err := h.finishResigning(ctx); err != nil {
+		return err
 	}
 	strays, err := h.heartbeat(ctx)
 	if err != nil {

@@ -115,3 +115,16 @@ func (h *Holder) release(ctx context.Context, terms map[string]Term) error {
 		return nil
 	})
 }
+
+// finishResigning releases what the table still has for a holder that requests nothing. No heartbeat may follow if it
+// fails, so that these leases expire instead.
+func (h *Holder) finishResigning(ctx context.Context) error {
+	if h.countRequested() > 0 || h.revision != unknownRevision {
+		return nil
+	}
+	strays, err := h.compareWithTable(ctx)
+	if err != nil {
+		return fmt.Errorf("release leases: %w", err)
+	}
+	return h.release(ctx, strays)
+}

@@ -70,7 +70,6 @@ var untimedRetention = map[string][]string{
 	"What still applies is renewed within seconds.": {
 		"internal/platform/store:failureTTL", "services/activation/internal/keys/sharding:members",
 		"services/gossip/internal/db:replicas", "internal/platform/lease:lease_holders",
-		"services/activation/internal/scheduler/tasks:post_service_holders",
 		"services/activation/internal/scheduler/postservice:expire",
 		"services/activation/internal/scheduler/postservice:refusedTTL",
 		"services/api-gateway/internal/monitor:reportTTL",

@@ -63,8 +63,9 @@ func BenchmarkScale(b *testing.B) {
 
 	f.measure("converge", f.converge)
 	activation.stop()
-	f.exec(`INSERT INTO activation.members (instance, identities, expires_at)
-		SELECT 'simulated', string_agg(node_id, ''), now() + interval '1 day' FROM activation.steps`)
+	f.exec(`WITH heartbeat AS (INSERT INTO activation.lease_holders VALUES ('simulated', now() + interval '1 day'))
+		INSERT INTO activation.members (instance, identities, holder)
+		SELECT 'simulated', string_agg(node_id, ''), 'simulated' FROM activation.steps`)
 	f.measure("initialize", f.initialize)
 	f.operator.stop()
 	gateway.stop()

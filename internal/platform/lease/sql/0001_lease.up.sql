@@ -1,9 +1,11 @@
 CREATE TABLE lease_holders (
 	holder     text        PRIMARY KEY CHECK (holder <> ''),
 	expires_at timestamptz NOT NULL,
-	revision   uuid        NOT NULL DEFAULT gen_random_uuid()
+	revision   uuid        NOT NULL DEFAULT gen_random_uuid(),
+	lapses     bigint      NOT NULL DEFAULT 0
 );
-COMMENT ON TABLE lease_holders IS 'The heartbeat of each process that requests leases. All its leases expire with this row.';
+COMMENT ON TABLE lease_holders IS 'The heartbeat of each replica. All its leases expire with this row.';
+COMMENT ON COLUMN lease_holders.lapses IS 'How often the row was renewed after it had expired.';
 COMMENT ON COLUMN lease_holders.revision IS 'Changes whenever the holder gains or loses a lease. It is random, so that a database that was set back repeats none.';
 
 CREATE TABLE lease (

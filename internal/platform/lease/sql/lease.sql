@@ -5,15 +5,16 @@
 SELECT FROM lease WHERE name = $1 AND term = $2 FOR SHARE
 
 -- name: heartbeat
-INSERT INTO lease_holders (holder, expires_at)
+INSERT INTO lease_holders AS h (holder, expires_at)
 VALUES (@holder, clock.clock_timestamp() + make_interval(secs => @ttl_seconds))
 ON CONFLICT (holder) DO UPDATE
-SET expires_at = clock.clock_timestamp() + make_interval(secs => @ttl_seconds)
+SET expires_at = clock.clock_timestamp() + make_interval(secs => @ttl_seconds),
+	lapses = h.lapses + (h.expires_at <= clock.clock_timestamp())::integer
 RETURNING revision::text
 
 -- name: leases_of_holder
 -- One statement reads the revision and the leases, so that they belong together.
-SELECT (SELECT revision::text FROM lease_holders WHERE holder = $1), array_agg(name), array_agg(term)
+SELECT coalesce((SELECT revision::text FROM lease_holders WHERE holder = $1), ''), array_agg(name), array_agg(term)
 FROM lease
 WHERE holder = $1
 	AND released_at IS NULL

@@ -8,13 +8,14 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
 // Every role can take advisory locks, and can hold ROW EXCLUSIVE on any table by preparing a write.
 func TestLockTx_OnlyActivationCanHoldIt(t *testing.T) {
-	url := storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}})
+	url := storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), Part()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	reader, err := store.Connect(ctx, storetest.Services(t, url)+"&user="+store.ReaderRole)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -15,7 +16,7 @@ import (
 // A bigint has the bits of an unsigned number, so Postgres takes the largest ones for negative.
 func TestOptions_LargestDeletableIsReadBack(t *testing.T) {
 	t.Parallel()
-	pool := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}})
+	pool := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), Part()}})
 	id := wire.NodeID{1}
 	const largest = uint64(math.MaxUint64)
 	require.NoError(t, store.Exec(t.Context(), pool, `

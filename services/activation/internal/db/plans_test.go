@@ -13,6 +13,7 @@ import (
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/blob"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -42,7 +43,7 @@ type history struct {
 
 func newEmptyHistory(t *testing.T) history {
 	conn, err := store.Connect(t.Context(),
-		storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}}))
+		storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), Part()}}))
 	require.NoError(t, err)
 	t.Cleanup(func() { conn.Close(t.Context()) })
 	tx, err := conn.Begin(t.Context())

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
@@ -44,7 +45,7 @@ func requireNamedTasks(t *testing.T, conn *pgx.Conn) {
 
 // A restore from a checkpoint archives the schema, keeps the tasks, and drops the archive.
 func TestTaskNames_SurviveARestore(t *testing.T) {
-	schema := store.Schema{Name: "activation", Parts: []store.Part{Part()}}
+	schema := store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), Part()}}
 	conn, err := store.Connect(t.Context(), storetest.URL(t, schema))
 	require.NoError(t, err)
 	defer conn.Close(t.Context())

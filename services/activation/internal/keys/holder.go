@@ -47,7 +47,7 @@ type Holder struct {
 // NewHolder returns the Holder of a Keyring; it does no I/O.
 func NewHolder(k *Keyring, scheduler Scheduler) *Holder {
 	h := &Holder{Keyring: k, scheduler: scheduler}
-	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.cfg.TTL(), func() time.Duration {
+	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.HolderID(), func() time.Duration {
 		return k.cfg.Network.UntilGracefulShutdown(k.deps.Now())
 	})
 	h.stall = sharding.Stall{Patience: patience(k.cfg)}
@@ -66,7 +66,15 @@ func patience(cfg *config.Config) time.Duration {
 }
 
 // Start acquires the leases of this process's shard. The Keyring must be loaded.
-func (h *Holder) Start(ctx context.Context) error { return h.rebalance(ctx) }
+func (h *Holder) Start(ctx context.Context) error {
+	if err := h.reconcile(ctx); err != nil {
+		return err
+	}
+	if err := h.leases.Heartbeat(ctx); err != nil { // only a live process can be a member
+		return err
+	}
+	return h.moveLeases(ctx)
+}
 
 // Run renews, rebalances and audits the leases until ctx ends.
 func (h *Holder) Run(ctx context.Context) error {

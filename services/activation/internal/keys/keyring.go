@@ -109,6 +109,9 @@ func (k *Keyring) add(files ...keyfile.Identity) {
 	}
 }
 
+// HolderID names the heartbeat of this process.
+func (k *Keyring) HolderID() string { return k.leases.ID() }
+
 // HasKey reports whether this process has the identity's key, with or without its lease.
 func (k *Keyring) HasKey(id wire.NodeID) bool { return k.guard.HasKey(id) }
 

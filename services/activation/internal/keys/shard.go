@@ -45,12 +45,12 @@ func (h *Holder) rebalance(ctx context.Context) error {
 	return h.moveLeases(ctx)
 }
 
-// moveLeases heartbeats, and acquires and resigns leases until this process holds its shard of the identities.
+// moveLeases acquires and resigns leases until this process holds its shard of the identities.
 func (h *Holder) moveLeases(ctx context.Context) error {
 	h.moving.Lock()
 	defer h.moving.Unlock()
 	keys, journalErr := h.reconciledKeys()
-	assigned, err := h.heartbeat(ctx, keys, cmp.Or(journalErr, h.deps.CannotWork()))
+	assigned, err := h.announce(ctx, keys, cmp.Or(journalErr, h.deps.CannotWork()))
 	if err != nil {
 		return err
 	}
@@ -63,9 +63,6 @@ func (h *Holder) moveLeases(ctx context.Context) error {
 	if len(added)+len(removed) == 0 {
 		return nil
 	}
-	meanwhile, untilMoved := actor.NewGroup(ctx)
-	defer meanwhile.Stop()
-	meanwhile.Spawn(func() { h.stayMember(untilMoved) })
 	h.leases.Request(leaseNames(added)...)
 	if len(removed) > 0 {
 		if err := h.resign(ctx, removed, journalErr); err != nil {
@@ -78,22 +75,13 @@ func (h *Holder) moveLeases(ctx context.Context) error {
 	return nil
 }
 
-// stayMember sends heartbeats until ctx ends. Moving many leases may take longer than a TTL, and a member that has
-// expired would lose its shard again.
-func (h *Holder) stayMember(ctx context.Context) {
-	for actor.Sleep(ctx, h.cfg.TTL()/5) == nil {
-		keys, journalErr := h.reconciledKeys()
-		_, _ = h.heartbeat(ctx, keys, cmp.Or(journalErr, h.deps.CannotWork())) // the next round acts on the result
-	}
-}
-
-// heartbeat tells the other replicas how well this one works, and returns the identities that it should hold.
-func (h *Holder) heartbeat(ctx context.Context, keys []wire.NodeID, cannotWork error) ([]wire.NodeID, error) {
+// announce tells the other replicas how well this one works, and returns the identities that it should hold.
+func (h *Holder) announce(ctx context.Context, keys []wire.NodeID, cannotWork error) ([]wire.NodeID, error) {
 	condition := h.stall.Condition(time.Now(), h.scheduler.StalledFor())
 	if cannotWork != nil {
 		condition = sharding.Unable
 	}
-	assigned, err := h.member.Heartbeat(ctx, keys, condition)
+	assigned, err := h.member.Announce(ctx, keys, condition)
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@ func (s *Scheduler) listen() (err error) {
 	}
 	s.listeners, err = postservice.New(s.cfg.PostServices, postservice.Deps{
 		Queue: s.tasks, Verifier: s.deps.Posts.Verifier, Log: s.deps.Log, Registry: s.deps.Registry,
-		Allowed: s.hasCoinbase, Identities: s.named, Unknown: s.withoutKey,
+		Holder: s.deps.Keys.HolderID(), Allowed: s.hasCoinbase, Identities: s.named, Unknown: s.withoutKey,
 		ReportUnknown: s.reportUnknown, ReportUnproven: s.reportUnproven,
 	})
 	return err

@@ -30,6 +30,7 @@ import (
 
 // Keys are the local identities. *keys.Keyring implements it.
 type Keys interface {
+	HolderID() string
 	HasKey(wire.NodeID) bool
 	All() []wire.NodeID
 	Name(wire.NodeID) string
@@ -152,6 +153,10 @@ func (s *Scheduler) storePoet(ctx context.Context, ref wire.PoetProofRef, encode
 // Start resumes from the rows, and opens the listeners for post-services. If it succeeds, Run must be
 // called.
 func (s *Scheduler) Start(ctx context.Context) error {
+	// An earlier process with the same ExclusiveID had the same heartbeat, which must not keep its post-services.
+	if err := s.tasks.ConfirmConnections(ctx, s.deps.Keys.HolderID(), nil); err != nil {
+		return err
+	}
 	if s.cfg.ExclusiveID != "" && s.cfg.WorkerListener.Address == "" {
 		// Where no other activation can run, none of its workers is left either.
 		if err := s.tasks.RequeueAll(ctx); err != nil {

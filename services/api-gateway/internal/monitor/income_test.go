@@ -151,7 +151,8 @@ func farmAfterGap(t *testing.T) (*seeded, time.Time) {
 	s.step(closes.Add(-time.Hour), activation.StepRegister, 31, "", registered[:3]...)
 	s.step(closes, activation.StepWaitPoet, 31, "", "well", "slow")
 	s.step(closes, activation.StepWaitWindow, 32, "", "unregistered")
-	s.exec(`INSERT INTO activation.members SELECT 'a', string_agg(node_id, ''), 'infinity' FROM activation.steps;
+	s.exec(`INSERT INTO activation.members SELECT 'a', string_agg(node_id, ''), 'a' FROM activation.steps;
+		INSERT INTO activation.lease_holders VALUES ('a', 'infinity');
 		INSERT INTO activation.signing_records (node_id, state, reason) VALUES (sha256('halted'), 'halted', 'copied');
 		INSERT INTO activation.post_data (node_id, unavailable_reason) VALUES (sha256('no data'), 'gone');
 		INSERT INTO activation.post_data (node_id, unavailable_reason) VALUES (sha256('late'), 'gone');

@@ -16,7 +16,7 @@ INSERT INTO state.lease_holders VALUES ('state', now() + '1 day');
 INSERT INTO state.lease VALUES ('writer', 1, 'state');
 INSERT INTO activation.lease_holders VALUES ('activation', now() + '1 day');
 INSERT INTO activation.lease SELECT 'identity/' || encode(id, 'hex'), 1, 'activation' FROM farm;
-INSERT INTO activation.members SELECT 'activation', string_agg(id, ''), now() + '1 day' FROM farm;
+INSERT INTO activation.members SELECT 'activation', string_agg(id, ''), 'activation' FROM farm;
 INSERT INTO activation.backups (instance, succeeded, ended_at, expires_at, file, identities, error)
 SELECT 'activation', true, now(), now() + '1 day', 'backup.age', array_agg(id), '' FROM farm;
 

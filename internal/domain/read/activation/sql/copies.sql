@@ -30,10 +30,9 @@ JOIN activation.copies AS c ON c.borrowed <> '' AND d.status->>'file_system' = A
 -- Without a running activation, it is not known which keys the node has.
 SELECT DISTINCT node_id FROM activation.copies
 WHERE node_id IN (SELECT node_id FROM activation.signing_records WHERE stopped)
-	OR EXISTS (SELECT FROM activation.members WHERE expires_at > clock.clock_timestamp()) AND node_id NOT IN (
+	OR EXISTS (SELECT FROM activation.live_members()) AND node_id NOT IN (
 	SELECT substring(m.ids FROM i FOR 32)
-	FROM (SELECT identities || ''::bytea AS ids FROM activation.members
-		WHERE expires_at > clock.clock_timestamp() OFFSET 0) AS m,
+	FROM (SELECT identities || ''::bytea AS ids FROM activation.live_members() OFFSET 0) AS m,
 		generate_series(1, length(m.ids), 32) AS i)
 
 -- name: on_disk

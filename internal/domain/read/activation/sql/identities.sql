@@ -53,8 +53,7 @@ ORDER BY name
 
 -- name: members
 SELECT identities
-FROM activation.members
-WHERE expires_at > clock.clock_timestamp()
+FROM activation.live_members()
 
 -- name: recent_atxs
 SELECT a.id FROM unnest($1::bytea[]) AS n (node), activation.atxs_of(n.node) AS a WHERE a.publish_epoch >= $2::bigint
@@ -65,8 +64,7 @@ SELECT marks FROM activation.signing_records WHERE node_id = $1
 -- name: replicas
 -- Replicas that cannot work come last.
 SELECT instance
-FROM activation.members
-WHERE expires_at > clock.clock_timestamp()
+FROM activation.live_members()
 ORDER BY waits_until = 'infinity', instance
 
 -- name: without_key
@@ -75,8 +73,7 @@ SELECT node_id
 FROM unnest($1::bytea[]) AS n (node_id)
 WHERE node_id NOT IN (
 	SELECT substr(m.ids, i, 32)
-	FROM (SELECT identities || '' AS ids FROM activation.members
-		WHERE expires_at > clock.clock_timestamp() OFFSET 0) AS m,
+	FROM (SELECT identities || '' AS ids FROM activation.live_members() OFFSET 0) AS m,
 		generate_series(1, length(m.ids), 32) AS i
 )
 
@@ -87,8 +84,7 @@ FROM activation.renewed_post_services() AS p
 WHERE p.seen > clock.clock_timestamp() - interval '12 s'
 	AND p.node_id NOT IN (
 		SELECT substr(m.ids, i, 32)
-		FROM (SELECT identities || '' AS ids FROM activation.members
-			WHERE expires_at > clock.clock_timestamp() OFFSET 0) AS m,
+		FROM (SELECT identities || '' AS ids FROM activation.live_members() OFFSET 0) AS m,
 			generate_series(1, length(m.ids), 32) AS i
 	)
 ORDER BY p.node_id
@@ -115,8 +111,7 @@ WITH s AS (
 		SELECT node_id FROM activation.signing_records WHERE stopped
 		INTERSECT
 		SELECT substr(m.ids, i, 32)
-		FROM (SELECT identities || '' AS ids FROM activation.members
-			WHERE expires_at > clock.clock_timestamp() OFFSET 0) AS m,
+		FROM (SELECT identities || '' AS ids FROM activation.live_members() OFFSET 0) AS m,
 			generate_series(1, length(m.ids), 32) AS i
 	)
 )

@@ -371,15 +371,28 @@ CREATE TABLE members (
 	instance    text PRIMARY KEY CHECK (instance <> ''),
 	-- 32 bytes for each identity whose key the process has.
 	identities  bytea NOT NULL,
-	expires_at  timestamptz NOT NULL,
+	holder      text NOT NULL,
+	lapses      bigint DEFAULT 0,
 	waits_until timestamptz NOT NULL DEFAULT '-infinity',
 	stalled     boolean NOT NULL DEFAULT false,
 	keys_hash   bytea NOT NULL GENERATED ALWAYS AS (sha256(identities)) STORED
 );
 COMMENT ON TABLE members IS 'Processes that share the identities, as long as they are alive.';
-COMMENT ON COLUMN members.keys_hash IS 'Spares a heartbeat writing or reading the identities while they stay the same.';
+COMMENT ON COLUMN members.holder IS 'The heartbeat of the process, in lease_holders.';
+COMMENT ON COLUMN members.lapses IS 'Those of the heartbeat when the process joined; NULL until then. After another one, it must join again.';
+COMMENT ON COLUMN members.keys_hash IS 'Spares writing or reading the identities while they stay the same.';
 COMMENT ON COLUMN members.waits_until IS 'Until then the process takes no identities from those that do not wait.';
 COMMENT ON COLUMN members.stalled IS 'Its identities try in vain to register, to fetch a PoET proof or to publish.';
+
+-- It is no view, because a restore replaces the tables with the old ones.
+CREATE FUNCTION live_members()
+RETURNS TABLE (instance text, identities bytea, waits_until timestamptz, stalled boolean, keys_hash bytea)
+LANGUAGE sql STABLE AS $$
+	SELECT m.instance, m.identities, m.waits_until, m.stalled, m.keys_hash
+	FROM activation.members AS m
+	JOIN activation.lease_holders AS h USING (holder, lapses)
+	WHERE h.expires_at > clock.statement_timestamp()
+$$;
 
 CREATE TABLE key_requests (
 	recipient  bytea PRIMARY KEY,
@@ -547,20 +560,15 @@ CREATE TABLE post_services (
 COMMENT ON TABLE post_services IS 'Post-services that are connected: one for an identity.';
 COMMENT ON COLUMN post_services.proved IS 'A proof of this connection was verified.';
 COMMENT ON COLUMN post_services.seen IS 'When it connected. renewed_post_services has its last sign of life.';
-COMMENT ON COLUMN post_services.open IS 'The holder has confirmed the connection, which its heartbeat then renews.';
-
-CREATE TABLE post_service_holders (
-	holder text PRIMARY KEY,
-	seen   timestamptz NOT NULL
-);
-COMMENT ON TABLE post_service_holders IS 'One heartbeat for all post-services that are connected to a process.';
+COMMENT ON COLUMN post_services.open IS 'The holder has confirmed the connection, which then lasts as long as its row in lease_holders.';
 
 CREATE FUNCTION renewed_post_services()
 RETURNS TABLE (node_id bytea, seen timestamptz, commitment bytea, units bigint, labels_per_unit bigint, nonce bigint, proved boolean)
 LANGUAGE sql STABLE AS $$
-	SELECT p.node_id, greatest(p.seen, h.seen), p.commitment, p.units, p.labels_per_unit, p.nonce, p.proved
+	SELECT p.node_id, CASE WHEN h.expires_at > clock.statement_timestamp() THEN clock.statement_timestamp() ELSE p.seen END,
+		p.commitment, p.units, p.labels_per_unit, p.nonce, p.proved
 	FROM activation.post_services AS p
-	LEFT JOIN activation.post_service_holders AS h ON h.holder = p.holder AND p.open
+	LEFT JOIN activation.lease_holders AS h ON h.holder = p.holder AND p.open
 $$;
 
 CREATE TABLE disks (

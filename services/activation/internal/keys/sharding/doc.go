@@ -1,6 +1,6 @@
 // Package sharding distributes identities over the processes that have their keys.
 //
-// Every process renews a row. Of the processes whose rows have not expired and which have
+// Every process has a row that expires with the heartbeat of its leases. Of the live processes that have
 // an identity's key, the one with the highest hash over both should hold it (rendezvous
 // hashing). So all processes compute the same shards without messages, and when one joins
 // or leaves, only its own shard moves. An identity cannot sign while it moves, so a new process

@@ -17,7 +17,7 @@ import (
 type Member struct {
 	db       *store.DB
 	instance string
-	ttl      time.Duration
+	holder   string
 	wait     func() time.Duration
 
 	keys     []wire.NodeID
@@ -27,11 +27,11 @@ type Member struct {
 	assignedIn view
 }
 
-// New returns a member with a name that no other process has. Others take over its identities if
-// its last heartbeat is older than ttl. wait returns how long after its first heartbeat it takes
-// identities from earlier members.
-func New(db *store.DB, instance string, ttl time.Duration, wait func() time.Duration) *Member {
-	return &Member{db: db, instance: instance, ttl: ttl, wait: wait, keysHash: sha256.Sum256(nil)}
+// New returns a member with a name that no other process has. Others take over its identities when the heartbeat of
+// the lease holder with the given ID expires. wait returns how long after joining it takes identities from earlier
+// members.
+func New(db *store.DB, instance, holder string, wait func() time.Duration) *Member {
+	return &Member{db: db, instance: instance, holder: holder, wait: wait, keysHash: sha256.Sum256(nil)}
 }
 
 // Condition is how well a member works.
@@ -46,7 +46,7 @@ const (
 	Unable
 )
 
-// Assignment is the result of a heartbeat.
+// Assignment is the result of Announce.
 type Assignment struct {
 	// Identities are those that the member should hold, in the order of its keys. They must not be changed.
 	Identities []wire.NodeID
@@ -54,16 +54,16 @@ type Assignment struct {
 	HasSuccessor bool
 }
 
-// Heartbeat renews the membership with the identities whose keys the process has. While these, their order and the
-// other members stay the same, it neither writes nor reads any identity.
-func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, condition Condition) (Assignment, error) {
+// Announce publishes the member's condition, and the identities whose keys it has. While these, their order and the
+// other members stay the same, it writes nothing, and reads no identity.
+func (m *Member) Announce(ctx context.Context, keys []wire.NodeID, condition Condition) (Assignment, error) {
 	if !slices.Equal(keys, m.keys) {
 		m.keys = slices.Clone(keys)
 		m.keysHash = sha256.Sum256(join(keys))
 	}
-	current, err := m.renew(ctx, condition)
+	current, err := m.update(ctx, condition)
 	if store.NotFound(err) {
-		current, err = m.renewWithKeys(ctx, condition)
+		current, err = m.updateWithKeys(ctx, condition)
 	}
 	if err == nil && !current.equals(&m.assignedIn) {
 		err = m.assign(ctx, current)
@@ -75,12 +75,12 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, condition Co
 	return Assignment{Identities: m.assigned, HasSuccessor: slices.ContainsFunc(current.others, isAble)}, nil
 }
 
-// renew writes the heartbeat. It finds no row unless the member's keys are stored.
-func (m *Member) renew(ctx context.Context, condition Condition) (current view, err error) {
-	current.own, err = store.Query[ownRow](ctx, m.db, statement("heartbeat"), pgx.StrictNamedArgs{
+// update updates the member's row. It finds no row unless the member's keys are stored.
+func (m *Member) update(ctx context.Context, condition Condition) (current view, err error) {
+	current.own, err = store.Query[ownRow](ctx, m.db, statement("announce"), pgx.StrictNamedArgs{
 		"instance":     m.instance,
 		"keys_hash":    m.keysHash,
-		"ttl_seconds":  m.ttl.Seconds(),
+		"holder":       m.holder,
 		"wait_seconds": m.wait().Seconds(),
 		"able":         condition != Unable,
 		"stalled":      condition == Stalled,
@@ -92,11 +92,11 @@ func (m *Member) renew(ctx context.Context, condition Condition) (current view, 
 	return current, err
 }
 
-func (m *Member) renewWithKeys(ctx context.Context, condition Condition) (view, error) {
-	if err := store.Exec(ctx, m.db, statement("store_keys"), m.instance, join(m.keys)); err != nil {
+func (m *Member) updateWithKeys(ctx context.Context, condition Condition) (view, error) {
+	if err := store.Exec(ctx, m.db, statement("store_keys"), m.instance, join(m.keys), m.holder); err != nil {
 		return view{}, err
 	}
-	return m.renew(ctx, condition)
+	return m.update(ctx, condition)
 }
 
 const idSize = len(wire.NodeID{})

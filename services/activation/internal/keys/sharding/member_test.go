@@ -2,6 +2,7 @@ package sharding
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,6 +24,49 @@ func newDatabase(t *testing.T) (*store.DB, *clocktest.Manual) {
 	return storetest.Open(t, url, "activation"), clock
 }
 
+func newMember(database *store.DB, name string, wait time.Duration) *Member {
+	return New(database, name, name+"/first", func() time.Duration { return wait })
+}
+
+// renew writes the heartbeat of a member's process.
+func renew(t *testing.T, m *Member) {
+	replica, id, _ := strings.Cut(m.holder, "/")
+	holder, err := lease.New(m.db, lease.Config{Process: lease.Process{Replica: replica, ExclusiveID: id}}, nil)
+	require.NoError(t, err)
+	require.NoError(t, holder.Heartbeat(t.Context()))
+}
+
+func TestMember_LastsAsLongAsTheHeartbeat(t *testing.T) {
+	database, clock := newDatabase(t)
+	keys := make([]wire.NodeID, 100)
+	for i := range keys {
+		keys[i][0] = byte(i)
+	}
+	share := func(m *Member) int {
+		ids, err := heartbeat(t, m, keys, true)
+		require.NoError(t, err)
+		return len(ids)
+	}
+	steady := newMember(database, "steady", 0)
+	other := newMember(database, "other", ttl/2)
+	share(other)
+	for range 4 {
+		clock.Advance(ttl / 2)
+		renew(t, other)
+		require.Less(t, share(steady), 100)
+	}
+
+	other.holder = "other/second"
+	require.Positive(t, share(other), "a replica that restarts in time keeps its share")
+
+	clock.Advance(ttl)
+	renew(t, other)
+	require.Equal(t, 100, share(steady), "a late heartbeat does not restore the membership")
+	require.Zero(t, share(other), "it waits like a new member")
+	clock.Advance(ttl / 2)
+	require.Positive(t, share(other))
+}
+
 func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	database, clock := newDatabase(t)
 	keys := make([]wire.NodeID, 1000)
@@ -32,7 +76,7 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	var members []*Member
 	for i := range 4 {
 		members = append(members,
-			New(database, fmt.Sprint("process ", i), ttl, func() time.Duration { return 0 }))
+			newMember(database, fmt.Sprint("process ", i), 0))
 		_, err := heartbeat(t, members[i], keys, true)
 		require.NoError(t, err)
 	}
@@ -90,8 +134,8 @@ func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 		require.NoError(t, err)
 		return len(ids)
 	}
-	old := New(database, "old", ttl, func() time.Duration { return 0 })
-	next := New(database, "new", ttl, func() time.Duration { return ttl / 2 })
+	old := newMember(database, "old", 0)
+	next := newMember(database, "new", ttl/2)
 	require.Equal(t, 100, share(next), "alone")
 	require.Equal(t, 100, share(old))
 	require.Zero(t, share(next))
@@ -121,8 +165,8 @@ func TestMember_FollowsEachChangeAlone(t *testing.T) {
 		require.NoError(t, err)
 		return ids
 	}
-	able := New(database, "able", ttl, func() time.Duration { return 0 })
-	unable := New(database, "unable", ttl, func() time.Duration { return 0 })
+	able := newMember(database, "able", 0)
+	unable := newMember(database, "unable", 0)
 	require.Empty(t, share(able, nil, true))
 	require.Equal(t, keys, share(unable, keys, false))
 

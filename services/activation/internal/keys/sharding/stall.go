@@ -39,7 +39,7 @@ func (s *Stall) Condition(now time.Time, stalledFor time.Duration) Condition {
 	return Able
 }
 
-// Compare takes the result of a heartbeat, and reports whether the member now yields.
+// Compare takes the result of Announce, and reports whether the member now yields.
 func (s *Stall) Compare(now time.Time, own Condition, hasSuccessor bool) (yields bool) {
 	if own != Stalled || !hasSuccessor {
 		s.successorSince = time.Time{}

@@ -16,7 +16,8 @@ func heartbeat(t *testing.T, m *Member, keys []wire.NodeID, able bool) ([]wire.N
 	if able {
 		condition = Able
 	}
-	assigned, err := m.Heartbeat(t.Context(), keys, condition)
+	renew(t, m)
+	assigned, err := m.Announce(t.Context(), keys, condition)
 	return assigned.Identities, err
 }
 
@@ -44,7 +45,7 @@ func runWindow(t *testing.T, identities int, reachesPoet func(int, time.Duration
 	}
 	var processes [2]process
 	for i := range processes {
-		processes[i].Member = New(database, fmt.Sprint("process ", i), ttl, func() time.Duration { return 0 })
+		processes[i].Member = newMember(database, fmt.Sprint("process ", i), 0)
 		processes[i].stall.Patience = patience
 		_, err := heartbeat(t, processes[i].Member, keys, true)
 		require.NoError(t, err)
@@ -59,7 +60,8 @@ func runWindow(t *testing.T, identities int, reachesPoet func(int, time.Duration
 				p.stalledFor = 0
 			}
 			condition := p.stall.Condition(now, p.stalledFor)
-			assigned, err := p.Heartbeat(t.Context(), keys, condition)
+			renew(t, p.Member)
+			assigned, err := p.Announce(t.Context(), keys, condition)
 			require.NoError(t, err)
 			p.stall.Compare(now, condition, assigned.HasSuccessor)
 			p.holds = len(assigned.Identities)

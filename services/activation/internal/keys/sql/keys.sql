@@ -14,10 +14,10 @@ WITH abandoned AS (
 
 -- name: key_sets
 -- Replicas with the same keys have the same hash.
-SELECT DISTINCT keys_hash FROM members WHERE expires_at > clock.clock_timestamp() ORDER BY keys_hash
+SELECT DISTINCT keys_hash FROM live_members() ORDER BY keys_hash
 
 -- name: keys_of_members
-SELECT keys_hash, identities FROM members WHERE expires_at > clock.clock_timestamp()
+SELECT keys_hash, identities FROM live_members()
 
 -- name: open_requests
 SELECT recipient, identities FROM key_requests WHERE sealed IS NULL AND recipient <> $1

@@ -55,7 +55,7 @@ func (s *Server) pollTasks(ctx context.Context, running *runningProofs) []contra
 	if len(nodes) == 0 {
 		return nil
 	}
-	acquired, err := s.deps.Queue.AcquireRemote(ctx, s.holder, nodes)
+	acquired, err := s.deps.Queue.AcquireRemote(ctx, s.worker, nodes)
 	if err != nil && ctx.Err() == nil {
 		s.deps.Log.Warn("taking PoST tasks failed", "err", err)
 	}
@@ -68,7 +68,7 @@ func (s *Server) pollTasks(ctx context.Context, running *runningProofs) []contra
 	return append(acquired, slices.DeleteFunc(open, wasRunning)...)
 }
 
-// heartbeat renews registrations and tasks until ctx ends.
+// heartbeat confirms registrations and renews tasks until ctx ends.
 func (s *Server) heartbeat(ctx context.Context, running *runningProofs) {
 	interval := s.deps.Queue.WorkerTimeout() / 12
 	var sinceScan time.Duration
@@ -77,12 +77,14 @@ func (s *Server) heartbeat(ctx context.Context, running *runningProofs) {
 		if sinceScan >= contract.ScanInterval(interval, s.countConnected()) {
 			sinceScan = 0
 			s.countUnknown(ctx, s.connected())
-			s.mustConfirm.Store(true) // deleting a registration may have failed
+			if hadConnections := s.numbers.Load() > 0; hadConnections {
+				s.mustConfirm.Store(true) // deleting a registration may have failed, or a failover may have undone it
+			}
 		}
-		if err := s.renewRegistrations(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("renewing registrations of post-services failed", "err", err)
+		if err := s.confirmRegistrations(ctx); err != nil && ctx.Err() == nil {
+			s.deps.Log.Warn("confirming registrations of post-services failed", "err", err)
 		}
-		stop, err := s.deps.Queue.Heartbeat(ctx, s.holder, running.heartbeats())
+		stop, err := s.deps.Queue.Heartbeat(ctx, s.worker, running.heartbeats())
 		if err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("heartbeat of PoST tasks failed", "err", err)
 		}
@@ -90,17 +92,15 @@ func (s *Server) heartbeat(ctx context.Context, running *runningProofs) {
 	}
 }
 
-func (s *Server) renewRegistrations(ctx context.Context) error {
-	if s.countConnected() == 0 {
+func (s *Server) confirmRegistrations(ctx context.Context) error {
+	if !s.mustConfirm.Swap(false) {
 		return nil
 	}
-	if s.mustConfirm.Swap(false) {
-		if err := s.deps.Queue.ConfirmConnections(ctx, s.holder, s.connected()); err != nil {
-			s.mustConfirm.Store(true)
-			return err
-		}
+	err := s.deps.Queue.ConfirmConnections(ctx, s.deps.Holder, s.connected())
+	if err != nil {
+		s.mustConfirm.Store(true)
 	}
-	return s.deps.Queue.RenewConnections(ctx, s.holder)
+	return err
 }
 
 // runTask requests one proof and finishes its task.
@@ -161,7 +161,7 @@ func (s *Server) raceFailed(ctx context.Context, t *contract.Task, err error) {
 func (s *Server) finish(ctx context.Context, r contract.FinishRequest) {
 	for {
 		call, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-		err := s.deps.Queue.FinishRemote(call, s.holder, r)
+		err := s.deps.Queue.FinishRemote(call, s.worker, r)
 		cancel()
 		if err == nil {
 			return

@@ -60,12 +60,14 @@ type Identity struct {
 	Name string
 }
 
-// Deps are the dependencies of a Server; Queue, Verifier and Log are required.
+// Deps are the dependencies of a Server; Queue, Verifier, Log and Holder are required.
 type Deps struct {
 	Queue    *tasks.Queue
 	Verifier *post.Verifier
 	Log      *slog.Logger
 	Registry prometheus.Registerer
+	// Holder names the heartbeat of this process, with which its registrations expire.
+	Holder string
 	// Allowed reports whether post-services may connect; nil allows them.
 	Allowed func() bool
 	// Identities returns this node's identities, for PostStates; may be nil.
@@ -86,7 +88,7 @@ type Server struct {
 
 	cfg       Config
 	deps      Deps
-	holder    string
+	worker    string
 	listeners []listener
 	numbers   atomic.Int64
 	// unidentified have not sent their metadata yet.
@@ -122,7 +124,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	var b [8]byte
 	_, _ = rand.Read(b[:]) // never fails
 	s := &Server{
-		cfg: cfg, deps: deps, holder: "post-services-" + hex.EncodeToString(b[:]), metrics: m,
+		cfg: cfg, deps: deps, worker: "post-services-" + hex.EncodeToString(b[:]), metrics: m,
 		unidentified: connectionLimit{max: maxUnidentified},
 		clients:      make(map[wire.NodeID]*client),
 		unknown:      unknown{refused: make(map[wire.NodeID]refusal), reported: make(map[wire.NodeID]time.Time)},
@@ -171,7 +173,7 @@ func (s *Server) serve(ctx context.Context, c *client) error {
 		return status.Error(codes.Unknown, err.Error())
 	}
 	log := s.deps.Log.With("smesher", data.Node)
-	c.registration = &tasks.Connection{Holder: s.holder, Number: c.number, Data: data}
+	c.registration = &tasks.Connection{Holder: s.deps.Holder, Number: c.number, Data: data}
 	if err := s.requireKey(ctx, c.registration); err != nil {
 		log.Debug("post-service refused", "err", err)
 		return status.Error(codes.Unknown, err.Error())

@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/cpu"
@@ -70,7 +71,7 @@ func start(t *testing.T, change func(*Config)) *world {
 		id: wire.NodeID{5, 5}, allowed: true, dir: t.TempDir(),
 		reported: make(chan wire.NodeID, 9), unproven: make(chan wire.NodeID, 99),
 	}
-	url := storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}})
+	url := storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
 	w.clock = storetest.Clock(t, url)
 	w.db = storetest.Open(t, url, "activation")
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
@@ -90,8 +91,9 @@ func start(t *testing.T, change func(*Config)) *world {
 	if change != nil {
 		change(&cfg)
 	}
+	require.NoError(t, store.Exec(t.Context(), w.db, "INSERT INTO lease_holders VALUES ('here', 'infinity')"))
 	w.Server, err = New(cfg, Deps{
-		Queue: w.queue, Verifier: verifier, Log: log,
+		Holder: "here", Queue: w.queue, Verifier: verifier, Log: log,
 		Allowed:    func() bool { w.mu.Lock(); defer w.mu.Unlock(); return w.allowed },
 		Identities: func() []Identity { return []Identity{{w.id, "a.key"}, {wire.NodeID{6}, "b.key"}} },
 		Unknown: func(_ context.Context, nodes []wire.NodeID) ([]wire.NodeID, error) {

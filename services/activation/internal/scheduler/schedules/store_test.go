@@ -12,6 +12,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -31,7 +32,7 @@ func newFarm(t *testing.T, hour time.Duration) *farm {
 	n := network.Mainnet()
 	f := &farm{t: t, now: atx.CalendarOf(&n).EpochStart(30).Add(hour * time.Hour)}
 	f.Store = Store{
-		DB:      storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}}),
+		DB:      storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}}),
 		Network: &n, Set: schedule.Only(&n, "https://default.example"), Now: func() time.Time { return f.now },
 	}
 	late := schedule.Schedule{Name: "late", PoetParams: n.Poet, PoETs: []string{"https://late.example"}}

@@ -14,7 +14,7 @@ import (
 
 // Connection is a connected post-service.
 type Connection struct {
-	// Holder is the process that has the connection, and Number identifies the connection within that process.
+	// Holder names the heartbeat of the process that has the connection. Number identifies the connection there.
 	Holder string
 	Number int64
 	Data   contract.PostData
@@ -48,14 +48,10 @@ func (q *Queue) MarkProved(ctx context.Context, c *Connection) error {
 	return store.Exec(ctx, q.db, statement("post_service_proved"), c.Data.Node, c.Holder, c.Number)
 }
 
-// ConfirmConnections stores which registrations of a process have an open connection. The others expire.
+// ConfirmConnections stores which registrations of a process have an open connection. These last as long as its
+// heartbeat, and the others expire.
 func (q *Queue) ConfirmConnections(ctx context.Context, holder string, nodes []wire.NodeID) error {
 	return store.Exec(ctx, q.db, statement("confirm_post_services"), holder, nodes)
-}
-
-// RenewConnections renews all confirmed registrations of a process, by writing one row.
-func (q *Queue) RenewConnections(ctx context.Context, holder string) error {
-	return store.Exec(ctx, q.db, statement("renew_post_services"), holder)
 }
 
 // Disconnect deletes a registration.

@@ -57,7 +57,9 @@ func TestPostServices_ShareOneHeartbeat(t *testing.T) {
 	renew := func(open ...wire.NodeID) {
 		q.clock.Advance(q.WorkerTimeout())
 		require.NoError(t, q.ConfirmConnections(t.Context(), "here", open))
-		require.NoError(t, q.RenewConnections(t.Context(), "here"))
+		require.NoError(t, store.Exec(t.Context(), q.db, `
+			INSERT INTO lease_holders VALUES ('here', clock.now() + $1::interval)
+			ON CONFLICT (holder) DO UPDATE SET expires_at = excluded.expires_at`, q.WorkerTimeout()))
 	}
 	require.True(t, connect("here", 1))
 	require.True(t, connect("here", 2))

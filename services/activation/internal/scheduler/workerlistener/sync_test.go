@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
@@ -37,7 +38,7 @@ func newCluster(t *testing.T) *cluster {
 	t.Cleanup(server.Stop)
 	secret := keyfile.TransferSecret(filepath.Join(t.TempDir(), "secret"))
 	require.NoError(t, secret.Create())
-	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}})
+	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
 	return &cluster{t: t, db: database, nats: server, secret: secret}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
@@ -30,7 +31,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
 )
 
-var schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), db.Part()}}
+var schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}}
 
 func rowOf(s *atxtest.Stored) atx.Row {
 	return atx.Row{

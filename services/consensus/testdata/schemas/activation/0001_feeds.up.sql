@@ -12,5 +12,7 @@ CREATE TABLE atx_chunks (publish_epoch integer, after_seq bigint, last_seq bigin
 CREATE VIEW atx_epochs AS SELECT publish_epoch, count(*) AS atxs FROM atxs GROUP BY publish_epoch;
 CREATE TABLE malicious (seq bigint NOT NULL UNIQUE, node_id bytea PRIMARY KEY, received bigint NOT NULL);
 CREATE TABLE members (identities bytea NOT NULL, expires_at timestamptz NOT NULL);
+CREATE FUNCTION live_members() RETURNS SETOF members LANGUAGE sql
+AS 'SELECT * FROM activation.members WHERE expires_at > clock.clock_timestamp()';
 CREATE TABLE signing_records (node_id bytea PRIMARY KEY, stopped boolean NOT NULL);
 CREATE TABLE malfeasance_v2 (node_id bytea PRIMARY KEY, marriage_id bigint, received bigint NOT NULL);

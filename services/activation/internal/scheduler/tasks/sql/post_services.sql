@@ -6,9 +6,9 @@ ON CONFLICT (node_id) DO UPDATE
 SET holder = excluded.holder, connection = excluded.connection, seen = excluded.seen, proved = false, open = false,
 	commitment = excluded.commitment, units = excluded.units, labels_per_unit = excluded.labels_per_unit,
 	nonce = excluded.nonce
-WHERE greatest(service.seen, (SELECT seen FROM post_service_holders WHERE holder = service.holder AND service.open))
-		<= clock.clock_timestamp() - @timeout_ms::bigint * interval '1 millisecond'
-	OR service.holder = @holder
+WHERE service.holder = @holder
+	OR service.seen <= clock.clock_timestamp() - @timeout_ms::bigint * interval '1 millisecond' AND NOT EXISTS (
+		SELECT FROM lease_holders WHERE holder = service.holder AND service.open AND expires_at > clock.clock_timestamp())
 
 -- name: post_service_proved
 UPDATE post_services
@@ -20,14 +20,6 @@ UPDATE post_services
 SET open = NOT open
 WHERE holder = $1
 	AND open <> (node_id IN (SELECT unnest($2::bytea[])))
-
--- name: renew_post_services
-WITH forgotten AS (
-	DELETE FROM post_service_holders WHERE holder <> $1 AND seen < clock.clock_timestamp() - interval '1 day'
-)
-INSERT INTO post_service_holders (holder, seen)
-VALUES ($1, clock.clock_timestamp())
-ON CONFLICT (holder) DO UPDATE SET seen = excluded.seen
 
 -- name: disconnect_post_service
 DELETE FROM post_services
