@@ -8,7 +8,8 @@
 // Processes that share the directory take turns by a lock. Each reads what the others have appended before it
 // decides, so the file alone prevents two signatures for a slot, even for processes with different databases.
 //
-// The header names the inodes and the birth times of the file itself and of its directory. A file that was copied,
+// The header names the inodes and the birth times of the file itself, of its directory, and of its anchor, which is an
+// empty directory that is removed when the file is replaced. A file that was copied,
 // linked elsewhere or restored has others, and is then not in place: its records are true, but newer ones may exist.
 // The header also names the database that has the other copy of the records, and the NATS servers on which the other
 // replicas are.
@@ -19,7 +20,7 @@
 //   - Only Adopt turns a file that is not in place into one that is.
 //   - A file with another version, or an unknown field, reason or kind of slot, is refused, and stays as it is.
 //
-// A place is such a pair of inodes and times. To adopt a file is to accept it as the original; a file that was not in
+// A place is such a set of inodes and times. To adopt a file is to accept it as the original; a file that was not in
 // place then gets a new random stamp. An entry is one identity's record in a frame, and its marks are the slots that it
 // has signed. A Journal's known records are all that it has read or written. Its field read is its position in the
 // file: resetting that makes the next access read the whole file, and a write before then replaces the file.

@@ -62,12 +62,16 @@ func (j *Journal) catchUp() error {
 		j.header = header{}
 		j.inPlace = false
 		j.read = position{}
-		return nil
+		return j.removeAnchorsExcept("")
 	} else if err != nil {
 		return err
 	}
 	defer f.Close()
-	place, err := j.placeOfFile(f)
+	anchor, err := anchorOf(f)
+	if err != nil {
+		return err
+	}
+	place, err := j.placeOfFile(f, anchor)
 	if err != nil {
 		return err
 	}
@@ -80,6 +84,10 @@ func (j *Journal) catchUp() error {
 		if added, ok := bytes.CutPrefix(b, j.read.last); ok && !hasFrameAfterDamage(added) {
 			return j.readFrames(j.known, added)
 		}
+	}
+	// The process that has replaced the file may have crashed right afterwards.
+	if err := j.removeAnchorsExcept(anchor); err != nil {
+		return err
 	}
 	return j.reload(f, place)
 }
@@ -161,12 +169,12 @@ func (j *Journal) replace(h header, inPlace bool) error {
 	var at position
 	h.Version = formatVersion
 	h.Place = ""
-	linked := j.openIfLinked()
-	if linked != nil {
-		defer linked.Close()
-	}
+	var anchor string
 	err := atomicfile.ReplaceWith(j.path(), 0o600, func(f *os.File) (content []byte, err error) {
-		if at.place, err = j.placeOfFile(f); err != nil {
+		if anchor, err = j.createAnchor(f); err != nil {
+			return nil, err
+		}
+		if at.place, err = j.placeOfFile(f, anchor); err != nil {
 			return nil, err
 		}
 		if inPlace {
@@ -183,8 +191,5 @@ func (j *Journal) replace(h header, inPlace bool) error {
 	j.header = h
 	j.inPlace = inPlace
 	j.read = at
-	if linked == nil {
-		return nil
-	}
-	return erasePlace(linked)
+	return j.removeAnchorsExcept(anchor)
 }

@@ -25,7 +25,7 @@ type header struct {
 	Version int `json:"version"`
 	// Stamp is random. It changes when a file that was not in place is adopted.
 	Stamp string `json:"stamp"`
-	// Place identifies the file to which the header was written, and its directory.
+	// Place identifies the file to which the header was written, its directory and its anchor.
 	Place string `json:"place"`
 	// Machine is the id of the machine that adopted the file.
 	Machine string `json:"machine"`

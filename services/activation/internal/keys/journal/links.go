@@ -1,59 +1,72 @@
 package journal
 
 import (
-	"bytes"
-	"encoding/json"
-	"io"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
+// anchorPrefix begins the name of an anchor: an empty directory that exists only until its file is replaced. A hard
+// link can keep a replaced file with its inode, but no directory.
+const anchorPrefix = "anchor-"
+
+// anchorOf returns the name of a file's anchor.
+func anchorOf(f *os.File) (string, error) {
+	file, err := placeOf(f)
+	return anchorPrefix + fmt.Sprintf("%.8x", sha256.Sum256([]byte(file))), err
+}
+
 // placeOfFile returns the place of a file in the journal's directory. A copy that was made with hard links has the same
-// file, but never the same directory.
-func (j *Journal) placeOfFile(f *os.File) (string, error) {
+// file, but never the same directories.
+func (j *Journal) placeOfFile(f *os.File, anchor string) (string, error) {
 	file, err := placeOf(f)
 	if err != nil || file == "" {
 		return "", err
 	}
 	dir, err := Place(j.dir)
-	return file + ", in " + dir, err
+	if err != nil {
+		return "", err
+	}
+	beside, err := Place(filepath.Join(j.dir, anchor))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", err
+	}
+	return file + ", in " + dir + ", beside " + beside, nil
 }
 
-// openIfLinked opens the file for writing if it is the original, and a hard link will keep it after its replacement.
-// Otherwise it returns nil, also for a file that cannot be written, since that one needs its replacement most.
-func (j *Journal) openIfLinked() *os.File {
-	info, err := os.Stat(j.path())
-	if err != nil || !j.inPlace {
-		return nil
+// createAnchor gives a new file its anchor, and returns the name.
+func (j *Journal) createAnchor(f *os.File) (string, error) {
+	anchor, err := anchorOf(f)
+	if err != nil {
+		return "", err
 	}
-	if inode, _ := hostos.InodeOf(info); inode.Links <= 1 {
-		return nil
-	}
-	f, _ := os.OpenFile(j.path(), os.O_RDWR, 0)
-	return f
+	return anchor, os.MkdirAll(filepath.Join(j.dir, anchor), 0o700)
 }
 
-// erasePlace turns a file that was replaced into an ordinary backup. It receives no more records, so it must not be in
-// place when it is linked or moved back.
-func erasePlace(f *os.File) error {
-	start, err := io.ReadAll(io.LimitReader(f, maxHeaderSize))
+// removeAnchorsExcept turns all earlier files into ordinary backups. It must succeed before anything is signed that
+// they lack.
+func (j *Journal) removeAnchorsExcept(current string) error {
+	dir, err := os.OpenRoot(j.dir)
 	if err != nil {
 		return err
 	}
-	h, frames, err := cutHeader(start)
-	if err != nil || h.Place == "" {
-		return err
-	}
-	h.Place = ""
-	shorter, err := json.Marshal(h)
+	defer func() { _ = dir.Close() }()
+	entries, err := fs.ReadDir(dir.FS(), ".")
 	if err != nil {
 		return err
 	}
-	padded := bytes.Repeat([]byte(" "), len(start)-len(frames)-frameStart) // the frames stay where they are
-	copy(padded, shorter)
-	if _, err := f.WriteAt(appendFrame(nil, padded), 0); err != nil {
-		return err
+	for _, entry := range entries {
+		if name := entry.Name(); strings.HasPrefix(name, anchorPrefix) && name != current {
+			if err := dir.RemoveAll(name); err != nil {
+				return err
+			}
+		}
 	}
-	return f.Sync()
+	return hostos.SyncDir(dir)
 }

@@ -46,6 +46,44 @@ func TestJournal_AnOldLinkIsNotInPlaceWhenItReturns(t *testing.T) {
 	expect(t, New(dir), 1, false)
 }
 
+func TestJournal_AnOldLinkIsNotInPlaceAfterACrash(t *testing.T) {
+	dir, j := generated(t)
+	put(t, j, 1)
+	backup := linkedCopy(t, j, os.Link)
+	content, err := os.ReadFile(backup.path())
+	require.NoError(t, err)
+	anchors, err := filepath.Glob(filepath.Join(j.dir, anchorPrefix+"*"))
+	require.NoError(t, err)
+	require.Len(t, anchors, 1)
+
+	// The process ends right after it has replaced the file, so the old file and its anchor stay as they were.
+	aside := filepath.Join(backup.dir, "aside")
+	require.NoError(t, j.Update(t.Context(), func(tx *Tx) error {
+		tx.Adopt()
+		return os.Rename(anchors[0], aside)
+	}))
+	require.NoError(t, os.Rename(aside, anchors[0]))
+	require.NoError(t, os.WriteFile(backup.path(), content, 0o600))
+	require.NoError(t, os.Mkdir(aside, 0o700)) // the backup's copy of the anchor
+
+	put(t, New(dir), 2)
+	expect(t, New(dir), 2, true)
+	require.NoError(t, os.Rename(backup.path(), j.path()))
+	expect(t, New(dir), 1, false)
+	require.NoError(t, os.Rename(aside, anchors[0]))
+	expect(t, New(dir), 1, false)
+}
+
+func TestJournal_AFileThatWasMovedAwayIsNotInPlaceWhenItReturns(t *testing.T) {
+	dir, j := generated(t)
+	put(t, j, 1)
+	backup := linkedCopy(t, j, os.Rename)
+	adopt(t, j)
+	put(t, j, 2)
+	require.NoError(t, os.Rename(backup.path(), j.path()))
+	expect(t, New(dir), 1, false)
+}
+
 func TestJournal_StaysInPlaceInARenamedDirectory(t *testing.T) {
 	dir, j := generated(t)
 	put(t, j, 1)
