@@ -50,8 +50,8 @@ func PackChunksTx(ctx context.Context, tx pgx.Tx) error { return db.PackChunks(c
 // are about this node's identities, above all what they signed.
 func isHistory(table string) bool {
 	switch table {
-	case "atxs", "atx_blobs", "atx_chunks", "atx_epochs", "atx_total", "merged_posts", "marriages", "malicious",
-		"malfeasance_v2":
+	case "atxs", "atx_blobs", "atx_chunks", "atx_coinbases", "atx_epochs", "atx_total", "merged_posts", "marriages",
+		"malicious", "malfeasance_v2":
 		return true
 	}
 	return false

@@ -56,8 +56,8 @@ func fill(b *testing.B, g *gateway) {
 		SELECT sha256(int8send(i)), t.raw, i, a || substr(t.header, 25), a, i FROM generate_series(1, $1) i,
 			LATERAL (SELECT '\x00000000'::bytea || substr(sha256(int4send(i % 10000)), 1, 20)) AS p (a),
 			(SELECT * FROM transactions WHERE header IS NOT NULL LIMIT 1) t`, many+many/100)
-	exec("INSERT INTO layers (layer, applied_block) SELECT 100 + i, decode(repeat('00', 20), "+
-		"'hex') FROM generate_series(0, $1) i", manyLayers)
+	exec("INSERT INTO layers (layer, applied_block, state_root) SELECT 100 + i, decode(repeat('00', 20), "+
+		"'hex'), CASE WHEN i > 0 THEN sha256('') END FROM generate_series(0, $1) i", manyLayers)
 	exec(`INSERT INTO blocks (id, seq, layer, height, blob)
 		SELECT substr(sha256(int8send(i)), 1, 20), 100 + i, 100 + i * 9 / 10, 0, '' FROM generate_series(1, $1) i`,
 		manyLayers)

@@ -19,7 +19,6 @@ import (
 // changing is a database with changing layers and malfeasance proofs.
 type changing struct {
 	db     *store.DB
-	layers consensus.Cursors
 	proofs activation.ProofCursors
 }
 
@@ -28,13 +27,17 @@ type changing struct {
 func TestLists_PagesArePartsOfTheList(t *testing.T) {
 	db := storetest.Open(t, storetest.URL(t, seedtest.Schemas()...), "")
 	rapid.Check(t, func(t *rapid.T) {
-		c := &changing{db, consensus.NewCursors(), activation.NewProofCursors()}
+		c := &changing{db, activation.NewProofCursors()}
 		c.exec(t, "DELETE FROM state.layers; DELETE FROM state.blocks; DELETE FROM consensus.layers; "+
-			"DELETE FROM activation.malicious")
+			"DELETE FROM state.contested_layers; DELETE FROM activation.malicious")
 		t.Repeat(map[string]func(*rapid.T){
 			"apply": func(t *rapid.T) { // the state begins at layer 8
+				c.exec(t, `INSERT INTO state.layers (layer, applied_block, state_root)
+					SELECT coalesce(max(layer) + 1, 8), decode(repeat('00', 20), 'hex'), sha256('') FROM state.layers`)
+			},
+			"restart": func(t *rapid.T) {
 				c.exec(t, `INSERT INTO state.layers (layer, applied_block)
-					SELECT coalesce(max(layer) + 1, 8), decode(repeat('00', 20), 'hex') FROM state.layers`)
+					SELECT coalesce(max(layer) + 3, 8), decode(repeat('00', 20), 'hex') FROM state.layers`)
 			},
 			"revert": func(t *rapid.T) {
 				c.exec(t, "DELETE FROM state.layers WHERE layer > $1", rapid.IntRange(8, 20).Draw(t, "to"))
@@ -88,11 +91,8 @@ func (c *changing) listLayers(t *rapid.T) {
 		from, to = 4, 16
 	}
 	descending := rapid.Bool().Draw(t, "descending")
-	pages(t, c.db, func(q store.Querier, cached bool, limit, offset int64) ([]consensus.Layer, error) {
+	pages(t, c.db, func(q store.Querier, _ bool, limit, offset int64) ([]consensus.Layer, error) {
 		p := consensus.Page{Limit: limit, Offset: offset, Descending: descending}
-		if cached {
-			p.Cursors = c.layers
-		}
 		return consensus.Layers(context.Background(), q, from, to, p)
 	})
 }

@@ -22,8 +22,14 @@ var cases = []struct {
 	{"read/activation:seek_atxs", arguments{"$1": "0"}},
 	{"read/consensus:layers", arguments{"$1": "0"}},
 	{"read/state:accounts_at", arguments{"$2": "10000"}},
-	{"read/state:count_rewards", arguments{"$2": "10000"}},
-	{"read/state:count_rewards", arguments{"$1": "NULL"}},
+	{"read/state:count_above", arguments{"$1": "'paid'", "$3": "10000 * 4096"}},
+	{"read/state:count_below", arguments{"$1": "'paid'", "$3": "10000 * 4096"}},
+	{"read/state:count_list", arguments{"$1": "'rewards'", "$2": "''"}},
+	{"read/state:count_list", arguments{"$1": "'paid'", "$3": "10000"}},
+	{"read/state:count_list", arguments{"$1": "'earned'", "$3": "10000"}},
+	{"read/state:count_list", arguments{"$1": "'executed'", "$2": "''"}},
+	{"read/state:count_list", arguments{"$1": "'touched'", "$3": "10000"}},
+	{"read/state:count_list", arguments{"$1": "'sent'", "$3": "10000"}},
 	{"read/state:list_executed_asc", arguments{"@from": "0", "@after_layer": "NULL", "@address": "NULL"}},
 	{"read/state:list_executed_desc", arguments{"@from": "0", "@after_layer": "10000", "@address": "NULL"}},
 	{"read/state:list_rewards_asc", arguments{"@from": "0", "@after_layer": "NULL", "@node": "NULL"}},
@@ -31,8 +37,8 @@ var cases = []struct {
 	{"read/state:list_rewards_desc", arguments{"@from": "0", "@coinbase": "NULL", "@node": "NULL"}},
 	{"read/state:list_touched_asc", arguments{"@from": "0", "@after_layer": "NULL"}},
 	{"read/state:list_touched_desc", arguments{"@from": "0", "@after_layer": "10000"}},
-	{"read/state:reward_count_above", arguments{"$2": "10000 * 4096"}},
-	{"read/state:reward_count_below", arguments{"$2": "10000 * 4096"}},
+	{"read/state:listed_of_principal", arguments{"$2": "0"}},
+	{"read/state:unlisted_of_principal", arguments{"$2": "0"}},
 }
 
 // readHistory has the statements that are neither periodic nor public, and may read a whole table, with their occasion.

@@ -91,7 +91,7 @@ func (s statement) numbered(named arguments) (string, arguments) {
 
 // planCacheMode imitates the readers, which have Postgres plan a statement with optional filters for each call.
 func (s statement) planCacheMode() string {
-	if optionalFilter.MatchString(s.text) {
+	if optionalFilter.MatchString(s.text) || strings.Contains(s.text, "count_rows(") {
 		return "force_custom_plan"
 	}
 	return "auto"

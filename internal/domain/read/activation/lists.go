@@ -53,8 +53,17 @@ type atxList struct {
 func ListATXs(
 	ctx context.Context, q store.Querier, f ATXFilter, cursors Cursors, limit, offset int64,
 ) ([]Listed, error) {
-	cacheable := f.After == nil && !f.namesATXs()
-	if cursors == nil || !cacheable {
+	if f.After != nil || f.namesATXs() {
+		return f.page(ctx, q, limit, offset)
+	}
+	offset, err := f.skipEpochs(ctx, q, offset)
+	if store.NotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if cursors == nil {
 		return f.page(ctx, q, limit, offset)
 	}
 	// Rows are never changed, and only deleted all together, so the last one of the epochs is the version. A list of
@@ -73,6 +82,22 @@ func ListATXs(
 		f.After = after
 		return f.page(ctx, q, limit, skip)
 	})
+}
+
+// skipEpochs removes the epochs from the filter that an offset skips, and returns the rest of the offset. It fails with
+// pgx.ErrNoRows if the list ends before it.
+func (f *ATXFilter) skipEpochs(ctx context.Context, q store.Querier, offset int64) (rest int64, err error) {
+	if offset == 0 {
+		return 0, nil
+	}
+	sql := statement("seek_epoch")
+	args := []any{f.From, f.last(), offset}
+	if f.Coinbase != nil {
+		sql = statement("seek_coinbase_epoch")
+		args = append(args, f.Coinbase)
+	}
+	err = q.QueryRow(ctx, sql, args...).Scan(&f.From, &rest)
+	return rest, err
 }
 
 // last returns the last publish epoch.

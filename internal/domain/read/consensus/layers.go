@@ -3,11 +3,11 @@ package consensus
 import (
 	"context"
 	"math"
+	"sort"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/internal/domain/read/pagecache"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -31,18 +31,10 @@ type Page struct {
 	Limit, Offset int64
 	// Descending reverses the list.
 	Descending bool
-	// Cursors is optional. With it, a page must be read in a repeatable-read transaction.
-	Cursors Cursors
 }
 
 // maxOffset prevents an overflow of offset plus limit; no table has so many rows.
 const maxOffset = math.MaxInt64 >> 1
-
-// Cursors caches the cursors of lists of layers.
-type Cursors = *pagecache.Cursors[layerList, wire.LayerID]
-
-// NewCursors returns an empty cache.
-func NewCursors() Cursors { return pagecache.New[layerList, wire.LayerID]() }
 
 // layerList identifies a list of layers.
 type layerList struct {
@@ -51,34 +43,39 @@ type layerList struct {
 }
 
 // Layers lists the layers from to to, both included. There is one row for each stored block of a
-// layer, but at least one (spec 09 §3.3).
+// layer, but at least one (spec 09 §3.3). An offset needs two queries: run it in a repeatable-read transaction.
 func Layers(ctx context.Context, q store.Querier, from, to wire.LayerID, p Page) ([]Layer, error) {
 	list := layerList{from, to, p.Descending}
-	if p.Cursors == nil {
+	if p.Offset == 0 || from >= to {
 		return list.page(ctx, q, p.Limit, p.Offset)
 	}
-	version, err := store.Query[int64](ctx, q, statement("layers_version")).One()
+	spans, err := store.Query[span](ctx, q, statement("layer_spans"), from, to).All()
 	if err != nil {
 		return nil, err
 	}
-	// A cursor must not lie between two rows of one layer. One row beyond the limit shows whether the last layer goes
-	// on.
-	key := func(l *Layer) wire.LayerID { return l.ID }
-	found, err := pagecache.ReadRuns(p.Cursors, list, version, p.Offset, key,
-		func(after *wire.LayerID, skip int64) ([]Layer, error) {
-			return list.behind(after).page(ctx, q, p.Limit+1, skip)
-		})
-	return found[:min(int64(len(found)), p.Limit)], err
+	all := list.countRows(spans)
+	rowsOfFirst := func(layers int) int64 { return all - list.withoutFirst(layers).countRows(spans) }
+	skipped := sort.Search(int(to-from), func(layers int) bool { return rowsOfFirst(layers+1) > p.Offset })
+	return list.withoutFirst(skipped).page(ctx, q, p.Limit, p.Offset-rowsOfFirst(skipped))
 }
 
-// behind returns the part of the list after a layer; all of it if layer is nil.
-func (l layerList) behind(layer *wire.LayerID) layerList {
-	switch {
-	case layer == nil:
-	case l.descending:
-		l.to = *layer - 1
-	default:
-		l.from = *layer + 1
+// span adds the same number of rows to the list for each of its layers.
+type span struct{ First, Last, Rows int64 }
+
+func (l layerList) countRows(spans []span) (rows int64) {
+	for _, s := range spans {
+		shared := min(s.Last, int64(l.to)) - max(s.First, int64(l.from)) + 1
+		rows += max(0, shared) * s.Rows
+	}
+	return rows
+}
+
+// withoutFirst returns the rest of a list that has more than that many layers.
+func (l layerList) withoutFirst(layers int) layerList {
+	if l.descending {
+		l.to -= wire.LayerID(layers)
+	} else {
+		l.from += wire.LayerID(layers)
 	}
 	return l
 }

@@ -30,29 +30,6 @@ func New[L comparable, K any]() *Cursors[L, K] {
 func Read[L comparable, K, T any](
 	c *Cursors[L, K], list L, version, offset int64, key func(*T) K, read func(after *K, skip int64) ([]T, error),
 ) ([]T, error) {
-	return cached(c, list, version, offset, key, read, func(page []T) int { return len(page) })
-}
-
-// ReadRuns is Read for a list in which successive rows may share a key. Since the run of
-// the last key may continue behind the page, only the keys before it are cached: read one
-// row more than the page to cache all of its keys.
-func ReadRuns[L, K comparable, T any](
-	c *Cursors[L, K], list L, version, offset int64, key func(*T) K, read func(after *K, skip int64) ([]T, error),
-) ([]T, error) {
-	return cached(c, list, version, offset, key, read, func(page []T) int {
-		n := len(page) - 1
-		for n > 0 && key(&page[n-1]) == key(&page[n]) {
-			n--
-		}
-		return n
-	})
-}
-
-// cached reads a page and caches the key of its last row before end, if there is one.
-func cached[L comparable, K, T any](
-	c *Cursors[L, K], list L, version, offset int64, key func(*T) K, read func(after *K, skip int64) ([]T, error),
-	end func(page []T) int,
-) ([]T, error) {
 	if c == nil {
 		return read(nil, offset)
 	}
@@ -61,7 +38,7 @@ func cached[L comparable, K, T any](
 	if err != nil {
 		return nil, err
 	}
-	if n := end(page); n > 0 {
+	if n := len(page); n > 0 {
 		c.put(list, version, offset+int64(n), key(&page[n-1]))
 	}
 	return page, nil

@@ -1,7 +1,6 @@
 package pagecache_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -61,54 +60,6 @@ func TestRead_SkipsNothingTwice(t *testing.T) {
 			require.NoError(t, err)
 		}
 	}
-}
-
-// behind returns ascending numbers after a key; some of them repeat.
-func behind(rows []int, after *int, skip, limit int64) []int {
-	if after != nil {
-		first, _ := slices.BinarySearch(rows, *after+1)
-		rows = rows[first:]
-	}
-	rows = rows[min(skip, int64(len(rows))):]
-	return rows[:min(limit, int64(len(rows)))]
-}
-
-func repeating(t *rapid.T) []int {
-	rows := rapid.SliceOfN(rapid.IntRange(0, 40), 1, 100).Draw(t, "rows")
-	slices.Sort(rows)
-	return rows
-}
-
-func TestReadRuns_MatchesUncachedPages(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		rows, cursors := repeating(t), pagecache.New[int, int]()
-		for range rapid.IntRange(1, 50).Draw(t, "pages") {
-			offset, limit := rapid.Int64Range(0, 110).Draw(t, "offset"), rapid.Int64Range(1, 10).Draw(t, "limit")
-			got, err := pagecache.ReadRuns(cursors, 1, 1, offset, func(v *int) int { return *v },
-				func(after *int, skip int64) ([]int, error) {
-					return behind(rows, after, skip, limit), nil
-				})
-			require.NoError(t, err)
-			require.Equal(t, behind(rows, nil, offset, limit), got)
-		}
-	})
-}
-
-// A caller that reads one row more than it returns, and continues, skips only the repeats
-// of the key at which the page begins.
-func TestReadRuns_SkipsOnlyRepeats(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		rows, cursors := repeating(t), pagecache.New[int, int]()
-		limit := rapid.Int64Range(1, 10).Draw(t, "limit")
-		for offset := int64(0); offset < int64(len(rows)); offset += limit {
-			_, err := pagecache.ReadRuns(cursors, 1, 1, offset, func(v *int) int { return *v },
-				func(after *int, skip int64) ([]int, error) {
-					require.Equal(t, rows[offset], behind(rows, after, 0, 1)[0])
-					return behind(rows, after, skip, limit+1), nil
-				})
-			require.NoError(t, err)
-		}
-	})
 }
 
 func TestRead_WithoutACache(t *testing.T) {

@@ -20,31 +20,52 @@ type PrincipalTransaction struct {
 	received int64
 }
 
-// TransactionsOfPrincipal reads the transactions of an account that were executed in the layers from
-// to to, both included, or are not executed; ascending by nonce and layer, with those that are not
-// executed last. It needs two queries: run it in a repeatable-read transaction.
+// TransactionsOfPrincipal reads a page of the transactions of an account that were executed in some layers, or are not
+// executed, and the number of all these. They ascend by nonce and layer, with those that are not executed last. It
+// needs several queries: run it in a repeatable-read transaction.
 func TransactionsOfPrincipal(
-	ctx context.Context, q store.Querier, a wire.Address, from, to wire.LayerID,
-) ([]PrincipalTransaction, error) {
+	ctx context.Context, q store.Querier, a wire.Address, layers Range, limit, offset int64,
+) (page []PrincipalTransaction, total int64, _ error) {
 	status, err := readListStatus(ctx, q)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	out, err := store.Query[PrincipalTransaction](ctx, q, statement("principal_transactions"),
-		pgx.QueryExecModeCacheDescribe, a, from, to, status.listed).
-		Into(func(p *PrincipalTransaction) []any { return []any{&p.ID, &p.Header, &p.Layer, &p.received} }).All()
+	unlisted, err := ofPrincipal(ctx, q, statement("unlisted_of_principal"), a, layers.From, layers.To, status.listed)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	slices.SortFunc(out, func(a, b PrincipalTransaction) int {
-		return cmp.Or(
-			cmp.Compare(a.Header.Nonce, b.Header.Nonce),
-			cmp.Compare(a.Layer-1, b.Layer-1), // 0 wraps around and is last
-			cmp.Compare(a.received, b.received),
-			slices.Compare(a.ID[:], b.ID[:]),
-		)
-	})
-	return out, nil
+	sent := countedList{executedOfPrincipal, string(a[:])}
+	if total, err = sent.count(ctx, q, layers); err != nil {
+		return nil, 0, err
+	}
+	// The nonces of the listed transactions ascend with their layers, while an unlisted one may belong anywhere.
+	mayBeUnlisted := min(offset, int64(len(unlisted)))
+	if offset, err = sent.seek(ctx, q, &layers, Page{Offset: offset - mayBeUnlisted}); err != nil {
+		return nil, 0, err
+	}
+	offset += mayBeUnlisted
+	listed, err := ofPrincipal(ctx, q, statement("listed_of_principal"), a, layers.From, layers.To, offset+limit)
+	if err != nil {
+		return nil, 0, err
+	}
+	page = slices.Concat(listed, unlisted)
+	slices.SortFunc(page, byNonce)
+	page = page[min(offset, int64(len(page))):]
+	return page[:min(limit, int64(len(page)))], total + int64(len(unlisted)), nil
+}
+
+func ofPrincipal(ctx context.Context, q store.Querier, sql string, args ...any) ([]PrincipalTransaction, error) {
+	return store.Query[PrincipalTransaction](ctx, q, sql, append([]any{pgx.QueryExecModeCacheDescribe}, args...)...).
+		Into(func(p *PrincipalTransaction) []any { return []any{&p.ID, &p.Header, &p.Layer, &p.received} }).All()
+}
+
+func byNonce(a, b PrincipalTransaction) int {
+	return cmp.Or(
+		cmp.Compare(a.Header.Nonce, b.Header.Nonce),
+		cmp.Compare(a.Layer-1, b.Layer-1), // 0 wraps around and is last
+		cmp.Compare(a.received, b.received),
+		slices.Compare(a.ID[:], b.ID[:]),
+	)
 }
 
 // ResultsPage reads executed transactions of the layers from to to, both included, ascending by layer
@@ -63,7 +84,7 @@ func ResultsPage(
 	if account == nil {
 		return list.after(ctx, q, listStatus{}, last, int64(limit), 0)
 	}
-	list.address = string(account[:])
+	list.address = account[:]
 	status, err := readListStatus(ctx, q)
 	if err != nil {
 		return nil, err

@@ -34,7 +34,7 @@ func ListAccounts(ctx context.Context, q store.Querier, p Page) ([]wire.Account,
 		return joined(p.Limit, p.Offset, late, listed)
 	}
 	key := func(a *wire.Account) cursor { return cursor{a.Layer, bytes.Clone(a.Address[:])} }
-	return pagecache.Read(p.Cursors.accounts, struct{}{}, status.version, p.Offset, key,
+	return pagecache.Read(p.Cursors, struct{}{}, status.version, p.Offset, key,
 		func(after *cursor, skip int64) ([]wire.Account, error) {
 			return accountsAfter(ctx, q, nil, after, p.Limit, skip)
 		})

@@ -1,12 +1,10 @@
 package state
 
 import (
-	"bytes"
 	"context"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/internal/domain/read/pagecache"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -38,27 +36,23 @@ func ListTransactions(ctx context.Context, q store.Querier, f TransactionFilter,
 	if f.IDs != nil {
 		return listChosen(ctx, q, f, p)
 	}
-	status, err := readListStatus(ctx, q)
-	if err != nil {
-		return nil, err
-	}
 	list := executedList{layers: f.layers(), descending: p.Descending}
 	if f.Address != nil {
-		list.address = string(f.Address[:])
+		status, err := readListStatus(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		list.address = f.Address[:]
+		return list.after(ctx, q, status, nil, p.Limit, p.Offset)
 	}
-	executed := part[Transaction]{
-		page: func(limit, offset int64) ([]Transaction, error) {
-			return list.cached(ctx, q, status, p.Cursors.executed, limit, offset)
-		},
-		count: counted(ctx, q, statement("count_executed"), list.layers.From, list.layers.To, nil),
-	}
+	executed := list.countedPart(ctx, q, nil)
 	waiting := part[Transaction]{
 		page: func(limit, offset int64) ([]Transaction, error) {
 			return transactions(ctx, q, statement("list_waiting"), limit, offset)
 		},
 		count: counted(ctx, q, statement("count_waiting")),
 	}
-	onlyExecuted := f.From != nil || f.To != nil || f.Address != nil
+	onlyExecuted := f.From != nil || f.To != nil
 	switch {
 	case onlyExecuted:
 		return executed.page(p.Limit, p.Offset)
@@ -83,62 +77,73 @@ func listChosen(ctx context.Context, q store.Querier, f TransactionFilter, p Pag
 // account.
 type executedList struct {
 	layers     Range
-	address    string
+	address    []byte
 	descending bool
 }
 
-// cached reads a page, starting at the nearest cached cursor.
-func (l executedList) cached(
-	ctx context.Context, q store.Querier, status listStatus, cursors *pagecache.Cursors[executedList, cursor],
-	limit, offset int64,
-) ([]Transaction, error) {
-	if l.address != "" && status.lateExecuted {
-		return l.after(ctx, q, status, nil, limit, offset)
-	}
-	key := func(t *Transaction) cursor { return cursor{t.Result.Layer, bytes.Clone(t.ID[:])} }
-	return pagecache.Read(cursors, l, status.version, offset, key,
-		func(after *cursor, skip int64) ([]Transaction, error) {
-			return l.after(ctx, q, status, after, limit, skip)
-		})
-}
-
-// after reads a page after a cursor; nil is the start of the list. For an account it joins the table
-// for lists with the results of later layers; then the offset is from the start.
+// after reads a page after a cursor, or without one at an offset. For an account it joins the table for lists with the
+// results of later layers.
 func (l executedList) after(
 	ctx context.Context, q store.Querier, status listStatus, after *cursor, limit, offset int64,
 ) ([]Transaction, error) {
-	resultsSQL := statement("list_executed_asc")
-	touchesSQL := statement("list_touched_asc")
-	if l.descending {
-		resultsSQL = statement("list_executed_desc")
-		touchesSQL = statement("list_touched_desc")
-	}
-	layer, id := after.args()
-	read := func(sql string, from int64, address []byte) part[Transaction] {
-		return part[Transaction]{page: func(limit, offset int64) ([]Transaction, error) {
-			return transactions(ctx, q, sql, pgx.StrictNamedArgs{
-				"from": from, "to": int64(l.layers.To), "address": address,
-				"after_layer": layer, "after_id": id, "limit": limit, "offset": offset,
-			})
-		}}
-	}
-	from := int64(l.layers.From)
-	if l.address == "" {
-		return read(resultsSQL, from, nil).page(limit, offset)
-	}
-	address := []byte(l.address)
-	listed := read(touchesSQL, from, address)
-	if !status.lateExecuted {
+	listed := l.countedPart(ctx, q, after)
+	if l.address == nil || !status.lateExecuted {
 		return listed.page(limit, offset)
 	}
-	since := max(from, status.listed+1)
-	late := read(resultsSQL, since, address)
-	listed.count = counted(ctx, q, statement("count_touched"), from, l.layers.To, address)
-	late.count = counted(ctx, q, statement("count_executed"), since, l.layers.To, address)
+	l.layers.From = max(l.layers.From, wire.LayerID(status.listed+1))
+	late := part[Transaction]{
+		page: func(limit, offset int64) ([]Transaction, error) {
+			return transactions(ctx, q, l.resultsSQL(), l.args(after, limit, offset))
+		},
+		count: counted(ctx, q, statement("count_late_executed"), l.layers.From, l.layers.To, l.address),
+	}
 	if l.descending {
 		return joined(limit, offset, late, listed)
 	}
 	return joined(limit, offset, listed, late)
+}
+
+// countedPart is the whole list. For an account it lacks the layers that are not listed yet.
+func (l executedList) countedPart(ctx context.Context, q store.Querier, after *cursor) part[Transaction] {
+	counts := countedList{name: allExecuted}
+	sql := l.resultsSQL()
+	if l.address != nil {
+		counts = countedList{executedWithAccount, string(l.address)}
+		sql = l.touchesSQL()
+	}
+	return part[Transaction]{
+		page: func(limit, offset int64) ([]Transaction, error) {
+			rest := l
+			offset, err := counts.seek(ctx, q, &rest.layers, Page{Offset: offset, Descending: l.descending})
+			if err != nil {
+				return nil, err
+			}
+			return transactions(ctx, q, sql, rest.args(after, limit, offset))
+		},
+		count: func() (int64, error) { return counts.count(ctx, q, l.layers) },
+	}
+}
+
+func (l executedList) resultsSQL() string {
+	if l.descending {
+		return statement("list_executed_desc")
+	}
+	return statement("list_executed_asc")
+}
+
+func (l executedList) touchesSQL() string {
+	if l.descending {
+		return statement("list_touched_desc")
+	}
+	return statement("list_touched_asc")
+}
+
+func (l executedList) args(after *cursor, limit, offset int64) pgx.StrictNamedArgs {
+	layer, id := after.args()
+	return pgx.StrictNamedArgs{
+		"from": int64(l.layers.From), "to": int64(l.layers.To), "address": l.address,
+		"after_layer": layer, "after_id": id, "limit": limit, "offset": offset,
+	}
 }
 
 func transactions(ctx context.Context, q store.Querier, sql string, args ...any) ([]Transaction, error) {

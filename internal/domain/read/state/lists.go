@@ -17,21 +17,15 @@ type Page struct {
 	Limit, Offset int64
 	// Descending reverses the list.
 	Descending bool
-	// Cursors is optional. With it, a page must be read in a repeatable-read transaction.
+	// Cursors is optional, and only for accounts. With it, a page must be read in a repeatable-read transaction.
 	Cursors Cursors
 }
 
-// Cursors caches the cursors of the lists of accounts and transactions.
-// They are valid until the applied layers change.
-type Cursors struct {
-	accounts *pagecache.Cursors[struct{}, cursor]
-	executed *pagecache.Cursors[executedList, cursor]
-}
+// Cursors caches the cursors of the list of accounts. They are valid until the applied layers change.
+type Cursors = *pagecache.Cursors[struct{}, cursor]
 
 // NewCursors returns an empty cache.
-func NewCursors() Cursors {
-	return Cursors{pagecache.New[struct{}, cursor](), pagecache.New[executedList, cursor]()}
-}
+func NewCursors() Cursors { return pagecache.New[struct{}, cursor]() }
 
 // cursor is the cursor of a list of accounts or transactions.
 type cursor struct {

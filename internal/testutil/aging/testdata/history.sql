@@ -53,10 +53,12 @@ INSERT INTO state.block_transactions SELECT id(n), n, id(n) FROM past;
 -- The last transactions still wait.
 INSERT INTO state.results SELECT id(n), n, id(n), id(n), id(n), ARRAY[own()] FROM past;
 INSERT INTO state.transactions SELECT id(n), id(n), n, false, id(n), own(), n FROM generate_series(1, 20010) AS n;
-INSERT INTO state.touches SELECT own(), n, id(n) FROM past;
+INSERT INTO state.touches SELECT own(), n, id(n), true FROM past;
 INSERT INTO state.accounts SELECT own(), n, n, n, NULL, '' FROM past;
 INSERT INTO state.rewards SELECT 1, 1, n, own(), own() FROM past;
-INSERT INTO state.reward_counts (rewards, layer, coinbase)
-SELECT n * 4096, n, coinbase FROM past, unnest(ARRAY['', own()]) AS coinbase;
+INSERT INTO state.list_counts (total, layer, list, key)
+SELECT n * 4096, n, list, CASE WHEN list IN ('rewards', 'executed') THEN '' ELSE own() END
+FROM past, unnest(ARRAY['rewards', 'paid', 'earned', 'executed', 'touched', 'sent']) AS list;
+INSERT INTO state.contested_layers SELECT n, 2 FROM past;
 INSERT INTO state.newest VALUES (own(), 20000);
 UPDATE state.listed SET layer = 20000;

@@ -59,7 +59,6 @@ type Node struct {
 	Cursors      state.Cursors
 	ATXCursors   activation.Cursors
 	ProofCursors activation.ProofCursors
-	LayerCursors consensus.Cursors
 
 	clock   layerclock.Clock
 	machine *vm.Machine
@@ -78,8 +77,8 @@ func New(cfg Config, deps Deps) (*Node, error) {
 		DB: deps.DB, Bus: deps.Bus, Now: deps.Now, Network: cfg.Network, Standalone: cfg.Standalone,
 		Schedules: cfg.Schedules,
 		Cursors:   state.NewCursors(), ATXCursors: activation.NewCursors(),
-		ProofCursors: activation.NewProofCursors(), LayerCursors: consensus.NewCursors(),
-		genesis: cfg.Network.Genesis.ID(),
+		ProofCursors: activation.NewProofCursors(),
+		genesis:      cfg.Network.Genesis.ID(),
 	}
 	if len(n.Schedules.All) == 0 {
 		n.Schedules = schedule.Only(&cfg.Network)

@@ -97,22 +97,37 @@ func (s *meshService) AccountMeshDataQuery(
 	if flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) == 0 {
 		return &pb.AccountMeshDataQueryResponse{}, nil
 	}
-	var all []state.PrincipalTransaction
+	return s.sentBy(ctx, principal, state.Range{From: first, To: now.Latest}, in)
+}
+
+// minTransactionSize is less than the id and the principal of a transaction take in a response, in bytes.
+const minTransactionSize = 64
+
+// sentBy returns the requested page of a principal's transactions.
+func (s *meshService) sentBy(
+	ctx context.Context, principal wire.Address, layers state.Range, in *pb.AccountMeshDataQueryRequest,
+) (*pb.AccountMeshDataQueryResponse, error) {
+	limit := int64(s.SendSize/minTransactionSize) + 1 // these are already too many for a response
+	if in.GetMaxResults() > 0 {
+		limit = min(limit, int64(in.GetMaxResults()))
+	}
+	offset := int64(in.GetOffset())
+	var page []state.PrincipalTransaction
+	var total int64
 	if err := s.Node.Snapshot(ctx, func(q store.Querier) (err error) {
-		all, err = state.TransactionsOfPrincipal(ctx, q, principal, first, now.Latest)
+		page, total, err = state.TransactionsOfPrincipal(ctx, q, principal, layers, limit, offset)
 		return err
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	from, to, ok := pageBounds(len(all), in.GetOffset(), in.GetMaxResults())
-	if !ok {
+	if offset > total {
 		return &pb.AccountMeshDataQueryResponse{}, nil
 	}
-	data, err := s.meshTransactions(ctx, all[from:to])
+	data, err := s.meshTransactions(ctx, page)
 	if err != nil {
 		return nil, err
 	}
-	return &pb.AccountMeshDataQueryResponse{Data: data, TotalResults: uint32(len(all))}, nil
+	return &pb.AccountMeshDataQueryResponse{Data: data, TotalResults: uint32(total)}, nil
 }
 
 // meshFilter validates a filter in the order of spec 09 §5.2.

@@ -23,7 +23,7 @@ func (s *layerService) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerL
 	}
 	p := consensus.Page{
 		Limit: int64(r.Limit), Offset: offset(r.Offset),
-		Descending: r.SortOrder == pb.SortOrder_DESC, Cursors: s.n.LayerCursors,
+		Descending: r.SortOrder == pb.SortOrder_DESC,
 	}
 	var found []consensus.Layer
 	if err := s.n.Snapshot(ctx, func(q store.Querier) (err error) {

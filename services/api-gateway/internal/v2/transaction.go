@@ -55,7 +55,7 @@ func (s *transactionService) read(
 	err = s.n.Snapshot(ctx, func(q store.Querier) error {
 		page := state.Page{
 			Limit: int64(r.Limit), Offset: offset(r.Offset),
-			Descending: r.SortOrder == pb.SortOrder_DESC, Cursors: s.n.Cursors,
+			Descending: r.SortOrder == pb.SortOrder_DESC,
 		}
 		if found, err = state.ListTransactions(ctx, q, f, page); err != nil {
 			return err

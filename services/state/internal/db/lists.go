@@ -51,7 +51,7 @@ func UpdateLists(ctx context.Context, d *store.DB, limit int) (more bool, err er
 		if !more {
 			return nil
 		}
-		for _, sql := range []string{statement("list_accounts"), statement("list_touches"), statement("list_rewards"),
+		for _, sql := range []string{statement("list_accounts"), statement("list_touches"), statement("list_counts"),
 			statement("list_executed")} {
 			if _, err := tx.Exec(ctx, sql, pgx.QueryExecModeCacheDescribe, listed, upTo); err != nil {
 				return fmt.Errorf("list layers up to %d: %w", upTo, err)
@@ -66,7 +66,7 @@ func UpdateLists(ctx context.Context, d *store.DB, limit int) (more bool, err er
 // and so runs before these are deleted.
 func revertListsTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
 	for _, sql := range []string{statement("revert_listed"), statement("revert_newest"), statement("revert_touches"),
-		statement("revert_reward_counts")} {
+		statement("revert_list_counts")} {
 		if _, err := tx.Exec(ctx, sql, to); err != nil {
 			return fmt.Errorf("remove layers from lists: %w", err)
 		}

@@ -38,7 +38,7 @@ func TestLists_PagesArePartsOfTheList(t *testing.T) {
 		_, err := d.Exec(context.Background(),
 			`DELETE FROM accounts; DELETE FROM rewards; DELETE FROM results; DELETE FROM transactions;
 			DELETE FROM waiting; DELETE FROM layers; DELETE FROM newest; DELETE FROM touches;
-			DELETE FROM reward_counts; UPDATE listed SET layer = -1`)
+			DELETE FROM list_counts; UPDATE listed SET layer = -1`)
 		require.NoError(t, err)
 		h := &history{t: t, db: d, cursors: state.NewCursors()}
 		t.Repeat(map[string]func(*rapid.T){

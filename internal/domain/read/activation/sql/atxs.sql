@@ -118,6 +118,29 @@ SELECT count(*)
 FROM activation.atxs
 WHERE publish_epoch = (SELECT $1::bigint) AND id_prefix = substr($2::bytea, 1, 2) AND id <= $2
 
+-- name: seek_epoch
+-- The epoch at an offset in the list of all ATXs, and the offset within it.
+SELECT publish_epoch, $3::bigint - (total - atxs)
+FROM (
+	SELECT publish_epoch, atxs, (sum(atxs) OVER (ORDER BY publish_epoch ROWS UNBOUNDED PRECEDING))::bigint AS total
+	FROM activation.atx_epochs
+	WHERE publish_epoch BETWEEN $1::bigint AND $2::bigint
+) AS epochs
+WHERE total > $3
+ORDER BY publish_epoch
+LIMIT 1
+
+-- name: seek_coinbase_epoch
+SELECT publish_epoch, $3::bigint - (total - atxs)
+FROM (
+	SELECT publish_epoch, atxs, (sum(atxs) OVER (ORDER BY publish_epoch ROWS UNBOUNDED PRECEDING))::bigint AS total
+	FROM activation.atx_coinbases
+	WHERE publish_epoch BETWEEN $1::bigint AND $2::bigint AND coinbase = $4
+) AS epochs
+WHERE total > $3
+ORDER BY publish_epoch
+LIMIT 1
+
 -- name: seek_atxs
 -- The epoch and the prefix at an offset from the start of a prefix, and the offset within them. It reads only the index.
 SELECT publish_epoch, id_prefix,

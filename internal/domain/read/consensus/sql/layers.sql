@@ -28,16 +28,33 @@ LEFT JOIN consensus.layers c USING (layer)
 LEFT JOIN state.layers s USING (layer)
 ORDER BY k.layer DESC
 
--- name: layers_version
--- The version of the list of layers. It consists of the last applied layer, which identifies all
--- applied ones because there are no gaps, of the last block, and of the layers below and above
--- these that only consensus has.
-SELECT hashtextextended(concat(
-	(SELECT concat(seq, ' ', layer, ' ', applied_block, ' ', state_root) FROM state.layers ORDER BY seq DESC LIMIT 1), '/',
-	(SELECT concat(seq, ' ', id) FROM state.blocks ORDER BY seq DESC LIMIT 1), '/',
-	(SELECT sum(hashint8extended(layer, 0)) FROM consensus.layers WHERE layer < coalesce((SELECT min(layer) FROM state.layers), 0)), '/',
-	(SELECT sum(hashint8extended(layer, 0)) FROM consensus.layers WHERE layer > coalesce((SELECT max(layer) FROM state.layers), -1))
-), 0)
+-- name: layer_spans
+-- The parts are the runs of applied layers, the layers between them that only consensus has, and the further blocks of
+-- a layer. A run begins with the marker of a genesis or a restart, which has no root. The last start is beyond all
+-- layers. OFFSET 0 makes the planner look up each gap in the index.
+WITH starts AS (
+	SELECT layer FROM state.layers WHERE state_root IS NULL
+	UNION
+	(SELECT layer FROM state.layers ORDER BY layer LIMIT 1)
+	UNION
+	SELECT 4294967296
+), runs AS (
+	SELECT lag(layer) OVER (ORDER BY layer) AS first,
+		coalesce((SELECT max(layer) FROM state.layers WHERE layer < starts.layer), -1) AS last,
+		layer AS next
+	FROM starts
+)
+SELECT first, last, 1::bigint AS rows FROM runs WHERE first IS NOT NULL
+UNION ALL
+SELECT layer, layer, 1
+FROM runs, LATERAL (SELECT layer FROM consensus.layers WHERE layer > last AND layer < next OFFSET 0) AS unapplied
+UNION ALL
+SELECT layer, layer, blocks - 1
+FROM state.contested_layers AS c
+WHERE layer BETWEEN $1 AND $2
+	AND coalesce(
+		(SELECT true FROM state.layers WHERE layer = c.layer),
+		(SELECT true FROM consensus.layers WHERE layer = c.layer))
 
 -- name: last_ballot_layer
 SELECT coalesce(max(layer), 0) FROM consensus.ballots

@@ -1,29 +1,3 @@
--- name: count_rewards
-SELECT coalesce(known.rewards, 0) + (
-	SELECT count(*) FROM state.rewards
-	WHERE ($1::bytea IS NULL OR coinbase = $1) AND layer > coalesce(known.layer, -1) AND layer <= $2::bigint
-)
-FROM (SELECT) AS one
-LEFT JOIN (
-	SELECT layer, rewards FROM state.reward_counts
-	WHERE coinbase = coalesce($1::bytea, '') AND layer <= $2::bigint
-	ORDER BY layer DESC
-	LIMIT 1
-) AS known ON true
-
--- name: reward_count_below
--- The condition on the step follows from the other one, and lets the index skip all further counts.
-SELECT layer, rewards FROM state.reward_counts
-WHERE coinbase = coalesce($1::bytea, '') AND rewards <= $2::bigint AND step <= state.reward_step($2)
-ORDER BY step DESC
-LIMIT 1
-
--- name: reward_count_above
-SELECT layer, rewards FROM state.reward_counts
-WHERE coinbase = coalesce($1::bytea, '') AND rewards >= $2::bigint AND step >= state.reward_step($2)
-ORDER BY step
-LIMIT 1
-
 -- name: earned
 SELECT coalesce(sum(total_reward), 0)::bigint
 FROM state.rewards

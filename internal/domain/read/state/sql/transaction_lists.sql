@@ -1,10 +1,5 @@
--- name: count_executed
-SELECT count(*)
-FROM state.results
-WHERE layer BETWEEN $1 AND $2 AND ($3::bytea IS NULL OR addresses @> ARRAY[$3::bytea])
-
--- name: count_touched
-SELECT count(*) FROM state.touches WHERE address = $3 AND layer BETWEEN $1 AND $2
+-- name: count_late_executed
+SELECT count(*) FROM state.results WHERE layer BETWEEN $1 AND $2 AND addresses @> ARRAY[$3::bytea]
 
 -- name: count_waiting
 SELECT count(*) FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id)

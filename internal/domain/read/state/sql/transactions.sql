@@ -33,18 +33,25 @@ WHERE principal = $1 AND header IS NOT NULL
 ORDER BY nonce # '-9223372036854775808'::bigint
 LIMIT $3
 
--- name: principal_transactions
--- The parts are the waiting transactions, the executed ones of listed layers, and the executed ones of later layers.
+-- name: listed_of_principal
+-- It returns whole layers, because the order within a layer follows from the headers.
+SELECT r.id, r.header, r.layer, 0::bigint
+FROM (
+	SELECT layer, id
+	FROM state.touches
+	WHERE address = $1 AND sent AND layer BETWEEN $2 AND $3
+	ORDER BY layer
+	FETCH FIRST $4 ROWS WITH TIES
+) AS sent
+CROSS JOIN LATERAL (SELECT id, header, layer FROM state.results WHERE id = sent.id LIMIT 1) AS r
+
+-- name: unlisted_of_principal
+-- The parts are the waiting transactions, and the executed ones of the layers that are not listed yet.
 -- A header begins with the 24 bytes of its principal.
 SELECT t.id, t.header, 0::bigint, t.received
 FROM state.transactions t
 WHERE t.principal = $1 AND t.header IS NOT NULL AND t.id IN (SELECT id FROM state.waiting)
 	AND NOT EXISTS (SELECT FROM state.results r WHERE r.id = t.id)
-UNION ALL
-SELECT r.id, r.header, r.layer, 0::bigint
-FROM state.touches x
-JOIN state.results r USING (layer, id)
-WHERE x.address = $1 AND substring(r.header FROM 1 FOR 24) = $1 AND x.layer BETWEEN $2 AND $3
 UNION ALL
 SELECT r.id, r.header, r.layer, 0::bigint
 FROM state.results r

@@ -120,11 +120,23 @@ CREATE TABLE atx_total (
 );
 COMMENT ON TABLE atx_total IS 'The number of all ATXs. Maintained by a trigger on atxs.';
 
+CREATE TABLE atx_coinbases (
+	publish_epoch integer NOT NULL,
+	atxs          integer NOT NULL,
+	coinbase      bytea NOT NULL,
+	PRIMARY KEY (coinbase, publish_epoch)
+);
+COMMENT ON TABLE atx_coinbases IS 'How many ATXs a coinbase has in each publish epoch. Maintained by a trigger on atxs.';
+
 CREATE FUNCTION count_atxs() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
 	INSERT INTO atx_total AS total (atxs)
 	SELECT count(*) FROM added HAVING count(*) > 0
 	ON CONFLICT (one) DO UPDATE SET atxs = total.atxs + excluded.atxs;
+
+	INSERT INTO atx_coinbases AS c
+	SELECT publish_epoch, count(*), coinbase FROM added GROUP BY coinbase, publish_epoch
+	ON CONFLICT (coinbase, publish_epoch) DO UPDATE SET atxs = c.atxs + excluded.atxs;
 
 	INSERT INTO atx_epochs AS e
 	SELECT publish_epoch, count(*), max(seq), 0, sum(weight), sum(effective_units),

@@ -5,7 +5,11 @@ SELECT EXISTS (SELECT FROM atxs WHERE id = $1)
 WITH deleted AS (
 	DELETE FROM atxs a
 	WHERE a.id = ANY ($1::bytea[]) AND EXISTS (SELECT FROM atxs b WHERE b.id = a.id AND b.seq < a.seq)
-	RETURNING id, seq
+	RETURNING id, seq, coinbase, publish_epoch
+), uncounted AS (
+	UPDATE atx_coinbases AS c SET atxs = c.atxs - d.atxs
+	FROM (SELECT coinbase, publish_epoch, count(*) AS atxs FROM deleted GROUP BY coinbase, publish_epoch) AS d
+	WHERE (c.coinbase, c.publish_epoch) = (d.coinbase, d.publish_epoch)
 )
 DELETE FROM merged_posts p USING deleted d WHERE p.atx = d.id AND p.seq = d.seq
 

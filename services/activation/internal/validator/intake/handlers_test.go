@@ -75,6 +75,7 @@ type world struct {
 
 const (
 	emptyATXs = `DELETE FROM atxs; DELETE FROM atx_blobs; DELETE FROM atx_epochs; DELETE FROM atx_total;
+		DELETE FROM atx_coinbases;
 		DELETE FROM merged_posts;
 		DELETE FROM malicious; DELETE FROM outbox; `
 	emptyTables = emptyATXs + `DELETE FROM poet_proofs; DELETE FROM marriages; DELETE FROM malfeasance_v2`

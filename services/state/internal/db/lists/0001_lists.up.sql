@@ -15,20 +15,62 @@ CREATE TABLE touches (
 	address bytea  NOT NULL,
 	layer   bigint NOT NULL,
 	id      bytea  NOT NULL,
+	sent    boolean NOT NULL DEFAULT false,
 	PRIMARY KEY (address, layer, id)
 );
 COMMENT ON TABLE touches IS 'Which accounts an executed transaction touched, in the order of lists.';
+COMMENT ON COLUMN touches.sent IS 'The account is the transaction''s principal.';
+CREATE INDEX touches_sent ON touches (address, layer) WHERE sent;
 
--- A coinbase has one row in reward_counts for each step.
-CREATE FUNCTION reward_step(rewards bigint) RETURNS bigint LANGUAGE sql IMMUTABLE PARALLEL SAFE
-RETURN rewards / 4096;
+-- The lists that have running counts. The function returns a table, so that the planner inlines it.
+CREATE FUNCTION count_rows(list text, key bytea, first bigint, last bigint) RETURNS TABLE (total bigint)
+LANGUAGE sql STABLE PARALLEL SAFE
+BEGIN ATOMIC
+	SELECT CASE list
+		WHEN 'rewards' THEN (SELECT count(*) FROM rewards WHERE layer BETWEEN first AND last)
+		WHEN 'paid' THEN (SELECT count(*) FROM rewards WHERE coinbase = key AND layer BETWEEN first AND last)
+		WHEN 'earned' THEN (
+			SELECT count(*) FROM rewards
+			WHERE substr(node_id, 1, 3) = substr(key, 1, 3) AND node_id = key AND layer BETWEEN first AND last)
+		WHEN 'executed' THEN (SELECT count(*) FROM results WHERE layer BETWEEN first AND last)
+		WHEN 'touched' THEN (SELECT count(*) FROM touches WHERE address = key AND layer BETWEEN first AND last)
+		WHEN 'sent' THEN (SELECT count(*) FROM touches WHERE address = key AND sent AND layer BETWEEN first AND last)
+	END;
+END;
 
-CREATE TABLE reward_counts (
-	rewards  bigint  NOT NULL,
-	layer    integer NOT NULL,
-	step     integer NOT NULL GENERATED ALWAYS AS (reward_step(rewards)) STORED,
-	coinbase bytea   NOT NULL,
-	PRIMARY KEY (coinbase, step)
+-- A list has one row in list_counts for each step.
+CREATE FUNCTION list_step(total bigint) RETURNS bigint LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN total / 4096;
+
+CREATE TABLE list_counts (
+	total bigint  NOT NULL,
+	layer integer NOT NULL,
+	step  integer NOT NULL GENERATED ALWAYS AS (list_step(total)) STORED,
+	list  text    NOT NULL,
+	key   bytea   NOT NULL,
+	PRIMARY KEY (key, list, step)
 );
-COMMENT ON TABLE reward_counts IS 'How many rewards a coinbase has up to and including a layer; the empty coinbase counts all. A count replaces an earlier one of the same step. Readers start at the nearest row, and count or skip the rest.';
-CREATE INDEX reward_counts_by_layer ON reward_counts (coinbase, layer);
+COMMENT ON TABLE list_counts IS 'How many rows a list has up to and including a layer. A count replaces an earlier one of the same step. Readers start at the nearest row, and count or skip the rest.';
+COMMENT ON COLUMN list_counts.key IS 'The account or the identity that the list belongs to; empty for a list of the whole network.';
+CREATE INDEX list_counts_by_layer ON list_counts (key, list, layer);
+-- Only a revert names this expression. Otherwise the planner could search all lists for the last count of one.
+CREATE INDEX list_counts_to_revert ON list_counts ((layer + 0));
+
+-- With these two, the place of a layer in the list of layers is a matter of arithmetic.
+CREATE INDEX layers_after_gaps ON layers (layer) WHERE state_root IS NULL;
+CREATE TABLE contested_layers (layer bigint PRIMARY KEY, blocks bigint NOT NULL);
+COMMENT ON TABLE contested_layers IS 'The layers with several stored blocks. Maintained by a trigger on blocks.';
+
+CREATE FUNCTION count_blocks() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+	INSERT INTO contested_layers
+	SELECT l.layer, stored.blocks
+	FROM (SELECT DISTINCT layer FROM added) AS l
+	CROSS JOIN LATERAL (SELECT count(*) AS blocks FROM blocks WHERE layer = l.layer) AS stored
+	WHERE stored.blocks > 1
+	ON CONFLICT (layer) DO UPDATE SET blocks = excluded.blocks;
+	RETURN NULL;
+END
+$$;
+CREATE TRIGGER count_blocks AFTER INSERT ON blocks
+	REFERENCING NEW TABLE AS added FOR EACH STATEMENT EXECUTE FUNCTION count_blocks();

@@ -10,37 +10,58 @@ GROUP BY address
 ORDER BY address
 ON CONFLICT (address) DO UPDATE SET layer = excluded.layer
 
--- name: list_rewards
--- It counts from each coinbase's last count, which is an older one after a revert. The layer -1 stands for all
--- rewards before the range. The result does not depend on how the layers are divided into ranges.
+-- name: list_counts
+-- It counts from each list's last count, which is an older one after a revert. The layer -1 stands for all
+-- rows before the range. The result does not depend on how the layers are divided into ranges.
 WITH paid AS (
-	SELECT coalesce(coinbase, '') AS coinbase, layer, count(*) AS rewards
-	FROM rewards
-	WHERE layer > $1::bigint AND layer <= $2::bigint
-	GROUP BY layer, ROLLUP (coinbase)
+	SELECT layer, coinbase, node_id FROM rewards WHERE layer > $1::bigint AND layer <= $2::bigint
+), executed AS (
+	SELECT layer, id, addresses, substr(header, 1, 24) AS principal FROM results WHERE layer > $1 AND layer <= $2
+), touched AS (
+	SELECT DISTINCT layer, id, address, address = principal AS sent FROM executed, unnest(addresses) AS address
+), sampled AS (
+	-- Millions of identities have short lists. So only about one of their rewards in 256 gets a count.
+	SELECT node_id, layer FROM paid WHERE get_byte(sha256(node_id || int4send(layer)), 0) = 0
+), added (list, key, layer, total) AS (
+	SELECT 'rewards', ''::bytea, layer, count(*) FROM paid GROUP BY layer
+	UNION ALL
+	SELECT 'paid', coinbase, layer, count(*) FROM paid GROUP BY coinbase, layer
+	UNION ALL
+	SELECT 'earned', node_id, layer, since.total
+	FROM (SELECT *, lag(layer, 1, $1) OVER (PARTITION BY node_id ORDER BY layer) AS previous FROM sampled) AS s
+	CROSS JOIN count_rows('earned', node_id, previous + 1, layer) AS since
+	UNION ALL
+	SELECT 'executed', '', layer, count(*) FROM executed GROUP BY layer
+	UNION ALL
+	SELECT 'touched', address, layer, count(*) FROM touched GROUP BY address, layer
+	UNION ALL
+	SELECT 'sent', address, layer, count(*) FROM touched WHERE sent GROUP BY address, layer
 ), earlier AS (
-	SELECT c.coinbase, -1 AS layer, coalesce(last.rewards, 0) + CASE c.coinbase
-		WHEN '' THEN (SELECT count(*) FROM rewards WHERE layer > coalesce(last.layer, -1) AND layer <= $1)
-		ELSE (SELECT count(*) FROM rewards WHERE coinbase = c.coinbase AND layer > coalesce(last.layer, -1) AND layer <= $1)
-	END AS rewards
-	FROM (SELECT DISTINCT coinbase FROM paid) AS c
+	SELECT l.list, l.key, -1 AS layer, coalesce(known.total, 0) + rest.total AS total
+	FROM (SELECT DISTINCT list, key FROM added) AS l
 	LEFT JOIN LATERAL (
-		SELECT layer, rewards FROM reward_counts WHERE coinbase = c.coinbase ORDER BY step DESC LIMIT 1
-	) AS last ON true
+		SELECT layer, total FROM list_counts WHERE key = l.key AND list = l.list ORDER BY step DESC LIMIT 1
+	) AS known ON true
+	CROSS JOIN count_rows(l.list, l.key, coalesce(known.layer + 1, 0), $1) AS rest
 ), counted AS (
-	SELECT coinbase, layer, (sum(rewards) OVER (PARTITION BY coinbase ORDER BY layer))::bigint AS rewards
-	FROM (TABLE earlier UNION ALL TABLE paid) AS parts
+	SELECT list, key, layer, (sum(total) OVER (PARTITION BY key, list ORDER BY layer))::bigint AS total
+	FROM (TABLE earlier UNION ALL TABLE added) AS parts
 )
-INSERT INTO reward_counts (coinbase, layer, rewards)
-SELECT coinbase, max(layer), max(rewards) FROM counted WHERE layer >= 0 GROUP BY coinbase, reward_step(rewards)
-ON CONFLICT (coinbase, step) DO UPDATE SET layer = excluded.layer, rewards = excluded.rewards
+INSERT INTO list_counts (list, key, layer, total)
+SELECT list, key, max(layer), max(total)
+FROM counted
+WHERE layer >= 0
+	AND total >= 32 -- most accounts have fewer rows, and counting these costs less than storing the count
+GROUP BY key, list, list_step(total)
+ON CONFLICT (key, list, step) DO UPDATE SET layer = excluded.layer, total = excluded.total
 
 -- name: list_executed
 DELETE FROM waiting w USING results r WHERE r.id = w.id AND r.layer > $1 AND r.layer <= $2
 
 -- name: list_touches
-INSERT INTO touches (address, layer, id)
-SELECT DISTINCT address, layer, id
+-- A header begins with the 24 bytes of its principal.
+INSERT INTO touches (address, layer, id, sent)
+SELECT DISTINCT address, layer, id, address = substr(header, 1, 24)
 FROM results, unnest(addresses) AS address
 WHERE layer > $1 AND layer <= $2
 ORDER BY address, layer, id
@@ -68,9 +89,8 @@ CROSS JOIN LATERAL (
 	LIMIT 1
 ) AS left_over
 
--- name: revert_reward_counts
-DELETE FROM reward_counts
-WHERE layer > $1::bigint AND coinbase = ANY (ARRAY(SELECT coinbase FROM rewards WHERE layer > $1 UNION SELECT ''))
+-- name: revert_list_counts
+DELETE FROM list_counts WHERE layer + 0 > $1::bigint
 
 -- name: revert_touches
 DELETE FROM touches t
