@@ -1,10 +1,14 @@
 package guard
 
 import (
+	"encoding/binary"
 	"errors"
+	"hash/crc32"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -187,15 +191,17 @@ func (n *node) load(d dump, snapshot bool) {
 	require.NoError(n.t, err)
 }
 
-// archive is a backup of the journal. link is another name of its inode.
+// archive is a backup of the journal.
 type archive struct {
 	content []byte
-	link    string
+	inPlace bool
 }
 
 func (n *node) file() string { return filepath.Join(n.dir, journal.Dir, journal.File) }
 
-var links atomic.Int64
+func (n *node) inJournal(do func(*journal.Tx)) {
+	require.NoError(n.t, journal.New(n.dir).Update(n.t.Context(), func(tx *journal.Tx) error { do(tx); return nil }))
+}
 
 func (n *node) archive() (k archive) {
 	var err error
@@ -203,22 +209,41 @@ func (n *node) archive() (k archive) {
 		return archive{}
 	}
 	require.NoError(n.t, err)
-	k.link = filepath.Join(n.dir, time.Duration(links.Add(1)).String())
-	require.NoError(n.t, os.Link(n.file(), k.link))
+	n.inJournal(func(tx *journal.Tx) { k.inPlace = tx.InPlace() })
+	// The link keeps the file system from giving the inode to the next file.
+	require.NoError(n.t, os.Link(n.file(), filepath.Join(n.dir, time.Duration(links.Add(1)).String())))
 	return k
 }
 
-// unpack sets the journal back: as tar does, or as a snapshot of its volume does, with the same inode.
+var links atomic.Int64
+
+// unpack sets the journal back: as tar does, or without a trace, as a snapshot of its volume does.
 func (n *node) unpack(k archive, snapshot bool) {
 	require.NoError(n.t, os.RemoveAll(n.file()))
 	if k.content == nil {
 		return
 	}
 	require.NoError(n.t, os.MkdirAll(filepath.Dir(n.file()), 0o700))
-	if snapshot {
-		require.NoError(n.t, os.Link(k.link, n.file()))
+	if snapshot && k.inPlace {
+		n.inJournal((*journal.Tx).Adopt)
+		k.content = withPlaceOf(n.archive().content, k.content)
 	}
 	require.NoError(n.t, os.WriteFile(n.file(), k.content, 0o600))
+	if snapshot {
+		require.Equal(n.t, k.inPlace, n.archive().inPlace)
+	}
+}
+
+// withPlaceOf returns an old journal whose header names the place of the current one. A snapshot would bring back the
+// old inodes, which a test cannot.
+func withPlaceOf(current, old []byte) []byte {
+	const lengthAndChecksum = 8
+	place := regexp.MustCompile(`"place":"[^"]*"`)
+	end := lengthAndChecksum + binary.BigEndian.Uint32(old)
+	header := place.ReplaceAllLiteral(old[lengthAndChecksum:end], place.Find(current))
+	start := binary.BigEndian.AppendUint32(nil, uint32(len(header)))
+	start = binary.BigEndian.AppendUint32(start, crc32.Checksum(header, crc32.MakeTable(crc32.Castagnoli)))
+	return slices.Concat(start, header, old[end:])
 }
 
 // linkJournalOf copies the journal of another node as cp -al does.
