@@ -29,9 +29,16 @@ BEGIN ATOMIC
 	SELECT CASE list
 		WHEN 'rewards' THEN (SELECT count(*) FROM rewards WHERE layer BETWEEN first AND last)
 		WHEN 'paid' THEN (SELECT count(*) FROM rewards WHERE coinbase = key AND layer BETWEEN first AND last)
+		-- An identity has at most one reward in a layer. The array, the order and the limit
+		-- keep the planner from searching all rewards of these layers.
 		WHEN 'earned' THEN (
-			SELECT count(*) FROM rewards
-			WHERE substr(node_id, 1, 3) = substr(key, 1, 3) AND node_id = key AND layer BETWEEN first AND last)
+			SELECT count(*)
+			FROM (
+				SELECT FROM rewards
+				WHERE substr(node_id, 1, 3) = ANY (ARRAY[substr(key, 1, 3)]) AND node_id = key AND layer BETWEEN first AND last
+				ORDER BY substr(node_id, 1, 3), layer
+				LIMIT greatest(0, last - first + 1)
+			) AS earned)
 		WHEN 'executed' THEN (SELECT count(*) FROM results WHERE layer BETWEEN first AND last)
 		WHEN 'touched' THEN (SELECT count(*) FROM touches WHERE address = key AND layer BETWEEN first AND last)
 		WHEN 'sent' THEN (SELECT count(*) FROM touches WHERE address = key AND sent AND layer BETWEEN first AND last)
