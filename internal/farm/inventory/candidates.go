@@ -14,15 +14,16 @@ func (p *Plan) hasRightCommitment(c *Copy) bool {
 	if bound := p.Observed.Bound; !wire.IsZero(bound) {
 		return c.Commitment == bound
 	}
-	return p.FullUnits == 0 || c.Commitment == p.Commitment
+	return p.FullUnits == 0 || c.Preferred || c.Commitment == p.Commitment
 }
 
 // bestCompleteCopy returns the best copy that can prove; nil if there is none.
 func (p *Plan) bestCompleteCopy(current *Copy) *Copy {
+	mayUse := p.usableWithoutTrial(current)
 	canProve := func(c *Copy) bool {
 		// A wrong commitment is allowed as a last resort, so that the identity reports it.
 		allowed := p.hasRightCommitment(c) || c == current || !p.hasCommitment()
-		return allowed && c.Complete && c.On.Available()
+		return allowed && c.Complete && c.On.Available() && mayUse(c)
 	}
 	best := p.best(canProve, p.provingPreferences(current)...)
 	if best != nil && p.shouldFinishProofOn(current, best) {
@@ -31,9 +32,9 @@ func (p *Plan) bestCompleteCopy(current *Copy) *Copy {
 	return best
 }
 
-// provingPreferences returns what makes a complete copy better than another, the most important property first.
+// qualities returns what makes a complete copy better than another, the most important property first.
 // Each preference only breaks the ties of the preferences before it.
-func (p *Plan) provingPreferences(current *Copy) []preference {
+func (p *Plan) qualities(current *Copy) []preference {
 	// A worker can claim any size. More units than the identity is known to have count only after a trial proof.
 	knownUnits := cmp.Or(p.FullUnits, p.Observed.ATXUnits, math.MaxUint32)
 	return []preference{
@@ -48,10 +49,12 @@ func (p *Plan) provingPreferences(current *Copy) []preference {
 		preferMost(func(c *Copy) uint32 { return min(c.Units, knownUnits) }),
 		prefer((*Copy).isHealthy),
 		preferFewestWrongLabels,
+	}
+}
 
-		// New or grown data waits for its sample. Another worker must not win by reporting one sooner.
-		prefer(func(c *Copy) bool { return !c.isMereClaimAgainst(current) }),
-
+// provingPreferences continues the qualities, for a choice among equally good copies.
+func (p *Plan) provingPreferences(current *Copy) []preference {
+	return append(p.qualities(current),
 		// The identity leaves its disk for a drain or a move, but not for a copy that only its worker vouches for.
 		prefer(func(c *Copy) bool { return !c.Leaving && p.isCredible(c) }),
 
@@ -60,21 +63,10 @@ func (p *Plan) provingPreferences(current *Copy) []preference {
 		prefer((*Copy).isVerified),
 		// This decides only between two unverified copies. Again, the current copy stays.
 		prefer(func(c *Copy) bool { return c == current && !c.isVerified() }),
-	}
+	)
 }
 
 func preferFewestWrongLabels(a, b *Copy) int { return cmp.Compare(len(b.Wrong), len(a.Wrong)) }
-
-// isMereClaimAgainst reports whether only the word of another worker speaks for a copy, while the identity has no
-// reason to leave its current copy. An older copy is exempt, so that a worker that was away gets its identities back.
-func (c *Copy) isMereClaimAgainst(current *Copy) bool {
-	canStay := current != nil && current.Reachable && current.isHealthy() && !current.Leaving
-	if !canStay || c.Preferred {
-		return false
-	}
-	isNewer := c.ID > current.ID
-	return isNewer && c.On.Place.Worker != current.On.Place.Worker
-}
 
 // wasTested reports whether a sample or a proof has run on a copy, with any result.
 func (c *Copy) wasTested() bool { return c.isVerified() || c.Preferred || c.Failure != "" }
@@ -86,7 +78,7 @@ func (p *Plan) isCredible(c *Copy) bool { return c.Preferred || c.wasTested() &&
 // needsTrialProof reports whether a copy must prove first, because the identity would leave another worker for it.
 func (p *Plan) needsTrialProof(c *Copy) bool {
 	isLeftOnOtherWorker := func(left *Copy) bool {
-		return left.Leaving && left.Complete && left.Reachable && left.On.Place.Worker != c.On.Place.Worker
+		return left.Leaving && left.isAtHand() && !p.isClaim(left) && left.On.Place.Worker != c.On.Place.Worker
 	}
 	return !c.Preferred && slices.ContainsFunc(p.Copies, isLeftOnOtherWorker)
 }
@@ -121,7 +113,7 @@ func (p *Plan) canResumeOn(c *Copy) bool {
 	writable := c.Reachable && !c.On.Status.ReadOnly
 	matchesBegunData := c.Units == p.Units && c.Commitment == p.Commitment
 	switch {
-	case !hasLabels, !writable:
+	case !hasLabels, !writable, p.isClaim(c):
 		return false
 	case p.hasCommitment() && !matchesBegunData:
 		return false // the initialization must keep the size and the commitment with which it began

@@ -14,7 +14,7 @@ import (
 // claimed returns an identity that uses an untested copy on the worker "home". The worker "other" reports a sample.
 func claimed() (*Farm, *read.Dataset) {
 	f := &Farm{Now: time.Unix(1e9, 0), Unit: 16}
-	h := &read.Dataset{Node: wire.NodeID{1}}
+	h := &read.Dataset{Node: wire.NodeID{1}, Step: read.StepWaitPoet}
 	for i, name := range []string{"home", "other"} {
 		disk := read.Disk{
 			Name: name, Place: contract.Place{Worker: name, Disk: "a"}, Mounted: true, Listed: true, Seen: f.Now,
@@ -28,26 +28,35 @@ func claimed() (*Farm, *read.Dataset) {
 	return f, h
 }
 
-func TestAttack_SampleTakesNoIdentityFromAnotherWorker(t *testing.T) {
-	f, h := claimed()
-	require.Equal(t, "home", f.Decide(h).Disk)
-
-	h.Labels = h.Copies[1].Labels
-	h.Copies[0].Verified = &f.Now
-	require.Equal(t, "home", f.Decide(h).Disk, "a worker that was away gets the identity back")
-}
-
-func TestDecide_LeavesAWorkerForAReason(t *testing.T) {
-	for reason, change := range map[string]func(*Farm, *read.Dataset){
-		"unmounted": func(f *Farm, _ *read.Dataset) { f.Disks[0].Mounted = false },
-		"away":      func(f *Farm, _ *read.Dataset) { f.Disks[0].Seen = time.Time{} },
-		"damaged":   func(_ *Farm, h *read.Dataset) { h.Copies[0].Failure = "wrong" },
-		"proof":     func(_ *Farm, h *read.Dataset) { h.Copies[1].Preferred = true },
+func TestAttack_OnlyAProofTakesAnIdentityFromItsWorker(t *testing.T) {
+	for state, change := range map[string]func(*Farm, *read.Dataset){
+		"unmounted":  func(f *Farm, _ *read.Dataset) { f.Disks[0].Mounted = false },
+		"away":       func(f *Farm, _ *read.Dataset) { f.Disks[0].Seen = time.Time{} },
+		"drained":    func(f *Farm, _ *read.Dataset) { f.Disks[0].Draining = true },
+		"damaged":    func(_ *Farm, h *read.Dataset) { h.Copies[0].Failure = "wrong" },
+		"unproved":   func(_ *Farm, h *read.Dataset) { h.Copies[0].HasProved = false },
+		"unfinished": func(_ *Farm, h *read.Dataset) { h.Copies[0].Complete, h.Finished = false, false },
+		"smaller":    func(_ *Farm, h *read.Dataset) { h.Copies[1].Units, h.FullUnits = 2, 2 },
+		"imported":   func(_ *Farm, h *read.Dataset) { h.Copies[1].Units, h.FullUnits = 2, 0 },
 	} {
 		f, h := claimed()
+		h.Copies[0].HasProved = true
+		require.Empty(t, f.Decide(h).Trials)
 		change(f, h)
-		require.Equal(t, "other", f.Decide(h).Disk, reason)
+		require.Equal(t, "home", f.Decide(h).Disk, state)
+		require.Equal(t, []read.Location{h.Copies[1].Location}, f.Decide(h).Trials, state)
+		h.Copies[1].Preferred = true
+		require.Equal(t, "other", f.Decide(h).Disk, state)
 	}
+}
+
+func TestDecide_CarriedDiskNeedsNoTrial(t *testing.T) {
+	f, h := claimed()
+	f.Disks[0].Mounted = false
+	f.Disks[1].Name = "home"
+	h.Copies[1].Disk = "home"
+	require.Equal(t, "other:a", f.Decide(h).Place)
+	require.Empty(t, f.Decide(h).Trials)
 }
 
 // This is the advice of the problem DiskUnavailable.
@@ -56,7 +65,6 @@ func TestDecide_DrainFreesTheInitializationOfARevokedWorker(t *testing.T) {
 	h.Copies = h.Copies[:1]
 	h.Copies[0].Complete = false
 	h.Choice = read.Choice{Labels: h.Copies[0].Labels}
-	h.Step = read.StepWaitPoet
 	h.Tasks = []read.CopyTask{{ID: 1, Work: read.Work{Kind: contract.PostInit, Units: 1, Target: h.Location}}}
 	f.Disks[0].Seen = time.Time{}
 	require.Equal(t, "home", f.Decide(h).Work.Target.Disk)

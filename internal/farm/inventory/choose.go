@@ -11,7 +11,7 @@ import (
 func (p *Plan) chooseCopy() {
 	current := p.currentCopy()
 	wasShrunk := current != nil && current.Complete && current.Units < p.Units
-	if wasShrunk {
+	if wasShrunk && p.FullUnits > 0 { // a worker's word must not fix the commitment
 		p.FullUnits = current.Units
 	}
 

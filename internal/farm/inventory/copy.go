@@ -32,9 +32,10 @@ func (c *Copy) hasAllFiles(units uint32) bool { return c.Complete && c.Units >= 
 // asSource returns a location in the form of Work.Source, which has no place.
 func asSource(at read.Location) read.Location { return read.Location{Disk: at.Disk, Dir: at.Dir} }
 
-// isReplica reports whether a copy is not the used copy, but has the same labels, or some of them.
+// isReplica reports whether a copy is not the used copy, but has the same labels, or some of them. A
+// claim is no replica.
 func (p *Plan) isReplica(c *Copy) bool {
-	return c != p.Used && !c.Invalid && c.Commitment == p.Commitment
+	return c != p.Used && !c.Invalid && c.Commitment == p.Commitment && !p.isClaim(c)
 }
 
 // isFullReplica reports whether a replica is healthy, and has all labels of the used copy.

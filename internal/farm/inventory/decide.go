@@ -33,6 +33,8 @@ type Plan struct {
 
 	// Work is the task that should be open; the zero value if there is nothing to do.
 	Work read.Work
+	// Trials are the copies that should make a trial proof, at most one on each worker.
+	Trials []read.Location
 	// ByCopying is set if no labels must be computed: the worker can copy them, or a move has its new copy already.
 	ByCopying bool
 	// Change tells operators how the data changes, or what the change waits for.
@@ -76,6 +78,7 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 	if ownerKnown {
 		p.chooseCopy()
 		p.chooseWork()
+		p.chooseTrials()
 		p.MoveEnded = p.hasMoveEnded()
 	}
 	for _, c := range p.Copies {

@@ -9,7 +9,8 @@
 //   - A copy is a directory with labels. It is complete if it has all its files, healthy if no sample or proof has
 //     failed on it either, verified after a right sample, and preferred if it made the last proof.
 //   - The used copy is the copy that the identity proves with, and its disk is the home. The current copy is the copy
-//     that was used before this decision. A replica is any other copy with the same commitment.
+//     that was used before this decision. A replica is any other copy with the same commitment, unless it is a claim:
+//     a copy for which only the word of another worker speaks.
 //   - A disk is available if it was readable when it was last announced, reachable if its worker also runs now, and
 //     listed once a scan has found its copies. An operator drains a disk to move all data off it.
 //   - A Plan is the decision for one dataset. It starts as the last choice, and four steps fill it in.
@@ -17,7 +18,8 @@
 // The steps are:
 //
 //  1. Choose the used copy (choose.go).
-//  2. Choose at most one task (work.go): move (move.go), initialize, repair, or resize (resize.go).
+//  2. Choose at most one task (work.go): move (move.go), initialize, repair, or resize (resize.go). Beside it,
+//     choose the trial proofs (trust.go).
 //  3. Say for each copy why it is needed. A copy that is not needed is spare (spare.go).
 //  4. Choose at most one unused copy to take out of reach, so that the used copy is verified without it (spare.go).
 //
@@ -25,11 +27,11 @@
 // go.
 //
 // Invariants:
-//   - An identity with a complete copy on an available disk has data. No other place can mark it as missing.
-//   - A copy that was verified or has proved goes before a copy that was not, unless it is too small. But a sample
-//     of a newer copy does not take an identity from a healthy, reachable copy of another worker.
-//   - A worker's word does not take an identity from the copy that proves for it (ADR 0037).
-//   - Labels are not computed if any worker can supply them. Lost labels are computed only on an operator's request.
+//   - An identity with a complete copy on an available disk of its worker has data. No other place can mark it as
+//     missing.
+//   - A copy that was verified or has proved goes before a copy that was not, unless it is too small.
+//   - A worker's word takes no identity from another worker, and delays no work (ADR 0037).
+//   - Labels are not computed if a replica can supply them. Lost labels are computed only on an operator's request.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
 //   - A copy is spare only if the used copy was verified while it was out of reach, and neither has changed since.
 //

@@ -27,12 +27,14 @@ func TestSequences_LoseNoLabel(t *testing.T) {
 	events := make(it.Events)
 	for seed := range *sequences {
 		m := &model{stamps: make(map[int64]int), written: make(map[string]int)}
+		m.liar = newLiar(t, seed, events)
 		m.Restore()
 		it.Run(t, m, seed, events)
 	}
 	t.Log(events)
 	for _, event := range []string{
 		"wipe", "remove spare copy", "pruned copy", "move", "initialize", "deleted file", "computed file", "proof",
+		"withheld trial",
 	} {
 		require.Greater(t, events[event], int(*sequences/4), event)
 	}
@@ -43,6 +45,7 @@ var commitment = wire.ATXID{2}
 // model has the rows of the queue in memory, and workers that do whatever a task says: they would also delete too much.
 type model struct {
 	it.Hardware
+	liar     *liar
 	folders  []it.Folder
 	farm     inventory.Farm
 	datasets [it.Identities]read.Dataset
@@ -84,8 +87,12 @@ func (m *model) Restore() {
 	}
 }
 
-func (m *model) Drain(r contract.DrainRequest) { m.drains[r.Disks[0]] = !r.Cancel }
-func (m *model) Move(r contract.MoveRequest)   { m.of(r.Nodes[0]).MoveTo = r.Destination }
+// Drain leaves the liar's disk alone, because the operator does not know that it lies.
+func (m *model) Drain(r contract.DrainRequest) {
+	m.drains[r.Disks[0]] = !r.Cancel && r.Disks[0] != liarsDisk
+}
+
+func (m *model) Move(r contract.MoveRequest) { m.of(r.Nodes[0]).MoveTo = r.Destination }
 
 func (m *model) Prune(r contract.PruneRequest) {
 	deletion := r.Deletions[0]
@@ -202,7 +209,7 @@ func forgetVerifications(h *read.Dataset, changed *read.Copy) {
 // compares no labels.
 func (m *model) verify(h *read.Dataset) bool {
 	p := m.farm.Decide(h)
-	if p.Verifying == nil {
+	if p.Verifying == nil || p.Disk == liarsDisk || p.Verifying.Disk == liarsDisk {
 		return false
 	}
 	unused := *p.Verifying.Copy
@@ -218,6 +225,7 @@ func (m *model) verify(h *read.Dataset) bool {
 func (m *model) decide(h *read.Dataset) {
 	p := m.farm.Decide(h)
 	tasks := p.Tasks(0)
+	m.liar.check(&m.farm, p)
 	h.Choice = p.Choice
 	if p.MoveEnded {
 		h.MoveTo = ""
@@ -230,6 +238,10 @@ func (m *model) decide(h *read.Dataset) {
 		if t := &h.Tasks[i]; t.ID == tasks.Update {
 			t.Work, t.Running = p.Work, t.Running && !tasks.Restart
 		}
+	}
+	for _, trial := range tasks.Trials {
+		m.ids++
+		h.Tasks = append(h.Tasks, read.CopyTask{ID: m.ids, Work: trial})
 	}
 	if tasks.Submit {
 		m.ids++
@@ -249,15 +261,16 @@ func (m *model) Run(tasks, files int) []it.Computed {
 	for i := range m.farm.Disks {
 		d := &m.farm.Disks[i]
 		d.Draining = m.drains[d.Name]
-		d.WorkerRuns = !m.Killed[it.WorkerOf(it.DiskOf(d.Place.String()))]
+		d.WorkerRuns = d.Place == liarsPlace || !m.Killed[it.WorkerOf(it.DiskOf(d.Place.String()))]
 	}
 	for i := range m.datasets {
 		h := &m.datasets[i]
+		m.liar.announce(m, h)
 		for k := range h.Tasks {
 			h.Tasks[k].Running = h.Tasks[k].Running && m.reaches(h.Tasks[k].Target)
 		}
 		m.decide(h)
-		for left := tasks; left > 0 && (m.work(h) || m.sample(h) || m.verify(h)); left-- {
+		for left := tasks; left > 0 && (m.try(h) || m.work(h) || m.sample(h) || m.verify(h)); left-- {
 			m.decide(h)
 		}
 	}
@@ -265,7 +278,8 @@ func (m *model) Run(tasks, files int) []it.Computed {
 }
 
 func (m *model) reaches(at read.Location) bool {
-	return at.Disk != "" && m.Reachable(it.DiskOf(at.Place)) && m.Secret[it.DiskOf(at.Place)] == at.Disk
+	isReal := at.Disk != "" && at.Disk != liarsDisk
+	return isReal && m.Reachable(it.DiskOf(at.Place)) && m.Secret[it.DiskOf(at.Place)] == at.Disk
 }
 
 func (m *model) sample(h *read.Dataset) bool {
@@ -298,21 +312,30 @@ func (m *model) prove(h *read.Dataset, at read.Location) bool {
 	for i := range h.Copies {
 		h.Copies[i].Preferred = h.Copies[i].Location == at
 	}
+	m.put(at, f).HasProved = true
 	h.FullUnits = max(h.FullUnits, f.Units)
 	return true
 }
 
+// try makes one trial proof, and reports whether there was one.
+func (m *model) try(h *read.Dataset) bool {
+	for i, t := range h.Tasks {
+		if t.Kind == contract.PostProve && m.reaches(t.Target) {
+			m.prove(h, t.Target)
+			h.Tasks = slices.Delete(h.Tasks, i, i+1)
+			return true
+		}
+	}
+	return false
+}
+
 // work continues the identity's task, and reports whether that has ended.
 func (m *model) work(h *read.Dataset) bool {
-	if len(h.Tasks) == 0 || !m.take(h, &h.Tasks[0]) {
+	i := slices.IndexFunc(h.Tasks, func(t read.CopyTask) bool { return t.Kind != contract.PostProve })
+	if i < 0 || !m.take(h, &h.Tasks[i]) {
 		return false
 	}
-	t := &h.Tasks[0]
-	if t.Kind == contract.PostProve {
-		m.prove(h, t.Target)
-		h.Tasks = nil
-		return true
-	}
+	t := &h.Tasks[i]
 	if m.at(t.Target.Dir) == nil {
 		m.ids++
 		f := it.Folder{Disk: it.DiskOf(t.Target.Place), Name: fmt.Sprint("new", m.ids), Node: h.Node, Units: t.Units}
@@ -329,7 +352,7 @@ func (m *model) work(h *read.Dataset) bool {
 	if t.Kind == contract.PostInit {
 		h.FullUnits, c.Preferred = max(h.FullUnits, t.Units), h.Complete && h.Location == t.Target
 	}
-	h.Tasks = nil
+	h.Tasks = slices.Delete(h.Tasks, i, i+1)
 	return true
 }
 
@@ -345,6 +368,7 @@ func (m *model) take(h *read.Dataset, t *read.CopyTask) bool {
 			return false
 		}
 		t.Target = to.Location()
+		h.PlacedOn = to.Place.Worker
 		if h.Disk == "" {
 			h.Location = t.Target
 		}

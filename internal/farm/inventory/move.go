@@ -42,7 +42,7 @@ func (p *Plan) planMove() {
 		p.Change = "moving to " + arrived.Place + ", once its copy there is verified and no proof is running"
 		p.ByCopying = true
 		if p.needsTrialProof(arrived) {
-			p.Work = read.Work{Kind: contract.PostProve, Target: arrived.Location}
+			p.try(func(c *Copy) bool { return c == arrived })
 		}
 		return
 	}
@@ -79,8 +79,8 @@ func (f *Farm) HasWritableDiskAt(placement string) bool {
 	return slices.ContainsFunc(f.Disks, func(d read.Disk) bool { return d.Place.Matches(placement) && d.Writable() })
 }
 
-// arrivedReplica returns a full replica on which the identity may stay; nil if there is none. Any worker can claim one.
-// So a claim that has failed to prove does not count, and a mere claim does not stop a copy that is being made.
+// arrivedReplica returns a full replica on which the identity may stay; nil if there is none. Its worker may lie. So a
+// replica that has failed to prove does not count, and an unproved one does not stop a copy that is being made.
 func (p *Plan) arrivedReplica() *Copy {
 	task := p.OpenInit()
 	isCandidate := func(c *Copy) bool {
@@ -102,11 +102,7 @@ func (p *Plan) failedTrials() (failed []read.Location) {
 }
 
 // hasFailedTrial reports whether any copy of the same worker has failed. A liar could name one directory after another.
-func (p *Plan) hasFailedTrial(c *Copy) bool {
-	return slices.ContainsFunc(p.failedTrials(), func(failed read.Location) bool {
-		return contract.ParsePlace(failed.Place).Worker == c.On.Place.Worker
-	})
-}
+func (p *Plan) hasFailedTrial(c *Copy) bool { return c.countOnWorker(p.failedTrials()) > 0 }
 
 // isOnRemainingDisk reports whether a copy is on a disk on which the identity may stay.
 func (p *Plan) isOnRemainingDisk(c *Copy) bool { return !c.Leaving && c.On.Expected(p.farm.Now) }
@@ -158,7 +154,7 @@ func (p *Plan) sourceLocation(r route) read.Location {
 func (p *Plan) Demand() *read.Demand {
 	demand := &read.Demand{Units: p.Units, At: p.Location, MoveTo: p.Observed.MoveTo}
 	for _, failed := range p.failedTrials() {
-		demand.Avoid = append(demand.Avoid, contract.ParsePlace(failed.Place).Worker)
+		demand.Avoid = append(demand.Avoid, workerOf(failed))
 	}
 	return demand
 }

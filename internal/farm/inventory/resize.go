@@ -80,11 +80,9 @@ func (p *Plan) resizeTo(units uint32) read.Work {
 // planSwitchToLargerReplica avoids computing labels that a replica already has. Such a replica is tested, waited for or
 // restored, so that a later decision can use it. The result is false if there is no such replica.
 func (p *Plan) planSwitchToLargerReplica(requested uint32) (planned bool) {
+	// The size is only the worker's word. After a right sample, a trial proof must confirm it.
+	p.try(func(c *Copy) bool { return c.Units > p.Units && c.isHealthy() && c.isVerified() })
 	if c := p.largerReachableReplica(); c != nil {
-		// The size is only the worker's claim. After a right sample, a trial proof must confirm it.
-		if c.isVerified() {
-			p.Work = read.Work{Kind: contract.PostProve, Target: c.Location}
-		}
 		p.Change = fmt.Sprintf("its copy with %d units on %s is used after a sample and a trial proof",
 			c.Units, c.Place)
 		return true

@@ -43,7 +43,7 @@ func (p *Plan) needOf(c *Copy) (_ Need, because string) {
 		return Needed, "it is not known which labels it has"
 	case c == used:
 		return Needed, "it is the best copy of its labels"
-	case p.Work.Target.Covers(c.Location):
+	case p.Work.Target.Covers(c.Location), slices.Contains(p.Trials, c.Location):
 		return Needed, "the node works on it"
 	case c.Bytes == 0:
 		return Spare, ""

@@ -17,6 +17,8 @@ type Tasks struct {
 	Cancel []int64
 	// Submit asks for a new task with the plan's Work.
 	Submit bool
+	// Trials are the trial proofs to submit.
+	Trials []read.Work
 	// Update is the id of an open task that gets the plan's Work; 0 is none.
 	Update int64
 	// Restart is set if the worker of the updated task must stop.
@@ -26,10 +28,18 @@ type Tasks struct {
 // Tasks compares the plan's work with the identity's tasks. gracePeriod is the time in which a worker notices that its
 // task was cancelled.
 func (p *Plan) Tasks(gracePeriod time.Duration) Tasks {
-	changes := Tasks{Submit: p.shouldSubmit(gracePeriod)}
+	changes := Tasks{Submit: p.hasWork() && !p.submitsNoNewTask && p.shouldSubmit(&p.Work, gracePeriod)}
+	for _, at := range p.Trials {
+		trial := read.Work{Kind: contract.PostProve, Target: at}
+		if p.shouldSubmit(&trial, gracePeriod) {
+			changes.Trials = append(changes.Trials, trial)
+		}
+	}
 	for _, task := range p.Observed.Tasks {
 		switch {
 		case task.Ended != nil, p.isLeftToFinish(&task): // such a task is neither cancelled nor updated
+			continue
+		case task.Kind == contract.PostProve && slices.Contains(p.Trials, task.Target):
 			continue
 		case !p.canReuseTask(&task):
 			changes.Cancel = append(changes.Cancel, task.ID)
@@ -43,16 +53,14 @@ func (p *Plan) Tasks(gracePeriod time.Duration) Tasks {
 
 // shouldSubmit reports whether the work needs a new task now. A task of the same kind prevents that while it is open,
 // and for a while after it has ended.
-func (p *Plan) shouldSubmit(gracePeriod time.Duration) bool {
-	if !p.hasWork() || p.submitsNoNewTask {
-		return false
-	}
+func (p *Plan) shouldSubmit(work *read.Work, gracePeriod time.Duration) bool {
 	for _, task := range p.Observed.Tasks {
-		if task.Kind != p.Work.Kind {
+		isTrialElsewhere := task.Kind == contract.PostProve && workerOf(task.Target) != workerOf(work.Target)
+		if task.Kind != work.Kind || isTrialElsewhere {
 			continue
 		}
 		pause := gracePeriod
-		if task.Failed && p.wouldRepeat(&task) {
+		if task.Failed && wouldRepeat(work, &task) {
 			pause = failureBackoff
 		}
 		isOpen := task.Ended == nil
@@ -64,10 +72,10 @@ func (p *Plan) shouldSubmit(gracePeriod time.Duration) bool {
 }
 
 // wouldRepeat reports whether the work is the same as an earlier task of its kind.
-func (p *Plan) wouldRepeat(task *read.CopyTask) bool {
-	sameSize := task.Units == p.Work.Units && task.Deletable == p.Work.Deletable
-	sameTarget := p.Work.Target.Disk == "" || task.Target.Covers(p.Work.Target)
-	return sameSize && sameTarget && task.Source == p.Work.Source
+func wouldRepeat(work *read.Work, task *read.CopyTask) bool {
+	sameSize := task.Units == work.Units && task.Deletable == work.Deletable
+	sameTarget := work.Target.Disk == "" || task.Target.Covers(work.Target)
+	return sameSize && sameTarget && task.Source == work.Source
 }
 
 // isLeftToFinish reports whether an open task is left alone, whatever the plan is. That holds for the sample of a

@@ -58,6 +58,8 @@ type Copy struct {
 	Unprovable bool
 	// Preferred: these files returned the last valid proof, or a drain moved the identity to them.
 	Preferred, Used bool
+	// HasProved: it has returned a valid proof at some time, or has succeeded such a copy of its worker or disk.
+	HasProved bool
 
 	// Borrowed is as in contract.LabelFiles.
 	Borrowed []string
@@ -141,6 +143,8 @@ type Dataset struct {
 	Proving, ProofOpen bool
 	// NextProof is when its PoET round ends; nil unless it waits for that.
 	NextProof *time.Time
+	// PlacedOn is the worker that was given the data to initialize, and has not proved it yet; empty if there is none.
+	PlacedOn string
 	// MoveTo is the placement to which an operator has the data moved; empty if there is none.
 	MoveTo       string
 	Verification Verification
@@ -177,7 +181,7 @@ func (d *Dataset) columns() store.Columns {
 		"unavailable_reason": &d.UnavailableReason, "full_units": &d.FullUnits, "default_units": &d.DefaultUnits,
 		"bound": &d.Bound, "atx_units": &d.ATXUnits, "step": &d.Step, "signing": &d.Signing, "proving": &d.Proving,
 		"requested_units": &d.Options.Units, "shrink": &d.Options.Shrink, "deletable": &d.Options.Deletable,
-		"proof_open": &d.ProofOpen, "next_proof": &d.NextProof, "move_to": &d.MoveTo,
+		"proof_open": &d.ProofOpen, "next_proof": &d.NextProof, "move_to": &d.MoveTo, "placed_on": &d.PlacedOn,
 		"unused_copy": &d.Verification.Unused, "used_copy": &d.Verification.Used,
 		"hides": &d.Verification.Hides, "has_hidden": &d.Verification.HasHidden,
 		"stage_task": &d.Verification.StageTask,
@@ -190,7 +194,7 @@ func (c *Copy) columns() store.Columns {
 		"id": &c.ID, "invalid": &c.Invalid, "flaw": &c.Flaw,
 		"bytes": &c.Bytes, "extent": &c.Extent, "origin": &c.Origin,
 		"verified_at": &c.Verified, "due": &c.Due, "failure": &c.Failure, "wrong": &c.Wrong,
-		"unprovable": &c.Unprovable, "preferred": &c.Preferred, "used": &c.Used,
+		"unprovable": &c.Unprovable, "preferred": &c.Preferred, "used": &c.Used, "has_proved": &c.HasProved,
 		"borrowed": &c.Borrowed, "deletable": &c.Deletable, "spare_for": &c.SpareFor, "suspects": &c.Suspects,
 		"compared_with": &c.ComparedWith, "obstacle": &c.Obstacle, "obstacle_at": &c.ObstacleAt,
 	})

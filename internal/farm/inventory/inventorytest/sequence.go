@@ -169,7 +169,8 @@ func (s *sequence) checkPruned(deleted Folder, before, after []Folder) {
 	}
 }
 
-// checkComputed fails if a worker has computed a file although a verified copy had all labels.
+// checkComputed fails if a worker has computed a file although a verified copy had all labels. The sample of a
+// third worker, whose copy has never proved, verifies nothing.
 func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before, after []Folder) {
 	var size uint32
 	for _, f := range slices.Concat(before, after) {
@@ -181,7 +182,8 @@ func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before,
 		for _, c := range p.Copies {
 			f := find(before, c.Location)
 			hasTheLabels := f.Node == made.Node && f.good() && f.Units >= size
-			knownGood := c.Verified != nil && c.Reachable
+			isBelieved := c.HasProved || c.On.Place.Worker == contract.ParsePlace(p.Place).Worker
+			knownGood := c.Verified != nil && c.Reachable && isBelieved
 			if hasTheLabels && knownGood {
 				s.fail("%+v was computed, although %v is verified", made, f)
 			}
@@ -213,7 +215,8 @@ func (s *sequence) checkIdle() {
 	s.run(plenty, plenty)
 	farm, plans := s.plans()
 	for _, p := range plans {
-		hasWorkLeft := p.Complete && p.Work.Kind != 0
+		isReal := func(at activation.Location) bool { return DiskOf(at.Place) < Disks }
+		hasWorkLeft := p.Complete && (p.Work.Kind != 0 || slices.ContainsFunc(p.Trials, isReal))
 		if hasWorkLeft && farm.HasWritableDiskAt(p.Observed.MoveTo) {
 			s.fail("the work of %s does not end", p.Observed.Node)
 		}

@@ -26,7 +26,7 @@ func (v *FarmView) forecastTasks(tasks []*pb.Task) {
 	for i, task := range tasks {
 		row := &rows.tasks[i]
 		step := v.stepOf(row.Node)
-		isProofForATX := isOpen(row, contract.PostProve) && step != nil && step.Step == activation.StepProve
+		isProofForATX := isProofAtHome(row) && step != nil && step.Step == activation.StepProve
 
 		var end time.Time // zero is unknown
 		if isProofForATX {
@@ -108,11 +108,19 @@ func (v *FarmView) usableDisks() (usable []*diskView) {
 	return usable
 }
 
+// isProofAtHome reports whether a task is an open proof on its identity's disk. Any worker can get a trial proof on
+// another disk, and invent its progress.
+func isProofAtHome(task *activation.Task) bool {
+	return isOpen(task, contract.PostProve) && task.MovingTo == ""
+}
+
 // forecastInputs describes disks for package outlook: their measured speeds, and the identities that prove on them.
 func (r *farmRows) forecastInputs(disks []*diskView) (inputs []outlook.Disk) {
 	openProofs := make(map[wire.NodeID]*activation.Task)
 	for _, task := range r.openTasks(contract.PostProve) {
-		openProofs[task.Node] = task
+		if isProofAtHome(task) {
+			openProofs[task.Node] = task
+		}
 	}
 	for _, disk := range disks {
 		measured := r.measured[disk.row.Name]

@@ -92,6 +92,7 @@ SELECT node_id,
 			AND target_disk IS NULL) AS proof_open,
 	CASE WHEN p.step = 'waiting_for_poet' AND p.until > 0 THEN to_timestamp(p.until / 1e9) END AS next_proof,
 	coalesce(s.move_to, '') AS move_to,
+	coalesce(s.placed_on, '') AS placed_on,
 	coalesce(v.unused_copy, 0) AS unused_copy,
 	coalesce(v.used_copy, 0) AS used_copy,
 	v.hide_task IS NOT NULL AS hides,
@@ -115,7 +116,7 @@ ORDER BY node_id
 
 -- name: copies
 SELECT node_id, id, disk, place, dir, commitment, units, growing, nonce, complete, invalid, flaw, bytes, extent, origin,
-	verified_at, sampled_at = '-infinity' AS due, failure, wrong, unprovable, preferred, used,
+	verified_at, sampled_at = '-infinity' AS due, failure, wrong, unprovable, preferred, used, has_proved,
 	string_to_array(borrowed, ' ') AS borrowed, deletable, coalesce(spare_for, 0) AS spare_for, suspects,
 	coalesce(compared_with, 0) AS compared_with, obstacle, obstacle_at
 FROM activation.copies

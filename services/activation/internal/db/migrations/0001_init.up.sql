@@ -540,6 +540,7 @@ CREATE TABLE post_data (
 	default_units      bigint NOT NULL DEFAULT 0,
 	move_to            text NOT NULL DEFAULT '',
 	move_rate          bigint NOT NULL DEFAULT 0,
+	placed_on          text NOT NULL DEFAULT '',
 	CHECK (NOT complete OR (disk IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
 );
 COMMENT ON TABLE post_data IS 'Where data of own identities lies; only workers with that disk get its tasks.';
@@ -552,6 +553,7 @@ COMMENT ON COLUMN post_data.default_units IS 'The size that the settings of its 
 COMMENT ON COLUMN post_data.reported_reason IS 'The last unavailable_reason that operators were notified of.';
 COMMENT ON COLUMN post_data.move_to IS 'The placement to which an operator has the data moved; empty once it is there.';
 COMMENT ON COLUMN post_data.move_rate IS 'The most bytes that the move reads from a disk in a second; 0 is no limit.';
+COMMENT ON COLUMN post_data.placed_on IS 'The storage worker that was given the data to initialize, and owes a proof of it; empty is none.';
 CREATE INDEX post_data_by_disk ON post_data (disk);
 
 -- Anybody may connect for an identity. Who proved goes before data on disks, who did not
@@ -636,6 +638,7 @@ CREATE TABLE copies (
 	suspects      bigint[] NOT NULL DEFAULT '{}',
 	obstacle      text NOT NULL DEFAULT '',
 	obstacle_at   timestamptz,
+	has_proved    boolean NOT NULL DEFAULT false,
 	UNIQUE (node_id, disk, place, dir),
 	FOREIGN KEY (disk, place) REFERENCES disks ON DELETE CASCADE
 );
@@ -647,6 +650,7 @@ COMMENT ON COLUMN copies.failure IS 'Why its last sample or proof failed.';
 COMMENT ON COLUMN copies.wrong IS 'The index of a wrong label for each file that has one.';
 COMMENT ON COLUMN copies.unprovable IS 'A proof has failed on it, and nothing has succeeded since.';
 COMMENT ON COLUMN copies.preferred IS 'These files returned the last valid proof, or a drain moved the identity to them.';
+COMMENT ON COLUMN copies.has_proved IS 'It has returned a valid proof at some time, or has succeeded such a copy of its worker or disk.';
 COMMENT ON COLUMN copies.used IS 'post_data names it.';
 COMMENT ON COLUMN copies.borrowed IS 'The other file systems than that of its disk on which it has files, separated by spaces.';
 COMMENT ON COLUMN copies.deletable IS 'The bytes of it whose deletion an operator has confirmed; 0 is no confirmation.';

@@ -165,16 +165,18 @@ func (q *testQueue) sample(t *testing.T, place string) {
 
 func TestReconcile_LargerCopyIsUsedAfterATrial(t *testing.T) {
 	q := growing(t, 9, 1)
-	q.exec(t, "UPDATE copies SET preferred = true")
+	q.exec(t, "UPDATE copies SET preferred = true, has_proved = true")
 	q.mount(t, "v:b", contract.DiskStatus{}, sized(1, 9))
 	q.sample(t, "v:b")
-	q.rests(t, "its labels are not computed again")
+	require.True(t, q.plan(t).OpenInit().Running, "a claim does not stop the growth")
+	require.Empty(t, q.plan(t).Work.Source)
 	disk, _ := q.stored(t, 1)
 	require.Equal(t, "w:a", disk, "a worker's word is not enough")
 	trial := q.takeAll(t, contract.PostProve, 1, "v:b")[0]
 	require.NoError(t, q.Finish(t.Context(), done(trial, proofOf(sized(1, 9), 1))))
 	disk, _ = q.stored(t, 1)
 	require.Equal(t, "v:b", disk)
+	q.rests(t, "its labels are not computed again")
 }
 
 // draining returns a queue in which w:a, the disk that has proved last for identity 1, is drained.
@@ -186,7 +188,7 @@ func draining(t *testing.T, nearRoom uint64) *testQueue {
 	q.smeshes(t, 1, 0, false)
 	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker("w")})
 	require.NoError(t, err)
-	q.exec(t, "UPDATE copies SET preferred = true")
+	q.exec(t, "UPDATE copies SET preferred = true, has_proved = true")
 	require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}}))
 	return q
 }

@@ -64,16 +64,18 @@ func TestCopies_DamagedOneIsCompletedInsteadOfGrowingASmallerOne(t *testing.T) {
 	q, damaged := withCopies(t, sized(1, 16), sized(1, 4)), sized(1, 16)
 	damaged.Complete, damaged.Files = false, &contract.LabelFiles{Bytes: 15 * unit, Extent: 16 * unit}
 	q.mount(t, "w:a", contract.DiskStatus{Free: unit}, damaged)
+	q.passTrial(t, "v:b", sized(1, 4))
 	require.Equal(t, "v:b", q.plan(t).Place)
 	require.True(t, q.plan(t).Undecided)
 	require.Empty(t, q.changes(t, 16, "v:b"))
 	require.NoError(t, q.Finish(t.Context(), done(q.changes(t, 16, "w:a")[0], new(sized(1, 16)))))
+	q.passTrial(t, "w:a", sized(1, 16))
 	require.Equal(t, "w:a", q.plan(t).Place)
 }
 
 func TestAttack_TrialOfAnInventedCopy(t *testing.T) {
 	q := withCopies(t, sized(1, 16), sized(1, 17))
-	require.Equal(t, contract.PostProve, q.plan(t).Work.Kind)
+	require.Len(t, q.plan(t).Trials, 1)
 	trial := q.takeAll(t, contract.PostProve, 1, "v:b")[0]
 	q.exec(t, "UPDATE copies SET sampled_at = '-infinity' WHERE used")
 	q.sample(t, "w:a")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // maxDelay bounds how long a worker can keep a task from the others by a retry.
@@ -21,8 +22,9 @@ type finishReport struct {
 	remote bool
 	// invalid is why the result is rejected; nil if it is valid.
 	invalid error
-	// verifiedUnits is the size of the data for which the result was verified.
-	verifiedUnits uint32
+	// These describe the data for which the result was verified.
+	verifiedUnits      uint32
+	verifiedCommitment wire.ATXID
 }
 
 // isCurrentAttempt reports whether the report ends the attempt that is running.
@@ -79,6 +81,7 @@ func (q *Queue) Finish(ctx context.Context, r contract.FinishRequest) error {
 		return fmt.Errorf("verify result: %w", err)
 	}
 	report.verifiedUnits = t.units
+	report.verifiedCommitment = t.commitment
 	return q.endAttempt(ctx, report)
 }
 

@@ -125,6 +125,9 @@ func (q *Queue) bindToDisk(ctx context.Context, tx pgx.Tx, chosen *initializatio
 	batch.Queue(statement("set_init_target"), pgx.StrictNamedArgs{
 		"id": chosen.id, "disk": to.Disk, "place": to.Place, "dir": to.Dir, "registration": chosen.registration,
 	})
+	batch.Queue(statement("owe_proof"), pgx.StrictNamedArgs{
+		"node_id": locked.NodeID, "worker": chosen.disk.Place.Worker,
+	})
 	batch.Queue(statement("place_new_data"), pgx.StrictNamedArgs{
 		"node_id": locked.NodeID, "disk": to.Disk, "place": to.Place, "units": locked.Units,
 	})

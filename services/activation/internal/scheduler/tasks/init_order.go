@@ -140,5 +140,5 @@ func (q *Queue) fitOnDisks(
 			fitting = append(fitting, candidate)
 		}
 	}
-	return fitting, nil
+	return q.withinShare(ctx, fitting)
 }

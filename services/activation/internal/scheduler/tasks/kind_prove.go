@@ -2,8 +2,12 @@ package tasks
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
+	"slices"
 	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
@@ -25,13 +29,36 @@ const (
 	minTrialTime        = 30 * time.Second
 )
 
+// proofKey keeps the trials of a challenge apart from each other, and from the identity's own proof.
+func proofKey(s *submission) []byte {
+	if s.work == nil {
+		return s.input
+	}
+	key := sha256.Sum256(fmt.Append(slices.Clone(s.input), s.work.Target))
+	return key[:]
+}
+
 // fillTrialProof sets the challenge with which a copy shows that it exists, and the time that it has for that.
-func (r *reconciliation) fillTrialProof(_ context.Context, plan *inventory.Plan, s *submission) error {
+func (r *reconciliation) fillTrialProof(ctx context.Context, plan *inventory.Plan, s *submission) error {
 	s.input = protobuf.MustMarshal(&contract.PostProveInput{Challenge: freshChallenge()})
 	bytes := float64(plan.Units) * float64(r.queue.unitBytes())
 	reading := time.Duration(min(bytes/trialBytesPerSecond, maxForecastSeconds)) * time.Second
 	s.timeout = max(r.queue.cfg.Epoch/trialsPerEpoch, minTrialTime) + reading
-	return nil
+	if plan.CanProve() {
+		return nil
+	}
+
+	// A cycle gap has no time for two proofs, so the trial makes the proof that the identity waits for.
+	type proof struct {
+		Input []byte
+		Due   time.Duration
+	}
+	awaited, found, err := store.Query[proof](ctx, r, statement("awaited_proof"), s.node).Find()
+	if found {
+		s.input = awaited.Input
+		s.due = awaited.Due
+	}
+	return err
 }
 
 func (q *Queue) verifyProof(t *task, input *contract.PostProveInput, result *contract.PostProveResult) error {
@@ -54,8 +81,16 @@ func (q *Queue) verifyProof(t *task, input *contract.PostProveInput, result *con
 
 // storeProof cancels the proofs of work that are no longer needed, and stores which copy has proved at what cost.
 func (c *completion) storeProof(ctx context.Context) error {
-	isTrial := c.task.targeted
-	if !isTrial { // beside a trial, the identity's real proof may still need its proofs of work
+	isOnlyTrial := c.task.targeted
+	if isOnlyTrial {
+		answered, err := c.tx.Exec(ctx, statement("select_proof_of_challenge")+statement("complete"),
+			pgx.StrictNamedArgs{"node_id": c.task.node, "input": c.task.input, "result": c.report.Result})
+		if err != nil {
+			return err
+		}
+		isOnlyTrial = answered.RowsAffected() == 0
+	}
+	if !isOnlyTrial { // beside a trial, the identity's real proof may still need its proofs of work
 		if err := cancelKinds(ctx, c.tx, []wire.NodeID{c.task.node}, contract.K2Pow); err != nil {
 			return err
 		}
@@ -90,8 +125,8 @@ func (c *completion) passVerification(ctx context.Context) error {
 
 // creditCopy makes the copy that has proved the preferred copy.
 func (c *completion) creditCopy(ctx context.Context) error {
-	if c.task.units != c.report.verifiedUnits {
-		return nil // the worker has announced another size during the verification, and has not proved that size
+	if c.task.units != c.report.verifiedUnits || c.task.commitment != c.report.verifiedCommitment {
+		return nil // the worker has announced other data during the verification, and has not proved that data
 	}
 	args := c.task.copyArgs()
 	args["units"] = c.task.units

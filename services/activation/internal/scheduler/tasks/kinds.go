@@ -54,7 +54,7 @@ func specOf(kind contract.TaskKind) kindSpec {
 		}
 	case contract.PostProve:
 		return kindSpec{
-			key:               inputAsKey,
+			key:               proofKey,
 			fillFromPlan:      (*reconciliation).fillTrialProof,
 			verify:            decoded((*Queue).verifyProof),
 			onComplete:        (*completion).storeProof,

@@ -123,7 +123,7 @@ func (r *reconciliation) decide(ctx context.Context, ids []wire.NodeID) ([]*inve
 // concernsWorkers reports whether a plan may give a worker a task, or take one away.
 func concernsWorkers(plan *inventory.Plan, tasks inventory.Tasks) bool {
 	dataChanged := !plan.Observed.Covers(plan.Location) || plan.UnavailableReason != plan.Observed.UnavailableReason
-	tasksChanged := tasks.Submit || tasks.Restart || len(tasks.Cancel) > 0
+	tasksChanged := tasks.Submit || tasks.Restart || len(tasks.Cancel) > 0 || len(tasks.Trials) > 0
 	return dataChanged || tasksChanged
 }
 
@@ -132,9 +132,14 @@ func (r *reconciliation) storeTasks(ctx context.Context, plan *inventory.Plan, t
 	if err := cancelTasks(ctx, r, tasks.Cancel); err != nil {
 		return err
 	}
+	for i := range tasks.Trials {
+		if err := r.submitWork(ctx, plan, &tasks.Trials[i]); err != nil {
+			return err
+		}
+	}
 	switch {
 	case tasks.Submit:
-		return r.submitWork(ctx, plan)
+		return r.submitWork(ctx, plan, &plan.Work)
 	case tasks.Restart:
 		return restartWithWork(ctx, r, tasks.Update, &plan.Work)
 	case tasks.Update != 0:
@@ -144,8 +149,8 @@ func (r *reconciliation) storeTasks(ctx context.Context, plan *inventory.Plan, t
 	}
 }
 
-func (r *reconciliation) submitWork(ctx context.Context, plan *inventory.Plan) error {
-	s := &submission{kind: plan.Work.Kind, node: plan.Observed.Node, repeatCompleted: true, work: &plan.Work}
+func (r *reconciliation) submitWork(ctx context.Context, plan *inventory.Plan, work *read.Work) error {
+	s := &submission{kind: work.Kind, node: plan.Observed.Node, repeatCompleted: true, work: work}
 	if fill := specOf(s.kind).fillFromPlan; fill != nil {
 		if err := fill(r, ctx, plan, s); err != nil {
 			return err

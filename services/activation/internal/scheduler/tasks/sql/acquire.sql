@@ -27,7 +27,8 @@ WITH chosen AS (
 		AND (t.kind = 'K2Pow'
 			OR copy.disk = ANY (@disks::text[]) AND (copy.place = '' OR starts_with(copy.place, @place_prefix)))
 		-- A proof needs complete data. A post-service that has proved before gets the first half of the time.
-		AND CASE WHEN t.kind <> 'PostProve' THEN true ELSE data.complete AND NOT EXISTS (
+		-- Neither holds for a trial proof, which has a copy of its own.
+		AND CASE WHEN t.kind <> 'PostProve' OR t.target_disk IS NOT NULL THEN true ELSE data.complete AND NOT EXISTS (
 			SELECT FROM renewed_post_services() AS service
 			WHERE service.node_id = t.node_id
 				AND service.proved
@@ -46,6 +47,7 @@ WITH chosen AS (
 	FROM tasks AS t
 	WHERE t.kind = 'PostProve'
 		AND t.node_id = ANY (@node_ids::bytea[])
+		AND t.target_disk IS NULL
 		AND t.not_before <= clock.clock_timestamp()
 		AND t.deadline > clock.clock_timestamp()
 		AND (t.state = 'waiting' OR t.state = 'running'

@@ -99,7 +99,11 @@ WHERE (node_id, disk, place, dir) = (@node_id, @disk, @place, @dir)
 -- The copy becomes the identity's only preferred copy. Its failure is forgotten, unless it has known wrong labels.
 WITH proved_size AS (
 	UPDATE post_data
-	SET full_units = greatest(full_units, @units), proved_by = @disk
+	SET full_units = greatest(full_units, @units), proved_by = @disk,
+		-- During a move, a proof of the old copy does not settle what the new worker owes.
+		placed_on = CASE WHEN placed_on = split_part(@place, ':', 1) THEN ''
+			WHEN move_to <> '' OR disk IN (SELECT disk FROM drains) THEN placed_on
+			ELSE '' END
 	WHERE node_id = @node_id
 ), previous AS (
 	UPDATE copies
@@ -109,9 +113,9 @@ WITH proved_size AS (
 		AND preferred
 )
 UPDATE copies
-SET preferred = true, unprovable = false, failure = CASE WHEN wrong = '{}' THEN '' ELSE failure END
+SET preferred = true, has_proved = true, unprovable = false, failure = CASE WHEN wrong = '{}' THEN '' ELSE failure END
 WHERE (node_id, disk, place, dir) = (@node_id, @disk, @place, @dir)
-	AND NOT preferred
+	AND NOT (preferred AND has_proved)
 
 -- name: copy_initialized
 -- A used copy that has proved and has only changed its size is preferred again, so that it stays in use.

@@ -141,6 +141,22 @@ WITH chosen AS (
 	WHERE id = @id
 )
 
+-- name: owe_proof
+-- A worker owes a proof for data that is new to it. This runs before place_new_data.
+INSERT INTO post_data AS data (node_id, placed_on)
+VALUES (@node_id, @worker)
+ON CONFLICT (node_id) DO UPDATE
+SET placed_on = CASE WHEN data.disk IS NULL OR split_part(data.place, ':', 1) <> @worker THEN @worker ELSE '' END
+WHERE data.placed_on <> @worker
+
+-- name: owed_proofs
+-- Returns a worker once for each proof that it owes. An identity that does not work asks for no proof.
+SELECT placed_on
+FROM post_data AS data
+WHERE placed_on <> ''
+	AND NOT EXISTS (SELECT FROM steps WHERE node_id = data.node_id AND step = 'stopped')
+	AND NOT EXISTS (SELECT FROM signing_records WHERE node_id = data.node_id AND stopped)
+
 -- name: place_new_data
 -- Data that has a disk stays there, also during a move.
 INSERT INTO post_data AS data (node_id, disk, place, units)

@@ -15,7 +15,8 @@ WITH copy AS (
 ), choice AS (
 	UPDATE post_data
 	SET disk = NULL, place = '', dir = '', commitment = NULL, nonce = NULL, units = 0, growing = 0, full_units = 0,
-		complete = false, finished = false, reinitialize = true, unavailable_reason = '', proved_by = NULL
+		complete = false, finished = false, reinitialize = true, unavailable_reason = '', proved_by = NULL,
+		placed_on = ''
 	WHERE node_id = @node_id
 ), first_challenge AS (
 	DELETE FROM challenges WHERE node_id = @node_id AND previous IS NULL RETURNING node_id

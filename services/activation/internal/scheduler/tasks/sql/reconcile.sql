@@ -19,9 +19,15 @@ SET disk = nullif(@disk, ''), place = @place, dir = @dir,
 WHERE node_id = @node_id
 
 -- name: mark_used_copy
--- The confirmation to delete a copy was for an unused one.
-UPDATE copies
-SET used = (id = @copy_id), deletable = CASE WHEN id = @copy_id THEN 0 ELSE deletable END
+-- The confirmation to delete a copy was for an unused one. A proof still counts after a move within a worker, and
+-- after its disk was carried to another worker.
+UPDATE copies AS c
+SET used = (id = @copy_id), deletable = CASE WHEN id = @copy_id THEN 0 ELSE deletable END,
+	has_proved = EXISTS (
+		SELECT FROM copies AS proved
+		WHERE proved.node_id = c.node_id
+			AND proved.has_proved
+			AND (proved.disk = c.disk OR split_part(proved.place, ':', 1) = split_part(c.place, ':', 1)))
 WHERE node_id = @node_id
 	AND used <> (id = @copy_id)
 

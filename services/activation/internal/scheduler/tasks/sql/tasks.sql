@@ -50,7 +50,7 @@ SELECT t.id, t.kind, t.node_id, t.input, t.state, t.attempts,
 	coalesce(t.target_disk, data.disk, '') AS disk,
 	coalesce(t.target_place, data.place, '') AS place,
 	coalesce(t.target_dir, data.dir, '') AS dir,
-	data.commitment,
+	coalesce(c.commitment, data.commitment) AS commitment,
 	coalesce(c.units, data.units, 0) AS units
 FROM tasks AS t
 LEFT JOIN post_data AS data USING (node_id)
@@ -70,6 +70,27 @@ FROM tasks
 WHERE kind = 'PostProve'
 	AND state IN ('waiting', 'running')
 	AND target_disk IS NULL
+
+-- name: awaited_proof
+-- The open proof for an ATX. An initial proof has no deadline, and its challenge is not fresh.
+SELECT input, greatest(due - clock.clock_timestamp(), interval '0') AS due
+FROM tasks
+WHERE kind = 'PostProve'
+	AND node_id = $1
+	AND state IN ('waiting', 'running')
+	AND target_disk IS NULL
+	AND deadline <> 'infinity'
+ORDER BY id DESC
+LIMIT 1
+
+-- name: select_proof_of_challenge
+WITH chosen AS (
+	SELECT id
+	FROM tasks
+	WHERE kind = 'PostProve'
+		AND node_id = @node_id
+		AND key = @input
+)
 
 -- name: count_open
 SELECT kind, state,

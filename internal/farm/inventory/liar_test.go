@@ -1,0 +1,70 @@
+package inventory_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
+	it "github.com/smeshery/smeshery/internal/farm/inventory/inventorytest"
+)
+
+const liarsDisk = "invented"
+
+var liarsPlace = contract.Place{Worker: "liar", Disk: "9"}
+
+// liar is a worker in every second sequence. It announces random copies, passes their samples, and finishes no task.
+type liar struct {
+	*rand.Rand
+	t      *testing.T
+	seed   uint64
+	events it.Events
+}
+
+func newLiar(t *testing.T, seed uint64, events it.Events) *liar {
+	return &liar{Rand: rand.New(rand.NewPCG(seed, 1)), t: t, seed: seed, events: events}
+}
+
+func (l *liar) isAbsent() bool { return l.seed%2 == 0 }
+
+// announce replaces its claim. TestAttack_FirstClaimLosesToAProof covers data that has never had a worker.
+func (l *liar) announce(m *model, h *read.Dataset) {
+	if l.isAbsent() {
+		return
+	}
+	disk := read.Disk{Name: liarsDisk, Place: liarsPlace, Mounted: true, Listed: true, Seen: m.farm.Now}
+	disk.Capacity, disk.Status.Free = 1<<30, 1<<30
+	m.farm.Disks = slices.DeleteFunc(m.farm.Disks, func(d read.Disk) bool { return d.Name == liarsDisk })
+	m.farm.Disks = append(m.farm.Disks, disk)
+	h.Copies = slices.DeleteFunc(h.Copies, func(c read.Copy) bool { return c.Disk == liarsDisk })
+	if h.Disk == "" && !h.Finished {
+		return
+	}
+	claim := read.Copy{ID: -1, Verified: new(m.farm.Now), Labels: read.Labels{
+		Location: disk.Location(), Commitment: commitment, Units: 1 + l.Uint32N(it.MaxUnits), Complete: l.IntN(4) > 0,
+	}}
+	claim.Dir = "9/claim"
+	claim.Bytes = uint64(claim.Units) * it.Unit
+	claim.Extent = claim.Bytes
+	h.Copies = slices.Insert(h.Copies, 0, claim)
+}
+
+// check requires that the plan is the same as without the liar's claim.
+func (l *liar) check(farm *inventory.Farm, p *inventory.Plan) {
+	if l.isAbsent() {
+		return
+	}
+	truth := *p.Observed
+	truth.Copies = slices.DeleteFunc(slices.Clone(truth.Copies), func(c read.Copy) bool { return c.Disk == liarsDisk })
+	expected := farm.Decide(&truth)
+	require.Equal(l.t, expected.Choice, p.Choice, l.seed)
+	require.Equal(l.t, expected.Work, p.Work, l.seed)
+	for _, trial := range expected.Trials {
+		require.Contains(l.t, p.Trials, trial, l.seed)
+	}
+	l.events["withheld trial"] += len(p.Trials) - len(expected.Trials)
+}
