@@ -369,6 +369,20 @@ groups:
           summary: '{{ $value | humanizePercentage }} of a volume of the Postgres {{ $labels.postgres }} is free'
           description: Less than a tenth is free on a volume of the chart's Postgres, or of the node's cluster of CloudNativePG. When that volume is full, Postgres stops, and the node signs nothing.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#databasevolumelow
+      - alert: DatabaseNotBackedUp
+        expr: |-
+          group by (network, postgres) (last_over_time(smeshery_build_info{postgres!=""}[1h]))
+          and on (postgres) up{postgres!=""}
+          unless on (postgres) (time() - barman_cloud_cloudnative_pg_io_last_available_backup_timestamp < 8 * 86400 and on (postgres) time() - cnpg_pg_stat_archiver_last_archived_time < 15 * 60)
+        for: 1h0m0s
+        labels:
+          part_of: smeshery
+          problem: DatabaseNotBackedUp
+          severity: warning
+        annotations:
+          summary: The Postgres {{ $labels.postgres }} reports no recent backup
+          description: The node's cluster of CloudNativePG reports no full backup of the last eight days, or does not archive its WAL. After a loss of the database, the node would have to sync what the backup lacks. WAL that is not archived also fills the volumes.
+          runbook_url: https://smeshery.github.io/smeshery/reference/problems/#databasenotbackedup
       - alert: NodesShareLabel
         expr: count by (network) (group by (network, node_id) (smeshery_api_gateway_node_info)) > 1
         for: 10m0s
