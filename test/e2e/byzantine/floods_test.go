@@ -2,6 +2,7 @@ package byzantine
 
 import (
 	"crypto/sha256"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -116,12 +117,17 @@ func (k key) atxWithoutPast(ref wire.Hash32) *wire.ActivationTxV1 {
 	return atx
 }
 
-// stored returns the number and the size of those objects that the founder serves.
+// stored returns the number and the size of those objects that the founder serves at one moment. Reading them takes
+// seconds, in which a node that still works off the flood replaces old objects with new ones. What it serves in two
+// passes, it has had all at once between them.
 func (a *adversary) stored(hint wire.Hint, hashes []wire.Hash32) (count, bytes int) {
 	p := a.newPeer()
 	a.join(p)
-	found, err := p.Fetch(a.peers[0].ID, hint, hashes...)
+	seen, err := p.Fetch(a.peers[0].ID, hint, hashes...)
 	require.NoError(a.t, err)
+	found, err := p.Fetch(a.peers[0].ID, hint, slices.Collect(maps.Keys(seen))...)
+	require.NoError(a.t, err)
+	a.t.Logf("the founder has served %d objects of the kind %s, and then %d of those", len(seen), hint, len(found))
 	for _, raw := range found {
 		bytes += len(raw)
 	}
