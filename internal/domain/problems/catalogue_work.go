@@ -47,7 +47,7 @@ var workProblems = []*Problem{
 		Diagnosis: "Activation's log `invalid result of a worker refused` has the worker and its disk; the worker's " +
 			"log `post-worker ready` has the same name.",
 		Resolution: "Stop the worker, and check its devices and its network settings. If its machine is compromised, " +
-			"replace the NATS key of the post-workers.",
+			"lock it out with `smeshery worker revoke`.",
 	},
 	{
 		Name: "TaskExpired", Severity: Warning, Partial: true, Window: 15 * time.Minute,

@@ -74,3 +74,34 @@ func TestDecide_DrainFreesTheInitializationOfARevokedWorker(t *testing.T) {
 	require.Equal(t, Tasks{Update: 1, Restart: true}, p.Tasks(0))
 	require.Empty(t, p.Work.Target, "any disk may take it")
 }
+
+func TestDecide_LeftoverDoesNotBlockTheRegistration(t *testing.T) {
+	f, h := claimed()
+	h.Copies[0].Complete = false
+	h.Choice = read.Choice{Labels: h.Copies[0].Labels}
+	require.Empty(t, f.Decide(h).UnavailableReason, "a claim stops no first initialization")
+	h.Bound = h.Commitment
+	require.Equal(t, "its copy on other:a is used after a trial proof", f.Decide(h).UnavailableReason)
+}
+
+func TestDecide_SmallerAttemptDoesNotFixTheCommitment(t *testing.T) {
+	for first := range 2 {
+		f, h := claimed()
+		h.Copies[0].Units, h.Copies[0].Commitment = 64, wire.ATXID{3}
+		h.Choice = read.Choice{Labels: h.Copies[first].Labels, Finished: true}
+		require.EqualValues(t, 64, f.Decide(h).Units)
+		require.Empty(t, f.Decide(h).Trials)
+	}
+}
+
+func TestDecide_LastCopyIsTriedAgain(t *testing.T) {
+	f, h := claimed()
+	h.Copies[1].Unprovable = true
+	require.Empty(t, f.Decide(h).Trials)
+	f.Disks[0].Mounted = false
+	trial := read.Work{Kind: contract.PostProve, Target: h.Copies[1].Location}
+	h.Tasks = []read.CopyTask{{Work: trial, Failed: true, Ended: &f.Now}}
+	require.Empty(t, f.Decide(h).Tasks(0).Trials)
+	h.Tasks[0].Ended = new(f.Now.Add(-failureBackoff))
+	require.Equal(t, []read.Work{trial}, f.Decide(h).Tasks(0).Trials)
+}

@@ -61,6 +61,11 @@ func (l *liar) check(farm *inventory.Farm, p *inventory.Plan) {
 	truth := *p.Observed
 	truth.Copies = slices.DeleteFunc(slices.Clone(truth.Copies), func(c read.Copy) bool { return c.Disk == liarsDisk })
 	expected := farm.Decide(&truth)
+	if expected.UnavailableReason != "" || !expected.Complete && expected.Work.Units == 0 {
+		// The reason may name the claim, where that stops no proof and no initialization.
+		require.False(l.t, expected.UnavailableReason != "" && p.UnavailableReason == "", "hidden loss: %d", l.seed)
+		expected.UnavailableReason = p.UnavailableReason
+	}
 	require.Equal(l.t, expected.Choice, p.Choice, l.seed)
 	require.Equal(l.t, expected.Work, p.Work, l.seed)
 	for _, trial := range expected.Trials {

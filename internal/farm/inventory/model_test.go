@@ -320,7 +320,10 @@ func (m *model) prove(h *read.Dataset, at read.Location) bool {
 // try makes one trial proof, and reports whether there was one.
 func (m *model) try(h *read.Dataset) bool {
 	for i, t := range h.Tasks {
-		if t.Kind == contract.PostProve && m.reaches(t.Target) {
+		backsOff := slices.ContainsFunc(h.Copies, func(c read.Copy) bool {
+			return c.Location == t.Target && c.Unprovable
+		})
+		if t.Kind == contract.PostProve && m.reaches(t.Target) && !backsOff {
 			m.prove(h, t.Target)
 			h.Tasks = slices.Delete(h.Tasks, i, i+1)
 			return true

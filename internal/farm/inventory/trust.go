@@ -5,6 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Any worker can announce a copy of any identity, and pass its samples. So an identity changes its worker only through
@@ -24,8 +25,8 @@ func (c *Copy) isHeldWith(at read.Location) bool {
 
 func (c *Copy) isAtHand() bool { return c != nil && c.Complete && c.Reachable }
 
-// CanProve reports whether a running worker has the used copy, and no proof has just failed on it.
-func (p *Plan) CanProve() bool { return p.Used.isAtHand() && !p.Used.Unprovable }
+// canProve reports whether a running worker has the used copy, and no proof has just failed on it.
+func (p *Plan) canProve() bool { return p.Used.isAtHand() && !p.Used.Unprovable }
 
 // isUnassigned reports whether the data has no worker to lose, or the node has no use for the data yet.
 func (p *Plan) isUnassigned() bool {
@@ -38,7 +39,7 @@ func (p *Plan) usableWithoutTrial(current *Copy) func(*Copy) bool {
 	provedLast := p.best(func(c *Copy) bool { return c.Preferred && c.isAtHand() && p.hasRightCommitment(c) })
 	return func(c *Copy) bool {
 		switch {
-		case p.isUnassigned():
+		case p.isUnassigned(), p.wouldBeWastedBy(current, c):
 			return true
 		case provedLast != nil:
 			return c.isHeldWith(provedLast.Location)
@@ -46,6 +47,13 @@ func (p *Plan) usableWithoutTrial(current *Copy) func(*Copy) bool {
 			return c.isHeldWith(p.Location) || p.wasPlaced(c) && !current.isAtHand()
 		}
 	}
+}
+
+// wouldBeWastedBy reports whether the first proof of imported data would make a larger copy useless, by fixing another
+// commitment. A trial of the larger copy would end too late.
+func (p *Plan) wouldBeWastedBy(current, c *Copy) bool {
+	isCommitmentOpen := wire.IsZero(p.Observed.Bound) && p.FullUnits == 0
+	return isCommitmentOpen && current.isAtHand() && c.Units > current.Units && c.Commitment != current.Commitment
 }
 
 // wasPlaced reports whether the node has asked the worker of a copy to make one.
@@ -82,11 +90,37 @@ func (p *Plan) chooseTrials() {
 		case !p.Used.isAtHand():
 			return true
 		}
-		contests := !homeHasProved && c.Units >= p.Observed.ATXUnits
+		contests := !homeHasProved && c.Units >= cmp.Or(p.Observed.ATXUnits, p.Used.Units)
 		return contests || isBetter(c, p.Used, p.trialPreferences())
 	})
-	if len(p.Trials) > 0 && !p.CanProve() {
-		p.Change = cmp.Or(p.Change, "its copy on "+p.Trials[0].Place+" is used after a trial proof")
+	if len(p.Trials) == 0 {
+		p.adviseMoveToClaim()
+	} else if !p.canProve() {
+		p.explainTrial()
+	}
+}
+
+// explainTrial says what an identity that cannot prove waits for.
+func (p *Plan) explainTrial() {
+	awaited := "its copy on " + p.Trials[0].Place + " is used after a trial proof"
+	p.Change = cmp.Or(p.Change, awaited)
+
+	// Without a reason, an identity that has proved before waits for the disks to report, and does not register.
+	hasProvedBefore := !wire.IsZero(p.Observed.Bound)
+	awaitsInit := p.Reinitialize || p.Work.Units > 0
+	if hasProvedBefore && !p.Complete && !awaitsInit {
+		p.UnavailableReason = cmp.Or(p.UnavailableReason, awaited)
+	}
+}
+
+// adviseMoveToClaim names an incomplete copy of lost data. It cannot prove, so only an operator can vouch for it.
+func (p *Plan) adviseMoveToClaim() {
+	if p.UnavailableReason == "" || p.awaitsScan {
+		return
+	}
+	best := p.largest(func(c *Copy) bool { return c.Reachable && c.Bytes > 0 && c.Commitment == p.Commitment })
+	if best != nil && p.isClaim(best) {
+		p.UnavailableReason += "; to keep the labels on " + best.Place + `, first "smeshery identity move" it there`
 	}
 }
 
@@ -107,7 +141,8 @@ func (p *Plan) try(isWanted func(*Copy) bool) {
 }
 
 func (p *Plan) canBeTried(c *Copy) bool {
-	canProve := c.isAtHand() && !c.Unprovable && p.hasRightCommitment(c)
+	isWorthTrying := !c.Unprovable || !p.canProve() // failureBackoff spaces the trials of a last resort
+	canProve := c.isAtHand() && isWorthTrying && p.hasRightCommitment(c)
 	return canProve && c.countOnWorker(p.Trials) == 0 && c.countOnWorker(p.failedTrials()) < maxFailedTrials
 }
 

@@ -269,8 +269,10 @@ func TestDrain_LeavesItsMachineIfItMust(t *testing.T) {
 		if name == "its machine is full" { // the old copy is used until then
 			trial := q.takeAll(t, contract.PostProve, 9, "v:c")
 			require.Len(t, trial, 1)
-			require.NotEqual(t, challenge(1), trial[0].Input, "another worker first proves for a fresh challenge")
+			require.Equal(t, "w:a", q.plan(t).Place, "another worker proves first")
 			require.NoError(t, q.Finish(t.Context(), done(trial[0], proofOf(data(1), 1))))
+			require.Equal(t, contract.TaskStateCompleted, q.submit(t, contract.PostProve, challenge(1)).State)
+			q.submit(t, contract.PostProve, challenge(2))
 		}
 		require.Len(t, q.takeAll(t, contract.PostProve, 1, "v:c"), 1, name)
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // passTrial has the worker of a disk make its only open proof.
@@ -23,12 +25,63 @@ func TestAttack_FirstClaimLosesToAProof(t *testing.T) {
 	invented := sized(1, 9)
 	invented.Commitment[9]++
 	q.smeshes(t, 1, 0, false)
+	q.publish(t, 1)
 	q.mount(t, "liar:x", contract.DiskStatus{}, invented)
 	q.submit(t, contract.PostProve, challenge(1))
 	require.Len(t, q.takeAll(t, contract.PostProve, 1, "liar:x"), 1)
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
 	q.passTrial(t, "w:a", data(1))
-	require.Equal(t, challenge(1), q.takeAll(t, contract.PostProve, 1, "w:a")[0].Input)
+	require.Equal(t, "w:a", q.plan(t).Place)
+	require.Equal(t, contract.TaskStateCompleted, q.submit(t, contract.PostProve, challenge(1)).State)
+}
+
+func TestTrial_AnswersAFailedProof(t *testing.T) {
+	q := withCopies(t, data(1), data(1))
+	require.NoError(t, q.Finish(t.Context(), q.proof(t, 1).end(contract.TaskFailed, "no proof")))
+	q.passTrial(t, "v:b", data(1))
+	require.Equal(t, contract.TaskStateCompleted, q.submit(t, contract.PostProve, challenge(1)).State)
+}
+
+func TestTrial_StartsAgainWithTheChallengeOfTheATX(t *testing.T) {
+	q := withCopies(t, data(1), sized(1, 2))
+	q.plan(t)
+	early := q.takeAll(t, contract.PostProve, 1, "v:b")[0]
+	q.proof(t, 1)
+	require.ErrorIs(t, q.Finish(t.Context(), done(early, proofOf(sized(1, 2), 1))), bus.Conflict)
+	q.passTrial(t, "v:b", sized(1, 2))
+	require.Equal(t, contract.TaskStateCompleted, q.submit(t, contract.PostProve, challenge(1)).State)
+}
+
+func TestAttack_PublishedProofPassesNoTrial(t *testing.T) {
+	q := withCopies(t, data(1), data(1))
+	proof := q.proof(t, 1)
+	q.exec(t, "UPDATE copies SET has_proved = false")
+	q.plan(t)
+	trial := q.takeAll(t, contract.PostProve, 1, "v:b")[0]
+	require.Equal(t, proof.Input, trial.Input)
+	q.advance(t, 0, "w")
+	for _, request := range []contract.K2PowRequest{
+		{Worker: proof.worker, Task: proof.ID, Groups: []byte{0}}, {Worker: trial.worker, Task: trial.ID},
+	} {
+		_, err := q.RequestK2Pow(t.Context(), request)
+		require.NoError(t, err)
+		require.Equal(t, 1, q.openK2Pow(t), "the trial cancels no proof of work")
+	}
+	require.NoError(t, q.Finish(t.Context(), done(proof, proofOf(data(1), 1))))
+	require.ErrorIs(t, q.Finish(t.Context(), done(trial, proofOf(data(1), 1))), bus.Conflict)
+}
+
+func TestCopies_AdviceKeepsTheLabelsOfAnotherWorker(t *testing.T) {
+	partial := sized(1, 4)
+	partial.Complete, partial.Files = false, &contract.LabelFiles{Bytes: 3 * unit, Extent: 4 * unit}
+	q := withCopies(t, sized(1, 4))
+	q.mount(t, "v:b", contract.DiskStatus{Free: 9 * unit, FreeForData: 9 * unit}, partial)
+	q.mount(t, "w:a", contract.DiskStatus{Error: "dead"})
+	require.Contains(t, q.unavailableReason(t, 1), `v:b, first "smeshery identity move"`)
+	require.NoError(t, q.Move(t.Context(), contract.MoveRequest{Nodes: []wire.NodeID{node(1)}, Destination: "v:b"}))
+	require.NoError(t, q.Reinitialize(t.Context(), node(1)))
+	require.Equal(t, "v:b", q.plan(t).Work.Target.Place)
+	require.Len(t, q.takeAll(t, contract.PostInit, 1, "v:b"), 1)
 }
 
 func TestAttack_ClaimDoesNotDelayAFailover(t *testing.T) {

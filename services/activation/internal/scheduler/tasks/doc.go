@@ -27,7 +27,7 @@
 //	fail         open                    failed     no worker can do it, or the deadline has passed
 //	cancel       open                    cancelled  the result is no longer needed
 //	resubmit     ended                   waiting    the task is submitted again
-//	replace      open,ended              waiting    a K2Pow is needed again, or with another difficulty
+//	replace      open,ended              waiting    a K2Pow is needed again, or it or a trial gets another input
 //
 // The nearest deadline goes first. Initializations have none: they are ordered by the first PoET registration that they
 // can reach, and new data gets its disk when a worker takes the task (ADR 0055).

@@ -55,10 +55,7 @@ func (q *Queue) RequestK2Pow(ctx context.Context, r contract.K2PowRequest) (repl
 	}
 
 	diff := diffK2Pows(inputsByKey(puzzle, r.Groups), stored)
-	if err := cancelTasks(ctx, q.db, diff.obsolete); err != nil {
-		return reply, err
-	}
-	if err := q.submitK2Pows(ctx, proof, diff.missing); err != nil {
+	if err := q.applyK2PowDiff(ctx, proof, diff); err != nil {
 		return reply, err
 	}
 	for _, solved := range diff.solved {
@@ -69,6 +66,21 @@ func (q *Queue) RequestK2Pow(ctx context.Context, r contract.K2PowRequest) (repl
 		reply.Solutions = append(reply.Solutions, solution)
 	}
 	return reply, nil
+}
+
+// applyK2PowDiff changes the tasks, unless a trial would change those that the identity's own proof is using.
+func (q *Queue) applyK2PowDiff(ctx context.Context, proof *task, diff k2powDiff) error {
+	if proof.targeted {
+		isShared, err := store.Query[bool](ctx, q.db, statement("is_challenge_being_proved"),
+			proof.node, proof.input, contract.WorkerTimeout).One()
+		if err != nil || isShared {
+			return err
+		}
+	}
+	if err := cancelTasks(ctx, q.db, diff.obsolete); err != nil {
+		return err
+	}
+	return q.submitK2Pows(ctx, proof, diff.missing)
 }
 
 // k2powOf returns the challenge and the difficulty that all nonce groups of a proof share.

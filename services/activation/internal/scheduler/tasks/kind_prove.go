@@ -44,9 +44,6 @@ func (r *reconciliation) fillTrialProof(ctx context.Context, plan *inventory.Pla
 	bytes := float64(plan.Units) * float64(r.queue.unitBytes())
 	reading := time.Duration(min(bytes/trialBytesPerSecond, maxForecastSeconds)) * time.Second
 	s.timeout = max(r.queue.cfg.Epoch/trialsPerEpoch, minTrialTime) + reading
-	if plan.CanProve() {
-		return nil
-	}
 
 	// A cycle gap has no time for two proofs, so the trial makes the proof that the identity waits for.
 	type proof struct {
@@ -59,6 +56,15 @@ func (r *reconciliation) fillTrialProof(ctx context.Context, plan *inventory.Pla
 		s.due = awaited.Due
 	}
 	return err
+}
+
+// redirectTrials gives the challenge of an ATX to the trials that have begun before it was known.
+func (s *submission) redirectTrials(ctx context.Context, tx pgx.Tx, proof Status) error {
+	if s.kind != contract.PostProve {
+		return nil
+	}
+	return store.Exec(ctx, tx, statement("select_outdated_trials")+statement("replace"),
+		pgx.StrictNamedArgs{"proof_id": proof.ID})
 }
 
 func (q *Queue) verifyProof(t *task, input *contract.PostProveInput, result *contract.PostProveResult) error {
@@ -81,6 +87,12 @@ func (q *Queue) verifyProof(t *task, input *contract.PostProveInput, result *con
 
 // storeProof cancels the proofs of work that are no longer needed, and stores which copy has proved at what cost.
 func (c *completion) storeProof(ctx context.Context) error {
+	// The ATX will publish this proof, and any worker could then return it.
+	err := store.Exec(ctx, c.tx, statement("select_trials_of_challenge")+statement("cancel"),
+		pgx.StrictNamedArgs{"node_id": c.task.node, "input": c.task.input})
+	if err != nil {
+		return err
+	}
 	isOnlyTrial := c.task.targeted
 	if isOnlyTrial {
 		answered, err := c.tx.Exec(ctx, statement("select_proof_of_challenge")+statement("complete"),

@@ -75,7 +75,10 @@ func (q *Queue) storeSubmission(ctx context.Context, s *submission) (Status, err
 		if errors.Is(storeErr, bus.Conflict) {
 			return nil // commit, because the running task still gets the newer times
 		}
-		return storeErr
+		if storeErr != nil {
+			return storeErr
+		}
+		return s.redirectTrials(ctx, tx, status)
 	})
 	return status, cmp.Or(err, storeErr)
 }

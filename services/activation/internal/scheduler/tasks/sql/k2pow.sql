@@ -21,7 +21,7 @@ WITH needed AS (
 	ORDER BY key
 	ON CONFLICT DO NOTHING
 ), chosen AS (
-	SELECT t.id, needed.input, needed.deadline
+	SELECT t.id, needed.input, needed.deadline, t.due
 	FROM needed
 	JOIN tasks AS t ON t.kind = 'K2Pow' AND t.node_id = @node_id AND t.key = needed.key
 	WHERE t.state IN ('failed', 'cancelled') OR t.input <> needed.input

@@ -21,7 +21,7 @@ VALUES (@kind, @node_id, @key, @input, @units, @dir, @traceparent, coalesce(@pha
 	clock.clock_timestamp() + nullif(@due_ms::bigint, 0) * interval '1 millisecond')
 ON CONFLICT (kind, node_id, key) DO UPDATE
 SET phase = coalesce(@phase::bigint, t.phase), deadline = greatest(t.deadline, excluded.deadline), due = excluded.due,
-	traceparent = CASE WHEN t.state = 'waiting' AND excluded.traceparent = '' THEN t.traceparent
+	traceparent = CASE WHEN t.state IN ('waiting') AND excluded.traceparent = '' THEN t.traceparent
 		ELSE excluded.traceparent END
 RETURNING id, state, coalesce(result, '') AS result, error AS text, input = @input AS same_input, deletable, done,
 	created_at, nullif(deadline, 'infinity') AS deadline, clock.clock_timestamp() AS now
@@ -72,16 +72,53 @@ WHERE kind = 'PostProve'
 	AND target_disk IS NULL
 
 -- name: awaited_proof
--- The open proof for an ATX. An initial proof has no deadline, and its challenge is not fresh.
+-- The proof that an ATX still needs. An initial proof has no deadline, and its challenge is not fresh.
 SELECT input, greatest(due - clock.clock_timestamp(), interval '0') AS due
 FROM tasks
 WHERE kind = 'PostProve'
 	AND node_id = $1
-	AND state IN ('waiting', 'running')
+	AND state IN ('waiting', 'running', 'failed')
 	AND target_disk IS NULL
+	AND deadline > clock.clock_timestamp()
 	AND deadline <> 'infinity'
 ORDER BY id DESC
 LIMIT 1
+
+-- name: is_challenge_being_proved
+-- The proof of a lost worker is still running, and does not count.
+SELECT EXISTS (
+	SELECT FROM tasks AS t
+	JOIN workers AS w ON w.name = t.worker
+	WHERE t.kind = 'PostProve'
+		AND t.node_id = $1
+		AND t.key = $2
+		AND w.seen > clock.clock_timestamp() - $3::interval)
+
+-- name: select_outdated_trials
+-- A trial that starts again has at least the cycle gap.
+WITH chosen AS (
+	SELECT trial.id, proof.input, proof.due, greatest(trial.deadline, proof.due) AS deadline
+	FROM tasks AS proof
+	JOIN tasks AS trial USING (kind, node_id)
+	WHERE proof.id = @proof_id
+		AND proof.state <> 'completed'
+		AND proof.deadline <> 'infinity'
+		AND trial.state::text IN ('waiting', 'running')
+		AND trial.target_disk IS NOT NULL
+		AND trial.input <> proof.input
+		AND NOT EXISTS (SELECT FROM verifications WHERE stage_task = trial.id)
+	FOR UPDATE OF trial
+)
+
+-- name: select_trials_of_challenge
+WITH chosen AS (
+	SELECT id
+	FROM tasks
+	WHERE kind = 'PostProve'
+		AND node_id = @node_id
+		AND input = @input
+		AND target_disk IS NOT NULL
+)
 
 -- name: select_proof_of_challenge
 WITH chosen AS (

@@ -91,9 +91,9 @@ WHERE t.id = chosen.id
 	AND t.state::text IN ('completed', 'failed', 'cancelled')
 
 -- name: replace
--- The selection also returns the new input and the new deadline.
+-- The selection also returns the new input and the new times.
 UPDATE tasks AS t
 SET state = 'waiting', worker = NULL, heartbeat = NULL, error = '', ended_at = NULL, result = NULL,
-	not_before = '-infinity', input = chosen.input, deadline = chosen.deadline
+	not_before = '-infinity', input = chosen.input, deadline = chosen.deadline, due = chosen.due
 FROM chosen
 WHERE t.id = chosen.id
