@@ -121,7 +121,7 @@ func (a *adversary) activateAll(target wire.EpochID) {
 	for _, weight := range a.weights(target) {
 		honest += weight
 	}
-	twentieth := max(honest/18, 1) // of the whole weight, of which the honest identities have 18 twentieths
+	twentieth := max(honest/18, a.minTicks) // the honest identities have 18 twentieths of the whole weight
 	for s, ticks := range map[*identity]uint64{a.bold: twentieth, a.wary: twentieth, a.least: 1, a.liar: 1} {
 		s.publish(peer.TopicATX, s.activate(target, ticks))
 	}

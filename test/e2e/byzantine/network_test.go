@@ -42,6 +42,7 @@ var parameters = map[string]any{
 
 // honestNetwork is a network from network create.
 type honestNetwork struct {
+	setup
 	t      *testing.T
 	params network.Params
 	// founder runs the PoET and the bootstrap server. It and member have one identity each.
@@ -59,11 +60,13 @@ type setup struct {
 	binary string
 	// poetPlaces is the size of a round of the PoET.
 	poetPlaces int
+	// minTicks is the least weight of the adversary's two large identities.
+	minTicks uint64
 }
 
 func shipped(t *testing.T) setup {
 	needs.Suite(t)
-	return setup{binary: harness.Program(t), poetPlaces: poetPlaces}
+	return setup{binary: harness.Program(t), poetPlaces: poetPlaces, minTicks: 1}
 }
 
 // starting lets one network start at a time, so that the first PoET round of each is not spent on the starts of others.
@@ -89,7 +92,7 @@ func launch(t *testing.T, with setup, flags ...string) *honestNetwork {
 	file := filepath.Join(files, "config.json")
 	cfg, _, err := config.Resolve(config.Input{Path: file})
 	require.NoError(t, err)
-	n := &honestNetwork{t: t, poetURL: "http://" + poet, file: file}
+	n := &honestNetwork{setup: with, t: t, poetURL: "http://" + poet, file: file}
 	n.params, err = cfg.Params()
 	require.NoError(t, err)
 

@@ -38,6 +38,9 @@ func TestUnprotected_AdversarySucceeds(t *testing.T) {
 		// The new keys fill more than a round of the other networks. Without further places, the honest identities
 		// would have no ATX, and the strategies nothing to attack.
 		poetPlaces: 2 * poetPlaces,
+		// Each tick gives outnumber as many proofs as all honest identities have, and it needs nine times as many.
+		// After a PoET round that got little CPU time, a twentieth of the weight has fewer ticks.
+		minTicks: 14,
 	}
 	t.Parallel()
 	a := newAdversary(launch(t, unprotected, "--allow-go-spacemesh"))
