@@ -478,6 +478,8 @@ CREATE TABLE tasks (
 	source_disk   text NOT NULL DEFAULT '',
 	source_dir    text NOT NULL DEFAULT '',
 	deletable     bigint NOT NULL DEFAULT 0,
+	-- Of a proof of work: the server whose proof needs it.
+	requested_by  text NOT NULL DEFAULT '',
 	-- The span that has submitted the task; empty outside of a trace.
 	traceparent   text NOT NULL DEFAULT '',
 	UNIQUE (kind, node_id, key),

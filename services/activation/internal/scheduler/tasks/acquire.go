@@ -102,9 +102,30 @@ func (q *Queue) submitPeriodic(ctx context.Context, worker *requester) (submitte
 	return false, nil
 }
 
-// takeMostUrgent assigns tasks of all kinds but PostInit, and returns them with the nearest deadline first.
-func (q *Queue) takeMostUrgent(ctx context.Context, worker *requester) ([]contract.Task, error) {
+// takeMostUrgent assigns tasks of all kinds but PostInit, and returns them with the nearest deadline first. The
+// servers take turns with their proofs of work, because each chooses how many it requests.
+func (q *Queue) takeMostUrgent(ctx context.Context, worker *requester) (tasks []contract.Task, err error) {
+	var servers []string
+	if worker.asksFor(contract.K2Pow) {
+		if servers, err = store.Query[string](ctx, q.db, statement("k2pow_turns")).All(); err != nil {
+			return nil, err
+		}
+	}
+	if len(servers) == 0 {
+		return q.takeInTurnOf(ctx, worker, "")
+	}
+	for _, server := range servers {
+		if tasks, err = q.takeInTurnOf(ctx, worker, server); err != nil || len(tasks) > 0 {
+			break
+		}
+	}
+	return tasks, err
+}
+
+// takeInTurnOf is takeMostUrgent with the proofs of work of only one server.
+func (q *Queue) takeInTurnOf(ctx context.Context, worker *requester, server string) ([]contract.Task, error) {
 	args := pgx.StrictNamedArgs{
+		"server":       server,
 		"worker":       worker.name,
 		"kinds":        kindNames(worker.kinds...),
 		"disks":        worker.disks,

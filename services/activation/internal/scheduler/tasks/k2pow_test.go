@@ -3,11 +3,13 @@ package tasks
 import (
 	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // countWrites returns a function that returns how many rows of tasks were written since its last call.
@@ -99,4 +101,29 @@ func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
 	q.advance(t, 2*contract.WorkerTimeout, "prover")
 	require.Equal(t, beats[0].ID, q.takeOne(t, "other", "prover", contract.PostProve).ID)
 	require.Equal(t, beats[1].ID, q.takeOne(t, "other", "prover", contract.PostProve).ID)
+}
+
+func TestAttack_FloodOfK2PowsGetsOnlyItsShare(t *testing.T) {
+	q := queue(t, Config{})
+	request := func(server string, d contract.PostData, groups ...byte) {
+		q.announce(t, server, server, d)
+		_, err := q.Submit(t.Context(), contract.PostProve, d.Node, challenge(7), time.Hour, false)
+		require.NoError(t, err)
+		proof := q.takeOne(t, server, server, contract.PostProve)
+		_, err = q.RequestK2Pow(t.Context(), contract.K2PowRequest{
+			Worker: proof.worker, Task: proof.ID, Groups: groups,
+		})
+		require.NoError(t, err)
+	}
+	request("hostile", data(1), 0, 1, 2, 3, 4, 5, 6, 7)
+	request("honest", data(2), 0, 1)
+
+	taken := make(map[wire.NodeID]int)
+	for range 4 {
+		taken[q.takeOne(t, "solver", "", contract.K2Pow).Node]++
+	}
+	require.Equal(t, map[wire.NodeID]int{node(1): 2, node(2): 2}, taken)
+	for range 6 {
+		require.NotNil(t, q.takeOne(t, "solver", "", contract.K2Pow), "a turn that nobody else needs is not lost")
+	}
 }

@@ -55,7 +55,7 @@ func (q *Queue) RequestK2Pow(ctx context.Context, r contract.K2PowRequest) (repl
 	}
 
 	diff := diffK2Pows(inputsByKey(puzzle, r.Groups), stored)
-	if err := q.applyK2PowDiff(ctx, proof, diff); err != nil {
+	if err := q.applyK2PowDiff(ctx, r.Worker.Label, proof, diff); err != nil {
 		return reply, err
 	}
 	for _, solved := range diff.solved {
@@ -69,7 +69,7 @@ func (q *Queue) RequestK2Pow(ctx context.Context, r contract.K2PowRequest) (repl
 }
 
 // applyK2PowDiff changes the tasks, unless a trial would change those that the identity's own proof is using.
-func (q *Queue) applyK2PowDiff(ctx context.Context, proof *task, diff k2powDiff) error {
+func (q *Queue) applyK2PowDiff(ctx context.Context, server string, proof *task, diff k2powDiff) error {
 	if proof.targeted {
 		isShared, err := store.Query[bool](ctx, q.db, statement("is_challenge_being_proved"),
 			proof.node, proof.input, contract.WorkerTimeout).One()
@@ -80,7 +80,7 @@ func (q *Queue) applyK2PowDiff(ctx context.Context, proof *task, diff k2powDiff)
 	if err := cancelTasks(ctx, q.db, diff.obsolete); err != nil {
 		return err
 	}
-	return q.submitK2Pows(ctx, proof, diff.missing)
+	return q.submitK2Pows(ctx, server, proof, diff.missing)
 }
 
 // k2powOf returns the challenge and the difficulty that all nonce groups of a proof share.
@@ -130,7 +130,7 @@ func diffK2Pows(needed map[string][]byte, stored []k2powTask) k2powDiff {
 }
 
 // submitK2Pows makes a task wait for each input, with the deadline of the proof.
-func (q *Queue) submitK2Pows(ctx context.Context, proof *task, byKey map[string][]byte) error {
+func (q *Queue) submitK2Pows(ctx context.Context, server string, proof *task, byKey map[string][]byte) error {
 	if len(byKey) == 0 {
 		return nil
 	}
@@ -139,8 +139,9 @@ func (q *Queue) submitK2Pows(ctx context.Context, proof *task, byKey map[string]
 		keys = append(keys, []byte(key))
 		inputs = append(inputs, input)
 	}
-	err := store.Exec(ctx, q.db, statement("select_outdated_k2pows")+statement("replace"),
-		pgx.StrictNamedArgs{"proof_id": proof.id, "node_id": proof.node, "keys": keys, "inputs": inputs})
+	err := store.Exec(ctx, q.db, statement("select_outdated_k2pows")+statement("replace"), pgx.StrictNamedArgs{
+		"proof_id": proof.id, "node_id": proof.node, "keys": keys, "inputs": inputs, "server": sanitize(server),
+	})
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package workerlistener
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -39,6 +40,8 @@ func (l *Listener) storageHandlers() map[string]workerport.Handler {
 	relay(l, all, contract.AcquireTasks(), func(r *contract.AcquireRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
 		r.Place = name
+		// It could otherwise take the proofs of work of all servers, and solve none.
+		r.Kinds = slices.DeleteFunc(r.Kinds, func(kind contract.TaskKind) bool { return kind == contract.K2Pow })
 	})
 	relay(l, all, contract.AnnouncePostData(), func(r *contract.AnnounceRequest, name string) {
 		r.Worker = processOf(name, r.Worker)

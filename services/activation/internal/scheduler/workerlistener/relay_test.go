@@ -43,7 +43,10 @@ func TestRelay_WorkerCannotSpeakForAnother(t *testing.T) {
 	require.Equal(t, sender, announced.Worker)
 	require.Equal(t, "liar:d1", announced.Place)
 
-	acquiring := relayed(t, l, contract.AcquireTasks(), contract.AcquireRequest{Worker: claimed, Place: "victim"})
+	acquiring := relayed(t, l, contract.AcquireTasks(), contract.AcquireRequest{
+		Worker: claimed, Place: "victim", Kinds: []contract.TaskKind{contract.K2Pow, contract.PostProve},
+	})
+	require.Equal(t, []contract.TaskKind{contract.PostProve}, acquiring.Kinds, "it gets no work of other servers")
 	require.Equal(t, sender, acquiring.Worker)
 	require.Equal(t, "liar", acquiring.Place)
 

@@ -12,6 +12,7 @@ WITH chosen AS (
 	) AS copy
 	WHERE t.kind = ANY (@kinds::text[]::task_kind[])
 		AND t.kind <> 'PostInit' -- see inits.sql
+		AND (t.kind <> 'K2Pow' OR t.requested_by = @server)
 		AND t.not_before <= clock.clock_timestamp()
 		AND t.deadline > clock.clock_timestamp()
 		-- The task waits, or its worker is lost. It stays with a lost worker until another worker takes it, because a

@@ -15,8 +15,8 @@ WITH needed AS (
 	FROM unnest(@keys::bytea[], @inputs::bytea[]) AS n (key, input)
 	JOIN tasks AS proof ON proof.id = @proof_id
 ), inserted AS (
-	INSERT INTO tasks (kind, node_id, key, input, deadline)
-	SELECT 'K2Pow', @node_id, key, input, deadline
+	INSERT INTO tasks (kind, node_id, key, input, deadline, requested_by)
+	SELECT 'K2Pow', @node_id, key, input, deadline, @server
 	FROM needed
 	ORDER BY key
 	ON CONFLICT DO NOTHING
@@ -28,3 +28,13 @@ WITH needed AS (
 	ORDER BY t.key
 	FOR UPDATE OF t
 )
+
+-- name: k2pow_turns
+-- The servers that need proofs of work, first those that occupy the fewest workers. Chance decides a tie, so that the
+-- number of its requests gives no server more turns.
+SELECT requested_by
+FROM tasks
+WHERE kind = 'K2Pow'
+	AND state IN ('waiting', 'running')
+GROUP BY requested_by
+ORDER BY count(*) FILTER (WHERE state = 'running'), random()
