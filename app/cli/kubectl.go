@@ -22,7 +22,8 @@ var podDataDir = "/data/node"
 // localFlags name files or other servers. In a pod they would give a user the credentials of that pod.
 var localFlags = []string{"data-dir", "config", "api", "ca-cert", "cert", "key", "total", "database"}
 
-var errNotInKubectl = errors.New("not available through kubectl, which reaches only the node's API")
+var errNotInKubectl = errors.New("not available through kubectl, which reaches only the node's API; " +
+	"run it with smeshery itself")
 
 const kubectlText = `Runs a command of smeshery for a node in Kubernetes. Select the node with kubectl's flags
 --namespace (-n), --context and --kubeconfig, and with --release if the namespace has several nodes.`

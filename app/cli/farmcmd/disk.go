@@ -36,8 +36,8 @@ of these files. NAME is the mount point below the --disk-root. For the node's ow
 func diskFill(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "fill DISK --units UNITS [flags]", Short: "create identities for the free space of a disk",
-		Long: `Creates as many identities as a disk can hold, and can prove within the cycle gap. The command asks first.
-"smeshery disk list" shows the progress.`,
+		Long: `Creates as many identities as a disk can hold, and can prove within the cycle gap.
+The command asks first. "smeshery disk list" shows the progress.`,
 	}
 	r := new(pb.FillDiskRequest)
 	c.Flags().Uint32Var(&r.Units, "units", 0, "`number` of units of each identity")
