@@ -277,6 +277,12 @@ func (n node) destroy() {
 		n.kubectl("patch", resource, "--type=merge", `--patch={"metadata": {"finalizers": null}}`)
 	}
 	namespaces := []string{n.namespace, n.keys().namespace, n.workers().namespace}
-	deletion := append([]string{"kubectl", "delete", "namespace", "--ignore-not-found", "--timeout=2m"}, namespaces...)
-	n.await("the namespaces are deleted", func() bool { return n.succeeds(deletion...) })
+	deletion := append([]string{"kubectl", "delete", "namespace", "--ignore-not-found", "--timeout=10s"}, namespaces...)
+	n.await("the namespaces are deleted", func() bool {
+		// Unless a namespace changes, Kubernetes looks at it again only after half of its pods' longest grace period.
+		// With CloudNativePG, that is 15 minutes.
+		change := "test/looked=" + time.Now().Format(time.RFC3339)
+		_, _ = n.try(n.kubectlCommand("annotate", "namespace", n.namespace, "--overwrite", change)...) // it may be gone
+		return n.succeeds(deletion...)
+	})
 }
