@@ -28,6 +28,8 @@ func comesFromPureClient(conn net.Conn) bool {
 }
 
 // tcpSockets returns the sockets of all processes in our network namespace.
+//
+//nolint:staticcheck // procfs prefers netlink, which would need another module for one lookup in each connection
 func tcpSockets() (procfs.NetTCP, error) {
 	self, err := procfs.NewFS("/proc/self")
 	if err != nil {
