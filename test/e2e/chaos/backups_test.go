@@ -8,8 +8,6 @@ import (
 	"filippo.io/age"
 	"github.com/stretchr/testify/require"
 
-	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
@@ -54,14 +52,15 @@ func (f *farm) createDatabase() { harness.Stdout(f.t, "node", "migrate", "--data
 
 func (f *farm) restoreFromNothing() { f.restoreScheduledBackup(f.createDatabase) }
 
-func restoreScheduledInSameEpoch(w *world) {
+// The database is restored too, because a node without its PoET registration cannot sign the lost ATX again.
+func restoreScheduledWithStalePeer(w *world) {
 	f := w.newFarm(1, 1)
-	f.await("register", func(_ wire.NodeID, i *pb.Identity) bool {
-		return i.State == pb.IdentityState_waiting_for_poet
-	})
+	f.settle()
 	saved := f.scheduleBackup()
-	f.await("publish", func(id wire.NodeID, _ *pb.Identity) bool { return w.observer.Last(id).PublishEpoch > 0 })
-	w.awaitMoment(9 * time.Second) // until peers no longer offer the ATXs by gossip
-	f.restoreFrom(saved, f.createDatabase)
+	w.awaitEndOfRegistration()
+	f.backUp()
+	f.settle()
+	f.restoreFrom(saved, func() { f.restorePart("postgres") })
+	f.startBesideStalePeer()
 	f.settle()
 }

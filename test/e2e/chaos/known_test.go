@@ -29,7 +29,6 @@ const (
 // faultsOfHistory need a node that respects the ATXs that its identities have published.
 var faultsOfHistory = []scenario{
 	{"a backup from before the ATX is restored in its epoch", longEpoch, restoreInSameEpoch, "two ATXs in epoch"},
-	{"a scheduled backup from before the ATX is restored", longEpoch, restoreScheduledInSameEpoch, "two ATXs in epoch"},
 	{"the state of a restart lacks the last ATX", shortEpoch, restartWithoutLastATX, "two ATXs on"},
 	{"a restart has a harder proof of work", shortEpoch, restartWithHarderWork, "an invalid PoST proof"},
 }
@@ -37,6 +36,7 @@ var faultsOfHistory = []scenario{
 // faultsOfEvidence need a node that takes no peer for the network, and no database for the only one, without evidence.
 var faultsOfEvidence = []scenario{
 	{"a node is restored beside a stale peer", longEpoch, restoreWithStalePeer, "two ATXs"},
+	{"a scheduled backup is restored beside a stale peer", longEpoch, restoreScheduledWithStalePeer, "two ATXs"},
 	{"replicas are restored, and have only each other until the uplink comes", longEpoch, restoreReplicas, "two ATXs"},
 	{"the database moves, and one replica after the other", longEpoch, moveReplicasInTurn, "has signed two"},
 }

@@ -95,10 +95,14 @@ func (f *farm) restoreInStoppedNetwork() {
 	f.command("identity", "resume", "--all", "--network-stopped", "--yes")
 }
 
-// restoreBesideStalePeer restores the node while its only peer is a node without identities from the same backup. The
-// uplink comes when the identities have had the time to listen, and to sign.
 func (f *farm) restoreBesideStalePeer() {
 	f.restore()
+	f.startBesideStalePeer()
+}
+
+// startBesideStalePeer starts the node while its only peer is a node without identities from the same backup. The
+// uplink comes when the identities have had the time to listen, and to sign.
+func (f *farm) startBesideStalePeer() {
 	dir := f.newDir()
 	harness.Shell(f.t, `cp -a "$@"`, f.backup, dir)
 	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, keyfile.Dir)))
