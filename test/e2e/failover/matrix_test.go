@@ -26,7 +26,8 @@ func TestMatrix(t *testing.T) {
 		{"gossip", "poet", "post-worker", "api-gateway"},
 		{"primary", "nats", "state", "standby"},
 	} {
-		t.Run(strings.Join(components, ","), func(t *testing.T) {
+		// The name becomes part of a path for --disk, which takes a list with commas.
+		t.Run(strings.Join(components, "+"), func(t *testing.T) {
 			t.Parallel()
 			n := &node{Redundant: harness.StartRedundant(t, i+1), lost: make(map[int]bool)}
 			defer n.Stop() // before its databases
