@@ -41,7 +41,7 @@ func TestLayer_WaitsForALateRenewalUntilThePreround(t *testing.T) {
 		l := newLeader(t, bus.NewMemory(nil))
 		l.cfg.Network.Genesis.Time = time.Now()
 		l.calendar, l.clock.Now = l.cfg.Network.Clock(), time.Now
-		l.signer = signer.New(firstDuty{}, l.deps.Bus, l.deps.Log)
+		l.signer = signer.New(firstDuty{}, l.deps.Bus, func() bool { return true }, l.deps.Log)
 
 		renewed := time.Now().Add(3 * time.Second)
 		l.term.Trusted = func() bool { return !time.Now().Before(renewed) }

@@ -110,7 +110,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		candidate: l, term: term, engine: e, beacons: e.Beacons, syncView: view,
 		clock:         clock.Clock{Now: view.Now, Timer: l.deps.Timer},
 		calendar:      l.cfg.Network.Clock(),
-		signer:        signer.New(term.Tables, l.deps.Bus, l.deps.Log),
+		signer:        signer.New(term.Tables, l.deps.Bus, term.Trusted, l.deps.Log),
 		blocksToFetch: make(chan []wire.BlockID, 32),
 	}
 	t.hareLayers = &hare.Layers{Removed: t.processingDue.Notify}

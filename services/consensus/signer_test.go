@@ -16,7 +16,8 @@ import (
 
 func TestSigner_FollowsAMovedIdentity(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
-	s := signer.New(db.Postgres(n.rows, nil, nil), n.connect(contract.ConsensusService), slog.New(slog.DiscardHandler))
+	s := signer.New(db.Postgres(n.rows, nil, nil), n.connect(contract.ConsensusService),
+		func() bool { return true }, slog.New(slog.DiscardHandler))
 	move := func() wire.NodeID {
 		n.exec("UPDATE activation.lease SET holder = 'gone/1'")
 		require.NoError(t, s.Refresh(t.Context()))

@@ -241,7 +241,7 @@ func (w *world) start() {
 		DB: tables, Bus: conn, Log: log, Now: now, Costs: engine.NewCosts(prometheus.NewRegistry()),
 	})
 	require.NoError(w.t, err)
-	w.keys = signer.New(tables, conn, log)
+	w.keys = signer.New(tables, conn, func() bool { return true }, log)
 	require.NoError(w.t, w.keys.Refresh(w.t.Context()))
 	w.proposals, w.hareLayers = hare.NewProposals(w.params.Tortoise.Zdist, w.genesis), new(hare.Layers)
 	w.registry = prometheus.NewRegistry()

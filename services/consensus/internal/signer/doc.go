@@ -7,5 +7,6 @@
 //
 // Failure: an item whose holder does not reply in time, or has lost the lease, gets
 // contract.SignUnknown or contract.SignNotHeld. Repeating the request with the same bytes
-// is harmless. A refusal is final: other bytes were signed in that slot.
+// is harmless. A refusal is final: other bytes were signed in that slot. No signature is requested outside the trust
+// window of the leader's own lease.
 package signer

@@ -23,14 +23,16 @@ type Signer struct {
 	db  db.Activation
 	bus *bus.Conn
 	log *slog.Logger
+	// trusted reports whether no other process can be the leader.
+	trusted func() bool
 
 	mu      sync.RWMutex
 	holders map[wire.NodeID]string
 }
 
 // New returns a signer without identities; Refresh reads them.
-func New(tables db.Activation, conn *bus.Conn, log *slog.Logger) *Signer {
-	return &Signer{db: tables, bus: conn, log: log, holders: make(map[wire.NodeID]string)}
+func New(tables db.Activation, conn *bus.Conn, trusted func() bool, log *slog.Logger) *Signer {
+	return &Signer{db: tables, bus: conn, log: log, trusted: trusted, holders: make(map[wire.NodeID]string)}
 }
 
 // Refresh reads the leases of the identities. Call it at the start of each layer.
@@ -64,6 +66,9 @@ func (s *Signer) Identities() []wire.NodeID {
 // Sign requests signatures. The result of an item has its index.
 func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract.SignResult {
 	results := make([]contract.SignResult, len(items))
+	if !s.awaitTrust(ctx) {
+		return results
+	}
 	send := func(ctx context.Context, holder string, indices []int) {
 		reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, indices)})
 		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
@@ -82,6 +87,21 @@ func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract
 	outcome := func(i int) *contract.SignOutcome { return &results[i].Outcome }
 	s.askHolders(ctx, nodes, inParts(size, send), outcome)
 	return results
+}
+
+// awaitTrust waits for a late renewal of the leader's lease. A leader that was frozen learns of its successor only
+// then, and would meanwhile ask for other bytes in the slots that the successor uses.
+func (s *Signer) awaitTrust(ctx context.Context) bool {
+	const (
+		patience = 5 * time.Second
+		interval = 50 * time.Millisecond
+	)
+	for waited := time.Duration(0); !s.trusted(); waited += interval {
+		if waited >= patience || actor.Sleep(ctx, interval) != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // Prove requests VRF proofs. The result of an item has its index.

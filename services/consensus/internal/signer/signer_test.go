@@ -16,6 +16,8 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
+func always() bool { return true }
+
 // oneIdentity has the lease of the zero identity.
 type oneIdentity struct{ db.Activation }
 
@@ -37,12 +39,32 @@ func TestSigner_DropsAReplyOfAnotherLength(t *testing.T) {
 			return contract.VRFReply{Results: slices.Repeat([]contract.VRFResult{{Outcome: contract.Signed}}, 2)}, nil
 		})
 	require.NoError(t, err)
-	s := New(oneIdentity{}, connect(t, memory, contract.ConsensusService), slog.New(slog.DiscardHandler))
+	s := New(oneIdentity{}, connect(t, memory, contract.ConsensusService), always, slog.New(slog.DiscardHandler))
 	require.NoError(t, s.Refresh(t.Context()))
 	for i, expected := range []contract.SignOutcome{contract.SignUnknown, contract.Signed, contract.SignUnknown} {
 		require.Equal(t, expected, s.Sign(t.Context(), make([]contract.SignItem, i+1))[0].Outcome)
 		require.Equal(t, expected, s.Prove(t.Context(), make([]contract.VRFItem, i+1))[0].Outcome)
 	}
+}
+
+func TestSigner_AsksOnlyWithinTheTrustWindow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		memory := bus.NewMemory(nil)
+		_, err := bus.Serve(t.Context(), connect(t, memory, contract.ActivationService), contract.Sign("a"),
+			bus.Queue{Length: 4}, func(context.Context, contract.SignRequest) (contract.SignReply, error) {
+				return contract.SignReply{Results: []contract.SignResult{{Outcome: contract.Signed}}}, nil
+			})
+		require.NoError(t, err)
+		renewal := time.Now().Add(time.Hour)
+		trusted := func() bool { return time.Now().After(renewal) }
+		s := New(oneIdentity{}, connect(t, memory, contract.ConsensusService), trusted, slog.New(slog.DiscardHandler))
+		require.NoError(t, s.Refresh(t.Context()))
+		items := make([]contract.SignItem, 1)
+		require.Equal(t, contract.SignUnknown, s.Sign(t.Context(), items)[0].Outcome)
+
+		renewal = time.Now().Add(time.Second)
+		require.Equal(t, contract.Signed, s.Sign(t.Context(), items)[0].Outcome, "a late renewal costs no vote")
+	})
 }
 
 // moving has the lease of the zero identity, which moves from a to b.
@@ -71,7 +93,7 @@ func TestSigner_LeavesAFrozenHolderForItsSuccessor(t *testing.T) {
 			require.NoError(t, err)
 		}
 		leases := moving{at: time.Now().Add(15 * time.Second)}
-		s := New(leases, connect(t, memory, contract.ConsensusService), slog.New(slog.DiscardHandler))
+		s := New(leases, connect(t, memory, contract.ConsensusService), always, slog.New(slog.DiscardHandler))
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
 		require.NoError(t, s.Refresh(ctx))
