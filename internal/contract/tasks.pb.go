@@ -523,8 +523,8 @@ type PostInitInput struct {
 	// files in bytes. Zero values are the worker's defaults.
 	Dir         string `json:"dir,omitzero"`
 	MaxFileSize uint64 `json:"max_file_size,omitzero"`
-	// Rank orders the running initializations of all workers, the lowest first. The queue sets it when it assigns the
-	// task.
+	// Rank orders the initializations of one storage worker at the GPU workers, the lowest first. The queue sets it
+	// when it assigns the task.
 	Rank uint64 `json:"rank,omitzero"`
 }
 
