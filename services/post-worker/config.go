@@ -61,6 +61,9 @@ type Config struct {
 	Poll time.Duration
 	// Retry is the delay of a task after a disk error; default a layer, and at most 1 min.
 	Retry time.Duration
+	// K2PowAttempt is the longest attempt at another worker's proof of work; default 15 s. A server can exceed its
+	// turn of a minute by that much.
+	K2PowAttempt time.Duration
 	// Scan is how often each disk is probed, and the least time between two scans of it; default 10 s.
 	Scan time.Duration
 	// DiskTimeout is how long a system call may take before its disk counts as hung; default a layer, from 5 to 30 s.
@@ -179,6 +182,7 @@ func (c *Config) setDefaults() {
 	setDefault(&c.Heartbeat, time.Second)
 	setDefault(&c.Poll, 5*time.Second)
 	setDefault(&c.Retry, min(time.Minute, c.Network.LayerDuration))
+	setDefault(&c.K2PowAttempt, 15*time.Second)
 	setDefault(&c.Scan, 10*time.Second)
 	setDefault(&c.DiskTimeout, min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, 5*time.Second)))
 	if c.Place == "" {

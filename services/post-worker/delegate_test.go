@@ -104,3 +104,12 @@ func TestProve_TakesAllOpenProofs(t *testing.T) {
 	}
 	require.Eventually(t, func() bool { return w.heartbeat(proofs).Total > 0 }, time.Minute, time.Millisecond)
 }
+
+func TestAttack_HardK2PowDoesNotHoldAWorker(t *testing.T) {
+	w := start(t, "", func(c *Config, d *Deps) { c.K2PowAttempt, d.Pow = time.Millisecond, stuckPow{} })
+	w.give(contract.Task{ID: 1, Kind: contract.K2Pow, Input: protobuf.MustMarshal(&contract.K2PowInput{})})
+	end := <-w.queue.finished
+	require.Equal(t, contract.TaskRetry, end.Outcome)
+	require.Zero(t, end.Delay)
+	require.Empty(t, end.Text)
+}

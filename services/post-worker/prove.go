@@ -133,15 +133,21 @@ func (s *Service) classifyProve(dir postdata.Dir, err error) error {
 	return &retryError{error: fmt.Errorf("prove %s: %w", dir, err), after: min(s.cfg.Retry, 5*time.Second)}
 }
 
-// solve solves a proof of work for another worker.
+// solve solves a proof of work for another worker. The attempt is short, because the difficulty follows from a size
+// that this other worker has only claimed.
 func (s *Service) solve(ctx context.Context, j *job) (protobuf.Message, error) {
 	var in contract.K2PowInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.K2PowAttempt)
+	defer cancel()
 	pow, err := s.pow.Solve(ctx, post.PowTask{
 		Group: in.Group, Challenge: in.Challenge, NodeID: j.task.Node, Difficulty: in.Difficulty,
 	})
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil, errYielded
+	}
 	if err != nil {
 		return nil, &retryError{error: fmt.Errorf("k2pow: %w", err), after: min(s.cfg.Retry, 5*time.Second)}
 	}

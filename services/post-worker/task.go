@@ -20,6 +20,9 @@ import (
 // errSuperseded stops a task whose result is not needed any more.
 var errSuperseded = errors.New("task was cancelled, is late, or has another worker")
 
+// errYielded returns a task to the queue, so that the tasks of other servers get their turn.
+var errYielded = errors.New("task has yielded to others")
+
 // heartbeat renews tasks, and stops those that are not needed any more.
 func (s *Service) heartbeat(ctx context.Context) {
 	for actor.Sleep(ctx, s.cfg.Heartbeat) == nil { // with a ticker, all workers would send at the same moments
@@ -101,6 +104,8 @@ func (s *Service) runAndLog(ctx context.Context, j *job) *contract.FinishRequest
 		log.Info("task cancelled", "took", took)
 	case end.Outcome == contract.TaskDone:
 		log.Debug("task done", "took", took)
+	case errors.Is(err, errYielded):
+		log.Debug("task yielded", "took", took)
 	case end.Outcome == contract.TaskFailed:
 		log.Error("task failed", "err", err)
 	case errors.Is(context.Cause(ctx), errStopping):
@@ -132,6 +137,9 @@ func finishRequest(t *contract.Task, result protobuf.Message, err, cause error) 
 		return end
 	case errors.Is(cause, errSuperseded):
 		return nil
+	case errors.Is(err, errYielded):
+		end.Outcome = contract.TaskRetry
+		return end // the status would show a text as a failure
 	case errors.Is(cause, errStopping):
 		end.Outcome = contract.TaskRetry
 		err = errStopping

@@ -23,6 +23,8 @@ type Hasher struct {
 	nice    int
 	closed  chan struct{}
 	once    sync.Once
+	// searchOffset is where each solver begins within its share of the values.
+	searchOffset atomic.Uint64
 }
 
 // RecommendedFlags returns the flags that the processor supports, without those that need more memory or

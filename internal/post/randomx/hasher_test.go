@@ -83,6 +83,22 @@ func TestSolve_StopsWithContext(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 }
 
+func TestSolve_TriesOtherValuesAfterATimeout(t *testing.T) {
+	h := lightHasher(t)
+	easy := post.PowTask{Difficulty: [32]byte{0xff}}
+	expired, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	var solutions []uint64
+	for range h.solvers + 1 { // each solver has a first solution of its own
+		pow, err := h.Solve(t.Context(), easy)
+		require.NoError(t, err)
+		require.NotContains(t, solutions, pow)
+		solutions = append(solutions, pow)
+		_, err = h.Solve(expired, easy)
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+	}
+}
+
 // TestHasher_InterpreterMatchesCompiler covers processors without the compiler's instructions.
 func TestHasher_InterpreterMatchesCompiler(t *testing.T) {
 	needs.Time(t)

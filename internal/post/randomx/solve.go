@@ -3,6 +3,7 @@ package randomx
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/post/cpu"
@@ -14,7 +15,8 @@ import (
 var ErrNoSolution = errors.New("randomx: no solution")
 
 // Solve searches a pow for the task on Config.Solvers machines. It may return any of
-// the solutions. It fails with ErrNoSolution, or when ctx ends.
+// the solutions. It fails with ErrNoSolution, or when ctx ends. After a timeout, the next search tries other
+// values, so many short attempts at a task are as good as a long one.
 func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 	input := post.PowInput(0, uint32(task.Group), task.Challenge, task.NodeID)
 	searches, ctx := actor.NewGroup(ctx)
@@ -26,9 +28,10 @@ func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 	}
 	workers := uint64(h.solvers)
 	results := make(chan result, workers)
+	share := post.MaxPow / workers
 	for w := range workers {
-		from := post.MaxPow / workers * w
-		to := post.MaxPow / workers * (w + 1)
+		from := share*w + h.searchOffset.Load()
+		to := share * (w + 1)
 		searches.Spawn(func() {
 			var r result
 			defer func() { results <- r }()
@@ -48,6 +51,9 @@ func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 		if r.err != nil {
 			err = r.err
 		}
+	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		h.searchOffset.Store(rand.Uint64N(share / 2))
 	}
 	return 0, err
 }

@@ -107,7 +107,7 @@ func (q *Queue) submitPeriodic(ctx context.Context, worker *requester) (submitte
 func (q *Queue) takeMostUrgent(ctx context.Context, worker *requester) (tasks []contract.Task, err error) {
 	var servers []string
 	if worker.asksFor(contract.K2Pow) {
-		if servers, err = store.Query[string](ctx, q.db, statement("k2pow_turns")).All(); err != nil {
+		if servers, err = store.Query[string](ctx, q.db, statement("k2pow_turns"), worker.name).All(); err != nil {
 			return nil, err
 		}
 	}

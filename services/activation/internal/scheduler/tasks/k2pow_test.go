@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -103,27 +104,71 @@ func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
 	require.Equal(t, beats[1].ID, q.takeOne(t, "other", "prover", contract.PostProve).ID)
 }
 
+// requestK2Pows requests the first nonce groups of a proof.
+func (q *testQueue) requestK2Pows(t *testing.T, proof *claim, groups int) {
+	request := contract.K2PowRequest{Worker: proof.worker, Task: proof.ID}
+	for group := range groups {
+		request.Groups = append(request.Groups, byte(group))
+	}
+	_, err := q.RequestK2Pow(t.Context(), request)
+	require.NoError(t, err)
+}
+
+func (q *testQueue) startProof(t *testing.T, server string, d contract.PostData, input []byte) *claim {
+	q.announce(t, server, server, d)
+	_, err := q.Submit(t.Context(), contract.PostProve, d.Node, input, 12*time.Hour, false)
+	require.NoError(t, err)
+	return q.takeOne(t, server, server, contract.PostProve)
+}
+
 func TestAttack_FloodOfK2PowsGetsOnlyItsShare(t *testing.T) {
 	q := queue(t, Config{})
-	request := func(server string, d contract.PostData, groups ...byte) {
-		q.announce(t, server, server, d)
-		_, err := q.Submit(t.Context(), contract.PostProve, d.Node, challenge(7), time.Hour, false)
-		require.NoError(t, err)
-		proof := q.takeOne(t, server, server, contract.PostProve)
-		_, err = q.RequestK2Pow(t.Context(), contract.K2PowRequest{
-			Worker: proof.worker, Task: proof.ID, Groups: groups,
-		})
-		require.NoError(t, err)
+	q.requestK2Pows(t, q.startProof(t, "hostile", data(1), challenge(7)), 64)
+	q.requestK2Pows(t, q.startProof(t, "honest", data(2), challenge(7)), 1)
+	attempt := func() wire.NodeID {
+		task := q.takeOne(t, "solver", "", contract.K2Pow)
+		require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskRetry, "")))
+		return task.Node
 	}
-	request("hostile", data(1), 0, 1, 2, 3, 4, 5, 6, 7)
-	request("honest", data(2), 0, 1)
 
-	taken := make(map[wire.NodeID]int)
-	for range 4 {
-		taken[q.takeOne(t, "solver", "", contract.K2Pow).Node]++
+	minutes := make(map[wire.NodeID]int)
+	for range 64 {
+		now := q.clock.Now()
+		q.advance(t, now.Truncate(time.Minute).Add(time.Minute).Sub(now))
+		served := attempt()
+		require.Equal(t, served, attempt(), "a short task does not end the turn of its server")
+		minutes[served]++
 	}
-	require.Equal(t, map[wire.NodeID]int{node(1): 2, node(2): 2}, taken)
-	for range 6 {
+	const sixStandardDeviations = 24
+	require.InDelta(t, 32, minutes[node(2)], sixStandardDeviations)
+	for range q.openK2Pow(t) {
 		require.NotNil(t, q.takeOne(t, "solver", "", contract.K2Pow), "a turn that nobody else needs is not lost")
 	}
+}
+
+func TestLimits_OpenK2PowsOfOneWorker(t *testing.T) {
+	q := queue(t, Config{})
+	var proofs []*claim
+	for n := range byte(5) {
+		proofs = append(proofs, q.startProof(t, "hostile", data(1), challenge(n)))
+		q.requestK2Pows(t, proofs[n], 250)
+	}
+	require.Equal(t, maxOpenK2PowsPerWorker, q.openK2Pow(t))
+	q.requestK2Pows(t, q.startProof(t, "honest", data(2), challenge(7)), 1)
+	require.Equal(t, maxOpenK2PowsPerWorker+1, q.openK2Pow(t))
+
+	q.requestK2Pows(t, proofs[0], 0)
+	q.requestK2Pows(t, proofs[4], 250)
+	require.Equal(t, 4*250+1, q.openK2Pow(t), "a repeat gets what was left out")
+}
+
+func TestAttack_K2PowDoesNotStayInTheTurnOfAnotherServer(t *testing.T) {
+	q := queue(t, Config{})
+	proof := q.startProof(t, "honest", data(1), challenge(7))
+	q.requestK2Pows(t, proof, 2)
+	q.exec(t, "UPDATE tasks SET requested_by = 'hostile' WHERE kind = 'K2Pow'") // its trial proof was first
+	q.requestK2Pows(t, proof, 2)
+	servers, err := store.Query[string](t.Context(), q.db, statement("k2pow_turns"), "solver").All()
+	require.NoError(t, err)
+	require.Equal(t, []string{"honest"}, servers)
 }

@@ -23,6 +23,7 @@ type k2powTask struct {
 	ID                 int64
 	Key, Input, Result []byte
 	State              contract.TaskState
+	RequestedBy        string
 }
 
 // k2powDiff is the difference between the proofs of work that a proof needs, and the stored tasks.
@@ -54,8 +55,9 @@ func (q *Queue) RequestK2Pow(ctx context.Context, r contract.K2PowRequest) (repl
 		return reply, err
 	}
 
-	diff := diffK2Pows(inputsByKey(puzzle, r.Groups), stored)
-	if err := q.applyK2PowDiff(ctx, r.Worker.Label, proof, diff); err != nil {
+	server := sanitize(r.Worker.Label)
+	diff := diffK2Pows(server, inputsByKey(puzzle, r.Groups), stored)
+	if err := q.applyK2PowDiff(ctx, server, proof, diff); err != nil {
 		return reply, err
 	}
 	for _, solved := range diff.solved {
@@ -108,8 +110,9 @@ func inputsByKey(puzzle contract.K2PowInput, groups []byte) map[string][]byte {
 }
 
 // diffK2Pows compares the needed inputs with the stored tasks. A task counts only if it has the same input, because the
-// difficulty changes with the size of the data.
-func diffK2Pows(needed map[string][]byte, stored []k2powTask) k2powDiff {
+// difficulty changes with the size of the data. An open task must be in the turn of this server, because another
+// server could keep it behind its own.
+func diffK2Pows(server string, needed map[string][]byte, stored []k2powTask) k2powDiff {
 	diff := k2powDiff{missing: maps.Clone(needed)}
 	for _, task := range stored {
 		key := string(task.Key)
@@ -120,7 +123,7 @@ func diffK2Pows(needed map[string][]byte, stored []k2powTask) k2powDiff {
 		case matches && task.State == contract.TaskStateCompleted:
 			diff.solved = append(diff.solved, task)
 			delete(diff.missing, key)
-		case matches && isOpen:
+		case matches && isOpen && task.RequestedBy == server:
 			delete(diff.missing, key)
 		case !isNeeded && isOpen:
 			diff.obsolete = append(diff.obsolete, task.ID)
@@ -140,7 +143,8 @@ func (q *Queue) submitK2Pows(ctx context.Context, server string, proof *task, by
 		inputs = append(inputs, input)
 	}
 	err := store.Exec(ctx, q.db, statement("select_outdated_k2pows")+statement("replace"), pgx.StrictNamedArgs{
-		"proof_id": proof.id, "node_id": proof.node, "keys": keys, "inputs": inputs, "server": sanitize(server),
+		"proof_id": proof.id, "node_id": proof.node, "keys": keys, "inputs": inputs, "server": server,
+		"max_open": maxOpenK2PowsPerWorker,
 	})
 	if err != nil {
 		return err

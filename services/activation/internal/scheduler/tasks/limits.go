@@ -23,9 +23,11 @@ const (
 	maxKeylessPerWorker = 2048
 	// maxProcessesPerWorker is for its reports. Workers without disks may share the name of their machine.
 	maxProcessesPerWorker = 64
+	// maxOpenK2PowsPerWorker is enough for 56 disks with 288 nonces. A worker repeats its requests for the others.
+	maxOpenK2PowsPerWorker = 1024
 )
 
-// The most rows of all workers together. Those that log in at an external NATS server can invent names.
+// The most rows of all workers together.
 const (
 	maxDisks = 1 << 14
 	// maxCopies stops only copies of identities that the node does not know.

@@ -97,7 +97,7 @@ SELECT EXISTS (
 -- name: select_outdated_trials
 -- A trial that starts again has at least the cycle gap.
 WITH chosen AS (
-	SELECT trial.id, proof.input, proof.due, greatest(trial.deadline, proof.due) AS deadline
+	SELECT trial.id, proof.input, proof.due, greatest(trial.deadline, proof.due) AS deadline, trial.requested_by
 	FROM tasks AS proof
 	JOIN tasks AS trial USING (kind, node_id)
 	WHERE proof.id = @proof_id

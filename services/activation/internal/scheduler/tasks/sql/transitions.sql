@@ -91,9 +91,10 @@ WHERE t.id = chosen.id
 	AND t.state::text IN ('completed', 'failed', 'cancelled')
 
 -- name: replace
--- The selection also returns the new input and the new times.
+-- The selection also returns the new input, the new times, and the server that requests the task.
 UPDATE tasks AS t
 SET state = 'waiting', worker = NULL, heartbeat = NULL, error = '', ended_at = NULL, result = NULL,
-	not_before = '-infinity', input = chosen.input, deadline = chosen.deadline, due = chosen.due
+	not_before = '-infinity', input = chosen.input, deadline = chosen.deadline, due = chosen.due,
+	requested_by = chosen.requested_by
 FROM chosen
 WHERE t.id = chosen.id
