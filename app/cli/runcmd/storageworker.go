@@ -77,14 +77,15 @@ func newPostWorker(ui *terminal.UI, c *cobra.Command, role string, shown ...stri
 
 func (w *postWorker) run(ctx context.Context, addresses string, flagsOfRole ...string) error {
 	dir := cmp.Or(lastValue(w.flags, "data-dir", "data-folder"), os.Getenv("SMESHERY_MAIN_DATA_FOLDER"), w.defaultDir)
-	member, err := w.join.logIn(ctx, addresses, dir, w.ui.Logger(slog.LevelInfo))
+	log := w.ui.Logger(slog.LevelInfo)
+	member, err := w.join.logIn(ctx, addresses, dir, log)
 	if err != nil {
 		return err
 	}
 	if given := lastValue(w.flags, "name"); given != "" && given != member.server {
 		return command.Usagef("--name is %q, but the worker's certificate has the name %q", given, member.server)
 	}
-	if err := updateSettings(ctx, addresses, dir); err != nil {
+	if err := updateSettings(ctx, member.Member, dir, log); err != nil {
 		return err
 	}
 	urls := workerport.Scheme + strings.ReplaceAll(addresses, ",", ","+workerport.Scheme)
@@ -109,19 +110,20 @@ func lastValue(recorded []string, names ...string) (value string) {
 	return value
 }
 
-// updateSettings fetches the network's settings. If the node is down, the worker starts with the last ones.
-func updateSettings(ctx context.Context, addresses, dir string) error {
-	client := workerport.NewClient(addresses, dir)
-	defer client.Close()
-	ctx, cancel := context.WithTimeout(ctx, settingsTimeout)
-	defer cancel()
+// updateSettings fetches the network's settings. If the node is down, the worker starts with the last ones. A new
+// worker has none, and waits.
+func updateSettings(ctx context.Context, member *workerport.Member, dir string, log *slog.Logger) error {
 	path := filepath.Join(dir, workerSettingsFile)
-	settings, err := client.Settings(ctx)
-	if err == nil {
-		return atomicfile.Replace(path, settings, 0o644)
+	firstTry, cancel := context.WithTimeout(ctx, settingsTimeout)
+	defer cancel()
+	settings, err := member.Settings(firstTry)
+	if err != nil {
+		if _, statErr := os.Stat(path); statErr == nil {
+			return nil // the log of the worker tells why the node does not answer
+		}
+		if settings, err = member.AwaitSettings(ctx, log); err != nil {
+			return fmt.Errorf("get the network's settings: %w", err)
+		}
 	}
-	if _, statErr := os.Stat(path); statErr == nil {
-		return nil // the log of the worker tells why the node does not answer
-	}
-	return fmt.Errorf("get the network's settings: %w", err)
+	return atomicfile.Replace(path, settings, 0o644)
 }

@@ -93,6 +93,27 @@ func (m *Member) AwaitLogIn(ctx context.Context, log *slog.Logger) (enrollment.W
 	}
 }
 
+// Settings returns the network's settings.
+func (m *Member) Settings(ctx context.Context) ([]byte, error) { return m.client.Settings(ctx) }
+
+// AwaitSettings repeats Settings until it succeeds or ctx ends. Meanwhile it follows the token, because the node may
+// return without knowing the certificate.
+func (m *Member) AwaitSettings(ctx context.Context, log *slog.Logger) ([]byte, error) {
+	for failures := 1; ; failures++ {
+		joinErr := m.joinIfInvited(ctx, log)
+		settings, err := m.Settings(ctx)
+		if err == nil {
+			return settings, nil
+		}
+		if err = errors.Join(err, joinErr); m.isNews(ctx, "settings", err) {
+			log.Warn("worker waits for the network's settings", telemetry.KeyErr, err)
+		}
+		if err := joinBackoff.Sleep(ctx, failures); err != nil {
+			return nil, err
+		}
+	}
+}
+
 // Run follows the token and the node until ctx ends.
 func (m *Member) Run(ctx context.Context, log *slog.Logger) {
 	for ctx.Err() == nil {

@@ -73,6 +73,21 @@ func TestMember_JoinsOnlyWithANewToken(t *testing.T) {
 	restored.requireName("rack1", restored.client(dir))
 }
 
+func TestMember_WaitsForTheSettings(t *testing.T) {
+	n := newNode(t)
+	member := n.member(n.worker("rack1").dir, "")
+	attempts := 0
+	member.cfg.Token = func() (string, error) { // each attempt begins with it
+		attempts++
+		n.failing.Store(attempts == 1)
+		return "", nil
+	}
+	settings, err := member.AwaitSettings(t.Context(), quiet)
+	require.NoError(t, err)
+	require.Equal(t, "settings", string(settings))
+	require.Greater(t, attempts, 1)
+}
+
 func TestClient_LeavesAReplicaThatCannotServe(t *testing.T) {
 	seed := newSeed()
 	first, second := newReplica(t, seed), newReplica(t, seed)
