@@ -107,3 +107,11 @@ func TestChart_InvitationsNameTheService(t *testing.T) {
 		require.Equal(t, []any{address}, m.settings(t, "activation").at("smeshery", "worker-addresses"))
 	}
 }
+
+func TestChart_OnlyTheNamespaceOfWorkersPermitsHostPaths(t *testing.T) {
+	levels := make(map[any]any)
+	for _, o := range render(t, "smeshery", installations["operator"]).kind("Namespace") {
+		levels[o.at("metadata", "name")] = o.at("metadata", "labels", "pod-security.kubernetes.io/enforce")
+	}
+	require.Equal(t, map[any]any{workerNamespace: "privileged", "default-n-keys": "restricted"}, levels)
+}

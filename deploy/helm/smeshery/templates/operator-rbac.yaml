@@ -6,10 +6,11 @@
 {{- $inKeys := include "smeshery.metadata" (merge (dict "suffix" "-keys" "namespace" $keys) $c) }}
 {{- $inWorkers := include "smeshery.metadata" (merge (dict "suffix" "-workers" "namespace" (include "smeshery.workerNamespace" .)) $c) }}
 {{- $subjects := list (dict "kind" "ServiceAccount" "name" $account "namespace" $namespace) }}
+{{- $restricted := dict "pod-security.kubernetes.io/enforce" "restricted" }}
 # RBAC cannot select Secrets by label or prefix, so the Secrets of identities have a namespace of their own.
 apiVersion: v1
 kind: Namespace
-metadata: {{- include "smeshery.metadata" (merge (dict "objectName" $keys "namespace" "" "keep" true) $c) | nindent 2 }}
+metadata: {{- include "smeshery.metadata" (merge (dict "objectName" $keys "namespace" "" "labels" $restricted "keep" true) $c) | nindent 2 }}
 {{- include "smeshery.account" (merge (dict "objectName" $account "w" .Values.operator.serviceAccount) $c) }}
 {{- if .Values.global.rbac.create }}
 ---
