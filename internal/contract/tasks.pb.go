@@ -62,8 +62,8 @@ const (
 	DeleteHidden HiddenStep = 3
 )
 
-// Worker identifies the process that sends a request. Workers that log in at NATS share one account. Only activation
-// receives their requests, whereas each of them can read all replies: those have no secrets.
+// Worker identifies the process that sends a request. Only activation receives it. For a worker on another machine,
+// the worker listener replaces the label with the name in that worker's certificate.
 type Worker struct {
 	// Label is for operators. It proves nothing.
 	Label string `json:"label,omitzero"`

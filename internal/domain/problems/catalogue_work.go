@@ -137,8 +137,8 @@ var (
 		Meaning: "Two machines have the same name, or one has too many disks. Identities on the refused disks cannot " +
 			"prove, and no new data is placed there.",
 		Diagnosis: "`smeshery worker tasks` lists the running workers. The log of the refused one has the reason.",
-		Resolution: "Give the second machine its own name, with `smeshery worker invite`, or with `--name` if it " +
-			"logs in at NATS. Remove old disks with `smeshery disk forget`.",
+		Resolution: "Give the second machine its own name, with `smeshery worker invite`. " +
+			"Remove old disks with `smeshery disk forget`.",
 	}
 	PostDataWithoutKey = &Problem{
 		Name: "PostDataWithoutKey", For: 10 * time.Minute, Severity: Warning,
