@@ -83,9 +83,9 @@ test: setup ## run the short tests, and one live network
 	@$(TEST) -short -p 3 ./test/e2e/smoke $(WITHOUT_SERVERS)
 
 # The property tests generate as many cases as under -short. Plain go test generates five times as many.
-test-integration: setup ## also run the long tests of those packages, which start whole nodes or run models
+test-integration: setup ## also run the long tests of those packages, and the commands on a whole node
 	@scripts/confine $(BUILD)/path
-	@RAPID_CHECKS=20 RAPID_STEPS=15 $(TEST) -p $(TEST_JOBS) $(PRODUCT)
+	@RAPID_CHECKS=20 RAPID_STEPS=15 $(TEST) -p $(TEST_JOBS) ./test/e2e/commands $(PRODUCT)
 
 generate: ## rewrite the generated files
 	@scripts/setup protobuf-compiler libprotobuf-dev

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/hex"
 	"io"
 	"net"
 	"os"
@@ -10,10 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/sys/unix"
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
-	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
@@ -107,72 +104,4 @@ func TestStandalone_RefusesForeignDirectoryAndExposedKey(t *testing.T) {
 	require.Contains(t, stderr, exposed)
 	require.Contains(t, stderr, "chmod 600")
 	require.Equal(t, []string{"identities"}, filesIn(t, dir))
-}
-
-// A start on a full or read-only disk fails. Once that is fixed, the same command continues
-// with the same keys.
-func TestStandalone_FullOrReadOnlyDisk(t *testing.T) {
-	needs.Root(t)
-	disk := place(t)
-	require.NoError(t, os.Mkdir(disk, 0o711))
-	require.NoError(t, unix.Mount("tmpfs", disk, "tmpfs", 0, "size=4m,mode=711"))
-	t.Cleanup(func() { _ = unix.Unmount(disk, unix.MNT_DETACH) })
-	dir := filepath.Join(disk, "net")
-	require.Contains(t, refused(t, "--data-dir", dir), "not enough disk space for a database in "+dir)
-	key, err := os.ReadFile(filepath.Join(dir, "identities", "local.key"))
-	require.NoError(t, err)
-
-	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT, "size=40m"))
-	require.Regexp(t, "not enough disk space for (a database|streams) in "+dir, refused(t, "--data-dir", dir))
-
-	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT|unix.MS_RDONLY, ""))
-	require.Contains(t, refused(t, "--data-dir", dir),
-		"--data-dir: open "+filepath.Join(dir, "LOCK")+": read-only file system")
-	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT, "size=4g"))
-	out, stop := start(t, "standalone", "--data-dir", dir,
-		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
-		"--metrics-listener", "127.0.0.1:0", "--poet-listener", porttest.Reserve(t))
-	await(t, out, `identity local [0-9a-f]{8}: `)
-	require.Contains(t, out.String(), "resumed, genesis")
-	require.Zero(t, stop(), out)
-	again, err := os.ReadFile(filepath.Join(dir, "identities", "local.key"))
-	require.NoError(t, err)
-	require.Equal(t, key, again)
-}
-
-// A start refuses the database of another network, and does not change PoST data of another
-// identity, which the live view reports.
-func TestStandalone_DatabaseOrDataOfOthers(t *testing.T) {
-	needs.Time(t)
-	ports := func(poet string) []string {
-		return []string{
-			"standalone", "--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
-			"--metrics-listener", "127.0.0.1:0", "--poet-listener", poet,
-		}
-	}
-	first, second, poet := place(t), place(t), porttest.Reserve(t)
-	out, stop := start(t, append(ports(poet), "--data-dir", first)...)
-	await(t, out, `identity local [0-9a-f]{8}: waiting for (PoET|registration window)`)
-	database := "host=" + filepath.Join(first, "postgres", "run") + " dbname=smeshery"
-	stderr := refused(t, "--data-dir", second, "--genesis-extra-data", "second", "--database", database)
-	require.Contains(t, stderr, "--database: the database belongs to another network: expected genesis id")
-	require.Zero(t, stop(), out)
-
-	ids, err := keyfile.Load(filepath.Join(first, "identities"))
-	require.NoError(t, err)
-	others, err := keyfile.Load(filepath.Join(second, "identities"))
-	require.NoError(t, err)
-	dir := func(base string, id keyfile.Identity) string {
-		node := id.Key.NodeID()
-		return filepath.Join(base, "post", hex.EncodeToString(node[:]))
-	}
-	require.NoError(t, os.CopyFS(dir(second, others[0]), os.DirFS(dir(first, ids[0]))))
-	before, err := os.ReadFile(filepath.Join(dir(second, others[0]), "postdata_metadata.json"))
-	require.NoError(t, err)
-	out, stop = start(t, append(ports(poet), "--data-dir", second)...)
-	await(t, out, `identity local [0-9a-f]{8}: initializing \(.*the data belongs to another identity`)
-	require.Zero(t, stop(), out)
-	after, err := os.ReadFile(filepath.Join(dir(second, others[0]), "postdata_metadata.json"))
-	require.NoError(t, err)
-	require.Equal(t, before, after)
 }

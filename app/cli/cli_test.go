@@ -74,24 +74,10 @@ func start(t *testing.T, args ...string) (out *output, stop func() int) {
 	}
 }
 
-// withLog prints the output of a node and its log, which shows how far a slow start has come.
-type withLog struct{ *output }
-
-func (w withLog) String() string {
-	text := w.output.String()
-	if path := regexp.MustCompile(`(?m)^logs +(.*)$`).FindStringSubmatch(text); path != nil {
-		log, _ := os.ReadFile(path[1])
-		text += string(log)
-	}
-	return text
-}
-
-// await may have to wait for a whole first start and a PoST proof, and then for the next status of an idle node.
-func await(t *testing.T, out *output, pattern string) []string {
+func await(t *testing.T, out *output, pattern string) {
 	re := regexp.MustCompile(pattern)
-	require.Eventually(t, func() bool { return re.MatchString(out.String()) }, 3*time.Minute,
-		20*time.Millisecond, "%s", withLog{out})
-	return re.FindStringSubmatch(out.String())
+	require.Eventually(t, func() bool { return re.MatchString(out.String()) }, time.Minute,
+		20*time.Millisecond, "%s", out)
 }
 
 func logged(t *testing.T, path string) string {

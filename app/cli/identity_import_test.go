@@ -20,12 +20,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
-	"github.com/smeshery/smeshery/internal/testutil/posttest"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // prepared creates the data directory of a network that has not started.
@@ -40,41 +36,13 @@ func prepared(t *testing.T, dir string) network.Params {
 	return params
 }
 
-// formerNode creates the data directory of a go-spacemesh node with one identity, which has
-// published an ATX, and its PoST data.
-func formerNode(t *testing.T, params *network.Params, name string) (dir string, key signing.Key, postDir string) {
-	dir, key, postDir = t.TempDir(), signing.NewKey([32]byte{7}), t.TempDir()
-	historytest.WriteNode(t, dir, params.Genesis, keyfile.Identity{Name: name, Key: key})
-	a, genesis := &wire.ActivationTxV1{SmesherID: key.NodeID()}, params.Genesis.ID()
-	a.PublishEpoch = 3
-	var err error
-	a.Signature, err = key.Sign(genesis[:], signing.SignATXv1{ATX: a})
-	require.NoError(t, err)
-	id, state := a.ID(), filepath.Join(dir, gospacemesh.StateFile)
-	historytest.Insert(t, state, "atx_blobs", map[string]any{"id": id[:], "atx": codec.MustEncode(a), "version": 1})
-	historytest.Insert(t, state, "atxs", map[string]any{
-		"id": id[:], "epoch": 3, "effective_num_units": 1, "nonce": 1, "pubkey": a.SmesherID[:],
-		"received": 1, "base_tick_height": 0,
-		"tick_count": 1, "sequence": 0, "coinbase": a.Coinbase[:], "validity": 0,
-		"weight": 1, "commitment_atx": make([]byte, 32),
-	})
-	require.NoError(t, posttest.SaveMetadata(postDir, &post.Metadata{
-		NodeID: a.SmesherID, CommitmentATX: wire.ATXID{3}, LabelsPerUnit: 64, NumUnits: 1,
-		MaxFileSize: 1 << 20, Nonce: new(uint64),
-		NonceValue: make([]byte, post.LabelSize),
-	}))
-	require.NoError(t,
-		os.WriteFile(filepath.Join(postDir, postdata.FileName(0)), make([]byte, 64*post.LabelSize), 0o600))
-	return dir, key, postDir
-}
-
 func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	needs.Time(t)
 	dir := place(t)
 	params := prepared(t, dir)
 	existing, err := keyfile.Load(filepath.Join(dir, keyfile.Dir))
 	require.NoError(t, err)
-	old, key, postDir := formerNode(t, &params, existing[0].Name)
+	old, key, postDir := historytest.FormerNode(t, &params, existing[0].Name)
 	identity := func(want int, args ...string) string {
 		t.Helper()
 		out := new(output)
@@ -136,11 +104,11 @@ func TestIdentityImport_SeveralDirectories(t *testing.T) {
 	command := func(code int, dirs ...string) string {
 		return flags(code, append([]string{"identity", "import", "--yes"}, dirs...)...)
 	}
-	first, key, _ := formerNode(t, &params, keyfile.LocalName)
+	first, key, _ := historytest.FormerNode(t, &params, keyfile.LocalName)
 	second := t.TempDir()
 	historytest.WriteNode(t, second, params.Genesis, keyfile.Identity{Name: "copy.key", Key: key},
 		keyfile.Identity{Name: keyfile.LocalName, Key: signing.NewKey([32]byte{8})})
-	foreign, _, _ := formerNode(t, new(network.Mainnet()), keyfile.LocalName)
+	foreign, _, _ := historytest.FormerNode(t, new(network.Mainnet()), keyfile.LocalName)
 
 	require.Contains(t, command(exitError, second, first, foreign), "another network")
 	require.Contains(t, command(exitError, first, first+"/."), "named twice")
@@ -160,7 +128,7 @@ func TestIdentityImport_WritesNothingToADiskWithTheData(t *testing.T) {
 	params := prepared(t, dir)
 	command := commandsOf(t, "--data-dir", dir)
 	command(exitOK, "node", "migrate")
-	old, _, postDir := formerNode(t, &params, keyfile.LocalName)
+	old, _, postDir := historytest.FormerNode(t, &params, keyfile.LocalName)
 	before := filesIn(t, postDir)
 	command(exitOK, "identity", "import", "--yes", old, "--post-dir", postDir, "--disk", postDir)
 	require.Equal(t, before, filesIn(t, postDir))
@@ -174,7 +142,7 @@ func TestIdentityImport_PostData(t *testing.T) {
 			dir := place(t)
 			params := prepared(t, dir)
 			commandsOf(t, "--data-dir", dir)(exitOK, "node", "migrate")
-			old, key, postDir := formerNode(t, &params, keyfile.LocalName)
+			old, key, postDir := historytest.FormerNode(t, &params, keyfile.LocalName)
 			out := new(output)
 			code := run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, []string{
 				"identity", "import", "--yes", old, "--post-dir", postDir, "--post", where, "--data-dir", dir,
@@ -196,7 +164,7 @@ func TestIdentityImport_PostData(t *testing.T) {
 func TestIdentityImport_PinsANewDirectory(t *testing.T) {
 	needs.Time(t)
 	dir, params := place(t), network.Testnet()
-	old, _, _ := formerNode(t, &params, "local.key")
+	old, _, _ := historytest.FormerNode(t, &params, "local.key")
 	command := commandsOf(t, "--data-dir", dir)
 	command(exitOK, "node", "migrate")
 	command(exitOK, "identity", "import", old, "--preset", "testnet", "--yes")

@@ -8,8 +8,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/internal/testutil/confinetest"
-	"github.com/smeshery/smeshery/internal/testutil/needs"
-	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // withRandomX returns the variables of a process whose librandomx has this content.
@@ -42,18 +40,5 @@ func TestWorker_RefusesTheRandomXOfAnotherCoin(t *testing.T) {
 		text := commandsOf(t)(exitError, "run", "--target=post-worker", "--nats=node://127.0.0.1:1",
 			"-d", t.TempDir(), "--metrics-listener=")
 		require.Contains(t, text, randomx.ErrOtherHashes.Error())
-	})
-}
-
-func TestStandalone_ProvesWithoutExecutableMemory(t *testing.T) {
-	needs.Time(t)
-	confinetest.Run(t, nil, func() {
-		confinetest.DenyWriteExecute(t)
-		out, stop := start(t, "standalone", "-d", place(t), "--layer-duration=5m", "--phase-shift=40m",
-			"--grpc-public-listener=127.0.0.1:0", "--grpc-private-listener=", "--metrics-listener=",
-			"--poet-listener", porttest.Reserve(t))
-		await(t, out, "warning: RandomX uses its interpreter")
-		awaitInitialProof(t, out)
-		require.Zero(t, stop(), out)
 	})
 }

@@ -2,16 +2,12 @@ package cli
 
 import (
 	"io"
-	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/config"
-	"github.com/smeshery/smeshery/internal/testutil/needs"
-	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // commandOf returns the command that a command line selects, after that has parsed its flags.
@@ -87,23 +83,4 @@ func TestMistakes_StartNoNode(t *testing.T) {
 	require.Contains(t, commandsOf(t)(exitOK, "--help"), "Usage: smeshery COMMAND")
 	require.Contains(t, commandsOf(t)(exitOK, "--preset=standalone", "--help"), "Usage: smeshery run")
 	require.Empty(t, filesIn(t, home))
-}
-
-// awaitInitialProof returns when the log of a node shows a step that follows the first proof of an identity.
-func awaitInitialProof(t *testing.T, out *output) {
-	t.Helper()
-	laterStep := regexp.MustCompile(`(?s)step=initial_proof.*step=(waiting_for_window|registering|waiting_for_poet)`)
-	proven := func() bool { return laterStep.MatchString(withLog{out}.String()) }
-	require.Eventually(t, proven, 3*time.Minute, 100*time.Millisecond, "%s", withLog{out})
-}
-
-func TestGoSpacemesh_PresetStandaloneIsAWholeNetwork(t *testing.T) {
-	needs.Time(t)
-	out, stop := start(t, "--preset=standalone", "--genesis-time", time.Now().Format(time.RFC3339),
-		"--data-folder", place(t), "--layer-duration=5m", "--phase-shift=40m",
-		"--grpc-public-listener=127.0.0.1:0", "--grpc-private-listener=", "--metrics-listener=",
-		"--poet-listener", porttest.Reserve(t))
-	await(t, out, `PoET +http://127`)
-	awaitInitialProof(t, out)
-	require.Zero(t, stop(), out)
 }

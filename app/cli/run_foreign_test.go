@@ -23,16 +23,6 @@ import (
 
 const realCases = "../../testdata/go-spacemesh"
 
-// realConfig returns the configuration file of the real node, with a free port on loopback. A flag would add a port.
-func realConfig(t *testing.T) string {
-	raw, err := os.ReadFile(realCases + "/config.json")
-	require.NoError(t, err)
-	text := strings.Replace(string(raw), `"p2p": {`, `"p2p": {"listen": ["/ip4/127.0.0.1/tcp/0"],`, 1)
-	path := filepath.Join(t.TempDir(), "config.json")
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	return path
-}
-
 // hashes returns the hashes of all files below a directory.
 func hashes(t *testing.T, dir string) map[string][32]byte {
 	all := make(map[string][32]byte)
@@ -60,7 +50,7 @@ func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
 	old, command := place(t)+"'s old", commandsOf(t)
 	historytest.RealNode(t, realCases, old)
 	before := hashes(t, old)
-	commands := printed(t, command(exitError, "run", "-d", old, "-c", realConfig(t)))
+	commands := printed(t, command(exitError, "run", "-d", old, "-c", realCases+"/config.json"))
 	require.Equal(t, before, hashes(t, old))
 	require.Len(t, commands, 3)
 
@@ -80,19 +70,13 @@ func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
 	after := hashes(t, old)
 	maps.DeleteFunc(after, func(path string, _ [32]byte) bool { return strings.HasSuffix(path, "-shm") }) // SQLite's
 	require.Equal(t, before, after)
-
-	out, stop := start(t, append(commands[2], "--grpc-public-listener=", "--grpc-private-listener=",
-		"--grpc-post-listener=", "--console-listener=", "--metrics-listener=", "--bootstrap-url=")...)
-	await(t, out, `identities 1\n(?s:.*)identity local c8f47600`)
-	require.Zero(t, stop(), out)
-	require.Regexp(t, `preserved ATXs validated.* accepted=31 total=31`, logged(t, old+"-smeshery/smeshery.log"))
 }
 
 func TestRun_RefusesKeysOfGoSpacemesh(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()
 	params := network.Testnet()
-	old, _, _ := formerNode(t, &params, keyfile.LocalName)
+	old, _, _ := historytest.FormerNode(t, &params, keyfile.LocalName)
 	linkedDir, linkedKey := t.TempDir(), t.TempDir()
 	keys := filepath.Join(old, keyfile.Dir)
 	require.NoError(t, os.Symlink(keys, filepath.Join(linkedDir, keyfile.Dir)))
@@ -114,14 +98,14 @@ func TestRun_RefusesKeysOfGoSpacemesh(t *testing.T) {
 	require.Equal(t, before, hashes(t, filepath.Dir(old)))
 
 	params.Genesis.ExtraData = "private"
-	old, _, _ = formerNode(t, &params, keyfile.LocalName)
+	old, _, _ = historytest.FormerNode(t, &params, keyfile.LocalName)
 	require.Contains(t, commandsOf(t)(exitError, "run", "--data-dir", old), "FILE is the configuration file")
 }
 
 func TestRun_PrintsTheImportForAnExternalDatabase(t *testing.T) {
 	t.Parallel()
 	params, command := network.Testnet(), commandsOf(t)
-	old, _, postDir := formerNode(t, &params, keyfile.LocalName)
+	old, _, postDir := historytest.FormerNode(t, &params, keyfile.LocalName)
 	url := storetest.Services(t, storetest.URL(t, node.Schemas()...))
 	commands := printed(t, command(exitError, "run", "-p", "testnet", "--data-dir", old, "--post-dir", postDir,
 		"--target", "activation", "--nats", "nats://127.0.0.1:1", "--database", url))

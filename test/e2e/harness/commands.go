@@ -87,3 +87,11 @@ func (c CLI) Run(args ...string) string {
 	require.NoError(c.T, err)
 	return out
 }
+
+// Refused is Try for a command that must end with the exit code of an error.
+func (c CLI) Refused(args ...string) string {
+	c.T.Helper()
+	out, err := c.Try(args...)
+	require.EqualError(c.T, err, "exit status 2")
+	return out
+}

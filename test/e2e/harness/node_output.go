@@ -3,6 +3,7 @@ package harness
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -55,6 +56,20 @@ func (s *Node) AwaitLog(since int, text string) {
 func (s *Node) AwaitOutput(text string) {
 	s.t.Helper()
 	s.awaitText(s.printed, text)
+}
+
+// AwaitMatch waits until the output of the last run matches a pattern, and returns the match and its groups. It has the
+// patience for a whole first start, a PoST proof, and the next status of an idle node.
+func (s *Node) AwaitMatch(pattern string) (match []string) {
+	s.t.Helper()
+	expected := regexp.MustCompile(pattern)
+	waiter := Waiter{Test: s.t, Interval: 100 * time.Millisecond, Timeout: 3 * time.Minute}
+	waiter.Await("the node prints "+pattern, func() bool {
+		s.requireRunning()
+		match = expected.FindStringSubmatch(s.printed())
+		return match != nil
+	})
+	return match
 }
 
 func (s *Node) awaitText(read func() string, text string) {

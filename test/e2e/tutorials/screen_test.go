@@ -2,7 +2,6 @@ package tutorials
 
 import (
 	"bytes"
-	"fmt"
 	"io"
 	"os"
 	"regexp"
@@ -12,7 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/sys/unix"
+
+	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // screen is a terminal of 80 by 24, the size with which most terminals open. It records what is written to it.
@@ -26,18 +26,7 @@ type screen struct {
 // openScreen returns a new terminal, and its device for a command. The caller must close the device.
 func openScreen(t *testing.T) (*screen, *os.File) {
 	t.Helper()
-	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NOCTTY|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
-	require.NoError(t, err)
-	control := os.NewFile(uintptr(fd), "/dev/ptmx")
-	t.Cleanup(func() { _ = control.Close() })
-	const unlocked = 0
-	require.NoError(t, unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, unlocked))
-	require.NoError(t, unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Col: 80, Row: 24}))
-	number, err := unix.IoctlGetUint32(fd, unix.TIOCGPTN)
-	require.NoError(t, err)
-	device, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	require.NoError(t, err)
-
+	control, device := harness.OpenTerminal(t)
 	s := &screen{drained: make(chan struct{})}
 	go func() {
 		defer close(s.drained)

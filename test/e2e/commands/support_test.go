@@ -1,4 +1,4 @@
-package cli
+package commands
 
 import (
 	"archive/zip"
@@ -12,12 +12,11 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/needs"
-	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
 // planted is a part of each secret that the test gives to the node.
@@ -31,8 +30,7 @@ func unzip(t *testing.T, content string) map[string]string {
 	for _, file := range archive.File {
 		r, err := file.Open()
 		require.NoError(t, err)
-		// The node and the worker share this process, so only one of them gets a CPU profile.
-		if filepath.Ext(file.Name) == ".pprof" && !strings.HasSuffix(file.Name, "cpu.pprof") {
+		if filepath.Ext(file.Name) == ".pprof" {
 			r, err = gzip.NewReader(r)
 			require.NoError(t, err, file.Name)
 		}
@@ -68,24 +66,13 @@ func secretsIn(t *testing.T, dir string) (secrets []string) {
 
 func TestSupportBundle_HasEveryProcessAndNoSecret(t *testing.T) {
 	needs.Time(t)
-	dir, workerDir, scratch := place(t), t.TempDir(), t.TempDir()
 	address := "http://ada:" + planted + "@127.0.0.1:1/" + planted + "?key=" + planted
-	webhook := filepath.Join(scratch, "webhook")
+	webhook := filepath.Join(t.TempDir(), "webhook")
 	require.NoError(t, os.WriteFile(webhook, []byte(address), 0o600))
 	t.Setenv("CLOUD_CREDENTIAL", planted)
-	listener := porttest.Reserve(t)
-	out, stop := start(t, "standalone", "--data-dir", dir, "--name", "one", "--log-level", "debug",
-		"--layer-duration", "5m", "--phase-shift", "40m", "--poet-listener", porttest.Reserve(t),
-		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0", "--metrics-listener=",
-		"--worker-listener", listener, "--webhook-url-file", webhook, "--remote-k2pow", address)
-	await(t, out, `API +public`)
-
-	kubectl := inPod(t, dir)
-	token := regexp.MustCompile(`--token[ =](\S+)`).FindStringSubmatch(kubectl(exitOK, "worker invite rack1"))[1]
-	_, stopWorker := start(t, "run", "storage-worker", listener, "--token", token, "--data-dir", workerDir,
-		"--disk", "d1="+t.TempDir(), "--allow-system-disk", "--metrics-listener=", "--copy-listener=")
-	require.Eventually(t, func() bool { return strings.Contains(kubectl(exitOK, "disk list"), "rack1:d1") },
-		time.Minute, 200*time.Millisecond)
+	node, worker, token := startFarm(t, "--name", "one", "--log-level", "debug",
+		"--webhook-url-file", webhook, "--remote-k2pow", address)
+	kubectl := throughKubectl(t, node.Dir)
 	kubectl(exitError, "node test-webhook") // its failure is in the audit
 	require.Contains(t, kubectl(exitError, "identity backup create"), "the node has no destination for backups")
 
@@ -104,27 +91,28 @@ func TestSupportBundle_HasEveryProcessAndNoSecret(t *testing.T) {
 		}
 		require.NotEmpty(t, files[process+"cpu.pprof"])
 	}
-	secrets := append(secretsIn(t, dir), planted, token)
-	for _, secret := range append(secrets, secretsIn(t, workerDir)...) {
+	secrets := append(secretsIn(t, node.Dir), planted, token)
+	for _, secret := range append(secrets, secretsIn(t, worker.Dir)...) {
 		for name, content := range files {
 			require.False(t, strings.Contains(content, secret), "%s has %q", name, secret)
 		}
 	}
-	stopWorker()
-	require.Zero(t, stop(), out)
+	worker.Kill()
+	node.Interrupt()
 }
 
 func TestSupportBundle_OfAStoppedNodeHasItsLog(t *testing.T) {
+	needs.Time(t)
 	dir := t.TempDir()
 	file := filepath.Join(dir, "support.zip")
-	command := commandsOf(t, "--data-dir", dir)
-	require.Contains(t, command(exitError, "node", "support-bundle", file), "no node is running")
+	cli := harness.CLI{T: t, DataDir: dir}
+	require.Contains(t, cli.Refused("node", "support-bundle", file), "no node is running")
 
 	line := "start failed: postgres://ada:" + planted + "@db\n"
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "smeshery.log"), []byte(line), 0o600))
-	require.Contains(t, command(exitOK, "node", "support-bundle", file), "warning: the state of the node is missing")
+	require.Contains(t, cli.Run("node", "support-bundle", file), "warning: the state of the node is missing")
 	content, err := os.ReadFile(file)
 	require.NoError(t, err)
 	require.Equal(t, "start failed: postgres://db\n", unzip(t, string(content))["smeshery.log"])
-	require.Contains(t, command(exitError, "node", "support-bundle", file), "exists")
+	require.Contains(t, cli.Refused("node", "support-bundle", file), "exists")
 }
