@@ -75,7 +75,7 @@ suite_rotation() { ## rotate the credentials and replace the servers of a node w
 
 suite_leases() { ## hold the leases of 100,000 identities beside a snapshot of 30 minutes, and measure the WAL
 	scripts/setup
-	go_test_verbose -timeout 0 -run TestIdle_BesideASnapshot ./services/activation -snapshot "${SNAPSHOT:-30m}"
+	go_test_verbose -timeout 0 -short ./services/activation -snapshot "${SNAPSHOT:-30m}"
 }
 
 # Whole nodes.
@@ -230,50 +230,50 @@ suite_operator() { ## the operator with a real API server, node and workers
 	go_test_verbose -tags kubernetes ./services/operator/test
 }
 
-# in_kind TEST... runs tests of test/e2e/kind. A scenario builds on those before it, so the first failure ends the suite.
+# in_kind TAG runs a suite of test/e2e/kind. A scenario builds on those before it, so the first failure ends the suite.
 in_kind() {
 	scripts/setup age e2fsprogs zstd
 	scripts/tools helm kind
 	make build image-programs
-	.ci/with-docker go test -tags e2e -vet=off -count=1 -timeout 60m -v -failfast ./test/e2e/kind \
-		-run "$(tr ' ' '|' <<<"$*")" ${TESTFLAGS:-}
+	.ci/with-docker go test -tags "e2e,kind,$1" -vet=off -count=1 -timeout 60m -v -failfast \
+		./test/e2e/kind ${TESTFLAGS:-}
 }
 
 suite_kind-farm() { ## in kind: follow the guide to production, do the tasks of the second day, and restore the farm
 	scripts/tools cloudnative-pg kube-router
-	in_kind TestFarm
+	in_kind kind_farm
 }
 
 suite_kind-datacenter() { ## in kind: that farm loses a machine, a NATS server and the primary of CloudNativePG
 	scripts/tools cloudnative-pg kube-router
-	in_kind TestDatacenter
+	in_kind kind_datacenter
 }
 
 suite_kind-postgres() { ## in kind: CloudNativePG backs up the database of that farm, and restores it
 	scripts/setup openssl
 	scripts/tools cloudnative-pg barman-cloud kube-router
-	in_kind TestPostgresBackup
+	in_kind kind_postgres
 }
 
 suite_kind-upgrade() { ## in kind: upgrade from the last release
 	make_last_release image-programs
-	in_kind TestUpgrade
+	in_kind kind_upgrade
 }
 
 suite_kind-tutorial() { ## in kind: import a directory of go-spacemesh, and follow the farm's tutorial
-	in_kind TestImport TestTutorial
+	in_kind kind_tutorial
 }
 
 suite_kind-pods() { ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
 	scripts/tools kube-router
-	in_kind TestPods
+	in_kind kind_pods
 }
 
 suite_kind-servers() { ## in kind: lose a Kubernetes node and the servers, and restore backups
-	in_kind TestServers
+	in_kind kind_servers
 }
 
 suite_kind-registry() { ## in kind: push the images and the charts to a registry, and install from it
 	scripts/setup jq
-	in_kind TestRegistry
+	in_kind kind_registry
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -31,6 +32,9 @@ func TestWorkflow_RunsTheTargetsOfCI(t *testing.T) {
 }
 
 func TestSuites_RunEachTestInKindOnce(t *testing.T) {
-	require.ElementsMatch(t, wordsOf(t, "test/e2e/kind/*_test.go", `(?m)^func (Test\w+)\(`),
-		wordsOf(t, suitesFile, `(?m)^\t.*in_kind (.*)`))
+	const files = "test/e2e/kind/*_test.go"
+	tags := wordsOf(t, files, `(?s)^//go:build !kind \|\| (\w+)\n.*\nfunc Test`)
+	require.Len(t, wordsOf(t, files, `(?m)^func (Test\w+)\(`), len(tags), "each test needs a file with a suite's tag")
+	slices.Sort(tags)
+	require.ElementsMatch(t, slices.Compact(tags), wordsOf(t, suitesFile, `(?m)^\t.*in_kind (.*)`))
 }

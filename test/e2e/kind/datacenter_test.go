@@ -1,3 +1,5 @@
+//go:build !kind || kind_datacenter
+
 package kind
 
 import (

@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -258,3 +259,18 @@ func (f farm) identityOn(t *testing.T, server string) *pb.Identity {
 	require.NotEmpty(t, list, "%s has no identity; the scenario NewServer creates one", server)
 	return list[0]
 }
+
+// record adds a row to the table.
+func (f farm) record(task, format string, args ...any) {
+	fmt.Fprintf(f.measured, "| %s | %s |\n", task, fmt.Sprintf(format, args...))
+}
+
+// secondSet returns a set with one identity on the second server.
+func (f farm) secondSet() string {
+	return f.encode(object{
+		"apiVersion": "smeshery.io/v1alpha1", "kind": "IdentitySet", "metadata": object{"name": "second"},
+		"spec": object{"release": f.release, "units": 2, "fill": true, "replicas": 1, "placement": f.secondServer},
+	})
+}
+
+func (f farm) primary() string { return f.field(database, ".status.currentPrimary") }

@@ -1,7 +1,8 @@
+//go:build !kind || kind_farm
+
 package kind
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -32,15 +33,6 @@ func TestFarm(t *testing.T) {
 	f.scenario(t, "Restore", farm.restore)
 }
 
-// record adds a row to the table.
-func (f farm) record(task, format string, args ...any) {
-	fmt.Fprintf(f.measured, "| %s | %s |\n", task, fmt.Sprintf(format, args...))
-}
-
-func since(began time.Time) time.Duration { return time.Since(began).Round(time.Second) }
-
-func count(pattern, text string) int { return len(regexp.MustCompile(pattern).FindAllString(text, -1)) }
-
 func (f farm) guideIsShort(t *testing.T) {
 	resources := f.read(chart + "/examples/farm.yaml")
 	lines := count(`(?m)^ *[^ #\n]`, resources)
@@ -67,14 +59,6 @@ func (f farm) installed(t *testing.T) {
 	const selectedBy = ".metadata.labels.release"
 	require.Equal(t, "prometheus", f.field("servicemonitor/node-metrics", selectedBy))
 	require.Equal(t, "prometheus", f.in("monitoring").field("prometheusrule/smeshery-rules", selectedBy))
-}
-
-// secondSet returns a set with one identity on the second server.
-func (f farm) secondSet() string {
-	return f.encode(object{
-		"apiVersion": "smeshery.io/v1alpha1", "kind": "IdentitySet", "metadata": object{"name": "second"},
-		"spec": object{"release": f.release, "units": 2, "fill": true, "replicas": 1, "placement": f.secondServer},
-	})
 }
 
 func (f farm) newServer(*testing.T) {

@@ -286,3 +286,18 @@ func (n node) destroy() {
 		return n.succeeds(deletion...)
 	})
 }
+
+// requireConfined requires that a worker reaches the node's listener for workers, and nothing else.
+func (n node) requireConfined(t *testing.T, worker string, closed ...string) {
+	t.Helper()
+	require.True(t, n.workers().connects(worker, n.host("workers")+":9097"))
+	for _, address := range append(closed, n.host("nats")+":4222", n.host("private-api")+":9093") {
+		require.False(t, n.workers().connects(worker, address), "%s reaches %s", worker, address)
+	}
+}
+
+func requireGPUWorkers(t *testing.T, storage pod) {
+	t.Helper()
+	args := strings.Join(storage.Spec.Containers[0].Args, " ")
+	require.Contains(t, args, "--gpu-workers", "the storage worker computes labels itself")
+}

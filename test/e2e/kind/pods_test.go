@@ -1,3 +1,5 @@
+//go:build !kind || kind_pods
+
 package kind
 
 import (
@@ -63,15 +65,6 @@ func (n testnet) isolation(t *testing.T) {
 	n.split().requireConfined(t, rack, "node-0-postgres.smeshery.svc:5432", "node-1-bootstrap-api.smeshery.svc:8080")
 }
 
-// requireConfined requires that a worker reaches the node's listener for workers, and nothing else.
-func (n node) requireConfined(t *testing.T, worker string, closed ...string) {
-	t.Helper()
-	require.True(t, n.workers().connects(worker, n.host("workers")+":9097"))
-	for _, address := range append(closed, n.host("nats")+":4222", n.host("private-api")+":9093") {
-		require.False(t, n.workers().connects(worker, address), "%s reaches %s", worker, address)
-	}
-}
-
 func (n testnet) placement(t *testing.T) {
 	const devices = `.metadata.labels.pocl\.smeshery\.opencl\.smeshery\.io/devices`
 	n.awaitField("node/"+n.firstServer, devices, "0")
@@ -85,12 +78,6 @@ func (n testnet) placement(t *testing.T) {
 	require.Empty(t, n.relatedPods("-l", "smeshery.io/role=gpu"), "a GPU worker runs without work")
 	n.awaitField("workerpool/pocl", ".status.k2powWorkers", "1")
 	n.awaitNoPods("smeshery.io/role=k2pow")
-}
-
-func requireGPUWorkers(t *testing.T, storage pod) {
-	t.Helper()
-	args := strings.Join(storage.Spec.Containers[0].Args, " ")
-	require.Contains(t, args, "--gpu-workers", "the storage worker computes labels itself")
 }
 
 // It has the data of node-2, and the certificates that the chart has generated.

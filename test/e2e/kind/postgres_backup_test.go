@@ -1,3 +1,5 @@
+//go:build !kind || kind_postgres
+
 package kind
 
 import (
@@ -101,8 +103,6 @@ func (f farm) awaitDatabaseTimestamp(metric string) {
 	positive := regexp.MustCompile(`(?m)^` + metric + `\S* [1-9]`)
 	f.await("Postgres reports "+metric, func() bool { return positive.MatchString(f.kubectl("get", "--raw", path)) })
 }
-
-func (f farm) primary() string { return f.field(database, ".status.currentPrimary") }
 
 func (f farm) psql(statement string) string {
 	return f.kubectl("exec", f.primary(), "--container=postgres", "--", "psql", "-XAtc", statement)

@@ -1,8 +1,8 @@
+//go:build !kind || kind_registry
+
 package kind
 
 import (
-	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -44,26 +44,4 @@ func TestRegistry(t *testing.T) {
 	require.Contains(t, install("--values=.build/images.yaml"), registry+"/smeshery-full:mine@sha256:")
 	n.helm("uninstall", n.release)
 	n.kubectl("delete", "namespace", n.namespace, "--wait=false")
-}
-
-// startRegistry runs a registry until the test ends, and returns its address.
-func (c Cluster) startRegistry(t *testing.T) string {
-	name := c.name + "-registry"
-	c.run("docker", "build", "--quiet", "--build-arg=BASE_IMAGE", "--tag="+name, testdata+"/registry")
-	c.run("docker", "run", "--detach", "--name="+name, "--network=kind", "--publish=127.0.0.1::5000", name)
-	address := c.run("docker", "port", name, "5000")
-	t.Cleanup(func() {
-		c.run("docker", "rm", "--force", "--volumes", name)
-		pushed := c.run("docker", "images", "--format={{.Repository}}:{{.Tag}}", address+"/*/*")
-		for image := range strings.FieldsSeq(pushed) {
-			if !strings.HasSuffix(image, ":<none>") { // an image that only has a digest goes with its last tag
-				c.run("docker", "rmi", image)
-			}
-		}
-	})
-	// A Kubernetes node has a loopback interface of its own, so it reaches the registry by the container's name.
-	c.onServer(c.firstServer, `mkdir -p "$1" && echo "$2" >"$1/hosts.toml"`,
-		"/etc/containerd/certs.d/"+address, `[host."http://`+name+`:5000"]`)
-	c.await("the registry runs", func() bool { return c.request(http.MethodGet, "http://"+address+"/v2/", "") != "" })
-	return address
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -85,7 +86,7 @@ func isBusyMachine() bool { return os.Getenv("BUSY_MACHINE") != "" }
 func (c Cluster) follow(t *testing.T, page string, variables ...string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-count=1", "-timeout=0", "-v",
-		"-run=^TestFollow$", "./test/e2e/tutorials", "-page=../"+page)
+		"./test/e2e/tutorials", "-page=../"+page)
 	cmd.Env = append(cmd.Environ(), variables...)
 	cmd.Stdout = t.Output()
 	cmd.Stderr = cmd.Stdout
@@ -100,3 +101,7 @@ func (c Cluster) follow(t *testing.T, page string, variables ...string) {
 	c.awaitWithin(startPatience, "the commands of "+page+" have ended", func() bool { return len(result) > 0 })
 	require.NoError(t, <-result)
 }
+
+func since(began time.Time) time.Duration { return time.Since(began).Round(time.Second) }
+
+func count(pattern, text string) int { return len(regexp.MustCompile(pattern).FindAllString(text, -1)) }

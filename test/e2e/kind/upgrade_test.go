@@ -1,3 +1,5 @@
+//go:build !kind || kind_upgrade
+
 package kind
 
 import (
