@@ -145,7 +145,7 @@ func TestAccounts_NotInContract(t *testing.T) {
 	_, err = bus.Subscribe(t.Context(), state, contract.LayerTick(), queue,
 		func(context.Context, contract.Tick) {})
 	require.ErrorIs(t, err, contract.ErrNotInContract)
-	_, err = bus.Connect(bus.Config{Service: "stranger", Server: s}, bus.Deps{})
+	_, err = bus.Connect(bus.Config{Service: "unknown", Server: s}, bus.Deps{})
 	require.ErrorContains(t, err, "unknown service")
 }
 
