@@ -27,6 +27,10 @@ func Lab(t testing.TB, args ...string) *exec.Cmd {
 func command(t testing.TB, path string, args []string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), path, args...)
 	cmd.Env = append(cmd.Environ(), watchRaces(t))
+	if slices.Contains(args, "--listen") {
+		// As in go-spacemesh, that flag only adds an address. The variable replaces the default, which is public.
+		cmd.Env = append(cmd.Env, "SMESHERY_P2P_LISTEN="+Multiaddress("127.0.0.1:0"))
+	}
 	return cmd
 }
 
