@@ -112,7 +112,7 @@ type revision struct {
 	// keys are public, and sorted.
 	keys         []string
 	certificates []string
-	authorities  []*x509.CertPool
+	clientCAs    []*x509.CertPool
 	// features are those that a reload must not turn off.
 	features map[string]bool
 }
@@ -134,7 +134,7 @@ func revisionOf(options *natsd.Options) revision {
 		if listener == nil {
 			continue
 		}
-		r.authorities = append(r.authorities, listener.ClientCAs)
+		r.clientCAs = append(r.clientCAs, listener.ClientCAs)
 		for _, chain := range listener.Certificates {
 			r.certificates = append(r.certificates, string(slices.Concat(chain.Certificate...)))
 		}
@@ -144,6 +144,6 @@ func revisionOf(options *natsd.Options) revision {
 
 func (r revision) equal(other revision) bool {
 	sameTLS := slices.Equal(r.certificates, other.certificates) &&
-		slices.EqualFunc(r.authorities, other.authorities, (*x509.CertPool).Equal)
+		slices.EqualFunc(r.clientCAs, other.clientCAs, (*x509.CertPool).Equal)
 	return sameTLS && r.digest == other.digest && slices.Equal(r.keys, other.keys)
 }

@@ -43,18 +43,18 @@ type Registry struct {
 	now func() time.Time
 
 	mu sync.Mutex
-	// authorities has the newest first.
-	authorities []*authority
-	list        list
+	// cas has the newest first.
+	cas  []*workerCA
+	list list
 }
 
 // Open reads the registry in a directory, which may be empty. caSeed is for SetCA.
 func Open(dir string, caSeed []byte, now func() time.Time) (*Registry, error) {
-	authorities, err := loadAuthorities(filepath.Join(dir, caFile))
+	cas, err := loadCAs(filepath.Join(dir, caFile))
 	if err != nil {
 		return nil, err
 	}
-	r := &Registry{dir: dir, now: now, authorities: authorities, list: make(list)}
+	r := &Registry{dir: dir, now: now, cas: cas, list: make(list)}
 	if err := readJSON(filepath.Join(dir, workersFile), &r.list); err != nil {
 		return nil, err
 	}

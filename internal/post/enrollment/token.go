@@ -18,7 +18,7 @@ const (
 	secretLength = 26
 )
 
-// Token is an invitation. Its text is AUTHORITY.SECRET.
+// Token is an invitation. Its text is CA.SECRET.
 type Token struct {
 	// ca is the beginning of the fingerprint of the node's CA.
 	ca, secret string

@@ -25,14 +25,14 @@ var errSeed = errors.New("expected a seed of 32 bytes")
 // CAName names the key of a CA. A worker sends the name of the CA that it trusts as the server name of TLS.
 func CAName(ca *x509.Certificate) string { return mtls.Fingerprint(ca)[:caDigits] }
 
-// authority is a CA, with its certificate for the listener.
-type authority struct {
+// workerCA is a CA, with its certificate for the listener.
+type workerCA struct {
 	*mtls.CA
 	seed     []byte
 	listener tls.Certificate
 }
 
-func newAuthority(seed []byte) (*authority, error) {
+func newWorkerCA(seed []byte) (*workerCA, error) {
 	if len(seed) != ed25519.SeedSize {
 		return nil, errSeed
 	}
@@ -49,12 +49,12 @@ func newAuthority(seed []byte) (*authority, error) {
 		return nil, err
 	}
 	listener := tls.Certificate{Certificate: [][]byte{cert.Raw, ca.Cert.Raw}, PrivateKey: key}
-	return &authority{CA: ca, seed: seed, listener: listener}, nil
+	return &workerCA{CA: ca, seed: seed, listener: listener}, nil
 }
 
 // storeOwnCredentials lets the worker in the node's process use GPU workers. It has the key of the CA, so it needs no
 // entry in the list.
-func (a *authority) storeOwnCredentials(dir string) error {
+func (a *workerCA) storeOwnCredentials(dir string) error {
 	own := Worker{Server: NodeName, Role: contract.StorageRole}
 	cert, err := a.Issue(own.template("", a.Cert.NotAfter), a.Key.Public())
 	if err != nil {
@@ -64,13 +64,13 @@ func (a *authority) storeOwnCredentials(dir string) error {
 	return err
 }
 
-func loadAuthorities(path string) (all []*authority, _ error) {
+func loadCAs(path string) (all []*workerCA, _ error) {
 	var seeds [][]byte
 	if err := readJSON(path, &seeds); err != nil {
 		return nil, err
 	}
 	for _, seed := range seeds {
-		ca, err := newAuthority(seed)
+		ca, err := newWorkerCA(seed)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
@@ -84,10 +84,10 @@ func loadAuthorities(path string) (all []*authority, _ error) {
 func (r *Registry) SetCA(seed []byte) (changed bool, _ error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.authorities) > 0 && bytes.Equal(r.currentCA().seed, seed) {
+	if len(r.cas) > 0 && bytes.Equal(r.currentCA().seed, seed) {
 		return false, nil
 	}
-	ca, err := newAuthority(seed)
+	ca, err := newWorkerCA(seed)
 	if err != nil {
 		return false, err
 	}
@@ -95,25 +95,25 @@ func (r *Registry) SetCA(seed []byte) (changed bool, _ error) {
 		return false, err
 	}
 	seeds := [][]byte{seed}
-	for _, older := range r.authorities {
+	for _, older := range r.cas {
 		seeds = append(seeds, older.seed)
 	}
 	if err := writeJSON(filepath.Join(r.dir, caFile), seeds); err != nil {
 		return false, err
 	}
-	r.authorities = slices.Insert(r.authorities, 0, ca)
+	r.cas = slices.Insert(r.cas, 0, ca)
 	return true, nil
 }
 
 // currentCA needs r.mu.
-func (r *Registry) currentCA() *authority { return r.authorities[0] }
+func (r *Registry) currentCA() *workerCA { return r.cas[0] }
 
 // ListenerCertificate returns the listener's certificate from the CA with a CAName, or else from the current CA. Its
 // chain ends with the CA.
 func (r *Registry) ListenerCertificate(caName string) *tls.Certificate {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, ca := range r.authorities {
+	for _, ca := range r.cas {
 		if CAName(ca.Cert) == caName {
 			return &ca.listener
 		}
@@ -125,7 +125,7 @@ func (r *Registry) roots() *x509.CertPool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	pool := x509.NewCertPool()
-	for _, ca := range r.authorities {
+	for _, ca := range r.cas {
 		pool.AddCert(ca.Cert)
 	}
 	return pool
