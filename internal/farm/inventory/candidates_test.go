@@ -84,16 +84,6 @@ func TestDecide_LeftoverDoesNotBlockTheRegistration(t *testing.T) {
 	require.Equal(t, "its copy on other:a is used after a trial proof", f.Decide(h).UnavailableReason)
 }
 
-func TestDecide_SmallerAttemptDoesNotFixTheCommitment(t *testing.T) {
-	for first := range 2 {
-		f, h := claimed()
-		h.Copies[0].Units, h.Copies[0].Commitment = 64, wire.ATXID{3}
-		h.Choice = read.Choice{Labels: h.Copies[first].Labels, Finished: true}
-		require.EqualValues(t, 64, f.Decide(h).Units)
-		require.Empty(t, f.Decide(h).Trials)
-	}
-}
-
 func TestDecide_LastCopyIsTriedAgain(t *testing.T) {
 	f, h := claimed()
 	h.Copies[1].Unprovable = true

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -20,6 +21,7 @@ func (p *Plan) chooseCopy() {
 		p.awaitsScan = true
 		return
 	}
+	chosen = p.yieldToRival(chosen, current)
 	if chosen == nil {
 		chosen = p.bestPartialCopy(current)
 	}
@@ -31,6 +33,7 @@ func (p *Plan) chooseCopy() {
 	p.updateCompleteness()
 	p.releaseUnusedHome()
 	p.UnavailableReason = p.whyUnavailable()
+	p.awaitRival()
 }
 
 // currentCopy returns the copy at the location of the last choice; nil if there is none.
@@ -115,7 +118,7 @@ func (p *Plan) whyUnavailable() string {
 	case p.Used == nil:
 		return fmt.Sprintf("its PoST data is missing on its disk (%s)%s", p.Home.Place, remedy)
 	case p.Used.Invalid, p.Finished:
-		return p.Used.Flaw + remedy
+		return cmp.Or(p.Used.Flaw, "its PoST data is unfinished") + remedy
 	default:
 		return "" // the first initialization was interrupted, and resumes
 	}

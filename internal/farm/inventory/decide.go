@@ -30,6 +30,8 @@ type Plan struct {
 	Used *Copy
 	// Copies are all copies of the identity, the oldest first.
 	Copies []*Copy
+	// AwaitsRival is set if the used copy must not prove, because a copy with another commitment has more labels.
+	AwaitsRival bool
 
 	// Work is the task that should be open; the zero value if there is nothing to do.
 	Work read.Work
@@ -55,6 +57,8 @@ type Plan struct {
 	VerificationFailure string
 
 	farm *Farm
+	// contenders are the copies that can be the rival of another.
+	contenders []*Copy
 	// submitsNoNewTask is set if Work keeps an open initialization going, but must not start a new task. The identity
 	// submits that initialization itself.
 	submitsNoNewTask bool
@@ -76,6 +80,7 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 	p.markLeaving()
 	ownerKnown := !wire.IsZero(observed.Node)
 	if ownerKnown {
+		p.contenders = p.findContenders()
 		p.chooseCopy()
 		p.chooseWork()
 		p.chooseTrials()

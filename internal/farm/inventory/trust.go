@@ -25,8 +25,8 @@ func (c *Copy) isHeldWith(at read.Location) bool {
 
 func (c *Copy) isAtHand() bool { return c != nil && c.Complete && c.Reachable }
 
-// canProve reports whether a running worker has the used copy, and no proof has just failed on it.
-func (p *Plan) canProve() bool { return p.Used.isAtHand() && !p.Used.Unprovable }
+// canProve reports whether the used copy may prove, a running worker has it, and no proof has just failed on it.
+func (p *Plan) canProve() bool { return p.Complete && p.Used.isAtHand() && !p.Used.Unprovable }
 
 // isUnassigned reports whether the data has no worker to lose, or the node has no use for the data yet.
 func (p *Plan) isUnassigned() bool {
@@ -39,7 +39,7 @@ func (p *Plan) usableWithoutTrial(current *Copy) func(*Copy) bool {
 	provedLast := p.best(func(c *Copy) bool { return c.Preferred && c.isAtHand() && p.hasRightCommitment(c) })
 	return func(c *Copy) bool {
 		switch {
-		case p.isUnassigned(), p.wouldBeWastedBy(current, c):
+		case p.isUnassigned():
 			return true
 		case provedLast != nil:
 			return c.isHeldWith(provedLast.Location)
@@ -47,13 +47,6 @@ func (p *Plan) usableWithoutTrial(current *Copy) func(*Copy) bool {
 			return c.isHeldWith(p.Location) || p.wasPlaced(c) && !current.isAtHand()
 		}
 	}
-}
-
-// wouldBeWastedBy reports whether the first proof of imported data would make a larger copy useless, by fixing another
-// commitment. A trial of the larger copy would end too late.
-func (p *Plan) wouldBeWastedBy(current, c *Copy) bool {
-	isCommitmentOpen := wire.IsZero(p.Observed.Bound) && p.FullUnits == 0
-	return isCommitmentOpen && current.isAtHand() && c.Units > current.Units && c.Commitment != current.Commitment
 }
 
 // wasPlaced reports whether the node has asked the worker of a copy to make one.
@@ -115,12 +108,13 @@ func (p *Plan) explainTrial() {
 
 // adviseMoveToClaim names an incomplete copy of lost data. It cannot prove, so only an operator can vouch for it.
 func (p *Plan) adviseMoveToClaim() {
-	if p.UnavailableReason == "" || p.awaitsScan {
+	if p.UnavailableReason == "" || p.awaitsScan || p.AwaitsRival {
 		return
 	}
 	best := p.largest(func(c *Copy) bool { return c.Reachable && c.Bytes > 0 && c.Commitment == p.Commitment })
 	if best != nil && p.isClaim(best) {
-		p.UnavailableReason += "; to keep the labels on " + best.Place + `, first "smeshery identity move" it there`
+		p.UnavailableReason += "; another worker reports some of its labels: if you have put them on " + best.Place +
+			`, first "smeshery identity move" it there`
 	}
 }
 
@@ -142,7 +136,7 @@ func (p *Plan) try(isWanted func(*Copy) bool) {
 
 func (p *Plan) canBeTried(c *Copy) bool {
 	isWorthTrying := !c.Unprovable || !p.canProve() // failureBackoff spaces the trials of a last resort
-	canProve := c.isAtHand() && isWorthTrying && p.hasRightCommitment(c)
+	canProve := c.isAtHand() && isWorthTrying && p.hasRightCommitment(c) && p.rivalOf(c) == nil
 	return canProve && c.countOnWorker(p.Trials) == 0 && c.countOnWorker(p.failedTrials()) < maxFailedTrials
 }
 

@@ -14,6 +14,8 @@ func (p *Plan) chooseWork() {
 		// Nothing is known before the scan, so an open initialization continues unchanged.
 		p.Work = p.OpenInit().Work
 		p.submitsNoNewTask = true
+	case p.AwaitsRival:
+		// It is not known yet which labels are worth any work.
 	case p.isLeavingHome():
 		p.planMove()
 	case p.canReinitializeInPlace():

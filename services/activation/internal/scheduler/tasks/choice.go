@@ -33,7 +33,8 @@ func (r *reconciliation) queueChanges(batch *pgx.Batch, plan *inventory.Plan) {
 	if isChoiceOutdated(plan) {
 		queueChoice(batch, plan, r.queue.labelsPerUnit())
 	}
-	if leavesOldCopy(plan) {
+	mustStopProving := plan.AwaitsRival && plan.Observed.Complete
+	if leavesOldCopy(plan) || mustStopProving {
 		queueSwitchOfCopy(batch, plan.Observed.Node)
 	}
 	if plan.MoveEnded {

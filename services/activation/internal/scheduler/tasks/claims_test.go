@@ -116,3 +116,22 @@ func TestAttack_InventedSpaceAttractsFewIdentities(t *testing.T) {
 	require.Len(t, q.takeAll(t, contract.PostInit, 99, "liar:x"), 1)
 	require.Len(t, q.takeAll(t, contract.PostInit, 99, "w:a"), 2*maxLead-1)
 }
+
+func TestCopies_LargerCopyStopsTheFirstProofOfAnOldAttempt(t *testing.T) {
+	q := queue(t, Config{WorkerTimeout: time.Hour})
+	large := sized(1, 9)
+	large.Commitment[9]++
+	q.smeshes(t, 1, 0, false)
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+	q.submit(t, contract.PostProve, challenge(1))
+	proof := q.takeAll(t, contract.PostProve, 1, "w:a")[0]
+
+	q.mount(t, "v:b", contract.DiskStatus{}, large)
+	require.ErrorIs(t, q.Finish(t.Context(), done(proof, proofOf(data(1), 1))), bus.Conflict)
+	require.Empty(t, q.takeAll(t, contract.PostProve, 1, "w:a"))
+	require.Contains(t, q.unavailableReason(t, 1), "v:b")
+
+	q.passTrial(t, "v:b", large)
+	require.Equal(t, large.Commitment, q.plan(t).Commitment)
+	require.Empty(t, q.unavailableReason(t, 1))
+}

@@ -1,0 +1,106 @@
+package inventory
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// imported returns an identity without a proof, whose small old attempt was found before its real data.
+func imported(workerOfLarge string) (_ *Farm, _ *read.Dataset, large *read.Copy) {
+	f, h := claimed()
+	h.FullUnits = 0
+	f.Disks[1].Place.Worker, f.Disks[1].Place.Disk = workerOfLarge, "b"
+	large = &h.Copies[1]
+	large.Location = f.Disks[1].Location()
+	large.Commitment = wire.ATXID{3}
+	large.Units, large.Bytes = 64, 64*f.Unit
+	return f, h, large
+}
+
+func TestDecide_SmallerAttemptDoesNotFixTheCommitment(t *testing.T) {
+	for state, change := range map[string]func(*Farm, *read.Dataset){
+		"at hand":        func(*Farm, *read.Dataset) {},
+		"unmounted":      func(f *Farm, _ *read.Dataset) { f.Disks[1].Mounted = false },
+		"away":           func(f *Farm, _ *read.Dataset) { f.Disks[1].Seen = time.Time{} },
+		"unfinished":     func(_ *Farm, h *read.Dataset) { h.Copies[1].Complete = false },
+		"unprovable":     func(_ *Farm, h *read.Dataset) { h.Copies[1].Unprovable = true },
+		"drained":        func(f *Farm, _ *read.Dataset) { f.Disks[1].Draining = true },
+		"small drained":  func(f *Farm, _ *read.Dataset) { f.Disks[0].Draining = true },
+		"small finished": func(_ *Farm, h *read.Dataset) { h.FullUnits = 1 },
+	} {
+		for _, worker := range []string{"home", "other"} {
+			t.Run(state+" on "+worker, func(t *testing.T) {
+				for first := range 2 {
+					f, h, _ := imported(worker)
+					change(f, h)
+					h.Labels = h.Copies[first].Labels
+					requireNoProofOfSmallCopy(t, f, h)
+				}
+			})
+		}
+	}
+}
+
+func requireNoProofOfSmallCopy(t *testing.T, f *Farm, h *read.Dataset) {
+	t.Helper()
+	small := h.Copies[0]
+	for range 3 {
+		p := f.Decide(h)
+		require.NotContains(t, p.Trials, small.Location)
+		if p.Commitment == small.Commitment {
+			require.False(t, p.Complete)
+			require.Zero(t, p.Work)
+			require.Contains(t, p.UnavailableReason, h.Copies[1].Place)
+		}
+		h.Choice = p.Choice
+	}
+}
+
+func TestAttack_LargerClaimGetsOnlyATrial(t *testing.T) {
+	f, h, large := imported("other")
+	p := f.Decide(h)
+	require.Equal(t, "home", p.Disk)
+	require.Equal(t, []read.Location{large.Location}, p.Trials)
+
+	h.Choice = p.Choice
+	large.Preferred, large.HasProved, h.FullUnits = true, true, large.Units
+	require.Equal(t, large.Labels, f.Decide(h).Labels)
+}
+
+func TestAttack_LargerClaimDelaysOnlyTheFirstProofOfImportedData(t *testing.T) {
+	for state, change := range map[string]func(*Farm, *read.Dataset){
+		"bound":    func(_ *Farm, h *read.Dataset) { h.Bound = h.Commitment },
+		"proved":   func(_ *Farm, h *read.Dataset) { h.Copies[0].HasProved = true },
+		"placed":   func(_ *Farm, h *read.Dataset) { h.PlacedOn = "home" },
+		"one unit": func(_ *Farm, h *read.Dataset) { h.Copies[1].Units = 1 },
+		"revoked and drained": func(f *Farm, _ *read.Dataset) {
+			f.Disks[1].Seen, f.Disks[1].Draining = time.Time{}, true
+		},
+	} {
+		f, h, _ := imported("other")
+		h.Choice = f.Decide(h).Choice
+		change(f, h)
+		require.Equal(t, h.Copies[0].Labels, f.Decide(h).Labels, state)
+	}
+}
+
+func TestDecide_AdviceFinishesTheLargerCopy(t *testing.T) {
+	f, h, large := imported("other")
+	large.Complete = false
+	h.Choice = f.Decide(h).Choice
+	require.Contains(t, h.UnavailableReason, "smeshery identity move")
+
+	h.MoveTo = large.Place
+	h.Choice = f.Decide(h).Choice
+	require.Contains(t, h.UnavailableReason, "smeshery identity initialize")
+
+	h.MoveTo, h.Reinitialize = "", true
+	p := f.Decide(h)
+	require.Equal(t, large.Location, p.Work.Target)
+	require.Equal(t, large.Units, p.Work.Units)
+}
