@@ -10,13 +10,14 @@ import (
 )
 
 // The first proof of an identity fixes its commitment for good, and makes all labels with another commitment useless.
-// So no copy makes that proof while it has a rival: a copy with another commitment and more labels.
+// So no copy makes that proof while it has a rival: a copy with another commitment and more labels. An unreadable
+// copy may have any commitment. Only an operator gives a rival up, by forgetting its disk or revoking its worker.
 
 // findContenders returns the largest copy of each of the two commitments that have the most labels. A copy that has any
 // rival has one among them. There are none once the commitment is fixed.
 func (p *Plan) findContenders() []*Copy {
 	hasProved := slices.ContainsFunc(p.Copies, func(c *Copy) bool { return c.HasProved })
-	if hasProved || !wire.IsZero(p.Observed.Bound) {
+	if hasProved || p.Observed.ATXUnits > 0 || !wire.IsZero(p.Observed.Bound) {
 		return nil
 	}
 	mostLabels := preferMost(p.provableBytes)
@@ -34,13 +35,17 @@ func (p *Plan) findContenders() []*Copy {
 // contends reports whether the labels of a copy are worth waiting for. A claim counts only against imported data, or a
 // liar could hold up every new identity.
 func (p *Plan) contends(c *Copy) bool {
-	isGivenUp := !c.Reachable && c.On.Draining
 	isImported := p.Observed.PlacedOn == ""
-	return !c.Invalid && !isGivenUp && (isImported || !p.isClaim(c))
+	return isImported || !p.isClaim(c)
 }
 
 // provableBytes returns the size of the labels that a copy has, as far as its proof would have to show them.
-func (p *Plan) provableBytes(c *Copy) uint64 { return min(c.Bytes, p.farm.bytes(c.Units)) }
+func (p *Plan) provableBytes(c *Copy) uint64 {
+	if c.Invalid { // its units are unknown
+		return c.Bytes
+	}
+	return min(c.Bytes, p.farm.bytes(c.Units))
+}
 
 // rivalOf returns the largest rival of a copy; nil if there is none, or if the copy is nil.
 func (p *Plan) rivalOf(c *Copy) *Copy {
@@ -62,7 +67,8 @@ func (p *Plan) yieldToRival(chosen, current *Copy) *Copy {
 		return chosen
 	}
 	p.FullUnits = 0 // a finished initialization of the smaller copy must not rule out the rival's commitment
-	canSwitch := rival.Reachable && !p.isClaim(rival)
+	isVouchedFor := rival.isHeldWith(chosen.Location) || p.isAtDestination(rival)
+	canSwitch := rival.Reachable && !rival.Invalid && isVouchedFor
 	if rival == current || canSwitch {
 		return rival
 	}
@@ -75,12 +81,32 @@ func (p *Plan) awaitRival() {
 	if rival == nil || !p.Complete {
 		return
 	}
-	advice := "bring that disk back, or drain it if it is lost"
-	if rival.Reachable {
-		advice = `if you have put them there, use "smeshery identity move", and otherwise revoke and drain that worker`
-	}
 	p.AwaitsRival = true
 	p.Complete = false
-	p.UnavailableReason = fmt.Sprintf("%s has reported %s of labels with another commitment, which a first proof "+
-		"of the smaller data would make useless: %s", rival.Place, humanize.IBytes(p.provableBytes(rival)), advice)
+	p.Change = "it waits for its larger copy on " + rival.Place
+	p.UnavailableReason = fmt.Sprintf("%s has reported %s of its labels, which a first proof of the smaller data "+
+		"could make useless: %s", rival.Place, humanize.IBytes(p.provableBytes(rival)), p.adviceOn(rival))
+}
+
+func (p *Plan) adviceOn(rival *Copy) string {
+	switch {
+	case !rival.Reachable:
+		return `bring that disk back, or give it up with "smeshery disk forget"`
+	case rival.Invalid:
+		return "make them readable: " + rival.Flaw
+	case rival.Complete && !rival.Unprovable && !p.hasFailedTrial(rival):
+		return "they are used after a trial proof; if you have not put them there, revoke that worker"
+	default:
+		return `if you have put them there, use "smeshery identity move", and otherwise revoke that worker`
+	}
+}
+
+// RivalBytesOn returns the size of the labels on a disk that keep a smaller copy from making the first proof.
+func (p *Plan) RivalBytesOn(disk string) (bytes uint64) {
+	for _, c := range p.Copies {
+		if rival := p.rivalOf(c); rival != nil && rival.Disk == disk {
+			bytes = max(bytes, p.provableBytes(rival))
+		}
+	}
+	return bytes
 }

@@ -24,14 +24,15 @@ func imported(workerOfLarge string) (_ *Farm, _ *read.Dataset, large *read.Copy)
 
 func TestDecide_SmallerAttemptDoesNotFixTheCommitment(t *testing.T) {
 	for state, change := range map[string]func(*Farm, *read.Dataset){
-		"at hand":        func(*Farm, *read.Dataset) {},
-		"unmounted":      func(f *Farm, _ *read.Dataset) { f.Disks[1].Mounted = false },
-		"away":           func(f *Farm, _ *read.Dataset) { f.Disks[1].Seen = time.Time{} },
-		"unfinished":     func(_ *Farm, h *read.Dataset) { h.Copies[1].Complete = false },
-		"unprovable":     func(_ *Farm, h *read.Dataset) { h.Copies[1].Unprovable = true },
-		"drained":        func(f *Farm, _ *read.Dataset) { f.Disks[1].Draining = true },
-		"small drained":  func(f *Farm, _ *read.Dataset) { f.Disks[0].Draining = true },
-		"small finished": func(_ *Farm, h *read.Dataset) { h.FullUnits = 1 },
+		"at hand":         func(*Farm, *read.Dataset) {},
+		"unmounted":       func(f *Farm, _ *read.Dataset) { f.Disks[1].Mounted = false },
+		"away":            func(f *Farm, _ *read.Dataset) { f.Disks[1].Seen = time.Time{} },
+		"unfinished":      func(_ *Farm, h *read.Dataset) { h.Copies[1].Complete = false },
+		"unprovable":      func(_ *Farm, h *read.Dataset) { h.Copies[1].Unprovable = true },
+		"drained":         func(f *Farm, _ *read.Dataset) { f.Disks[1].Draining = true },
+		"small drained":   func(f *Farm, _ *read.Dataset) { f.Disks[0].Draining = true },
+		"small finished":  func(_ *Farm, h *read.Dataset) { h.FullUnits = 1 },
+		"away in a drain": func(f *Farm, _ *read.Dataset) { f.Disks[1].Draining, f.Disks[1].Mounted = true, false },
 	} {
 		for _, worker := range []string{"home", "other"} {
 			t.Run(state+" on "+worker, func(t *testing.T) {
@@ -66,6 +67,8 @@ func TestAttack_LargerClaimGetsOnlyATrial(t *testing.T) {
 	p := f.Decide(h)
 	require.Equal(t, "home", p.Disk)
 	require.Equal(t, []read.Location{large.Location}, p.Trials)
+	require.Equal(t, large.Bytes, p.RivalBytesOn(large.Disk))
+	require.Zero(t, p.RivalBytesOn("home"))
 
 	h.Choice = p.Choice
 	large.Preferred, large.HasProved, h.FullUnits = true, true, large.Units
@@ -78,9 +81,7 @@ func TestAttack_LargerClaimDelaysOnlyTheFirstProofOfImportedData(t *testing.T) {
 		"proved":   func(_ *Farm, h *read.Dataset) { h.Copies[0].HasProved = true },
 		"placed":   func(_ *Farm, h *read.Dataset) { h.PlacedOn = "home" },
 		"one unit": func(_ *Farm, h *read.Dataset) { h.Copies[1].Units = 1 },
-		"revoked and drained": func(f *Farm, _ *read.Dataset) {
-			f.Disks[1].Seen, f.Disks[1].Draining = time.Time{}, true
-		},
+		"given up": func(_ *Farm, h *read.Dataset) { h.Copies = h.Copies[:1] },
 	} {
 		f, h, _ := imported("other")
 		h.Choice = f.Decide(h).Choice

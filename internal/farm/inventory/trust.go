@@ -111,7 +111,7 @@ func (p *Plan) adviseMoveToClaim() {
 	if p.UnavailableReason == "" || p.awaitsScan || p.AwaitsRival {
 		return
 	}
-	best := p.largest(func(c *Copy) bool { return c.Reachable && c.Bytes > 0 && c.Commitment == p.Commitment })
+	best := p.largest(func(c *Copy) bool { return c.Reachable && !c.Invalid && c.Bytes > 0 && p.hasRightCommitment(c) })
 	if best != nil && p.isClaim(best) {
 		p.UnavailableReason += "; another worker reports some of its labels: if you have put them on " + best.Place +
 			`, first "smeshery identity move" it there`

@@ -160,6 +160,16 @@ func prefixFor(disk string) string {
 	return "identity"
 }
 
+// confirmLossOfRivals adds to a change that identities no longer wait for some bytes of labels.
+func confirmLossOfRivals(change *pb.Change, bytes uint64) {
+	if bytes == 0 {
+		return
+	}
+	change.NeedsConfirmation = true
+	change.Effects = append(change.Effects, fmt.Sprintf("%s of labels there can become useless for good, because "+
+		"their identities then make their first proofs with smaller data.", humanize.IBytes(bytes)))
+}
+
 // ForgetDisk implements ActionService.
 func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.Change, error) {
 	snapshot, err := s.Monitor.Complete(ctx)
@@ -190,6 +200,7 @@ func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.C
 		change.Effects = append(change.Effects,
 			"Do not wipe it: the node has not verified that other disks have all its labels and keys.")
 	}
+	confirmLossOfRivals(change, snapshot.RivalBytesOn(disk))
 	forget := send(s, contract.ForgetDisk(), contract.ForgetRequest{Disk: disk.Name, Place: disk.Place.String()})
 	return s.apply(ctx, change, r.DryRun, fmt.Sprintf("Forget disk %.512q", disk.Place), forget)
 }

@@ -53,6 +53,7 @@ func (s *Server) RevokeWorker(ctx context.Context, r *pb.RevokeWorkerRequest) (*
 		change.Effects = append(change.Effects, fmt.Sprintf(`%d identities have their data there, and can no longer `+
 			`prove. "smeshery worker drain" copies their labels only before the revocation.`, len(identities)))
 	}
+	confirmLossOfRivals(change, snapshot.RivalBytesOn(snapshot.DisksOf(r.Name)...))
 	enrolled, err := request(ctx, s.Node, contract.ListEnrollments(), contract.None{})
 	if err != nil {
 		return nil, statusOf(err).Err()

@@ -60,6 +60,17 @@ func (v *FarmView) MayHaveOnlyCopies(disk *activation.Disk, datasets []activatio
 	return disk.Name != "" && farm.Removal(disk, slicesx.Map(datasets, farm.Decide)).Left > 0
 }
 
+// RivalBytesOn returns the size of the labels on some disks that keep smaller data from making a first proof.
+func (v *FarmView) RivalBytesOn(disks ...*activation.Disk) (bytes uint64) {
+	farm := v.rows.farmOf(v.rows.disks)
+	for _, plan := range slicesx.Map(v.rows.datasets, farm.Decide) {
+		for _, disk := range disks {
+			bytes += plan.RivalBytesOn(disk.Name)
+		}
+	}
+	return bytes
+}
+
 // SuccessorOf returns the disk that is mounted in the place of another; nil if there is none.
 func (v *FarmView) SuccessorOf(disk *activation.Disk) *activation.Disk {
 	return v.rows.successorOf(disk)

@@ -117,21 +117,63 @@ func TestAttack_InventedSpaceAttractsFewIdentities(t *testing.T) {
 	require.Len(t, q.takeAll(t, contract.PostInit, 99, "w:a"), 2*maxLead-1)
 }
 
-func TestCopies_LargerCopyStopsTheFirstProofOfAnOldAttempt(t *testing.T) {
-	q := queue(t, Config{WorkerTimeout: time.Hour})
-	large := sized(1, 9)
+// withOldAttempt returns a queue whose imported identity has begun the first proof of one unit, and its real data.
+func withOldAttempt(t *testing.T) (q *testQueue, proof *claim, large contract.PostData) {
+	t.Helper()
+	q = queue(t, Config{WorkerTimeout: time.Hour})
+	large = sized(1, 9)
 	large.Commitment[9]++
 	q.smeshes(t, 1, 0, false)
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
 	q.submit(t, contract.PostProve, challenge(1))
-	proof := q.takeAll(t, contract.PostProve, 1, "w:a")[0]
+	return q, q.takeAll(t, contract.PostProve, 1, "w:a")[0], large
+}
 
+func TestRival_StopsTheFirstProofOfAnOldAttempt(t *testing.T) {
+	q, proof, large := withOldAttempt(t)
 	q.mount(t, "v:b", contract.DiskStatus{}, large)
-	require.ErrorIs(t, q.Finish(t.Context(), done(proof, proofOf(data(1), 1))), bus.Conflict)
+	stop, err := q.Heartbeat(t.Context(), proof.worker.Name(),
+		[]contract.Heartbeat{{ID: proof.ID, Attempt: proof.Attempt}})
+	require.NoError(t, err)
+	require.Len(t, stop, 1)
 	require.Empty(t, q.takeAll(t, contract.PostProve, 1, "w:a"))
 	require.Contains(t, q.unavailableReason(t, 1), "v:b")
 
 	q.passTrial(t, "v:b", large)
 	require.Equal(t, large.Commitment, q.plan(t).Commitment)
 	require.Empty(t, q.unavailableReason(t, 1))
+}
+
+func TestRival_CountsUntilAnOperatorGivesItUp(t *testing.T) {
+	q, _, large := withOldAttempt(t)
+	q.mount(t, "v:b", contract.DiskStatus{}, large)
+	unreadable := contract.Copy{Data: contract.PostData{Node: large.Node, Dir: large.Dir}, Invalid: true, Flaw: "hangs"}
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+		Worker: worker("v"), Disk: "v:b", Place: "v:b", Copies: []contract.Copy{unreadable},
+	})
+	require.NoError(t, err)
+	require.Contains(t, q.unavailableReason(t, 1), "hangs")
+
+	q.exec(t, "UPDATE disks SET present = false, seen = seen - interval '2 days' WHERE place = 'v:b'")
+	q.mount(t, "w:new", contract.DiskStatus{})
+	require.Contains(t, q.plan(t).UnavailableReason, "smeshery disk forget")
+	require.ErrorIs(t, q.Reinitialize(t.Context(), node(1)), bus.Conflict)
+
+	require.NoError(t, q.ForgetDisk(t.Context(), contract.ForgetRequest{Disk: contract.DiskName("v:b"), Place: "v:b"}))
+	require.Len(t, q.takeAll(t, contract.PostProve, 1, "w:a"), 1)
+}
+
+func TestAttack_RevocationEndsARivalThatCameFirst(t *testing.T) {
+	q := queue(t, Config{WorkerTimeout: time.Hour})
+	invented := sized(1, 9)
+	invented.Commitment[9]++
+	q.smeshes(t, 1, 0, false)
+	q.mount(t, "liar:x", contract.DiskStatus{}, invented)
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+	require.Empty(t, q.plan(t).Trials)
+
+	require.NoError(t, q.ForgetWorker(t.Context(), "liar"))
+	q.changes(t, 0, "w:a")
+	q.passTrial(t, "w:a", data(1))
+	require.Equal(t, "w:a", q.plan(t).Place)
 }

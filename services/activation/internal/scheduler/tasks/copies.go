@@ -128,6 +128,9 @@ func (u *copyUpdate) put(row copyRow) {
 	u.reported[row.copyKey] = true
 
 	old, known := u.stored[row.copyKey]
+	if row.Invalid { // an error of reading does not show that the labels are gone
+		row.Bytes = max(row.Bytes, old.Bytes)
+	}
 	if known && old == row {
 		return
 	}

@@ -42,6 +42,7 @@ func proofKey(s *submission) []byte {
 func (r *reconciliation) fillTrialProof(ctx context.Context, plan *inventory.Plan, s *submission) error {
 	s.input = protobuf.MustMarshal(&contract.PostProveInput{Challenge: freshChallenge()})
 	bytes := float64(plan.Units) * float64(r.queue.unitBytes())
+	bytes = max(bytes, float64(plan.RivalBytesOn(s.work.Target.Disk)))
 	reading := time.Duration(min(bytes/trialBytesPerSecond, maxForecastSeconds)) * time.Second
 	s.timeout = max(r.queue.cfg.Epoch/trialsPerEpoch, minTrialTime) + reading
 

@@ -23,16 +23,31 @@ var ErrCommitment = errors.New("the PoST data on its disk contradicts the identi
 
 // Reinitialize requests that an identity's missing PoST data is initialized again. Labels that still exist are kept.
 func (q *Queue) Reinitialize(ctx context.Context, id wire.NodeID) error {
-	_, err := q.reconcileIdentities(ctx, []wire.NodeID{id}, func(tx pgx.Tx) error {
-		if err := correctCommitment(ctx, tx, id); err != nil {
-			return err
-		}
-		return requestReinitialization(ctx, tx, id)
-	})
+	_, err := q.reconcile(ctx, func(r *reconciliation) error { return r.reinitialize(ctx, id) })
 	if err != nil && !errors.Is(err, ErrComplete) {
 		return fmt.Errorf("reinitialize PoST data: %w", err)
 	}
 	return err
+}
+
+func (r *reconciliation) reinitialize(ctx context.Context, id wire.NodeID) error {
+	if err := r.lock(ctx, id); err != nil {
+		return err
+	}
+	plans, err := r.decide(ctx, []wire.NodeID{id})
+	if err != nil {
+		return err
+	}
+	if plan := plans[0]; plan.AwaitsRival {
+		return bus.Errorf(bus.Conflict, "no labels are missing; %s", plan.UnavailableReason)
+	}
+	if err := correctCommitment(ctx, r, id); err != nil {
+		return err
+	}
+	if err := requestReinitialization(ctx, r, id); err != nil {
+		return err
+	}
+	return r.replan(ctx, id)
 }
 
 // correctCommitment gives the data the commitment of the identity's ATXs, so that useless labels are not computed a

@@ -108,12 +108,15 @@ func (q *Queue) ForgetWorker(ctx context.Context, name string) error {
 		return fmt.Errorf("forget worker: %w", err)
 	}
 	disks, err := store.Query[contract.ForgetRequest](ctx, q.db, statement("unneeded_disks_of_worker"), name+":").All()
+	if err != nil {
+		return fmt.Errorf("forget worker: %w", err)
+	}
 	for _, disk := range disks {
 		if err := q.ForgetDisk(ctx, disk); err != nil {
 			return err
 		}
 	}
-	return err
+	return store.Exec(ctx, q.db, statement("forget_rivals_of_worker"), name+":")
 }
 
 // ConfigureDisk passes a request to its worker, which fetches it with its next report, and waits for the result. The

@@ -124,14 +124,17 @@ WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock.clock_timestamp
 		WHERE (disk, place) = (d.name, d.place)
 			AND bytes > 0
 			AND spare_for IS NULL))
-	-- Unless it is drained, it also stays while it has a better copy than the used copy.
+	-- Unless it is drained, it also stays while it has a better copy than the used copy, or a rival of it.
 	AND (name IN (SELECT disk FROM drains) OR NOT EXISTS (
 		SELECT FROM copies AS c
 		JOIN copies AS in_use ON in_use.node_id = c.node_id AND in_use.used
+		CROSS JOIN LATERAL (
+			SELECT c.complete AND in_use.complete
+					AND (c.preferred AND c.disk <> in_use.disk OR c.bytes > in_use.bytes) AS is_better,
+				c.commitment <> in_use.commitment AND c.bytes > in_use.bytes AND NOT in_use.has_proved AS is_rival
+		) AS compared
 		WHERE (c.disk, c.place) = (d.name, d.place)
-			AND c.complete
-			AND in_use.complete
-			AND (c.preferred AND c.disk <> in_use.disk OR c.bytes > in_use.bytes)))
+			AND (is_better OR is_rival)))
 
 -- name: begin_drain
 -- The labels of a disk are given up only for copies that are verified from now on. So the other copies of its
@@ -240,6 +243,17 @@ SELECT name AS disk, place
 FROM disks AS d
 WHERE starts_with(place, $1)
 	AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name AND place IN (d.place, '') AND is_known_identity(node_id))
+
+-- name: forget_rivals_of_worker
+-- The unproved copies at the places with a prefix must no longer keep copies elsewhere from making a first proof.
+DELETE FROM copies AS c
+USING copies AS other
+WHERE starts_with(c.place, $1)
+	AND NOT c.has_proved
+	AND other.node_id = c.node_id
+	AND NOT starts_with(other.place, $1)
+	AND other.commitment <> c.commitment
+	AND other.bytes < c.bytes
 
 -- name: lock_file_system
 SELECT FROM disks
