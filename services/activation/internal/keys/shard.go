@@ -81,6 +81,10 @@ func (h *Holder) announce(ctx context.Context, keys []wire.NodeID, cannotWork er
 	if cannotWork != nil {
 		condition = sharding.Unable
 	}
+	// The heartbeat goes on beside a connection that hangs, so the others would leave identities to this replica that
+	// it never takes.
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.TTL())
+	defer cancel()
 	assigned, err := h.member.Announce(ctx, keys, condition)
 	if err != nil {
 		return nil, err
