@@ -49,7 +49,7 @@ func Layers(ctx context.Context, q store.Querier, from, to wire.LayerID, p Page)
 	if p.Offset == 0 || from >= to {
 		return list.page(ctx, q, p.Limit, p.Offset)
 	}
-	spans, err := store.Query[span](ctx, q, statement("layer_spans"), from, to).All()
+	spans, err := store.Query[span](ctx, q, list.ordered(statement("layer_spans")), from, to, p.Offset).All()
 	if err != nil {
 		return nil, err
 	}
@@ -80,11 +80,16 @@ func (l layerList) withoutFirst(layers int) layerList {
 	return l
 }
 
-func (l layerList) page(ctx context.Context, q store.Querier, limit, offset int64) ([]Layer, error) {
-	sql := statement("layers")
-	if !l.descending {
-		sql = strings.ReplaceAll(sql, " DESC", "")
+// ordered gives a descending statement the order of the list.
+func (l layerList) ordered(sql string) string {
+	if l.descending {
+		return sql
 	}
+	return strings.ReplaceAll(sql, " DESC", "")
+}
+
+func (l layerList) page(ctx context.Context, q store.Querier, limit, offset int64) ([]Layer, error) {
+	sql := l.ordered(statement("layers"))
 	return store.Query[Layer](ctx, q, sql, pgx.QueryExecModeCacheDescribe, l.from, l.to, limit, min(offset, maxOffset)).
 		IntoNamed(func(row *Layer) store.Columns {
 			return store.Columns{

@@ -32,6 +32,8 @@ ORDER BY k.layer DESC
 -- The parts are the runs of applied layers, the layers between them that only consensus has, and the further blocks of
 -- a layer. A run begins with the marker of a genesis or a restart, which has no root. The last start is beyond all
 -- layers. OFFSET 0 makes the planner look up each gap in the index.
+-- The offset $3 cannot skip more than $3 layers, so later layers with several blocks do not matter.
+-- For an ascending list, the caller removes each DESC.
 WITH starts AS (
 	SELECT layer FROM state.layers WHERE state_root IS NULL
 	UNION
@@ -49,12 +51,16 @@ UNION ALL
 SELECT layer, layer, 1
 FROM runs, LATERAL (SELECT layer FROM consensus.layers WHERE layer > last AND layer < next OFFSET 0) AS unapplied
 UNION ALL
-SELECT layer, layer, blocks - 1
-FROM state.contested_layers AS c
-WHERE layer BETWEEN $1 AND $2
-	AND coalesce(
-		(SELECT true FROM state.layers WHERE layer = c.layer),
-		(SELECT true FROM consensus.layers WHERE layer = c.layer))
+(
+	SELECT layer, layer, blocks - 1
+	FROM state.contested_layers AS c
+	WHERE layer BETWEEN $1 AND $2
+		AND coalesce(
+			(SELECT true FROM state.layers WHERE layer = c.layer),
+			(SELECT true FROM consensus.layers WHERE layer = c.layer))
+	ORDER BY c.layer DESC
+	LIMIT $3
+)
 
 -- name: last_ballot_layer
 SELECT coalesce(max(layer), 0) FROM consensus.ballots
