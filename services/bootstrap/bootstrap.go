@@ -2,7 +2,6 @@ package bootstrap
 
 import (
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -14,16 +13,15 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/domain/syncview"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
 )
 
@@ -53,8 +51,7 @@ type Service struct {
 	lifecycle telemetry.Lifecycle
 	metrics   *metrics
 	gossip    *syncview.View
-	// key is nil if documents are not signed.
-	key ed25519.PrivateKey
+	keys      func() signingKeys
 	// The limits of an address are separate, so that its downloads never delay its beacon.
 	requests, downloads *connlimit.Rates
 	// documents are the published ones by their names. Each node polls all the time, and that must cost no query.
@@ -77,34 +74,15 @@ func New(cfg Config, deps Deps) (*Service, error) {
 			return nil, fmt.Errorf("bootstrap: --checkpoint-file: %w", err)
 		}
 	}
-	key, err := cfg.key()
+	keys, err := diskwatch.LastValid(cfg.loadKeys)
 	if err != nil {
 		return nil, fmt.Errorf("bootstrap: --bootstrap-key-file must have the key that bootstrap-url names: %w", err)
 	}
 	rate := int(cfg.BootstrapBandwidth)
 	return &Service{
-		cfg: cfg, deps: deps, metrics: newMetrics(deps.Registry), gossip: syncview.New(deps.Now), key: key,
+		cfg: cfg, deps: deps, metrics: newMetrics(deps.Registry), gossip: syncview.New(deps.Now), keys: keys,
 		requests: connlimit.NewRates(rate, rate), downloads: connlimit.NewRates(rate, rate),
 	}, nil
-}
-
-// KeyName is the name of the server's key among the keys of a network.
-const KeyName = "bootstrap.key"
-
-// key loads the private key for the public key that the URL names; nil if it names none.
-func (c *Config) key() (ed25519.PrivateKey, error) {
-	public, err := bootstrap.KeyOf(c.URL)
-	if public == nil {
-		return nil, err
-	}
-	if c.BootstrapKeyFile == "" {
-		return nil, errors.New("the setting is missing")
-	}
-	key, err := keyfile.LoadSeed(c.BootstrapKeyFile)
-	if err == nil && !public.Equal(key.Public()) {
-		return nil, fmt.Errorf("%s has another key", c.BootstrapKeyFile)
-	}
-	return key, err
 }
 
 // Ready returns nil while the service serves documents.

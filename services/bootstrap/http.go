@@ -19,9 +19,9 @@ const CheckpointName = "checkpoint.json"
 // requestBytes is what a request counts for the bandwidth of its address, including a short response.
 const requestBytes = 8 << 10
 
-// serve sends a document or the checkpoint, within the bandwidth of the client's address. It ignores the directories of
-// a path, so that a proxy need not remove them. A response with an error has no body, because nodes read any body as a
-// document (spec 08 §12.1).
+// serve sends a document or the checkpoint, within the bandwidth of the client's address. The directories of a path
+// only select the key, so that a proxy need not remove them. A response with an error has no body, because nodes read
+// any body as a document (spec 08 §12.1).
 func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 	from := connlimit.Client(r)
 	if s.requests.Wait(r.Context(), from, requestBytes) != nil {
@@ -64,7 +64,7 @@ func (s *Service) computedBeacon(name string) (db.Document, bool) {
 }
 
 func (s *Service) serveDocument(w *response, r *http.Request, d db.Document) {
-	document := bootstrap.Writer{Epoch: d.Epoch, Kind: d.Kind, Beacon: d.Beacon, Key: s.key}
+	document := bootstrap.Writer{Epoch: d.Epoch, Kind: d.Kind, Beacon: d.Beacon, Key: s.keyFor(path.Dir(r.URL.Path))}
 	w.Header().Set("Content-Length", strconv.Itoa(document.Length(d.IDs)))
 	if r.Method == http.MethodHead {
 		return

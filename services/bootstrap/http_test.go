@@ -2,6 +2,7 @@ package bootstrap
 
 import (
 	"crypto/ed25519"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
 )
 
@@ -63,4 +65,43 @@ func TestNew_RequiresTheKeyOfTheURL(t *testing.T) {
 		_, err := New(cfg, Deps{})
 		require.ErrorContains(t, err, text)
 	}
+}
+
+func TestServe_SignsWithBothKeysDuringARotation(t *testing.T) {
+	const base = "http://a.example"
+	oldPublic, oldKey, _ := ed25519.GenerateKey(nil)
+	newPublic, newKey, _ := ed25519.GenerateKey(nil)
+	file := filepath.Join(t.TempDir(), KeyName)
+	writeKeys := func(keys ...ed25519.PrivateKey) {
+		var lines []byte
+		for _, key := range keys {
+			lines = fmt.Appendf(lines, "%s\n", keyfile.FormatSeed(key))
+		}
+		require.NoError(t, os.WriteFile(file, lines, 0o600))
+	}
+	writeKeys(oldKey)
+	cfg := Config{URL: bootstrap.WithKey(base, oldPublic), BootstrapServer: settings.BootstrapServer{
+		BootstrapListener: ":0", BootstrapBandwidth: 1 << 20, BootstrapKeyFile: file,
+	}}
+	s, err := New(cfg, Deps{Registry: prometheus.NewRegistry(), Now: time.Now})
+	require.NoError(t, err)
+	name := bootstrap.Name(2, bootstrap.BeaconOnly)
+	s.documents.Store(&map[string]db.Document{name: {Epoch: 2, Kind: bootstrap.BeaconOnly, Beacon: wire.Beacon{1}}})
+	verify := func(url string, key ed25519.PublicKey) error {
+		w := httptest.NewRecorder()
+		s.serve(w, httptest.NewRequest(http.MethodGet, url+"/"+name, nil))
+		document, err := bootstrap.Read(w.Body, bootstrap.Version, func(*bootstrap.Document) {})
+		require.NoError(t, err)
+		return document.Verify(key, name)
+	}
+	newURL := bootstrap.WithKey(base, newPublic)
+	require.ErrorIs(t, verify(newURL, newPublic), bootstrap.ErrSignature)
+
+	writeKeys(newKey, oldKey)
+	require.NoError(t, verify(newURL, newPublic))
+	require.NoError(t, verify(cfg.URL, oldPublic))
+	require.NoError(t, verify(base, oldPublic), "a proxy has removed the key from the path")
+
+	writeKeys()
+	require.NoError(t, verify(newURL, newPublic), "an invalid file changes nothing")
 }

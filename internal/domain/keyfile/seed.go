@@ -15,13 +15,28 @@ func FormatSeed(key ed25519.PrivateKey) []byte {
 
 // LoadSeed reads a file of FormatSeed.
 func LoadSeed(path string) (ed25519.PrivateKey, error) {
+	keys, err := LoadSeeds(path)
+	if err != nil {
+		return nil, err
+	}
+	if len(keys) != 1 {
+		return nil, fmt.Errorf("%s: expected one key of %d bytes in base64", path, ed25519.SeedSize)
+	}
+	return keys[0], nil
+}
+
+// LoadSeeds reads a file that has a key of FormatSeed on each line.
+func LoadSeeds(path string) (keys []ed25519.PrivateKey, _ error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
-	seed, err := base64.StdEncoding.DecodeString(strings.TrimSpace(string(raw)))
-	if err != nil || len(seed) != ed25519.SeedSize {
-		return nil, fmt.Errorf("%s: expected %d bytes in base64", path, ed25519.SeedSize)
+	for line := range strings.FieldsSeq(string(raw)) {
+		seed, err := base64.StdEncoding.DecodeString(line)
+		if err != nil || len(seed) != ed25519.SeedSize {
+			return nil, fmt.Errorf("%s: expected %d bytes in base64", path, ed25519.SeedSize)
+		}
+		keys = append(keys, ed25519.NewKeyFromSeed(seed))
 	}
-	return ed25519.NewKeyFromSeed(seed), nil
+	return keys, nil
 }
