@@ -37,7 +37,8 @@ func TestStatements_DoNotReadTheHistory(t *testing.T) {
 	namesAgedTable := regexp.MustCompile(`\b(` + strings.Join(aged, "|") + `|atxs_of|posts|\w*posts_of)\b`)
 	var measured []string
 	for _, s := range allStatements(t) {
-		if namesAgedTable.MatchString(s.text) {
+		text := strings.ReplaceAll(s.text, "'waiting'", "") // the state of a task, and not the table
+		if namesAgedTable.MatchString(text) {
 			measured = append(measured, s.String())
 			check(t, conn, s)
 		}

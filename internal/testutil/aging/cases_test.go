@@ -44,7 +44,7 @@ var cases = []struct {
 	{"read/state:unlisted_of_principal", arguments{"$2": "0"}},
 }
 
-// readHistory has the statements that are neither periodic nor public, and may read a whole table, with their occasion.
+// readHistory has the statements that may read a whole table, with their occasion. No timer runs them.
 var readHistory = map[string]string{
 	"activation:count_again":         "a recovery from a checkpoint",
 	"consensus:beacons":              "the start of a leader",
@@ -53,6 +53,8 @@ var readHistory = map[string]string{
 	"gossip:witnessed_epochs":        "the survey after a start or an outage",
 	"read/activation:repeated_atxs":  "a recovery from a checkpoint",
 	"read/state:checkpoint_versions": "writing a checkpoint",
+	"state:all_pending":              "a start, a revert, a failed write, or the deletion of surplus transactions",
+	"read/state:count_waiting":       "a request whose offset is at least the count",
 }
 
 // usualLimit is the number of rows and index entries that a call may read. Each aged table has 20,000 rows or more.

@@ -53,6 +53,10 @@ INSERT INTO state.block_transactions SELECT id(n), n, id(n) FROM past;
 -- The last transactions still wait.
 INSERT INTO state.results SELECT id(n), n, id(n), id(n), id(n), ARRAY[own()] FROM past;
 INSERT INTO state.transactions SELECT id(n), id(n), n, false, id(n), own(), n FROM generate_series(1, 20010) AS n;
+-- Each block also has a transaction of another account that had no effect.
+INSERT INTO state.block_transactions SELECT sha256(id(n)), n, id(n) FROM past;
+INSERT INTO state.transactions SELECT sha256(id(n)), id(n), n, false, id(n), id(n % 100), n FROM past;
+UPDATE state.waiting SET in_block = true WHERE principal <> own();
 INSERT INTO state.touches SELECT own(), n, id(n), true FROM past;
 INSERT INTO state.accounts SELECT own(), n, n, n, NULL, '' FROM past;
 INSERT INTO state.rewards SELECT 1, 1, n, own(), own() FROM past;

@@ -52,6 +52,7 @@ func Snapshots(accounts []wire.Account, pending []mempool.Tx) []mempool.Snapshot
 }
 
 // SurplusTransactions returns transactions that no block includes, except the newest keep of them.
+// It marks those that a block includes, so that the next call does not read them.
 func SurplusTransactions(ctx context.Context, q store.Querier, keep int) ([]wire.TransactionID, error) {
 	return store.Query[wire.TransactionID](ctx, q, statement("surplus_transactions"), keep).All()
 }

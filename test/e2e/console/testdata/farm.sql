@@ -104,7 +104,7 @@ INSERT INTO state.accounts SELECT coinbase, {layer}, sum(total_reward), 0, NULL,
 
 -- The only transaction of an account of the seed is pending again.
 CREATE TEMP TABLE single AS SELECT principal FROM state.transactions WHERE principal IS NOT NULL GROUP BY 1 HAVING count(*) = 1;
-INSERT INTO state.waiting SELECT id FROM state.transactions JOIN single USING (principal) ON CONFLICT DO NOTHING;
+INSERT INTO state.waiting SELECT id, principal FROM state.transactions JOIN single USING (principal) ON CONFLICT DO NOTHING;
 DELETE FROM state.results WHERE id IN (SELECT id FROM state.transactions JOIN single USING (principal));
 UPDATE state.accounts SET next_nonce = 0 WHERE address IN (TABLE single);
 UPDATE state.transactions SET received = extract(epoch FROM now() - ({layer} - 9) * interval '5 min') * 1e9;

@@ -2,7 +2,8 @@
 SELECT count(*) FROM state.results WHERE layer BETWEEN $1 AND $2 AND addresses @> ARRAY[$3::bytea]
 
 -- name: count_waiting
-SELECT count(*) FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id)
+-- It only runs if an offset has skipped all these rows. OFFSET 0 keeps Postgres from reading all results.
+SELECT count(*) FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id OFFSET 0)
 
 -- name: list_chosen_asc
 SELECT t.id, t.raw, t.received, coalesce(r.header, t.header) AS header, r.result
@@ -89,7 +90,7 @@ ORDER BY k.layer DESC, k.id
 -- name: list_waiting
 SELECT t.id, t.raw, t.received, t.header, NULL::bytea AS result
 FROM (
-	SELECT id FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id)
+	SELECT id FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id OFFSET 0)
 	ORDER BY id
 	LIMIT $1 OFFSET $2
 ) AS w

@@ -49,9 +49,10 @@ CROSS JOIN LATERAL (SELECT id, header, layer FROM state.results WHERE id = sent.
 -- The parts are the waiting transactions, and the executed ones of the layers that are not listed yet.
 -- A header begins with the 24 bytes of its principal.
 SELECT t.id, t.header, 0::bigint, t.received
-FROM state.transactions t
-WHERE t.principal = $1 AND t.header IS NOT NULL AND t.id IN (SELECT id FROM state.waiting)
-	AND NOT EXISTS (SELECT FROM state.results r WHERE r.id = t.id)
+FROM state.waiting w
+CROSS JOIN LATERAL (SELECT id, header, received FROM state.transactions WHERE id = w.id LIMIT 1) AS t
+WHERE w.principal = $1 AND t.header IS NOT NULL
+	AND NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id OFFSET 0)
 UNION ALL
 SELECT r.id, r.header, r.layer, 0::bigint
 FROM state.results r

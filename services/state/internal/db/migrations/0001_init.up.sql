@@ -103,13 +103,25 @@ CREATE TABLE results (
 COMMENT ON TABLE results IS 'Executed transactions: header and result in SCALE, and the accounts they touched.';
 CREATE INDEX results_layer ON results (layer, id);
 
-CREATE TABLE waiting (id bytea PRIMARY KEY);
+CREATE TABLE waiting (
+	id        bytea   PRIMARY KEY,
+	principal bytea   NOT NULL,
+	in_block  boolean NOT NULL DEFAULT false
+);
 COMMENT ON TABLE waiting IS 'All transactions without a result, and those of layers that are not listed yet.';
+COMMENT ON COLUMN waiting.in_block IS 'A sweep has found it in a stored block. Blocks outlast a revert.';
+-- A transaction that is in a block, but has no effect, stays for good. These indexes let statements pass over it.
+CREATE INDEX waiting_principal ON waiting (principal);
+CREATE INDEX waiting_loose ON waiting (id) WHERE NOT in_block;
+
+-- A transaction may get its header later. Its bytes already name the principal, after one byte for the version.
+CREATE FUNCTION claimed_principal(verified bytea, raw bytea) RETURNS bytea LANGUAGE sql IMMUTABLE
+RETURN coalesce(verified, substr(raw, 2, 24));
 
 CREATE FUNCTION waiting_stored() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
 	INSERT INTO waiting
-	SELECT id FROM changed c WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = c.id)
+	SELECT id, claimed_principal(principal, raw) FROM changed c WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = c.id)
 	ON CONFLICT DO NOTHING;
 	RETURN NULL;
 END

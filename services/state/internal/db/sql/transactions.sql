@@ -53,10 +53,20 @@ WHERE t.id = ANY ($1::bytea[])
 
 -- name: surplus_transactions
 -- The transactions that no block includes, except the newest $1. At most a million are listed at a time.
+-- It marks the others, so that no later sweep reads them. Waiting for a lock could deadlock with list_executed.
+WITH included AS (
+	SELECT id
+	FROM waiting w
+	WHERE NOT in_block AND EXISTS (SELECT FROM block_transactions b WHERE b.id = w.id OFFSET 0)
+	FOR UPDATE SKIP LOCKED
+), marked AS (
+	UPDATE waiting SET in_block = true WHERE id = ANY (ARRAY(TABLE included))
+)
 SELECT t.id
-FROM waiting
+FROM waiting w
 JOIN transactions t USING (id)
-WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = t.id)
+WHERE NOT w.in_block
+	AND NOT EXISTS (SELECT FROM results r WHERE r.id = t.id)
 	AND NOT EXISTS (SELECT FROM block_transactions b WHERE b.id = t.id)
 ORDER BY t.received DESC
 OFFSET $1
