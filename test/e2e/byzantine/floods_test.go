@@ -2,6 +2,8 @@ package byzantine
 
 import (
 	"crypto/sha256"
+	"errors"
+	"io"
 	"maps"
 	"slices"
 	"sync"
@@ -123,13 +125,29 @@ func (k key) atxWithoutPast(ref wire.Hash32) *wire.ActivationTxV1 {
 func (a *adversary) stored(hint wire.Hint, hashes []wire.Hash32) (count, bytes int) {
 	p := a.newPeer()
 	a.join(p)
-	seen, err := p.Fetch(a.peers[0].ID, hint, hashes...)
-	require.NoError(a.t, err)
-	found, err := p.Fetch(a.peers[0].ID, hint, slices.Collect(maps.Keys(seen))...)
-	require.NoError(a.t, err)
+	seen := a.served(p, hint, hashes)
+	found := a.served(p, hint, slices.Collect(maps.Keys(seen)))
 	a.t.Logf("the founder has served %d objects of the kind %s, and then %d of those", len(seen), hint, len(found))
 	for _, raw := range found {
 		bytes += len(raw)
 	}
 	return len(found), bytes
+}
+
+// served returns those objects that the founder serves. A node reads a large object in pieces, and cuts the response
+// off if it evicts that object meanwhile. So each object has its own request, and one that was cut off must be gone.
+func (a *adversary) served(p *peerhost.Scripted, hint wire.Hint, hashes []wire.Hash32) map[wire.Hash32][]byte {
+	founder := a.peers[0].ID
+	all := make(map[wire.Hash32][]byte)
+	for _, hash := range hashes {
+		found, err := p.Fetch(founder, hint, hash)
+		if errors.Is(err, io.ErrUnexpectedEOF) {
+			a.t.Logf("the founder has cut off the object %x", hash[:])
+			found, err = p.Fetch(founder, hint, hash)
+			require.Empty(a.t, slices.Collect(maps.Keys(found)), "it still has that object")
+		}
+		require.NoError(a.t, err)
+		maps.Copy(all, found)
+	}
+	return all
 }
