@@ -151,6 +151,7 @@ suite_race-node() { ## all other packages with I/O, and a live network, under th
 	# The tests of the settings and the lint compute for minutes under the detector, and start no goroutine.
 	packages=$(go list ./app/... ./client/... ./internal/... ./deploy/... ./tools/... | grep -vxF "$(go list ./app/config ./internal/testutil/lint)")
 	install_tools
+	scripts/grafana-libraries
 	go_test_race $packages ./test/e2e/harness ./test/e2e/commands
 	go_test_race ./test/e2e/smoke
 }
