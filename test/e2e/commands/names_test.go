@@ -16,7 +16,12 @@ import (
 
 // cell returns a word in the first row of a list.
 func cell(list string, column int) string {
-	return strings.Fields(strings.Split(list, "\n")[1])[column]
+	lines := strings.Split(list, "\n")
+	// A row that is too wide, as with the long path of a test's disk, has each cell in a line beside its header.
+	if isLabelled := strings.TrimSpace(lines[0]) == ""; isLabelled {
+		return strings.Fields(lines[1+column])[1]
+	}
+	return strings.Fields(lines[1])[column]
 }
 
 // completions returns what a shell offers for the last word of a line.
