@@ -22,7 +22,8 @@ type Record struct {
 	closedATXs marks
 }
 
-// Generated returns the record of a key that has just been generated.
+// Generated returns the record of a key that has just been generated. No other record has its Since, by which the
+// inventory of PoST data recognizes a key that has never worked elsewhere.
 func Generated() Record { return Record{Reason: Guarded, Since: 1} }
 
 // State returns the identity's signing state.

@@ -2,6 +2,7 @@ package apigateway_test
 
 import (
 	"context"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -84,4 +85,48 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 			`Drain disk "rack1:d1"`,
 		}, g.audit.descriptions)
 	})
+}
+
+func TestChanges_GivingUpARivalNeedsAConfirmation(t *testing.T) {
+	t.Parallel()
+	g, ctx := start(t), t.Context()
+	_, err := storetest.Open(t, g.URL, "activation").Exec(ctx, `
+		INSERT INTO steps (node_id, name, step) VALUES (sha256('a'), 'a.key', 'waiting_for_window');
+		INSERT INTO disks (name, place, present)
+		VALUES ('h', 'home:d', true), ('l', 'largest:d', false), ('s', 'second:d', false), ('t', 'tiny:d', false);
+		INSERT INTO copies (disk, place, dir, node_id, commitment, units, complete, bytes, extent, used)
+		VALUES ('h', 'home:d', '/a', sha256('a'), sha256('h'), 4, true, 32, 0, true),
+			('l', 'largest:d', '/a', sha256('a'), sha256('l'), 4, false, 64, 0, false),
+			('s', 'second:d', '/a', sha256('a'), sha256('s'), 4, false, 48, 0, false),
+			('t', 'tiny:d', '/a', sha256('a'), sha256('t'), 4, false, 16, 0, false);
+		INSERT INTO post_data (node_id, disk, commitment, units, nonce)
+		VALUES (sha256('a'), 'h', sha256('h'), 4, 1)`)
+	require.NoError(t, err)
+	enrolled := contract.Enrollments{
+		Workers: []contract.Enrollment{{Name: "largest"}, {Name: "second"}, {Name: "tiny"}},
+	}
+	_, err = bus.Serve(ctx, g.Connect(contract.ActivationService), contract.ListEnrollments(), bus.Queue{Length: 8},
+		func(context.Context, contract.None) (contract.Enrollments, error) { return enrolled, nil })
+	require.NoError(t, err)
+
+	const warning = " of labels there can become useless"
+	client := pb.NewActionServiceClient(g.conn)
+	for worker, size := range map[string]string{"largest": "64 B", "second": "48 B", "tiny": ""} {
+		forget, err := client.ForgetDisk(ctx, &pb.ForgetDiskRequest{Disk: worker + ":d", DryRun: true})
+		require.NoError(t, err)
+		revoke, err := client.RevokeWorker(ctx, &pb.RevokeWorkerRequest{Name: worker, DryRun: true})
+		require.NoError(t, err)
+
+		isRival := size != ""
+		require.Equal(t, isRival, revoke.NeedsConfirmation, worker)
+		for _, change := range []*pb.Change{forget, revoke} {
+			effects := strings.Join(change.Effects, " ")
+			if isRival {
+				require.True(t, change.NeedsConfirmation, worker)
+				require.Contains(t, effects, size+warning)
+			} else {
+				require.NotContains(t, effects, warning)
+			}
+		}
+	}
 }

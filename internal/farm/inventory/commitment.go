@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,23 +21,30 @@ func (p *Plan) findContenders() []*Copy {
 	if hasProved || p.Observed.ATXUnits > 0 || !wire.IsZero(p.Observed.Bound) {
 		return nil
 	}
-	mostLabels := preferMost(p.provableBytes)
-	first := p.best(p.contends, mostLabels)
+	return p.bestOfTwoCommitments(p.contends, preferMost(p.provableBytes))
+}
+
+// bestOfTwoCommitments returns the best copy that qualifies, and the best with another commitment, if they exist. It
+// spares us from comparing all pairs of the many copies that a liar can announce.
+func (p *Plan) bestOfTwoCommitments(qualifies func(*Copy) bool, order preference) []*Copy {
+	first := p.best(qualifies, order)
 	if first == nil {
 		return nil
 	}
-	second := p.best(func(c *Copy) bool { return p.contends(c) && c.Commitment != first.Commitment }, mostLabels)
+	second := p.best(func(c *Copy) bool { return qualifies(c) && c.Commitment != first.Commitment }, order)
 	if second == nil {
 		return []*Copy{first}
 	}
 	return []*Copy{first, second}
 }
 
-// contends reports whether the labels of a copy are worth waiting for. A claim counts only against imported data, or a
-// liar could hold up every new identity.
-func (p *Plan) contends(c *Copy) bool {
-	isImported := p.Observed.PlacedOn == ""
-	return isImported || !p.isClaim(c)
+// contends reports whether the labels of a copy are worth waiting for. A claim does not count against an identity that
+// began on this node, or a liar could hold up every new identity.
+func (p *Plan) contends(c *Copy) bool { return !p.Observed.BeganHere || !p.isClaim(c) }
+
+// outweighs reports whether a copy has more labels than another, whose first proof would make them useless.
+func (p *Plan) outweighs(c, other *Copy) bool {
+	return c.Commitment != other.Commitment && p.provableBytes(c) > p.provableBytes(other)
 }
 
 // provableBytes returns the size of the labels that a copy has, as far as its proof would have to show them.
@@ -53,7 +61,7 @@ func (p *Plan) rivalOf(c *Copy) *Copy {
 		return nil
 	}
 	for _, other := range p.contenders {
-		if other.Commitment != c.Commitment && p.provableBytes(other) > p.provableBytes(c) {
+		if p.outweighs(other, c) {
 			return other
 		}
 	}
@@ -85,9 +93,11 @@ func (p *Plan) awaitRival() {
 	p.Complete = false
 	p.Change = "it waits for its larger copy on " + rival.Place
 	p.UnavailableReason = fmt.Sprintf("%s has reported %s of its labels, which a first proof of the smaller data "+
-		"could make useless: %s", rival.Place, humanize.IBytes(p.provableBytes(rival)), p.adviceOn(rival))
+		"could make useless: if you have not put them there, revoke that worker; otherwise %s",
+		rival.Place, humanize.IBytes(p.provableBytes(rival)), p.adviceOn(rival))
 }
 
+// adviceOn says how to go on with a rival that is real.
 func (p *Plan) adviceOn(rival *Copy) string {
 	switch {
 	case !rival.Reachable:
@@ -95,18 +105,39 @@ func (p *Plan) adviceOn(rival *Copy) string {
 	case rival.Invalid:
 		return "make them readable: " + rival.Flaw
 	case rival.Complete && !rival.Unprovable && !p.hasFailedTrial(rival):
-		return "they are used after a trial proof; if you have not put them there, revoke that worker"
+		return "they are used after a trial proof"
 	default:
-		return `if you have put them there, use "smeshery identity move", and otherwise revoke that worker`
+		return `use "smeshery identity move"`
 	}
 }
 
-// RivalBytesOn returns the size of the labels on a disk that keep a smaller copy from making the first proof.
-func (p *Plan) RivalBytesOn(disk string) (bytes uint64) {
+// findRivals returns all copies that are the rival of another.
+func (p *Plan) findRivals() (rivals []*Copy) {
+	if len(p.contenders) == 0 {
+		return nil
+	}
+	fewestLabels := func(a, b *Copy) int { return cmp.Compare(p.provableBytes(b), p.provableBytes(a)) }
+	smallest := p.bestOfTwoCommitments(func(*Copy) bool { return true }, fewestLabels)
 	for _, c := range p.Copies {
-		if rival := p.rivalOf(c); rival != nil && rival.Disk == disk {
-			bytes = max(bytes, p.provableBytes(rival))
+		isOutweighed := func(small *Copy) bool { return p.outweighs(c, small) }
+		if p.contends(c) && slices.ContainsFunc(smallest, isOutweighed) {
+			rivals = append(rivals, c)
 		}
+	}
+	return rivals
+}
+
+// RivalBytesOn returns the size of the labels on a disk that keep a smaller copy from making the first proof. A disk
+// with several places lists its copies at each of them, so each commitment counts once.
+func (p *Plan) RivalBytesOn(disk string) (bytes uint64) {
+	largest := make(map[wire.ATXID]uint64)
+	for _, rival := range p.Rivals {
+		if rival.Disk == disk {
+			largest[rival.Commitment] = max(largest[rival.Commitment], p.provableBytes(rival))
+		}
+	}
+	for _, size := range largest {
+		bytes += size
 	}
 	return bytes
 }

@@ -31,6 +31,7 @@ func TestDecide_SmallerAttemptDoesNotFixTheCommitment(t *testing.T) {
 		"unprovable":      func(_ *Farm, h *read.Dataset) { h.Copies[1].Unprovable = true },
 		"drained":         func(f *Farm, _ *read.Dataset) { f.Disks[1].Draining = true },
 		"small drained":   func(f *Farm, _ *read.Dataset) { f.Disks[0].Draining = true },
+		"small moved":     func(_ *Farm, h *read.Dataset) { h.PlacedOn, h.FullUnits = "home", 1 },
 		"small finished":  func(_ *Farm, h *read.Dataset) { h.FullUnits = 1 },
 		"away in a drain": func(f *Farm, _ *read.Dataset) { f.Disks[1].Draining, f.Disks[1].Mounted = true, false },
 	} {
@@ -79,7 +80,7 @@ func TestAttack_LargerClaimDelaysOnlyTheFirstProofOfImportedData(t *testing.T) {
 	for state, change := range map[string]func(*Farm, *read.Dataset){
 		"bound":    func(_ *Farm, h *read.Dataset) { h.Bound = h.Commitment },
 		"proved":   func(_ *Farm, h *read.Dataset) { h.Copies[0].HasProved = true },
-		"placed":   func(_ *Farm, h *read.Dataset) { h.PlacedOn = "home" },
+		"new":      func(_ *Farm, h *read.Dataset) { h.BeganHere = true },
 		"one unit": func(_ *Farm, h *read.Dataset) { h.Copies[1].Units = 1 },
 		"given up": func(_ *Farm, h *read.Dataset) { h.Copies = h.Copies[:1] },
 	} {
@@ -104,4 +105,31 @@ func TestDecide_AdviceFinishesTheLargerCopy(t *testing.T) {
 	p := f.Decide(h)
 	require.Equal(t, large.Location, p.Work.Target)
 	require.Equal(t, large.Units, p.Work.Units)
+}
+
+func TestRivalBytesOn_CountsEveryRival(t *testing.T) {
+	for _, commitment := range []wire.ATXID{{3}, {4}} {
+		f, h, large := imported("other")
+		disk := f.Disks[1]
+		disk.Name, disk.Place.Worker = "third", "third"
+		second := *large
+		second.ID, second.Location, second.Commitment = 3, disk.Location(), commitment
+		second.Bytes /= 2
+		f.Disks = append(f.Disks, disk)
+		h.Copies = append(h.Copies, second)
+		require.Equal(t, second.Bytes, f.Decide(h).RivalBytesOn("third"))
+	}
+}
+
+func TestAttack_AdviceOnEveryRivalNamesRevocation(t *testing.T) {
+	for state, change := range map[string]func(*read.Disk, *read.Copy){
+		"on trial":   func(*read.Disk, *read.Copy) {},
+		"unmounted":  func(d *read.Disk, _ *read.Copy) { d.Mounted = false },
+		"unfinished": func(_ *read.Disk, c *read.Copy) { c.Complete = false },
+		"unreadable": func(_ *read.Disk, c *read.Copy) { c.Complete, c.Invalid = false, true },
+	} {
+		f, h, large := imported("other")
+		change(&f.Disks[1], large)
+		require.Contains(t, f.Decide(h).UnavailableReason, "revoke that worker", state)
+	}
 }

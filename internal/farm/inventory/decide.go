@@ -30,6 +30,8 @@ type Plan struct {
 	Used *Copy
 	// Copies are all copies of the identity, the oldest first.
 	Copies []*Copy
+	// Rivals are the copies that keep a smaller copy with another commitment from making the first proof.
+	Rivals []*Copy
 	// AwaitsRival is set if the used copy must not prove, because a copy with another commitment has more labels.
 	AwaitsRival bool
 
@@ -57,7 +59,7 @@ type Plan struct {
 	VerificationFailure string
 
 	farm *Farm
-	// contenders are the copies that can be the rival of another.
+	// contenders are the copies that can be the largest rival of another.
 	contenders []*Copy
 	// submitsNoNewTask is set if Work keeps an open initialization going, but must not start a new task. The identity
 	// submits that initialization itself.
@@ -81,6 +83,7 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 	ownerKnown := !wire.IsZero(observed.Node)
 	if ownerKnown {
 		p.contenders = p.findContenders()
+		p.Rivals = p.findRivals()
 		p.chooseCopy()
 		p.chooseWork()
 		p.chooseTrials()

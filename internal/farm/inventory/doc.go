@@ -29,10 +29,11 @@
 // Invariants:
 //   - An identity with a complete copy on an available disk of its worker has data. No other place can mark it as
 //     missing, except for a rival before the first proof.
-//   - No first proof makes a larger copy with another commitment, a rival, useless (commitment.go).
+//   - No first proof makes a known larger copy with another commitment, a rival, useless (commitment.go). A claim is
+//     no rival if the identity began here: the node has generated its key, and has initialized data for it.
 //   - A copy that was verified or has proved goes before a copy that was not, unless it is too small.
-//   - A worker's word takes no identity from another worker, and delays no work (ADR 0037). Only imported data
-//     waits for a claimed rival.
+//   - A worker's word takes no identity from another worker, and delays no work (ADR 0037). Only an identity that
+//     did not begin here waits for a claimed rival.
 //   - Labels are not computed if a replica can supply them. Lost labels are computed only on an operator's request.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
 //   - A copy is spare only if the used copy was verified while it was out of reach, and neither has changed since.

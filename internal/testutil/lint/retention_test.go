@@ -82,7 +82,7 @@ var untimedRetention = map[string][]string{
 	},
 	"It deletes a copy that an operator has named, whatever its age.": {
 		"api/smeshery/v1:PruneData", "internal/contract:PruneData", "services/api-gateway/internal/actions:PruneData",
-		"services/activation/internal/scheduler/tasks:Prune", "services/activation/internal/scheduler/tasks:copies",
+		"services/activation/internal/scheduler/tasks:Prune",
 	},
 	"It bounds a size, and not an age.": {
 		"pkg/mempool:prune", "services/consensus/internal/db:evictActiveSets",

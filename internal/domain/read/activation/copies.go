@@ -143,6 +143,9 @@ type Dataset struct {
 	Proving, ProofOpen bool
 	// NextProof is when its PoET round ends; nil unless it waits for that.
 	NextProof *time.Time
+	// BeganHere is set if the key was generated for this node, has been active here ever since, and the node has begun
+	// to initialize data for it.
+	BeganHere bool
 	// PlacedOn is the worker that was given the data to initialize, and has not proved it yet; empty if there is none.
 	PlacedOn string
 	// MoveTo is the placement to which an operator has the data moved; empty if there is none.
@@ -155,7 +158,8 @@ func Datasets(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Datase
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	datasets, err := store.Query[Dataset](ctx, q, statement("datasets"), ids).IntoNamed((*Dataset).columns).All()
+	datasets, err := store.Query[Dataset](ctx, q, statement("datasets"), ids, signing.Generated().Since).
+		IntoNamed((*Dataset).columns).All()
 	if err != nil {
 		return nil, err
 	}
@@ -184,7 +188,7 @@ func (d *Dataset) columns() store.Columns {
 		"proof_open": &d.ProofOpen, "next_proof": &d.NextProof, "move_to": &d.MoveTo, "placed_on": &d.PlacedOn,
 		"unused_copy": &d.Verification.Unused, "used_copy": &d.Verification.Used,
 		"hides": &d.Verification.Hides, "has_hidden": &d.Verification.HasHidden,
-		"stage_task": &d.Verification.StageTask,
+		"stage_task": &d.Verification.StageTask, "began_here": &d.BeganHere,
 		"task_ended": &d.Verification.TaskEnded, "task_failure": &d.Verification.Failure,
 	})
 }

@@ -46,6 +46,7 @@ JOIN activation.copies AS c ON c.borrowed <> '' AND d.status->>'file_system' = A
 WHERE d.name = $1
 
 -- name: datasets
+-- The signing record of a generated key has the time $2 until its reason changes.
 SELECT node_id,
 	coalesce(s.disk, '') AS disk,
 	CASE WHEN s.disk IS NULL THEN '' ELSE s.place END AS place,
@@ -93,6 +94,7 @@ SELECT node_id,
 	CASE WHEN p.step = 'waiting_for_poet' AND p.until > 0 THEN to_timestamp(p.until / 1e9) END AS next_proof,
 	coalesce(s.move_to, '') AS move_to,
 	coalesce(s.placed_on, '') AS placed_on,
+	(r.since = $2) IS TRUE AND EXISTS (SELECT FROM activation.initializations WHERE node_id = n.node_id) AS began_here,
 	coalesce(v.unused_copy, 0) AS unused_copy,
 	coalesce(v.used_copy, 0) AS used_copy,
 	v.hide_task IS NOT NULL AS hides,

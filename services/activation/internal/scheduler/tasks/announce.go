@@ -146,11 +146,11 @@ func (r *reconciliation) storeAnnouncement(
 func (r *reconciliation) forgetUnneeded(
 	ctx context.Context, announced *contract.AnnounceRequest, ids []wire.NodeID,
 ) error {
-	forgotten, err := r.Exec(ctx, statement("forget_disks"), announced.Disk, announced.Place)
+	forgotten, err := r.forgetOutdatedDisks(ctx, announced)
 	if err != nil {
 		return err
 	}
-	if forgotten.RowsAffected() > 0 {
+	if forgotten > 0 {
 		withoutDisk, err := store.Query[wire.NodeID](ctx, r, statement("identities_without_disk")).All()
 		if err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -176,4 +177,47 @@ func TestAttack_RevocationEndsARivalThatCameFirst(t *testing.T) {
 	q.changes(t, 0, "w:a")
 	q.passTrial(t, "w:a", data(1))
 	require.Equal(t, "w:a", q.plan(t).Place)
+}
+
+func TestRival_IsIgnoredOnlyIfTheIdentityBeganHere(t *testing.T) {
+	q, _, large := withOldAttempt(t)
+	q.mount(t, "v:b", contract.DiskStatus{}, large)
+	q.exec(t, "UPDATE post_data SET placed_on = 'w'")
+	q.exec(t, "INSERT INTO initializations SELECT node_id, commitment, units FROM post_data")
+	require.True(t, q.plan(t).AwaitsRival, "imported data that was moved or completed")
+
+	q.exec(t, `INSERT INTO signing_records (node_id, state, reason, since)
+		SELECT node_id, 'active', 'guarded', $1 FROM post_data`, signing.Generated().Since)
+	require.True(t, q.plan(t).Complete)
+
+	q.exec(t, "DELETE FROM initializations")
+	require.True(t, q.plan(t).AwaitsRival, "a generated key whose data was made elsewhere")
+}
+
+func TestRival_IsNoneAfterAnATX(t *testing.T) {
+	q, _, large := withOldAttempt(t)
+	q.publish(t, 1)
+	q.smeshes(t, 2, 0, false)
+	q.mount(t, "v:b", contract.DiskStatus{}, large, data(2))
+	require.NoError(t, q.ForgetWorker(t.Context(), "v"))
+	require.Len(t, q.plan(t).Copies, 2, "a revocation leaves the other copies of a needed disk")
+}
+
+func TestAttack_ClaimedSizeAddsAtMostAnEpochToATrial(t *testing.T) {
+	const epoch = time.Hour
+	q := queue(t, Config{WorkerTimeout: time.Hour, Epoch: epoch})
+	invented := data(1)
+	invented.Commitment[9]++
+	q.smeshes(t, 1, 0, false)
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+	q.mount(t, "liar:x", contract.DiskStatus{}, invented)
+	q.exec(t, "UPDATE copies SET units = 4e9, bytes = 1e15 WHERE place = 'liar:x'")
+	q.exec(t, "DELETE FROM tasks")
+	require.Contains(t, q.plan(t).UnavailableReason, "revoke")
+
+	var left time.Duration
+	require.NoError(t, q.db.QueryRow(t.Context(),
+		"SELECT deadline - clock.clock_timestamp() FROM tasks WHERE kind = 'PostProve'").Scan(&left))
+	require.Greater(t, left, epoch)
+	require.LessOrEqual(t, left, epoch+epoch/trialsPerEpoch)
 }

@@ -43,7 +43,8 @@ func (r *reconciliation) fillTrialProof(ctx context.Context, plan *inventory.Pla
 	s.input = protobuf.MustMarshal(&contract.PostProveInput{Challenge: freshChallenge()})
 	bytes := float64(plan.Units) * float64(r.queue.unitBytes())
 	bytes = max(bytes, float64(plan.RivalBytesOn(s.work.Target.Disk)))
-	reading := time.Duration(min(bytes/trialBytesPerSecond, maxForecastSeconds)) * time.Second
+	// A worker can claim any size, but data that cannot be read within an epoch is of no use.
+	reading := time.Duration(min(bytes/trialBytesPerSecond, r.queue.cfg.Epoch.Seconds())) * time.Second
 	s.timeout = max(r.queue.cfg.Epoch/trialsPerEpoch, minTrialTime) + reading
 
 	// A cycle gap has no time for two proofs, so the trial makes the proof that the identity waits for.

@@ -116,7 +116,8 @@ func (q *Queue) ForgetWorker(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	return store.Exec(ctx, q.db, statement("forget_rivals_of_worker"), name+":")
+	_, err = q.reconcile(ctx, func(r *reconciliation) error { return r.forgetRivalsOn(ctx, name) })
+	return err
 }
 
 // ConfigureDisk passes a request to its worker, which fetches it with its next report, and waits for the result. The

@@ -112,9 +112,10 @@ WHERE d.place = $2
 	AND (d.present OR NOT data.complete)
 	AND d.name NOT IN (SELECT disk FROM drains)
 
--- name: forget_disks
--- Forgets the disks that disk $1 has replaced at the place $2, and the disks that were not announced for a day.
-DELETE FROM disks AS d
+-- name: outdated_disks
+-- The disks that disk $1 has replaced at the place $2, and the disks that were not announced for a day.
+SELECT name, place, seen
+FROM disks AS d
 WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock.clock_timestamp() - interval '1 day')
 	-- A disk stays while an identity of the node expects its data there.
 	AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name AND place IN (d.place, '') AND is_known_identity(node_id))
@@ -124,17 +125,22 @@ WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock.clock_timestamp
 		WHERE (disk, place) = (d.name, d.place)
 			AND bytes > 0
 			AND spare_for IS NULL))
-	-- Unless it is drained, it also stays while it has a better copy than the used copy, or a rival of it.
+	-- Unless it is drained, it also stays while it has a better copy than the used copy.
 	AND (name IN (SELECT disk FROM drains) OR NOT EXISTS (
 		SELECT FROM copies AS c
 		JOIN copies AS in_use ON in_use.node_id = c.node_id AND in_use.used
-		CROSS JOIN LATERAL (
-			SELECT c.complete AND in_use.complete
-					AND (c.preferred AND c.disk <> in_use.disk OR c.bytes > in_use.bytes) AS is_better,
-				c.commitment <> in_use.commitment AND c.bytes > in_use.bytes AND NOT in_use.has_proved AS is_rival
-		) AS compared
 		WHERE (c.disk, c.place) = (d.name, d.place)
-			AND (is_better OR is_rival)))
+			AND c.complete
+			AND in_use.complete
+			AND (c.preferred AND c.disk <> in_use.disk OR c.bytes > in_use.bytes)))
+ORDER BY name, place
+
+-- name: forget_outdated_disk
+-- The disk stays if it was announced again after the time $3.
+DELETE FROM disks
+WHERE name = $1
+	AND place = $2
+	AND seen <= $3
 
 -- name: begin_drain
 -- The labels of a disk are given up only for copies that are verified from now on. So the other copies of its
@@ -244,16 +250,9 @@ FROM disks AS d
 WHERE starts_with(place, $1)
 	AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name AND place IN (d.place, '') AND is_known_identity(node_id))
 
--- name: forget_rivals_of_worker
--- The unproved copies at the places with a prefix must no longer keep copies elsewhere from making a first proof.
-DELETE FROM copies AS c
-USING copies AS other
-WHERE starts_with(c.place, $1)
-	AND NOT c.has_proved
-	AND other.node_id = c.node_id
-	AND NOT starts_with(other.place, $1)
-	AND other.commitment <> c.commitment
-	AND other.bytes < c.bytes
+-- name: identities_of_worker
+-- The identities that have a copy at the places with a prefix.
+SELECT DISTINCT node_id FROM copies WHERE starts_with(place, $1)
 
 -- name: lock_file_system
 SELECT FROM disks
