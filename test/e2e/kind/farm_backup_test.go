@@ -82,7 +82,17 @@ func (f farm) restore(t *testing.T) {
 	began := time.Now()
 	f.install()
 	f.apply(f.secondSet())
-	f.awaitReason("identity/farm-0", "Refused")
+	f.await("the node has found the data of the lost keys", func() bool {
+		copies, _ := f.try(f.pluginCommand("disk", "copies", "--json")...) // the node may still start
+		return strings.Count(copies, `"keyless"`) == len(identities)
+	})
+	// Whether a set finds a disk without such data depends on the scenarios before, so this asks for a key in any case.
+	f.apply(f.encode(object{
+		"apiVersion": "smeshery.io/v1alpha1", "kind": "Identity", "metadata": object{"name": "premature"},
+		"spec": object{"release": f.release, "units": 2},
+	}))
+	f.awaitReason("identity/premature", "Refused")
+	f.kubectl("delete", "identity/premature", "--timeout=1m")
 	require.Empty(t, f.keys().secrets(), "a set has made new keys in the place of the lost ones")
 	manifest := f.withBackup("manifest", "--namespace="+f.namespace, "--release="+f.release)
 	f.feed(manifest, "kubectl", "apply", "--server-side", "--force-conflicts", "--filename=-")

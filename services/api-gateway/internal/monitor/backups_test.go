@@ -13,6 +13,10 @@ import (
 // addKey adds a key that is loaded and backed up.
 func (r *farmRows) addKey(id wire.NodeID) {
 	r.keys[id] = true
+	if r.keyCopies.Loaded == nil {
+		r.keyCopies = activation.KeyCopies{Replicas: 1, Loaded: make(map[wire.NodeID]uint32)}
+	}
+	r.keyCopies.Loaded[id] = 1
 	r.backups = append(r.backups, activation.BackupResult{Ended: r.now, Identities: []wire.NodeID{id}})
 }
 

@@ -47,7 +47,7 @@ func (v *FarmView) Capacity(r *pb.GetCapacityRequest) (*pb.Capacity, error) {
 	var open []*activation.Disk
 	for i, count := range model.Capacity(inputs, added, bySpace) {
 		row := disks[i].row
-		if count > 0 {
+		if count > 0 && row.Listed { // only the scan shows whether it has data that waits for its keys
 			open = append(open, row)
 		}
 		if row.Writable() && row.Place.Matches(r.Placement) {

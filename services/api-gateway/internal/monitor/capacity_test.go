@@ -22,6 +22,7 @@ func emptyDisks(workers, disks int, bytes uint64) *farmRows {
 		place := contract.Place{Worker: fmt.Sprint("rack", i/disks), Disk: fmt.Sprint("d", i%disks)}
 		f.disks = append(f.disks, activation.Disk{
 			Name: place.String(), Place: place, Worker: place.Worker, Mounted: true, Seen: f.now, Capacity: bytes,
+			Listed: true,
 		})
 		f.measured[place.String()] = activation.Measured{
 			Costs: []contract.ProofCost{{ReadRate: 2e8, HashRate: 500, ScanRate: 4e9, Cores: 32}},
@@ -36,7 +37,7 @@ func followOffer(t *testing.T, f *farmRows) *pb.Capacity {
 	require.NoError(t, err)
 	for _, place := range capacity.Next {
 		id := wire.NodeID{byte(len(f.steps)), byte(len(f.steps) >> 8)}
-		f.keys[id] = true
+		f.addKey(id)
 		f.steps = append(f.steps, activation.IdentityStep{Node: id, Step: activation.StepPending})
 		f.details = append(f.details, activation.LocalDetails{
 			Node: id, Options: contract.IdentityOptions{Units: 16, Placement: place},
@@ -81,11 +82,11 @@ func TestCapacity_WorkerThatNeverProvesGetsFewIdentities(t *testing.T) {
 }
 
 func TestCapacity_LeavesDisksToKeysThatMayComeBack(t *testing.T) {
-	v := newFarmView(emptyDisks(1, 2, 20e12))
-	v.copies = []*pb.Copy{{Place: "rack0:d0", State: copyKeyless}}
-	capacity, err := v.Capacity(&pb.GetCapacityRequest{Units: 16})
-	require.NoError(t, err)
-	require.Equal(t, []string{"rack0:d1"}, capacity.Next)
+	f := emptyDisks(1, 3, 20e12)
+	clear(f.keys) // as before a restore
+	f.datasets = []activation.Dataset{{Node: wire.NodeID{9}, Copies: []activation.Copy{f.copyOn(0)}}}
+	f.disks[1].Listed = false
+	require.Equal(t, []string{"rack0:d2"}, followOffer(t, f).Next)
 }
 
 func BenchmarkCapacity(b *testing.B) {

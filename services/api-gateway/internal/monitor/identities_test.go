@@ -94,7 +94,7 @@ func TestIdentity_EachFieldIsSet(t *testing.T) {
 	f.details[0].Dir = "/data"
 	f.details[0].DataError = "damaged"
 	f.details[0].Checked = &f.now
-	f.keyCopies.Replicas = 1
+	f.keyCopies.Replicas = 2
 	f.datasets[0].Options.Units = 2
 	f.change(2)
 	f.earnings = &earnings{

@@ -140,9 +140,9 @@ func (r *farmRows) addMissingSteps() {
 	})
 }
 
-// isKeyMissing reports whether no running activation has an identity's key. Without any key it is false, because
-// activation is then unavailable, and that is another problem.
-func (r *farmRows) isKeyMissing(id wire.NodeID) bool { return len(r.keys) > 0 && !r.keys[id] }
+// isKeyMissing reports whether no running activation has an identity's key. While no activation runs it is false,
+// because that is another problem.
+func (r *farmRows) isKeyMissing(id wire.NodeID) bool { return r.keyCopies.Replicas > 0 && !r.keys[id] }
 
 // isWorkerUp reports whether a worker that was last seen at some time still counts as running.
 func (r *farmRows) isWorkerUp(seen time.Time) bool { return r.now.Sub(seen) <= contract.WorkerTimeout }
