@@ -23,6 +23,12 @@ const (
 // MinNodes is the number of those releases.
 const MinNodes = 3
 
+// steadyTimes are flags of `smeshery network create`. They give a standby the time to take over between two layers,
+// even while two cores replace all pods.
+var steadyTimes = []string{
+	"--config=deploy/kind/settings.yaml", "--genesis-time=110s", "--poet=name=late,phase-shift=70s,cycle-gap=60s",
+}
+
 // Network is the network of `make kind`.
 type Network struct {
 	Cluster
@@ -37,8 +43,7 @@ func (c Cluster) workingTree() source { return source{".", c.tag} }
 func (n Network) Up(nodes int) {
 	n.loadObservers()
 	if !n.isCreated() {
-		n.createFiles(nodes, "--config=deploy/kind/settings.yaml", "--genesis-time=110s",
-			"--poet=name=late,phase-shift=70s,cycle-gap=60s")
+		n.createFiles(nodes, steadyTimes...)
 	}
 	n.installAll(n.workingTree())
 	n.printAddresses()

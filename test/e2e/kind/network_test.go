@@ -10,7 +10,10 @@ import (
 // rack is the pod of node-0's storage worker.
 const rack = "storage-rack"
 
-// testnet is the network of `make kind`, by default with three nodes and short epochs.
+// quickTimes replace steadyTimes in the tests that may lose layers.
+var quickTimes = []string{quickSettings, "--genesis-time=70s", "--poet=name=late,phase-shift=42s,cycle-gap=38s"}
+
+// testnet is the network of `make kind`, by default with three nodes.
 type testnet struct {
 	Network
 	// As the scenario began:
@@ -20,13 +23,12 @@ type testnet struct {
 
 // startTestnet creates the network unless it exists, and installs the two tested nodes from a source. flags are those
 // of `smeshery network create`.
-func startTestnet(t *testing.T, c Cluster, tested source, flags ...string) testnet {
+func startTestnet(t *testing.T, c Cluster, tested source, flags []string) testnet {
 	n := testnet{Network: Network{c}}
 	n.prepare(t, func() {
 		if !n.isCreated() {
 			n.loadObservers()
-			n.createFiles(MinNodes, append(flags, quickSettings, "--genesis-time=70s",
-				"--poet=name=late,phase-shift=42s,cycle-gap=38s")...)
+			n.createFiles(MinNodes, flags...)
 		}
 		if n.hasRelease("observers") {
 			n.installTested(tested)

@@ -18,7 +18,7 @@ import (
 func TestPods(t *testing.T) {
 	c := open(t).Start()
 	c.enforcePolicies()
-	n := startTestnet(t, c, c.workingTree())
+	n := startTestnet(t, c, c.workingTree(), quickTimes)
 	n.scenario(t, "Values", testnet.values)
 	n.scenario(t, "Isolation", testnet.isolation)
 	n.scenario(t, "Placement", testnet.placement)

@@ -14,7 +14,7 @@ import (
 // TestServers takes a Kubernetes node, the servers and the volumes away from a node in mode split.
 func TestServers(t *testing.T) {
 	c := open(t).Start()
-	n := startTestnet(t, c, c.workingTree())
+	n := startTestnet(t, c, c.workingTree(), quickTimes)
 	n.scenario(t, "KubernetesNode", testnet.frozenLeader)
 	n.scenario(t, "RestoreDatabase", testnet.restoreDatabase)
 	n.scenario(t, "NATS", func(n testnet, t *testing.T) { n.outage(t, "nats") })

@@ -16,7 +16,7 @@ import (
 func TestTutorial(t *testing.T) {
 	c := open(t).Start()
 	require.Equal(t, defaultName, c.name, "only the default cluster has the ports and the paths of the tutorial")
-	n := startTestnet(t, c, c.workingTree())
+	n := startTestnet(t, c, c.workingTree(), quickTimes)
 	n.scenario(t, "Addresses", testnet.addresses)
 	n.scenario(t, "Farm", func(n testnet, t *testing.T) {
 		n.follow(t, "tutorials/farm", "KUBECONFIG=/dev/null") // the page itself must select the cluster

@@ -20,7 +20,7 @@ func TestUpgrade(t *testing.T) {
 	oldVersion := "v" + c.run("scripts/last-release", "version")
 	newVersion := strings.Fields(c.run(".build/images/programs/static/usr/local/bin/smeshery", "version"))[1]
 	// The last release may not know the strict rules, and refuses a file that has them.
-	n := startTestnet(t, c, old, "--allow-go-spacemesh", "--test")
+	n := startTestnet(t, c, old, append([]string{"--allow-go-spacemesh", "--test"}, steadyTimes...))
 
 	n.scenario(t, "ThereAndBack", func(n testnet, t *testing.T) {
 		n.installTested(n.workingTree())
