@@ -2,35 +2,36 @@ package tasks
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
+
+type outdatedDisk struct {
+	Name, Place string
+	Seen        time.Time
+}
 
 // forgetOutdatedDisks forgets the disks that were replaced or are long gone, and counts them. A disk with a rival
 // stays, because only an operator may give that up.
 func (r *reconciliation) forgetOutdatedDisks(
 	ctx context.Context, announced *contract.AnnounceRequest,
 ) (forgotten int64, _ error) {
-	type outdated struct {
-		Name, Place string
-		Seen        time.Time
+	disks, err := store.Query[outdatedDisk](ctx, r, statement("outdated_disks"), announced.Disk, announced.Place).All()
+	if err != nil {
+		return 0, err
 	}
-	disks, err := store.Query[outdated](ctx, r, statement("outdated_disks"), announced.Disk, announced.Place).All()
+	hasRival, err := r.disksWithRivals(ctx, disks)
 	if err != nil {
 		return 0, err
 	}
 	for _, disk := range disks {
-		mustStay, err := r.hasRival(ctx, disk.Name)
-		if err != nil {
-			return 0, err
-		}
-		if mustStay {
+		if hasRival[disk.Name] {
 			continue
 		}
 		deleted, err := r.Exec(ctx, statement("forget_outdated_disk"), disk.Name, disk.Place, disk.Seen)
@@ -42,13 +43,29 @@ func (r *reconciliation) forgetOutdatedDisks(
 	return forgotten, nil
 }
 
-func (r *reconciliation) hasRival(ctx context.Context, disk string) (bool, error) {
-	ids, err := read.OnDisk(ctx, r, disk)
-	if err != nil || len(ids) == 0 {
-		return false, err
+// disksWithRivals decides each identity of some disks once, however many of them a liar has left behind.
+func (r *reconciliation) disksWithRivals(ctx context.Context, disks []outdatedDisk) (map[string]bool, error) {
+	identities := make(map[wire.NodeID]bool)
+	for _, disk := range disks {
+		ids, err := read.OnDisk(ctx, r, disk.Name)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range ids {
+			identities[id] = true
+		}
 	}
-	plans, err := r.decide(ctx, ids)
-	return slices.ContainsFunc(plans, func(plan *inventory.Plan) bool { return plan.RivalBytesOn(disk) > 0 }), err
+	hasRival := make(map[string]bool)
+	if len(identities) == 0 {
+		return hasRival, nil
+	}
+	plans, err := r.decide(ctx, slices.Collect(maps.Keys(identities)))
+	for _, plan := range plans {
+		for _, rival := range plan.Rivals {
+			hasRival[rival.Disk] = true
+		}
+	}
+	return hasRival, err
 }
 
 // forgetRivalsOn forgets the copies with which a worker keeps smaller copies from making a first proof.
