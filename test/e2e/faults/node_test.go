@@ -21,7 +21,11 @@ func loseKey(s *site) (repair func()) {
 	key := filepath.Join(s.node.Dir, "identities", s.firstIdentity())
 	backup := filepath.Join(s.TempDir(), "backup.key")
 	s.node.Args = append(s.node.Args, "--identities", "1") // or the node would create another key
-	s.Await("the identity has weight", func() bool { return s.identity(filepath.Base(key)).GetWeight() > 0 })
+	// The fault lasts for an epoch. Without weight in the next one, it would become the problem IdleKeyMissing.
+	s.Await("the identity has weight in this epoch and in the next", func() bool {
+		identity := s.identity(filepath.Base(key))
+		return identity.GetWeight() > 0 && identity.GetLastAtx().GetEpoch() == s.status().GetEpoch()
+	})
 	s.whileStopped(func() { harness.Shell(s.T, `mv "$1" "$2"`, key, backup) })
 	return func() { s.whileStopped(func() { harness.Shell(s.T, `mv "$1" "$2"`, backup, key) }) }
 }
