@@ -4,7 +4,7 @@ import "time"
 
 var apiProblems = []*Problem{
 	{
-		Name: "ApiErrors", For: time.Minute, Severity: Warning, Window: quietTime,
+		Name: "ApiErrors", For: outlastsBurst, Severity: Warning, Window: quietTime,
 		Check: func(m Metrics) Values {
 			calls := metric("api_gateway_calls_total").by("method")
 			failed := keepsRising(calls.where("code", "Internal|Unknown|Unavailable|DataLoss"), 0, 5*time.Minute)(m)

@@ -24,7 +24,7 @@ var bootstrapProblems = []*Problem{
 		Resolution: "The network continues by itself. If this repeats, find out why the protocols fail.",
 	},
 	{
-		Name: "BootstrapRequestsFailing", For: time.Minute, Severity: Warning, Window: quietTime,
+		Name: "BootstrapRequestsFailing", For: outlastsBurst, Severity: Warning, Window: quietTime,
 		Check:      rises(metric("bootstrap_requests_total").by("document").where("status", "5.."), 0, quietTime),
 		Summary:    "The bootstrap server cannot send {subject}",
 		Meaning:    "Nodes cannot download the active set or the checkpoint.",

@@ -44,7 +44,7 @@ var databaseProblems = []*Problem{
 		Resolution: "Terminate it with `pg_terminate_backend`, unless it is a backup; services retry.",
 	},
 	{
-		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
+		Name: "DatabaseErrors", For: outlastsBurst, Severity: Warning, Window: 5 * time.Minute,
 		Check: func(m Metrics) Values {
 			failed := metric("*_database_query_errors_total").by("class")
 			found := m.Rise(failed.where("class", "53|58|XX"), 5*time.Minute)

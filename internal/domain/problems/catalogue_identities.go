@@ -31,7 +31,7 @@ var identitiesProblems = []*Problem{
 	KeyNotCopied,
 	KeyNotBackedUp,
 	{
-		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning, Window: quietTime,
+		Name: "SigningWithoutLease", For: outlastsBurst, Severity: Warning, Window: quietTime,
 		Check: keepsRising(
 			metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
 		Summary:    "Signatures were requested from a process without the identity's lease",

@@ -20,7 +20,7 @@ var poetProblems = []*Problem{
 		Resolution: "Restart it: the round resumes from its last checkpoint. Reserve a core for it.",
 	},
 	{
-		Name: "PoetRequestsFailing", For: time.Minute, Severity: Warning, Window: quietTime,
+		Name: "PoetRequestsFailing", For: outlastsBurst, Severity: Warning, Window: quietTime,
 		Check:      rises(metric("poet_request_seconds").by("operation").where("status", "5.."), 0, quietTime),
 		CanCause:   []string{"PoetFailing"},
 		Summary:    "The PoET returns internal errors for {subject}",

@@ -47,7 +47,7 @@ var servicesProblems = []*Problem{
 		Resolution: "Reduce the load of Postgres or of the machine. Until then run a single process of the service.",
 	},
 	{
-		Name: "LeaseRenewalFailing", For: 30 * time.Second, Severity: Warning, Window: quietTime,
+		Name: "LeaseRenewalFailing", For: outlastsBurst, Severity: Warning, Window: quietTime,
 		Check:     keepsRising(metric("*_lease_renewals_failed_total"), 2, 5*time.Minute),
 		CanCause:  []string{"LeaseFlapping"},
 		Logs:      []string{"lease renewal failed"},

@@ -250,3 +250,15 @@ func TestMainnet_FailuresAreAlertsOnlyWhileTheyGoOn(t *testing.T) {
 		require.Empty(t, alerts, name)
 	}
 }
+
+func TestMainnet_BurstOfFailuresIsNoAlert(t *testing.T) {
+	const burst = 15 * time.Second
+	for name, series := range failuresOfAFailover {
+		p := newProcess()
+		for passed := time.Duration(0); passed <= 5*time.Minute; passed += contract.ProblemsInterval {
+			failures := min(passed, burst).Seconds()
+			alerts := p.alerts(gapOpens.Add(passed), parse(t, fmt.Sprint(series, " ", failures)))
+			require.Empty(t, alerts, "%s after %v", name, passed)
+		}
+	}
+}

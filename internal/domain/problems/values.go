@@ -101,6 +101,10 @@ func rises(q Query, limit float64, window time.Duration) func(Metrics) Values {
 // quietTime is how long nothing must have failed until failures count as over.
 const quietTime = time.Minute
 
+// outlastsBurst is the delay of the problems that last for quietTime after each failure. With a shorter one, the few
+// seconds of a failover would become an alert after they have ended.
+const outlastsBurst = quietTime + 30*time.Second
+
 // keepsRising is like rises, for failures that need action only while they go on. Those of a failover would otherwise
 // be reported for the whole window.
 func keepsRising(q Query, limit float64, window time.Duration) func(Metrics) Values {
