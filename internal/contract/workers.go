@@ -43,6 +43,25 @@ func DiskName(secret string) string {
 	return fingerprint(secret)
 }
 
+const surrogatePrefix = "surrogate:"
+
+// Surrogate returns what takes the place of a secret for a disk that cannot store one. It follows from the place alone,
+// so the disk keeps its name when its worker loses all state. Anybody can compute it; see SecretSentBy.
+func (p Place) Surrogate() string { return surrogate(p.Worker, fingerprint(p.Disk)) }
+
+func surrogate(worker, disk string) string { return surrogatePrefix + fingerprint(worker) + ":" + disk }
+
+// SecretSentBy returns what the secret of a disk means in a request of a worker. A surrogate then names a disk of that
+// worker, whichever worker it was computed for.
+func SecretSentBy(worker, secret string) string {
+	place, isSurrogate := strings.CutPrefix(secret, surrogatePrefix)
+	if !isSurrogate {
+		return secret
+	}
+	_, disk, _ := strings.Cut(place, ":")
+	return surrogate(worker, disk)
+}
+
 // fingerprint has 100 bits: no worker can find a second secret for it, and it fits into a table.
 func fingerprint(secret string) string {
 	sum := sha256.Sum256([]byte(secret))

@@ -33,8 +33,8 @@ type Config struct {
 	// Disks have the PoST data. Without any, and without DiskRoot, the worker only solves proofs of work.
 	Disks []settings.Disk
 	settings.Storage
-	// StateDir has what cannot be written to read-only disks: their secrets and the work of their proofs. It also
-	// has the mount points of Disks. Without it a restart loses these.
+	// StateDir has the work of the proofs on read-only disks, and the mount points of Disks. Without it a restart loses
+	// these.
 	StateDir string
 	// Name is for operators; the hash of a secret makes it unique. Default "post-worker".
 	Name string

@@ -63,8 +63,6 @@ type disk struct {
 	mu sync.Mutex
 	// secret is the secret in the last announcement; empty while the disk cannot be used.
 	secret string
-	// surrogate is the secret for a disk that cannot have its own, once one was needed.
-	surrogate string
 	// lastScan is the last scan that could read the disk; probeErr is the error of the last probe.
 	lastScan        *scan
 	probeErr        error

@@ -102,13 +102,13 @@ func TestDisks_NothingIsWrittenToThoseOfOthers(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			disk, state := smalldisk.New(t, 1), t.TempDir()
+			disk := smalldisk.New(t, 1)
 			dir := filepath.Join(disk.Dir, "post")
 			initializeData(t, dir, node(1), wire.ATXID{1}, 2)
 			protect(t, disk, dir)
 			before := tree(t, disk.Dir)
-			withState := func(c *Config, _ *Deps) { c.StateDir = state }
-			w := start(t, disk.Dir, withState)
+			asNewPod := func(c *Config, _ *Deps) { c.StateDir = t.TempDir() }
+			w := start(t, disk.Dir, asNewPod)
 			require.NotEmpty(t, w.disks.list()[0].offeredSecret())
 			r := <-w.queue.announced
 			require.True(t, proves(&r) && r.Status.ReadOnly && r.Disk != "" && r.Status.Error == "", r)
@@ -118,7 +118,7 @@ func TestDisks_NothingIsWrittenToThoseOfOthers(t *testing.T) {
 			w.mustEnd(t, contract.Task{ID: 4, Kind: contract.PostDelete, Node: node(1)}, contract.TaskFailed)
 			w.mustEnd(t, contract.Task{ID: 5, Kind: contract.PostRepair, Node: node(1)}, contract.TaskFailed)
 			w.stop()
-			require.Equal(t, r.Disk, (<-start(t, disk.Dir, withState).queue.announced).Disk)
+			require.Equal(t, r.Disk, (<-start(t, disk.Dir, asNewPod).queue.announced).Disk)
 			require.Equal(t, before, tree(t, disk.Dir))
 		})
 	}

@@ -16,7 +16,7 @@
 // at which anything or nothing may be mounted. Its watcher scans it, and announces the
 // scan to the queue. A scan has a finding for each directory; a flaw is why its data cannot be proved. Between scans,
 // cheap probes notice that the disk has died or was replaced. A disk that cannot be written gets a surrogate secret,
-// which the worker keeps elsewhere. A rehearsal measures the speed of a disk and of the cores.
+// which follows from its place. A rehearsal measures the speed of a disk and of the cores.
 //
 // Further terms:
 //   - An identity's entry is DISK/<node id>: its directory, or after an import a file with the path of its data.

@@ -36,7 +36,7 @@ func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool)
 	cannotGetSecret := mustNotWrite || writeHasFailed
 	switch {
 	case len(s.bestOf) > 0 && cannotGetSecret:
-		s.secret = d.surrogateSecret(ctx)
+		s.secret = d.at.Surrogate()
 		s.status.ReadOnly = true
 		if isUnconfirmed && !isReadOnly {
 			s.status.Warning = d.askForConfirmation(s)

@@ -77,37 +77,10 @@ func (d *disk) ownSecret(ctx context.Context) (string, error) {
 	return diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (string, error) { return readSecret(d.Path) })
 }
 
-// surrogateSecret returns the secret for a disk that cannot have its own. If it cannot be stored, a restart draws
-// another one, and the queue accepts the data as a copy of that on a lost disk.
-func (d *disk) surrogateSecret(ctx context.Context) string {
-	d.mu.Lock()
-	secret := d.surrogate
-	d.mu.Unlock()
-	if secret == "" && d.stateDir != "" {
-		secret, _ = diskwatch.Run(ctx, d.stateDir, d.timeout, func(context.Context) (string, error) {
-			defer diskwatch.Call(d.stateDir)()
-			if err := createSecret(d.stateDir); err != nil {
-				return "", err
-			}
-			return readSecret(d.stateDir)
-		})
-	}
-	if secret == "" {
-		secret = rand.Text()
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.surrogate = secret
-	return secret
-}
-
 // checkWritable returns an error unless the disk for which a task was accepted is still mounted, with its own secret.
 func (s *Service) checkWritable(ctx context.Context, j *job) error {
 	d := j.disk
-	d.mu.Lock()
-	readOnly := j.secret == d.surrogate
-	d.mu.Unlock()
-	if readOnly {
+	if j.secret == d.at.Surrogate() {
 		return fmt.Errorf("%s: %w; to allow changes, write a random UUID to the file %q there",
 			d.Path, errReadOnly, secretFile)
 	}

@@ -28,6 +28,7 @@ func (l *Listener) k2powHandlers() map[string]workerport.Handler {
 	})
 	relay(l, all, contract.FinishTask(), func(r *contract.FinishRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
+		r.Disk = contract.SecretSentBy(name, r.Disk)
 	})
 	all[contract.Problems(contract.PostWorkerService).Subject()] = l.relayProblems
 	all[contract.Diagnostics(contract.PostWorkerService).Subject()] = l.relayDiagnostics
@@ -40,12 +41,16 @@ func (l *Listener) storageHandlers() map[string]workerport.Handler {
 	relay(l, all, contract.AcquireTasks(), func(r *contract.AcquireRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
 		r.Place = name
+		for i, secret := range r.Disks {
+			r.Disks[i] = contract.SecretSentBy(name, secret)
+		}
 		// It could otherwise take the proofs of work of all servers, and solve none.
 		r.Kinds = slices.DeleteFunc(r.Kinds, func(kind contract.TaskKind) bool { return kind == contract.K2Pow })
 	})
 	relay(l, all, contract.AnnouncePostData(), func(r *contract.AnnounceRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
 		r.Place = contract.Place{Worker: name, Disk: contract.ParsePlace(r.Place).Disk}.String()
+		r.Disk = contract.SecretSentBy(name, r.Disk)
 	})
 	relay(l, all, contract.RequestK2Pow(), func(r *contract.K2PowRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
@@ -53,7 +58,9 @@ func (l *Listener) storageHandlers() map[string]workerport.Handler {
 	relay(l, all, contract.ReportHidden(), func(r *contract.HiddenRequest, name string) {
 		r.Worker = processOf(name, r.Worker)
 	})
-	relay(l, all, contract.PermitCopy(), func(*contract.CopyPermitRequest, string) {}) // it needs the disk's secret
+	relay(l, all, contract.PermitCopy(), func(r *contract.CopyPermitRequest, name string) {
+		r.Disk = contract.SecretSentBy(name, r.Disk)
+	})
 	return all
 }
 

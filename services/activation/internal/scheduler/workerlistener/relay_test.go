@@ -26,14 +26,31 @@ func relayed[Req, Rep any](t *testing.T, l *Listener, e contract.Endpoint[Req, R
 	return <-received
 }
 
-func TestRelay_WorkerCannotSpeakForAnother(t *testing.T) {
+func newRelay(t *testing.T) *Listener {
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: server}, bus.Deps{})
 	require.NoError(t, err)
 	t.Cleanup(conn.Close)
-	l := &Listener{bus: conn}
+	return &Listener{bus: conn}
+}
+
+func TestRelay_SurrogateNamesOnlyDisksOfTheSender(t *testing.T) {
+	own := contract.Place{Worker: "liar", Disk: "d1"}.Surrogate()
+	stolen := contract.Place{Worker: "victim", Disk: "d1"}.Surrogate()
+	require.NotEqual(t, own, stolen)
+	l := newRelay(t)
+
+	offer := contract.AcquireRequest{Disks: []string{stolen, own, "the secret on a disk"}}
+	require.Equal(t, []string{own, own, "the secret on a disk"}, relayed(t, l, contract.AcquireTasks(), offer).Disks)
+	require.Equal(t, own, relayed(t, l, contract.AnnouncePostData(), contract.AnnounceRequest{Disk: stolen}).Disk)
+	require.Equal(t, own, relayed(t, l, contract.FinishTask(), contract.FinishRequest{Disk: stolen}).Disk)
+	require.Equal(t, own, relayed(t, l, contract.PermitCopy(), contract.CopyPermitRequest{Disk: stolen}).Disk)
+}
+
+func TestRelay_WorkerCannotSpeakForAnother(t *testing.T) {
+	l := newRelay(t)
 	claimed := contract.Worker{Label: "victim", Secret: "secret"}
 	sender := contract.Worker{Label: "liar", Secret: "secret"}
 
