@@ -11,9 +11,10 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
+// The events are days apart, so that the estimate of the planner does not move between two statements.
 var timed = schema("timed", fstest.MapFS{"0001_init.up.sql": file(`
 CREATE TABLE event (at timestamptz PRIMARY KEY DEFAULT clock.clock_timestamp());
-INSERT INTO event SELECT clock.now() - n * interval '1 s' FROM generate_series(1, 5000) AS n;
+INSERT INTO event SELECT clock.now() - n * interval '1 day' FROM generate_series(1, 5000) AS n;
 ANALYZE event;`)})
 
 func explain(t *testing.T, db *store.DB, sql string) string {
@@ -31,7 +32,7 @@ func TestClock_ChangesNoPlan(t *testing.T) {
 		"statement_timestamp()": "Index Cond",
 		"clock_timestamp()":     "Seq Scan", // it differs for each row
 	} {
-		const recent = "SELECT at FROM event WHERE at > -interval '1 min' + "
+		const recent = "SELECT at FROM event WHERE at > -interval '60 days' + "
 		plan := explain(t, db, recent+"clock."+function)
 		require.Equal(t, explain(t, db, recent+"pg_catalog."+function), plan)
 		require.Contains(t, plan, access)
