@@ -80,7 +80,8 @@ func (d *disk) ownSecret(ctx context.Context) (string, error) {
 // checkWritable returns an error unless the disk for which a task was accepted is still mounted, with its own secret.
 func (s *Service) checkWritable(ctx context.Context, j *job) error {
 	d := j.disk
-	if j.secret == d.at.Surrogate() {
+	readOnly := j.secret == d.at.Surrogate()
+	if readOnly {
 		return fmt.Errorf("%s: %w; to allow changes, write a random UUID to the file %q there",
 			d.Path, errReadOnly, secretFile)
 	}
