@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
@@ -61,6 +62,15 @@ func swap(t *testing.T, one, two string) (stop func()) {
 	return stop
 }
 
+// attackUntilServed runs rounds of an attack until the victim has done its work in one, since refusals alone show
+// nothing. They are so quick that a whole round fits into a time in which the attacker has no CPU.
+func attackUntilServed(t *testing.T, round func() (served int)) {
+	deadline := time.Now().Add(time.Minute)
+	for round() == 0 {
+		require.True(t, time.Now().Before(deadline), "every attempt was refused")
+	}
+}
+
 func TestAttack_ReplacedLinks(t *testing.T) {
 	root, others := t.TempDir(), t.TempDir()
 	secrets := map[string]string{FileName(0): "a label file of another node", post.MetadataFile: "other metadata"}
@@ -92,7 +102,7 @@ func TestAttack_ReplacedLinks(t *testing.T) {
 		require.NoError(t, os.Mkdir(filepath.Join(root, "mine"), 0o700))
 		require.NoError(t, os.Symlink(others, filepath.Join(root, "link")))
 		stop := swap(t, filepath.Join(root, "mine"), filepath.Join(root, "link"))
-		require.Positive(t, work(t, 1000), "the directory was never there")
+		attackUntilServed(t, func() int { return work(t, 1000) })
 		stop()
 		require.NoError(t, os.RemoveAll(filepath.Join(root, "mine")))
 		require.NoError(t, os.RemoveAll(filepath.Join(root, "link")))
@@ -127,18 +137,19 @@ func TestAttack_LinkToAFileBeside(t *testing.T) {
 	require.NoError(t, err)
 	defer f.close()
 	swap(t, at(FileName(0)), at("link"))
-	opened := 0
-	for range 50_000 {
-		file, err := f.openLabels(FileName(0))
-		if err != nil {
-			continue
+	attackUntilServed(t, func() (opened int) {
+		for range 50_000 {
+			file, err := f.openLabels(FileName(0))
+			if err != nil {
+				continue
+			}
+			raw, err := io.ReadAll(file)
+			require.NoError(t, errors.Join(err, file.Close()))
+			require.Equal(t, "labels", string(raw))
+			opened++
 		}
-		raw, err := io.ReadAll(file)
-		require.NoError(t, errors.Join(err, file.Close()))
-		require.Equal(t, "labels", string(raw))
-		opened++
-	}
-	require.Positive(t, opened)
+		return opened
+	})
 }
 
 func TestHome_PointsElsewhere(t *testing.T) {
