@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fvbommel/sortorder"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -59,8 +61,8 @@ func (d *Disk) columns() store.Columns {
 	}
 }
 
-// Disks reads the disks with some names and those that share their free space, sorted by place. With nil it reads all
-// that have data or a running worker.
+// Disks reads the disks with some names and those that share their free space, in the natural order of their
+// places (d2 before d10). With nil it reads all that have data or a running worker.
 func Disks(ctx context.Context, q store.Querier, names []string) ([]Disk, error) {
 	query := store.Query[Disk](ctx, q, statement("disks_in_use")+statement("disks"))
 	if names != nil {
@@ -72,8 +74,8 @@ func Disks(ctx context.Context, q store.Querier, names []string) ([]Disk, error)
 	}
 	slices.SortFunc(rows, func(a, b Disk) int {
 		return cmp.Or(
-			cmp.Compare(a.Place.Worker, b.Place.Worker),
-			cmp.Compare(a.Place.Disk, b.Place.Disk),
+			sortorder.NaturalCompare(a.Place.Worker, b.Place.Worker),
+			sortorder.NaturalCompare(a.Place.Disk, b.Place.Disk),
 			cmp.Compare(b.Name, a.Name)) // the row of an empty place has no name, and comes last
 	})
 	disks := mergeEmptyPlaces(rows)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fvbommel/sortorder"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -83,7 +84,7 @@ func changesOf(v *monitor.FarmView, changes []contract.ScheduleChange) []*pb.Sch
 		names := slicesx.Map(c.Nodes, func(id *wire.NodeID) string {
 			return cmp.Or(v.Identity(*id).GetName(), id.String())
 		})
-		slices.Sort(names)
+		slices.SortFunc(names, sortorder.NaturalCompare)
 		return &pb.ScheduleChange{
 			From: c.From, To: c.To, Cost: costs[schedule.Cost(c.Cost)], PublishEpoch: uint32(c.Publish),
 			RegistrationCloses: timestamppb.New(c.Closes), Identities: names,

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fvbommel/sortorder"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -99,7 +100,11 @@ func (s *Server) ListWorkers(ctx context.Context, _ *pb.ListWorkersRequest) (*pb
 			out.Workers = append(out.Workers, &pb.StorageWorker{Name: entry.Name, Running: running})
 		}
 	}
-	slices.SortFunc(out.Workers, func(a, b *pb.StorageWorker) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(out.Workers, func(a, b *pb.StorageWorker) int { return sortorder.NaturalCompare(a.Name, b.Name) })
+	slices.SortStableFunc(out.Enrollments, func(a, b *pb.Enrollment) int {
+		return sortorder.NaturalCompare(a.Name, b.Name)
+	})
+	slices.SortFunc(out.Revoked, sortorder.NaturalCompare)
 	return out, nil
 }
 

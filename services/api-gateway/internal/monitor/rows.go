@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fvbommel/sortorder"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
@@ -27,7 +29,7 @@ type farmRows struct {
 	// endedActions identifies the actions of operators that these rows reflect.
 	endedActions int64
 
-	// steps has an entry for each identity, sorted by name.
+	// steps has an entry for each identity, in the natural order of the names.
 	steps     []activation.IdentityStep
 	details   []activation.LocalDetails
 	scheduled map[wire.NodeID]activation.IdentitySchedule
@@ -96,6 +98,9 @@ func (r *farmRows) readWork(ctx context.Context, q store.Querier) (err error) {
 	if r.workers, err = activation.Workers(ctx, q); err != nil {
 		return err
 	}
+	slices.SortStableFunc(r.workers, func(a, b activation.Worker) int {
+		return sortorder.NaturalCompare(a.Place, b.Place)
+	})
 	if r.disks, err = activation.Disks(ctx, q, nil); err != nil {
 		return err
 	}
@@ -136,7 +141,7 @@ func (r *farmRows) addMissingSteps() {
 		r.steps = append(r.steps, step)
 	}
 	slices.SortFunc(r.steps, func(a, b activation.IdentityStep) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), bytes.Compare(a.Node[:], b.Node[:]))
+		return cmp.Or(sortorder.NaturalCompare(a.Name, b.Name), bytes.Compare(a.Node[:], b.Node[:]))
 	})
 }
 
