@@ -31,7 +31,6 @@ var (
 const (
 	diskAvailable = "smeshery_api_gateway_disk_available"
 	diskMargin    = "smeshery_api_gateway_disk_gap_margin_seconds"
-	diskFailing   = "smeshery_api_gateway_disk_failing"
 )
 
 func overviewBoard() *dashboard.DashboardBuilder {
@@ -96,7 +95,7 @@ func nodesTable() *panel {
 		expr := highest(`smeshery_api_gateway_income_smh{epoch="current", part="` + part + `"}`)
 		return column{title: title, expr: expr, unit: units.Short, scale: s, details: []detailBoard{identitiesDetails}}
 	}
-	badDisks := count(nodesWith(diskAvailable+" == 0 or "+diskFailing+" == 1", "storage_worker", "disk"))
+	badDisks := count(nodesWith(diskAvailable+" == 0", "storage_worker", "disk"))
 	knownDisks := "0 * " + nodesWith(diskAvailable)
 	builder := newTable("Nodes", ascending("Health").Desc(true),
 		nodeColumn(),
@@ -125,7 +124,7 @@ func nodesTable() *panel {
 	)
 	return (&panel{builder: builder}).
 		shows("Each node with its next deadline, its income in the current epoch, and its disks. Bad disks are disks " +
-			"for PoST data that are unavailable or failing. Free space is that of the node's fullest directory.").
+			"for PoST data that are unavailable. Free space is that of the node's fullest directory.").
 		bad("a node that is layers behind, has no peers, has lost income, has a bad disk, or has less than a tenth " +
 			"of its space free. A standalone network has no peers.")
 }
@@ -141,10 +140,6 @@ func disksTable() *panel {
 		column{title: "Disk", label: "disk", details: []detailBoard{postDetails}},
 		column{title: "Available", expr: lowest(diskAvailable, perDisk...), scale: noOrYes()},
 		column{
-			title: "SMART", expr: highest(diskFailing, perDisk...),
-			scale: colored(green, step(1, red)).naming("No fault known", "Failing"),
-		},
-		column{
 			title: "Margin in the gap", expr: lowest(diskMargin, perDisk...), unit: units.Seconds,
 			scale: colored(red, step(0, green)),
 		},
@@ -155,8 +150,8 @@ func disksTable() *panel {
 	)
 	return (&panel{builder: builder.Height(10).NoValue("None reported")}).
 		shows("Each disk, with the free space for new data, and with what its identities expect in the current epoch.").
-		bad("a disk that is not available, whose drive fails its SMART check, or whose proofs will not fit into the " +
-			"cycle gap, so that its margin is negative. A full disk is normal.")
+		bad("a disk that is not available, or whose proofs will not fit into the cycle gap, so that its margin is " +
+			"negative. A full disk is normal.")
 }
 
 func noOrYes() scale { return colored(red, step(1, green)).naming("No", "Yes") }

@@ -408,8 +408,6 @@ type Drive struct {
 	Serial string `json:"serial,omitzero"`
 	// ByPath is its name in /dev/disk/by-path, which tells the controller and the bay.
 	ByPath string `json:"by_path,omitzero"`
-	// Failing is set if its SMART health check has failed.
-	Failing bool `json:"failing,omitzero"`
 	// Attachment identifies a drive without a serial number, until it is detached or its machine restarts.
 	Attachment string `json:"attachment,omitzero"`
 }
@@ -423,7 +421,6 @@ func (m *Drive) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "model", MaxLen: 128}, &m.Model, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "serial", MaxLen: 128}, &m.Serial, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "by_path", MaxLen: 128}, &m.ByPath, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "failing"}, &m.Failing, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "attachment", MaxLen: 128}, &m.Attachment, protobuf.String)
 }
 

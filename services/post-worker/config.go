@@ -106,7 +106,6 @@ type Service struct {
 	lifecycle telemetry.Lifecycle
 	devices   devices
 	disks     *diskSet
-	health    driveHealth
 	// key is for copies between machines, and permits has those that the node has allowed.
 	key       *transfer.Key
 	permits   *permits

@@ -33,9 +33,8 @@ type disk struct {
 	// mounted is its mount below the disk root; zero for a disk of the settings. removed is closed when that has ended.
 	mounted hostos.Mount
 	removed chan struct{}
-	// set has all disks of the worker, and health what smartctl says about their drives.
-	set    *diskSet
-	health *driveHealth
+	// set has all disks of the worker.
+	set *diskSet
 	// mayBeOnSystemDisk is set if the directory may become a new disk on the file system of the operating system.
 	mayBeOnSystemDisk bool
 	// watching runs the goroutines of the disk.
@@ -85,7 +84,7 @@ type mount struct {
 
 func (s *Service) newDisk(configured settings.Disk) *disk {
 	d := &disk{
-		Disk: configured, params: &s.params, timeout: s.cfg.DiskTimeout, set: s.disks, health: &s.health,
+		Disk: configured, params: &s.params, timeout: s.cfg.DiskTimeout, set: s.disks,
 		copyRate: rate.NewLimiter(rate.Inf, 0), removed: make(chan struct{}),
 		rescans: make(chan chan struct{}, 1), firstAnnounced: make(chan struct{}), lastScan: new(scan),
 		checkedMetadata: make(map[string]string), located: make(map[wire.NodeID]postdata.Dir),

@@ -48,6 +48,5 @@ func (s *Service) startWatching(ctx context.Context, work *actor.Group, d *disk,
 	d.watching, ctx = actor.NewGroup(ctx)
 	d.watching.Spawn(func() { d.monitor(ctx, s.cfg.Scan) })
 	d.watching.Spawn(func() { s.watch(ctx, d, lanes) })
-	d.watching.Spawn(func() { s.watchHealth(ctx, d) })
 	work.Spawn(d.watching.Join)
 }

@@ -144,7 +144,7 @@ func (d *disk) measure(ctx context.Context) (fileSystem, error) {
 			status.FileSystem, err = hostos.FileSystem(d.Path)
 		}
 		status.Machine = hostos.Machine()
-		status.Drives = d.health.describe(hostos.Drives(status.Device))
+		status.Drives = describeDrives(hostos.Drives(status.Device))
 		status.Path = truncate(d.Path, contract.MaxDataDir)
 		status.ReadOnly = hostos.Writable(d.Path) != nil
 		status.Device = truncate(status.Device, contract.MaxReason)
@@ -224,4 +224,16 @@ func reason(err error) string { return truncate(err.Error(), contract.MaxReason)
 // truncate returns at most size bytes of a text, as valid UTF-8. Names of files may have any bytes.
 func truncate(text string, size int) string {
 	return strings.ToValidUTF8(text[:min(len(text), size)], "?")
+}
+
+// describeDrives returns drives for an announcement.
+func describeDrives(drives []hostos.Drive) (described []contract.Drive) {
+	for _, drive := range drives[:min(len(drives), contract.MaxDrives)] {
+		described = append(described, contract.Drive{
+			Name: truncate(drive.Name, contract.MaxDriveText), ByPath: truncate(drive.ByPath, contract.MaxDriveText),
+			Model: truncate(drive.Model, contract.MaxDriveText), Serial: truncate(drive.Serial, contract.MaxDriveText),
+			Attachment: drive.Attachment,
+		})
+	}
+	return described
 }

@@ -4424,9 +4424,7 @@ type Drive struct {
 	Model  string `protobuf:"bytes,2,opt,name=model,proto3" json:"model,omitempty"`
 	Serial string `protobuf:"bytes,3,opt,name=serial,proto3" json:"serial,omitempty"`
 	// Its name in /dev/disk/by-path, which tells the controller and the bay.
-	ByPath string `protobuf:"bytes,4,opt,name=by_path,json=byPath,proto3" json:"by_path,omitempty"`
-	// Its SMART health check has failed.
-	Failing       bool `protobuf:"varint,5,opt,name=failing,proto3" json:"failing,omitempty"`
+	ByPath        string `protobuf:"bytes,4,opt,name=by_path,json=byPath,proto3" json:"by_path,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4487,13 +4485,6 @@ func (x *Drive) GetByPath() string {
 		return x.ByPath
 	}
 	return ""
-}
-
-func (x *Drive) GetFailing() bool {
-	if x != nil {
-		return x.Failing
-	}
-	return false
 }
 
 // GapForecast is the forecast of a physical device for a cycle gap. It is updated while the gap runs.
@@ -5766,13 +5757,12 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05cores\x18\x1f \x01(\rR\x05cores\x12*\n" +
 	"\x11hashes_per_second\x18  \x01(\x01R\x0fhashesPerSecond\x127\n" +
 	"\x18remote_hashes_per_second\x18! \x01(\x01R\x15remoteHashesPerSecond\x12,\n" +
-	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gaps\"|\n" +
+	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gaps\"b\n" +
 	"\x05Drive\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05model\x18\x02 \x01(\tR\x05model\x12\x16\n" +
 	"\x06serial\x18\x03 \x01(\tR\x06serial\x12\x17\n" +
-	"\aby_path\x18\x04 \x01(\tR\x06byPath\x12\x18\n" +
-	"\afailing\x18\x05 \x01(\bR\afailing\"\x99\x02\n" +
+	"\aby_path\x18\x04 \x01(\tR\x06byPath\"\x99\x02\n" +
 	"\vGapForecast\x12\x1a\n" +
 	"\bschedule\x18\x01 \x01(\tR\bschedule\x12'\n" +
 	"\x03gap\x18\x02 \x01(\v2\x15.smeshery.v1.CycleGapR\x03gap\x12\x16\n" +

@@ -15,7 +15,6 @@ var workProblems = []*Problem{
 	DataDiskFull,
 	CopyFailing,
 	DiskUnavailable,
-	DriveFailing,
 	WorkerRefused,
 	PostDataUnavailable,
 	PostDataWithoutKey,
@@ -120,15 +119,6 @@ var (
 			"with `umount -l` and mount it again. It is used again within seconds, without a restart. If it is " +
 			"dead, run `smeshery disk replace` or `smeshery disk drain`. If you have revoked its machine, " +
 			"`smeshery worker drain` computes its data again on other machines, including unfinished data.",
-	}
-	DriveFailing = &Problem{
-		Name: "DriveFailing", For: 10 * time.Second, Severity: Warning, Partial: true,
-		Summary: "A drive with PoST data fails its SMART health check",
-		Meaning: "The drive expects to die soon. While it can be read, its labels are copied in hours. " +
-			"Later they take days to compute.",
-		Diagnosis: "`smeshery disk list -o wide` has its model, its serial number and its bay; " +
-			"`smartctl -a` on its machine.",
-		Resolution: "Run `smeshery disk drain WORKER:DISK`, and pull the drive when that disk can be removed.",
 	}
 	WorkerRefused = &Problem{
 		Name: "WorkerRefused", For: 30 * time.Second, Severity: Warning, Partial: true,

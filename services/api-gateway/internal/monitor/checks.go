@@ -79,7 +79,6 @@ func (v *FarmView) runHealthChecks() {
 	v.adviseOnLateProofs()
 
 	v.raiseForPlaces(problems.DiskUnavailable, v.unavailableDisks())
-	v.raiseForPlaces(problems.DriveFailing, v.failingDrives())
 	v.raiseForPlaces(problems.WorkerLost, v.lostWorkers())
 	v.raiseForPlaces(problems.WorkerRefused, v.refusedWorkers())
 	v.raiseForPlaces(problems.PostDataWithoutKey, v.keylessDirectories())

@@ -122,19 +122,6 @@ func (v *FarmView) refusedWorkers() (places []place) {
 	return places
 }
 
-// failingDrives returns the disks whose drives fail their health check, until all their labels are on other disks.
-func (v *FarmView) failingDrives() (places []place) {
-	for _, disk := range v.work.Disks {
-		isDrained := disk.Drain != nil && disk.Drain.Done == disk.Drain.Total
-		for _, drive := range disk.Drives {
-			if drive.Failing && disk.Error == "" && !isDrained {
-				places = append(places, place{text: disk.Place + " (" + drive.Text() + ")", worker: disk.StorageWorker})
-			}
-		}
-	}
-	return places
-}
-
 // keylessDirectories returns the data of identities that have never worked on this node. An identity that has worked
 // here has the problem KeyMissing instead.
 func (v *FarmView) keylessDirectories() (places []place) {

@@ -77,7 +77,7 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 }
 
 func describeDrive(d *contract.Drive) *pb.Drive {
-	return &pb.Drive{Name: d.Name, Model: d.Model, Serial: d.Serial, ByPath: d.ByPath, Failing: d.Failing}
+	return &pb.Drive{Name: d.Name, Model: d.Model, Serial: d.Serial, ByPath: d.ByPath}
 }
 
 // cloneWarning names another place at which a disk with the same name is mounted; empty if there is none.

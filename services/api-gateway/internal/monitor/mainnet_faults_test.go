@@ -137,9 +137,6 @@ var mainnetFaults = []struct {
 	{problems.ATXMissedEarlier, midRound, soon, incident(activation.IncidentMissed)},
 
 	{problems.DiskUnavailable, midRound, time.Minute, func(f *farm) { f.disks[0].Seen = midRound }},
-	{problems.DriveFailing, midRound, time.Minute, func(f *farm) {
-		f.disks[0].Status.Drives = []contract.Drive{{Name: "sda", Failing: true}}
-	}},
 	{problems.WorkerRefused, midRound, time.Minute, func(f *farm) { f.workers[0].Refusal = "its name is in use" }},
 	{problems.WorkerLost, midRound, time.Minute, func(f *farm) { f.workers[0].Seen = midRound }},
 	{problems.PostDataUnavailable, midRound, oneLayer, func(f *farm) { f.steps[0].Unavailable = true }},

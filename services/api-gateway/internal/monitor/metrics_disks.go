@@ -27,12 +27,6 @@ func newDiskMetrics(m *Monitor) *diskMetrics {
 		c.gauges = append(c.gauges, diskGauge{desc, value})
 	}
 	add("available", "1 if a disk for PoST data can be used.", func(d *pb.Disk) float64 { return oneIf(d.Error == "") })
-	add("failing", "1 if a drive of the disk fails its SMART health check.", func(d *pb.Disk) (failing float64) {
-		for _, drive := range d.Drives {
-			failing = max(failing, oneIf(drive.Failing))
-		}
-		return failing
-	})
 	add("size_bytes", "The size of its file system.", func(d *pb.Disk) float64 { return float64(d.Size) })
 	add("free_for_data_bytes", "What is left on it for new data.", func(d *pb.Disk) float64 {
 		return float64(d.FreeForData)

@@ -18,10 +18,10 @@ VALUES (sha256(int4send(0)), 'refused', 2, 123744, 0, sha256(''), '{error}');
 INSERT INTO activation.tasks (kind, node_id, key, input, state, error, ended_at)
 SELECT 'PostCheck', id, 'check', '', 'failed', '{error}', now() FROM farm WHERE n IN (0, 11);
 
--- The disk of the second rack is gone, and its drive fails.
+-- The disk of the second rack is gone.
 UPDATE activation.disks
 SET place = 'rack2:/srv/{name}', status = status || jsonb_build_object('error', '{error}', 'drives',
-	jsonb_build_array(jsonb_build_object('name', 'sdb', 'model', '{name}', 'serial', 'ZL2', 'failing', true)))
+	jsonb_build_array(jsonb_build_object('name', 'sdb', 'model', '{name}', 'serial', 'ZL2')))
 WHERE name = 'rack2';
 UPDATE activation.post_data SET complete = false, unavailable_reason = 'its disk is not available' WHERE disk = 'rack2';
 
