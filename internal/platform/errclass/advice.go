@@ -1,0 +1,96 @@
+package errclass
+
+// Advice returns what an operator should do about an error of the class; empty if the class is not known.
+func (c Class) Advice() string { return advice[c] }
+
+// Named returns the class whose name another process has sent; Unknown if there is none.
+func Named(name string) Class {
+	if _, isKnown := advice[Class(name)]; !isKnown {
+		return Unknown
+	}
+	return Class(name)
+}
+
+var advice = map[Class]string{
+	Permission: "The user of the process may not use that path. Compare the user with the owner and the mode of " +
+		"the path and of its parents (`namei -l PATH`), and correct them with `chown` or `chmod`.",
+	NotPermitted: "The system forbids that operation. Check the owner of the path, its attributes (`lsattr -d " +
+		"PATH`), and the security policy of the process.",
+	ReadOnly: "The file system is read-only. `dmesg` on its machine shows whether the kernel has found errors; " +
+		"if so, unmount and check it. Then mount it for writing.",
+	NoSpace: "The file system is out of space, inodes or quota; `df -h` and `df -i` show the first two. Enlarge " +
+		"it, or delete files that are not Smeshery's.",
+	IO: "The disk or its file system has failed to read or write. `dmesg` on its machine says which. Check the " +
+		"drive and its cable, or unmount and check the file system.",
+	DiskHung: "Calls to that file system do not return. On its machine, look at `dmesg`, and check whether the " +
+		"file system is frozen or has lost its drive or its server.",
+	NotMounted: "Mount the disk at that path again. If the disk is lost for good, `smeshery disk drain` makes " +
+		"its data again on other disks.",
+	NotFound: "That path does not exist. Put back what was moved or deleted, mount its file system, or correct " +
+		"the setting that names it.",
+	WrongFileType: "A part of that path is a file where a directory is expected, or the reverse, or a loop of " +
+		"links. `namei -l PATH` shows each part.",
+	OpenFiles: "The limit of open files is reached. Raise it for that process (`LimitNOFILE` of systemd, " +
+		"`ulimit -n`), or for the system (`fs.file-max`).",
+	FileSize: "The file may not grow further. Raise the limit of file sizes for that process (`LimitFSIZE` of " +
+		"systemd, `ulimit -f`), or use a file system that allows larger files.",
+	NoMemory: "Memory was refused. Free some on that machine, or raise the memory limit of the process that the " +
+		"error comes from.",
+
+	LabelsMissing: "If the label files were moved, put them back. Otherwise `smeshery identity initialize NAME` " +
+		"computes only the missing labels.",
+	Metadata: "Put back the right `postdata_metadata.json`. If it is lost, `smeshery identity initialize NAME` " +
+		"restores it from the labels, and keeps them.",
+
+	Refused: "Nothing listens at that address, or a firewall rejects the connection. Start the server if it is " +
+		"stopped; otherwise check the address and the firewall.",
+	Unreachable: "Connections to that address do not arrive. Check that its machine is up, and the routes and " +
+		"firewalls on the way.",
+	Reset: "The other side, or something on the way, has closed the connection. Look at the log of the other " +
+		"side.",
+	AddressInUse: "Another socket has that address; `ss -lnp` names its process. Stop that process, or " +
+		"configure another address.",
+	DNS: "The name cannot be resolved. Check its spelling, its DNS record, and the resolver of that machine.",
+	Timeout: "There was no reply in time, which does not tell why. Check whether the other side is frozen, " +
+		"overloaded or cut off.",
+	CertificateExpired: "The certificate is not valid at this time. If the clocks of both machines are right, " +
+		"replace it.",
+	CertificateUntrusted: "The certificate is not from a CA that is trusted for this purpose. Replace it, or " +
+		"configure the CA that has issued it.",
+	CertificateName: "The certificate is for another name. Use a name that it lists, or issue one for this " +
+		"name.",
+	TLSRefused: "The other side has refused the TLS handshake, and its log says why. Compare the certificates " +
+		"and the CAs of both sides.",
+	NotTLS: "The other side does not speak TLS. Check the address, and whether both sides are configured for " +
+		"TLS.",
+	Login:     "The server does not accept the login. Correct the credentials, or allow them on the server.",
+	Privilege: "The server denies this account the operation. Grant the account that right on the server.",
+	Connections: "The server allows no more connections. Close those of other clients, or raise the limit that " +
+		"the error names.",
+	RateLimit: "The server limits the rate of requests. If that lasts, ask its operator for a higher limit.",
+	ServerError: "The server, or a proxy before it, reports a failure of its own. Look at its log, or tell its " +
+		"operator.",
+
+	Lock: "Another session of Postgres holds a lock. Find it with `pg_blocking_pids` in `pg_stat_activity`, and " +
+		"let it finish, or end it with `pg_terminate_backend`.",
+	DatabasePrivilege: "If the error names an object of the database, `GRANT` the role its privilege again. If it " +
+		"names a file, let the user of Postgres read and write that file.",
+	StatementCancelled: "Postgres has cancelled the statement. Check `statement_timeout`, and look in " +
+		"`pg_stat_activity` for what statements wait for.",
+	DatabaseReadOnly: "Postgres accepts no writes. If it is a standby, connect to the primary. Otherwise turn " +
+		"`default_transaction_read_only` off.",
+	DatabaseFull: "Postgres has no space left. Enlarge its volume, or delete other files there. Delete nothing " +
+		"in the directory of Postgres.",
+	DatabaseStopping: "Postgres is stopping or starting, or an administrator has ended the session. The log of " +
+		"Postgres says which.",
+	DatabaseFiles: "Postgres cannot use one of its files, or has found damage in it. Look at the log of " +
+		"Postgres, and at `dmesg` on its machine.",
+	Schema: "Postgres lacks the object that the error names. Check that the node uses the right database. If " +
+		"the object was renamed or dropped, undo that, or restore a backup.",
+	StreamFull: "JetStream has reached a limit of its storage. Raise the limit of the NATS server or of the " +
+		"account, or enlarge its volume.",
+	StreamMissing: "NATS has lost a stream or a consumer. The service that owns it creates it again, at the " +
+		"latest when it restarts.",
+	JetStream: "JetStream does not store messages. Check that it is enabled and that most NATS servers run, and " +
+		"look at their logs.",
+}

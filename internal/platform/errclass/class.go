@@ -1,0 +1,64 @@
+package errclass
+
+// Class is a kind of error for which an operator does the same. Its value is sent and stored, so it must not change.
+type Class string
+
+// Unknown is the class of all errors that have no other.
+const Unknown Class = ""
+
+// Classes of the errors of files and of the resources of a process.
+const (
+	Permission    Class = "permission"
+	NotPermitted  Class = "not_permitted"
+	ReadOnly      Class = "read_only"
+	NoSpace       Class = "no_space"
+	IO            Class = "io"
+	DiskHung      Class = "disk_hung"
+	NotMounted    Class = "not_mounted"
+	NotFound      Class = "not_found"
+	WrongFileType Class = "wrong_file_type"
+	OpenFiles     Class = "open_files"
+	FileSize      Class = "file_size"
+	NoMemory      Class = "no_memory"
+)
+
+// Classes of the errors of PoST data.
+const (
+	LabelsMissing Class = "labels_missing"
+	Metadata      Class = "metadata"
+)
+
+// Classes of the errors of connections.
+const (
+	Refused              Class = "refused"
+	Unreachable          Class = "unreachable"
+	Reset                Class = "reset"
+	AddressInUse         Class = "address_in_use"
+	DNS                  Class = "dns"
+	Timeout              Class = "timeout"
+	CertificateExpired   Class = "certificate_expired"
+	CertificateUntrusted Class = "certificate_untrusted"
+	CertificateName      Class = "certificate_name"
+	TLSRefused           Class = "tls_refused"
+	NotTLS               Class = "not_tls"
+	Login                Class = "login"
+	Privilege            Class = "privilege"
+	Connections          Class = "connections"
+	RateLimit            Class = "rate_limit"
+	ServerError          Class = "server_error"
+)
+
+// Classes of the errors of Postgres and NATS.
+const (
+	Lock               Class = "lock"
+	DatabasePrivilege  Class = "database_privilege"
+	StatementCancelled Class = "statement_cancelled"
+	DatabaseReadOnly   Class = "database_read_only"
+	DatabaseFull       Class = "database_full"
+	DatabaseStopping   Class = "database_stopping"
+	DatabaseFiles      Class = "database_files"
+	Schema             Class = "schema"
+	StreamFull         Class = "stream_full"
+	StreamMissing      Class = "stream_missing"
+	JetStream          Class = "jetstream"
+)

@@ -1,0 +1,123 @@
+package errclass
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"net"
+	"os"
+	"syscall"
+
+	"github.com/smeshery/smeshery/internal/platform/errtext"
+)
+
+// Of returns the class of an error. A timeout comes last, because a call that is retried until its deadline also has
+// the error of its last attempt.
+func Of(err error) Class {
+	return cmp.Or(declared(err), ofPostgres(err), ofNATS(err), ofTLS(err), ofDial(err), ofErrno(err), ofTimeout(err))
+}
+
+// Classified is an error that declares its class.
+type Classified interface {
+	error
+	ErrorClass() Class
+}
+
+// New returns an error with a class: a sentinel, or an error that another process has sent.
+func New(class Class, text string) error { return &classified{class: class, text: text} }
+
+type classified struct {
+	class Class
+	text  string
+}
+
+func (e *classified) Error() string { return e.text }
+
+// ErrorClass implements Classified.
+func (e *classified) ErrorClass() Class { return e.class }
+
+func declared(err error) Class {
+	if own, ok := errors.AsType[Classified](err); ok {
+		return own.ErrorClass()
+	}
+	return Unknown
+}
+
+func has[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}
+
+func ofTLS(err error) Class {
+	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
+	switch {
+	case isInvalid && invalid.Reason == x509.Expired:
+		return CertificateExpired
+	case isInvalid, has[x509.UnknownAuthorityError](err):
+		return CertificateUntrusted
+	case has[x509.HostnameError](err):
+		return CertificateName
+	case has[tls.RecordHeaderError](err):
+		return NotTLS
+	case errtext.TLSAlert(err):
+		return TLSRefused
+	}
+	return Unknown
+}
+
+// ofDial knows the errors that mean something else for a new connection than for a file.
+func ofDial(err error) Class {
+	if has[*net.DNSError](err) {
+		return DNS
+	}
+	failed, ok := errors.AsType[*net.OpError](err)
+	switch {
+	case !ok || failed.Op != "dial":
+		return Unknown
+	case errors.Is(failed, syscall.ENOENT): // a server removes its socket when it stops
+		return Refused
+	case failed.Net != "unix" && errors.Is(failed, os.ErrPermission): // a local firewall or route forbids it
+		return Unreachable
+	}
+	return Unknown
+}
+
+var errnos = map[syscall.Errno]Class{
+	syscall.EACCES:       Permission,
+	syscall.EPERM:        NotPermitted,
+	syscall.EROFS:        ReadOnly,
+	syscall.ENOSPC:       NoSpace,
+	syscall.EDQUOT:       NoSpace,
+	syscall.EIO:          IO,
+	syscall.ENOENT:       NotFound,
+	syscall.ENOTDIR:      WrongFileType,
+	syscall.EISDIR:       WrongFileType,
+	syscall.ELOOP:        WrongFileType,
+	syscall.EMFILE:       OpenFiles,
+	syscall.ENFILE:       OpenFiles,
+	syscall.EFBIG:        FileSize,
+	syscall.ENOMEM:       NoMemory,
+	syscall.ECONNREFUSED: Refused,
+	syscall.EHOSTUNREACH: Unreachable,
+	syscall.EHOSTDOWN:    Unreachable,
+	syscall.ENETUNREACH:  Unreachable,
+	syscall.ENETDOWN:     Unreachable,
+	syscall.ECONNRESET:   Reset,
+	syscall.EPIPE:        Reset,
+	syscall.EADDRINUSE:   AddressInUse,
+	syscall.ETIMEDOUT:    Timeout,
+}
+
+func ofErrno(err error) Class {
+	errno, _ := errors.AsType[syscall.Errno](err)
+	return errnos[errno]
+}
+
+func ofTimeout(err error) Class {
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded) {
+		return Timeout
+	}
+	return Unknown
+}

@@ -1,0 +1,91 @@
+package errclass
+
+import (
+	"errors"
+	"net/http"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// OfHTTP returns the class of a reply with a status.
+func OfHTTP(status int) Class {
+	switch {
+	case status == http.StatusUnauthorized:
+		return Login
+	case status == http.StatusForbidden:
+		return Privilege
+	case status == http.StatusTooManyRequests:
+		return RateLimit
+	case status >= http.StatusInternalServerError:
+		return ServerError
+	}
+	return Unknown
+}
+
+var sqlStates = map[string]Class{
+	"25006": DatabaseReadOnly,   // read_only_sql_transaction
+	"28000": Login,              // invalid_authorization_specification
+	"28P01": Login,              // invalid_password
+	"3D000": Schema,             // invalid_catalog_name
+	"3F000": Schema,             // invalid_schema_name
+	"42501": DatabasePrivilege,  // insufficient_privilege
+	"42703": Schema,             // undefined_column
+	"42883": Schema,             // undefined_function
+	"42P01": Schema,             // undefined_table
+	"53100": DatabaseFull,       // disk_full
+	"53200": NoMemory,           // out_of_memory
+	"53300": Connections,        // too_many_connections
+	"55P03": Lock,               // lock_not_available
+	"57014": StatementCancelled, // query_canceled
+	"57P01": DatabaseStopping,   // admin_shutdown
+	"57P02": DatabaseStopping,   // crash_shutdown
+	"57P03": DatabaseStopping,   // cannot_connect_now
+	"58030": DatabaseFiles,      // io_error
+	"58P01": DatabaseFiles,      // undefined_file
+	"XX001": DatabaseFiles,      // data_corrupted
+	"XX002": DatabaseFiles,      // index_corrupted
+}
+
+type postgresError interface {
+	error
+	SQLState() string
+}
+
+func ofPostgres(err error) Class {
+	if refusal, ok := errors.AsType[postgresError](err); ok {
+		return sqlStates[refusal.SQLState()]
+	}
+	return Unknown
+}
+
+var jetStreamCodes = map[jetstream.ErrorCode]Class{
+	10002: StreamFull,    // resource limits exceeded for account
+	10008: JetStream,     // temporarily unavailable
+	10014: StreamMissing, // consumer not found
+	10023: StreamFull,    // insufficient resources
+	10028: StreamFull,    // insufficient memory resources
+	10039: JetStream,     // not enabled for account
+	10047: StreamFull,    // insufficient storage resources
+	10059: StreamMissing, // stream not found
+	10076: JetStream,     // not enabled
+	10118: JetStream,     // stream is offline
+}
+
+func ofNATS(err error) Class {
+	if refusal, ok := errors.AsType[*jetstream.APIError](err); ok {
+		return jetStreamCodes[refusal.ErrorCode]
+	}
+	switch {
+	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired),
+		errors.Is(err, nats.ErrAuthRevoked):
+		return Login
+	case errors.Is(err, nats.ErrPermissionViolation):
+		return Privilege
+	case errors.Is(err, nats.ErrMaxConnectionsExceeded):
+		return Connections
+	case errors.Is(err, nats.ErrTimeout), errors.Is(err, nats.ErrStaleConnection):
+		return Timeout
+	}
+	return Unknown
+}
