@@ -60,7 +60,10 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	n.logOf(contract.StateService).Warn("publishing the outbox failed; retrying", "err", "no stream")
 	require.Len(t, exported(100), 1)
 	require.Equal(t, contract.ProblemReport{
-		Replica: "state-1", Findings: []contract.ProblemFinding{{Problem: "OutboxOld", Value: 100, Error: "no stream"}},
+		Replica: "state-1", Findings: []contract.ProblemFinding{{
+			Problem: "MessagesStuck", Subject: "A message has waited {duration} in the outbox of state",
+			Value: 100, Error: "no stream",
+		}},
 	}, <-reports)
 	require.Empty(t, exported(0))
 	require.Empty(t, (<-reports).Findings)

@@ -111,6 +111,8 @@ func (all *queried) Value(q problems.Query) problems.Values {
 	return nil
 }
 
+func (all *queried) Streak(q problems.Query) problems.Values { return all.Value(q) }
+
 func (all *queried) Rise(q problems.Query, _ time.Duration) problems.Values { return all.Value(q) }
 
 // A check of a metric or a label that was renamed would never find its problem.

@@ -41,7 +41,7 @@ func TestProblems_AreExportedWithoutClients(t *testing.T) {
 				}
 			}
 		}
-		require.Contains(t, series, "NoLeaseHeld consensus")
+		require.Contains(t, series, "ServiceDown consensus")
 	}, time.Minute, 50*time.Millisecond)
 }
 

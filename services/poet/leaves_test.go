@@ -24,7 +24,7 @@ func TestRound_WithEnoughLeavesWaitsForItsEnd(t *testing.T) {
 		_, err := os.Stat(filepath.Join(w.dir, "rounds", "0", "work.bin"))
 		_, leaves := s.worker.Load().Leaves()
 		return err == nil && leaves == 0
-	}, time.Minute, time.Millisecond, "leaves that stand still would raise PoetWorkStalled")
+	}, time.Minute, time.Millisecond, "leaves that stand still would raise PoetStopped")
 
 	// The worker looks at the calendar once in a second, which is ample time for a premature proof.
 	before := polls.Load()

@@ -169,8 +169,8 @@ func TestLines_ReportChanges(t *testing.T) {
 
 func TestLines_ReportAProblemOnce(t *testing.T) {
 	first, second := at(2), at(3)
-	first.Problems = []*pb.Problem{{Alert: "NoBlocks", Summary: "No block for 9 layers"}}
-	second.Problems = []*pb.Problem{{Alert: "NoBlocks", Summary: "No block for 10 layers"}}
+	first.Problems = []*pb.Problem{{Alert: "LayersBehind", Summary: "No block for 9 layers"}}
+	second.Problems = []*pb.Problem{{Alert: "LayersBehind", Summary: "No block for 10 layers"}}
 	require.Equal(t, []string{"No block for 9 layers"}, Lines(at(1), first))
 	require.Empty(t, Lines(first, second))
 }

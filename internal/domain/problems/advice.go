@@ -48,6 +48,9 @@ func adviseOnMissingService(s Setup, at Place) string {
 }
 
 func adviseOnStoppedPoet(s Setup, at Place) string {
+	if at.Subject != PoetAbsent {
+		return ""
+	}
 	if s.Manager == Kubernetes {
 		return adviseOnMissingService(s, at)
 	}

@@ -1,9 +1,8 @@
 package problems
 
-import (
-	"maps"
-	"time"
-)
+import "time"
+
+var failedQueries = metric("*_database_query_errors_total")
 
 var databaseProblems = []*Problem{
 	DatabaseDown,
@@ -22,39 +21,20 @@ var databaseProblems = []*Problem{
 			"the URL of `--database`, lower it again, but not below 8.",
 	},
 	{
-		Name: "PoolExhausted", For: time.Minute, Severity: Warning,
-		Check: func(m Metrics) Values {
-			used := m.Value(metric("*_database_connections").where("state", "used"))
-			return m.Value(metric("*_database_connections_limit")).minus(used).below(1)
-		},
-		CanCause:  []string{"ApiSlow", "QueueOld", "ProposalsLate", "LeaseRenewalFailing"},
-		Summary:   "{service} uses all of its connections",
-		Meaning:   "Queries wait for connections, so duties are slow.",
-		Diagnosis: "Dashboard Database: wait for a connection, duration of queries, oldest transaction.",
-		Resolution: "Find the slow queries. If you use an external Postgres that has connections left, raise " +
-			"`pool_max_conns` in the URL of `--database`; its default is 8.",
-	},
-	{
 		Name: "LongTransaction", For: time.Minute, Severity: Warning,
 		Check:      exceeds(metric("state_database_oldest_transaction_seconds"), 300),
-		CanCause:   []string{"PoolExhausted"},
+		CanCause:   []string{"Overloaded", "RequestsFailing"},
 		Summary:    "A transaction has been open for {duration}",
 		Meaning:    "It may hold locks, and prevents vacuum.",
 		Diagnosis:  "`pg_stat_activity` ordered by `xact_start`; backups and checkpoints take long.",
 		Resolution: "Terminate it with `pg_terminate_backend`, unless it is a backup; services retry.",
 	},
 	{
-		Name: "DatabaseErrors", For: outlastsBurst, Severity: Warning, Window: 5 * time.Minute,
-		Check: func(m Metrics) Values {
-			failed := metric("*_database_query_errors_total").by("class")
-			found := m.Rise(failed.where("class", "53|58|XX"), 5*time.Minute)
-			maps.Copy(found, m.Rise(failed.where("class", "connection|57"), quietTime)) // each failover has these
-			return found.above(0)
-		},
-		CanCause: []string{"PoetRequestsFailing"},
-		Summary:  "Postgres has failed queries of {service}, with errors of the class {subject}",
-		Meaning: "`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: " +
-			"shut down or cancelled; `58` and `XX`: corruption.",
+		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
+		Check:     rises(failedQueries.by("class").where("class", "53|58|XX"), 0, 5*time.Minute),
+		CanCause:  []string{"RequestsFailing"},
+		Summary:   "Postgres has failed queries of {service}, with errors of the class {subject}",
+		Meaning:   "`53`: out of memory, disk space or connections; `58` and `XX`: corruption.",
 		Diagnosis: "The server's log.",
 		Resolution: "For the classes `58` and `XX`, stop the node, back up the data directory, and check the " +
 			"disk. Otherwise correct what the log of Postgres names.",
@@ -86,7 +66,7 @@ var databaseProblems = []*Problem{
 	{
 		Name: "DiskReadOnly", Severity: Critical,
 		Check:    exceeds(metric("process_disk_read_only").by("directory"), 0),
-		CanCause: []string{"DatabaseDown", "LogLinesDropped"},
+		CanCause: []string{"DatabaseDown", "Overloaded"},
 		Summary:  "The {subject} directory cannot be written",
 		Meaning: "Its file system is read-only, or the node's user lacks the permission. Linux makes a file " +
 			"system read-only after errors of its disk. Nothing is signed without a record in the data directory.",
@@ -99,7 +79,7 @@ var databaseProblems = []*Problem{
 		Check: func(m Metrics) Values {
 			return m.Value(metric("process_disk_free_bytes").by("directory")).below(1 << 30)
 		},
-		CanCause:  []string{"DiskLow", "DatabaseDown", "LogLinesDropped"},
+		CanCause:  []string{"DiskLow", "DatabaseDown", "Overloaded"},
 		Summary:   "{bytes} are free on the disk with the {subject} directory",
 		Meaning:   "Less than 1 GiB: writes will fail within the hour.",
 		Diagnosis: "As for DiskLow.",
@@ -116,10 +96,7 @@ var (
 		Check: func(m Metrics) Values {
 			return m.Value(metric("*_database_up")).below(1)
 		},
-		CanCause: []string{
-			"DatabaseErrors", "PoolExhausted", "LeaseRenewalFailing", "ProcessUnable", "ServiceStarting",
-			"BootstrapRequestsFailing",
-		},
+		CanCause:   []string{"DatabaseErrors", "Overloaded", "RequestsFailing", "ProcessUnable", "ServiceStarting"},
 		Logs:       []string{"postgres disconnected; services wait for it"},
 		Summary:    "Postgres cannot be reached",
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",

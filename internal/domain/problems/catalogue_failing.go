@@ -10,8 +10,7 @@ import (
 var failingWork = metric("process_failing_seconds").by("component", "operation")
 
 const (
-	layerServices = "consensus|state"
-	syncServices  = "gossip"
+	layerServices = "consensus|state|gossip"
 
 	failingSummary    = "Work keeps failing in {subject}"
 	failingDiagnosis  = "The status shows the last error. The log of the service has the earlier ones."
@@ -24,24 +23,16 @@ var (
 		Name: "LayerWorkFailing", Severity: Warning, Window: 15 * time.Minute,
 		Check: exceeds(failingWork.where("component", layerServices), 0),
 		CanCause: []string{
-			"DutyFailed", "HareOutputLost", "NotSynced", "CatchingUp", "LayerNotProcessed", "StateBehind",
-			"LayerNotApplied", "BeaconMissing", "NoBlocks",
+			"DutyFailed", "NotSynced", "CatchingUp", "LayersBehind", "ConsensusFailing", "BeaconMissing",
+			"RequestsFailing", "Overloaded", "EligibilitiesLost",
 		},
 		Summary:   failingSummary,
-		Meaning:   "Consensus or state retries a part of its work without success. Layers may be lost meanwhile.",
-		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
-	}
-	SyncFailing = &Problem{
-		Name: "SyncFailing", Severity: Warning, Window: 15 * time.Minute,
-		Check:     exceeds(failingWork.where("component", syncServices), 0),
-		CanCause:  []string{"NotSynced", "CatchingUp"},
-		Summary:   failingSummary,
-		Meaning:   "Gossip retries a part of its work without success, so the node may fall behind the network.",
+		Meaning:   "Consensus, state or gossip retries a part of its work without success. Layers may be lost.",
 		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
 	}
 	WorkFailing = &Problem{
 		Name: "WorkFailing", Severity: Warning, Partial: true, Window: 15 * time.Minute,
-		Check:     exceeds(failingWork.except("component", layerServices+"|"+syncServices), 0),
+		Check:     exceeds(failingWork.except("component", layerServices), 0),
 		Summary:   failingSummary,
 		Meaning:   "A service retries a part of its work without success, and no other problem describes that.",
 		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
@@ -50,7 +41,7 @@ var (
 
 // FailingOperation returns the service and the message of its log, if a finding is about work that keeps failing.
 func (f Finding) FailingOperation() (service, message string, ok bool) {
-	if f.Problem != LayerWorkFailing && f.Problem != SyncFailing && f.Problem != WorkFailing {
+	if f.Problem != LayerWorkFailing && f.Problem != WorkFailing {
 		return "", "", false
 	}
 	return strings.Cut(f.Subject, ": ")

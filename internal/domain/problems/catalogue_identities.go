@@ -3,9 +3,9 @@ package problems
 import "time"
 
 const (
-	// RegistrationShare is the share of an epoch that is left for a registration, for RegistrationMissing.
+	// RegistrationShare is the share of an epoch that is left for a registration, for ATXAtRisk.
 	RegistrationShare = 0.01
-	// StuckShare is the share of its cycle gap after which an identity must be proving, for ATXNotPublished.
+	// StuckShare is the share of its cycle gap after which an identity must be proving, for ATXAtRisk.
 	StuckShare = 0.25
 )
 
@@ -16,36 +16,28 @@ var identitiesProblems = []*Problem{
 	ChainBroken,
 	IdentityMalicious,
 	{
-		Name: "SigningRecordsRepaired", Severity: Warning, Window: 10 * time.Minute,
-		Check:   rises(metric("activation_signing_records_repaired_total"), 0, 10*time.Minute),
-		Summary: "{count} signing records were repaired from their other copy",
-		Meaning: "Postgres or the file beside the keys lacked signatures. That follows a restore, a failover that " +
-			"lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.",
-		Diagnosis: "Logs `signing records repaired` with the copy that was behind; whether all replicas of " +
-			"activation use the same database.",
-		Resolution: "Nothing, if you know the cause. Never restore the other copy as well: see " +
+		Name: "RecordsRepaired", Severity: Warning, Window: 15 * time.Minute,
+		Check: anyOf(
+			symptom("{count} signing records were repaired from their other copy",
+				rises(metric("activation_signing_records_repaired_total"), 0, 10*time.Minute)),
+			symptom("State had lost {count} applied layers, which were applied again",
+				rises(metric("consensus_layers_lost_total"), 0, 15*time.Minute)),
+		),
+		Meaning: "Postgres or the file beside the keys had lost records, as after a restore, a failover that lost " +
+			"commits, or a crash while signing. The node had another copy, so nothing was signed twice.",
+		Diagnosis: "Logs `signing records repaired` and `state lost layers that it had applied`; whether all " +
+			"replicas use the same database.",
+		Resolution: "Nothing, if you know the cause. Never restore both copies of the signing records: see " +
 			"`docs/concepts/signing.md`.",
 	},
 	KeyMissing,
 	IdleKeyMissing,
 	KeyNotCopied,
 	KeyNotBackedUp,
-	{
-		Name: "SigningWithoutLease", For: outlastsBurst, Severity: Warning, Window: quietTime,
-		Check: keepsRising(
-			metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
-		Summary:    "Signatures were requested from a process without the identity's lease",
-		Meaning:    "This happens once after a change of leases. If it continues, the caller uses outdated rows.",
-		Diagnosis:  "Leases on dashboard Identities; logs of consensus for identities and their holders.",
-		Resolution: "Restart consensus if it still calls a replica of activation that has stopped.",
-	},
 	SmeshingStopped,
 	StepFailing,
-	IdentityStuck,
-	RegistrationMissing,
-	ATXNotPublished,
+	ATXAtRisk,
 	ATXMissed,
-	ATXMissedEarlier,
 	PoetFailing,
 	PoetMismatch,
 	ScheduleUnknown,
@@ -77,7 +69,7 @@ var (
 	}
 	SigningHalted = &Problem{
 		Name: "SigningHalted", Severity: Critical, Partial: true,
-		CanCause: []string{"StepFailing", "StateBehind", "BeaconMissing"},
+		CanCause: []string{"StepFailing", "LayersBehind", "BeaconMissing"},
 		Summary:  "{count} identities are halted, because another node may sign for them: {subject}",
 		Meaning: "`other_signer`: the network has a signature that this node has no record of. `copied`: keys and " +
 			"database were both copied, moved or restored. `suspected_clone`: another node signs for some identity " +
@@ -89,7 +81,7 @@ var (
 	}
 	EvidenceMissing = &Problem{
 		Name: "EvidenceMissing", For: 2 * time.Minute, Severity: Critical, Partial: true, Transient: true,
-		CanCause: []string{"StepFailing", "NoBlocks", "DutyFailed"},
+		CanCause: []string{"StepFailing", "LayersBehind", "DutyFailed"},
 		Summary:  "{count} identities are listening, and wait for a peer that is in the network",
 		Meaning: "The records of these identities may lack an ATX, and a second one would cancel them. Only a peer " +
 			"with recent ballots of other nodes can show that the network has no such ATX. No peer of this node " +
@@ -115,7 +107,7 @@ var (
 	}
 	IdentityMalicious = &Problem{
 		Name: "IdentityMalicious", Severity: Critical, Partial: true,
-		CanCause:   []string{"NoBlocks"},
+		CanCause:   []string{"LayersBehind"},
 		Summary:    "{count} identities are proven malicious",
 		Meaning:    "The network has a proof that the identity signed twice, and ignores it for ever.",
 		Diagnosis:  "Logs `identity retired` and `smeshery identity list`; which other nodes have the keys.",
@@ -123,7 +115,7 @@ var (
 	}
 	KeyMissing = &Problem{
 		Name: "KeyMissing", For: 2 * time.Minute, Severity: Critical, Partial: true,
-		CanCause:  []string{"IdentityWithoutLease", "ATXMissed", "StateBehind"},
+		CanCause:  []string{"IdentityWithoutLease", "ATXMissed", "LayersBehind"},
 		Summary:   "{count} identities have no key on this node",
 		Meaning:   "These identities have weight in this epoch, but they sign nothing and earn nothing.",
 		Diagnosis: "The identities in the state `no_key`; the key files of each process of activation.",
@@ -183,11 +175,12 @@ var (
 	}
 	StepFailing = &Problem{
 		Name: "StepFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
-		CanCause:  []string{"RegistrationMissing", "ATXNotPublished", "IdentityStuck"},
-		Logs:      []string{"ATX attempt failed; retrying"},
-		Summary:   "{count} identities do not advance towards the next ATX",
-		Meaning:   "A step towards the next ATX failed, and is retried.",
-		Diagnosis: "The error beside each identity that needs attention; logs `ATX attempt failed`.",
+		CanCause: []string{"ATXAtRisk"},
+		Logs:     []string{"ATX attempt failed; retrying"},
+		Summary:  "{count} identities do not advance towards the next ATX",
+		Meaning:  "A step towards the next ATX fails and is retried, or has lasted for a whole epoch.",
+		Diagnosis: "`smeshery identity list` shows the step and its error. `waiting_for_data` means that no " +
+			"post-service and no disk has the PoST data.",
 		Resolution: "Correct what the error names before the identity's next deadline. The step is retried " +
 			"by itself.",
 	}
@@ -201,44 +194,22 @@ var (
 		Resolution: "Add the schedule to `smeshery.poet-schedules` again, or choose another one with " +
 			"`smeshery identity schedule`.",
 	}
-	RegistrationMissing = &Problem{
-		Name: "RegistrationMissing", Severity: Critical, Partial: true,
+	ATXAtRisk = &Problem{
+		Name: "ATXAtRisk", Severity: Critical, Partial: true,
 		CanCause: []string{"ATXMissed"},
-		Summary:  "An identity is not registered with any PoET and its round begins in {duration}",
-		Meaning: "Without a registration before the round begins, the identity has no ATX for the following " +
-			"epoch, and no rewards.",
-		Diagnosis: "Requests to PoETs on dashboard Identities; `smeshery identity list` for the identity and its " +
-			"note; logs `PoET request failed`.",
-		Resolution: "Check that this machine can reach the PoETs (`/v1/info`). Add another PoET to the schedule " +
-			"and restart activation, or choose a schedule with a later phase, which saves the epoch.",
-	}
-	ATXNotPublished = &Problem{
-		Name: "ATXNotPublished", Severity: Critical, Partial: true,
-		CanCause: []string{"ATXMissed"},
-		Summary:  "An identity has {duration} left to publish its ATX",
-		Meaning: "A quarter of its cycle gap has passed and it does not advance, or the gap has closed. An ATX after " +
-			"the gap costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.",
-		Diagnosis: "Steps on dashboard Identities: waiting for a PoET (see PoetFailing), proving (see " +
-			"TaskWithoutWorker, TaskStalled), publishing.",
-		Resolution: "`smeshery identity list` shows the step at which it is. If it proves, more or faster " +
-			"workers help; any worker with the data's disk can run the task.",
+		Meaning: "An identity is not registered shortly before its round, or does not advance in its cycle gap. A " +
+			"missed round, or an ATX after the gap, costs the rewards of one epoch. If the epoch ends without the " +
+			"ATX, two are lost.",
+		Diagnosis: "Steps and requests to PoETs on dashboard Identities.",
+		Resolution: "`smeshery identity list` shows the step at which it is, and its error. A schedule with a later " +
+			"phase saves the epoch, as long as its registration is open.",
 	}
 	ATXMissed = &Problem{
-		Name: "ATXMissed", Severity: Critical, Partial: true, Window: time.Hour,
-		CanCause: []string{"ATXMissedEarlier"},
+		Name: "ATXMissed", Severity: Warning, Partial: true, Window: 2 * mainnetEpoch,
+		CanCause: []string{"LayersBehind", "BeaconAtRisk"},
 		Summary:  "{count} identities missed the deadline of their ATX",
 		Meaning: "These identities have no ATX for the epoch, so they do not participate in it. They retry for " +
 			"the next one.",
-		Diagnosis: "Logs `ATX attempt failed` with the identity and the reason.",
-		Resolution: "That epoch cannot be saved, and the identities try again for the next one. Find out why " +
-			"they failed: `smeshery identity info` shows the history of each.",
-	}
-	ATXMissedEarlier = &Problem{
-		Name: "ATXMissedEarlier", Severity: Warning, Partial: true, Window: 2 * mainnetEpoch,
-		CanCause: []string{"NoBlocks", "BeaconMissing", "NextBeaconMissing"},
-		Summary:  "{count} identities have no ATX for an epoch",
-		Meaning: "These identities missed the deadline of their ATX more than an hour ago, so they do not " +
-			"participate in that epoch.",
 		Diagnosis: "Logs `ATX attempt failed` with the identity and the reason.",
 		Resolution: "That epoch cannot be saved, and the identities try again for the next one. Find out why " +
 			"they failed: `smeshery identity info` shows the history of each.",
@@ -266,16 +237,5 @@ var (
 		Diagnosis: "Logs `PoET does not match its schedule` with both values; the PoET's `/v1/info`.",
 		Resolution: "Set `phase-shift` and `cycle-gap` as the PoET states them, or move the PoET to a schedule of " +
 			"its own in `smeshery.poet-schedules`. Then restart the node.",
-	}
-	IdentityStuck = &Problem{
-		Name: "IdentityStuck", Severity: Warning, Partial: true,
-		CanCause: []string{"ATXMissed"},
-		Summary:  "{count} identities have not advanced for a whole epoch",
-		Meaning: "An identity that works passes all its steps in each epoch. These have stayed in one step " +
-			"without an error, so they publish no ATX.",
-		Diagnosis: "`smeshery identity list` shows the step. `waiting_for_data` means that no post-service " +
-			"and no disk has the identity's PoST data.",
-		Resolution: "Connect the identity's post-service, or add the disk with its data. For any other step, " +
-			"restart activation, and report it with the log.",
 	}
 )

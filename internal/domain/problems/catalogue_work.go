@@ -12,8 +12,6 @@ const (
 var workProblems = []*Problem{
 	TaskWithoutWorker,
 	TaskFailing,
-	DataDiskFull,
-	CopyFailing,
 	DiskUnavailable,
 	WorkerRefused,
 	PostDataUnavailable,
@@ -23,61 +21,26 @@ var workProblems = []*Problem{
 	DiskTooSlow,
 	TaskStalled,
 	WorkerLost,
-	gpuWorkersMissing,
-	gpuWorkerUnreachable,
-	gpuWorkerDropped,
-	gpuWorkerWrong,
-	{
-		Name: "TaskRequeued", Severity: Warning, Partial: true, Window: 15 * time.Minute,
-		Check:      rises(metric("activation_tasks_total").by("kind").where("event", "lost"), 0, 15*time.Minute),
-		Summary:    "A task of kind {subject} lost its worker",
-		Meaning:    "The heartbeats of a worker timed out, so its task was requeued. Late results are discarded.",
-		Diagnosis:  "Whether the process is running; its logs; its connection to NATS.",
-		Resolution: "Restart it. If it reconnects and is lost again, check the machine and its memory.",
-	},
+	gpuWorkerUnavailable,
 	TaskFailed,
 	{
-		Name: "TaskResultInvalid", Severity: Critical, Partial: true, Window: time.Hour,
-		Check:    rises(metric("activation_tasks_total").by("kind").where("event", "invalid"), 0, time.Hour),
-		CanCause: []string{"TaskFailing"},
-		Logs:     []string{"invalid result of a worker refused"},
-		Summary:  "A worker returned an invalid result for a task of kind {subject}",
-		Meaning:  "The worker is faulty or compromised. The result was not stored, and other workers get the task.",
-		Diagnosis: "Activation's log `invalid result of a worker refused` has the worker and its disk; the worker's " +
-			"log `post-worker ready` has the same name.",
-		Resolution: "Stop the worker, and check its devices and its network settings. If its machine is compromised, " +
-			"lock it out with `smeshery worker revoke`.",
+		Name: "WorkerResultInvalid", Severity: Critical, Partial: true, Window: time.Hour,
+		Check: anyOf(
+			symptom("A worker returned an invalid result for a task of kind {subject}",
+				rises(metric("activation_tasks_total").by("kind").where("event", "invalid"), 0, time.Hour)),
+			symptom("The GPU worker {subject} returned wrong labels",
+				exceeds(droppedGPUWorkers.by("worker").where("reason", "wrong_labels"), 0)),
+		),
+		CanCause: []string{"TaskFailing", "GPUWorkerUnavailable"},
+		Logs:     []string{"invalid result of a worker refused", "GPU worker dropped"},
+		Meaning: "The worker is faulty or compromised. The result was not stored, and other workers get the work. " +
+			"Samples limit the earlier wrong labels of a GPU worker to about 8 MiB, which proofs skip.",
+		Diagnosis: "Activation's log `invalid result of a worker refused`, or the storage worker's log `GPU worker " +
+			"dropped`.",
+		Resolution: "Stop the worker, and test its hardware. If its machine is compromised, lock it out with " +
+			"`smeshery worker revoke NAME`.",
 	},
-	{
-		Name: "TaskExpired", Severity: Warning, Partial: true, Window: 15 * time.Minute,
-		Check:     rises(metric("activation_tasks_total").by("kind").where("event", "late"), 0, 15*time.Minute),
-		Summary:   "Tasks of kind {subject} missed their deadline",
-		Meaning:   "The deadline passed before a worker completed the task.",
-		Diagnosis: "Duration of attempts and running tasks on dashboard PoST work.",
-		Resolution: "Check with `smeshery disk forecast` that the disks and the cores are fast enough, and " +
-			"that the workers run all the time.",
-	},
-	PostServiceProofsFailing,
-	{
-		Name: "PostServiceUnproven", Severity: Warning, Partial: true, Window: time.Hour,
-		Check:   rises(metric("activation_post_service_fallbacks_total").by("to"), 0, time.Hour),
-		Summary: "A post-service returned no proof; the node fell back to another {subject}",
-		Meaning: "Any client of the plain post listener can connect for an identity. This one does not have its " +
-			"data, or is too slow.",
-		Diagnosis: "Logs `post-service did not prove` for the identity; which machines connect to the post listener.",
-		Resolution: "If it is not yours, close the plain listener to its network, or use TLS. If it is yours, check " +
-			"its log and its data.",
-	},
-	{
-		Name: "PostServiceUnknown", For: 10 * time.Minute, Severity: Warning,
-		Check:   exceeds(metric("activation_unknown_post_services"), 0),
-		Summary: "{count} post-services are refused for identities without a key on this node",
-		Meaning: "Their data earns no rewards, since ATXs require the key.",
-		Diagnosis: "`smeshery identity list` shows the identities; logs `post-service refused for an identity " +
-			"without a key`.",
-		Resolution: "Add the key files to the node's identities and restart activation, or connect the post-services " +
-			"to the node that has the keys.",
-	},
+	PostServiceFailing,
 }
 
 // Problems that the gateway finds, or refers to.
@@ -109,7 +72,7 @@ var (
 	}
 	DiskUnavailable = &Problem{
 		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical, Partial: true, Transient: true,
-		CanCause: []string{"PostDataUnavailable", "CopyFailing", "NoSpaceForData", "TaskRequeued", "TaskStalled"},
+		CanCause: []string{"PostDataUnavailable", "TaskFailing", "NoSpaceForData", "TaskFailed", "TaskStalled"},
 		Summary:  "A disk for PoST data is not available",
 		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. " +
 			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
@@ -132,11 +95,13 @@ var (
 	}
 	PostDataWithoutKey = &Problem{
 		Name: "PostDataWithoutKey", For: 10 * time.Minute, Severity: Warning,
-		Summary:   "A disk has PoST data of identities whose keys this node lacks",
-		Meaning:   "That data earns nothing on this node. Its key may be in a backup, or on another node.",
-		Diagnosis: "`smeshery disk copies` lists each directory with its identity.",
-		Resolution: "Restore or import the key. If another node uses the data, move it out of this node's disks. " +
-			"No new key can use it.",
+		Check: symptom("{count} post-services are refused for identities without a key on this node",
+			exceeds(metric("activation_unknown_post_services"), 0)),
+		Meaning: "That data earns nothing on this node. Its key may be in a backup, or on another node.",
+		Diagnosis: "`smeshery disk copies` lists each directory with its identity; logs `post-service refused for " +
+			"an identity without a key`.",
+		Resolution: "Restore or import the key. If another node uses the data, move it out of this node's disks, or " +
+			"connect its post-service to that node. No new key can use it.",
 	}
 	NoSpaceForData = &Problem{
 		Name: "NoSpaceForData", For: 10 * time.Minute, Severity: Warning, Partial: true,
@@ -151,7 +116,7 @@ var (
 	}
 	ProofsLate = &Problem{
 		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical, Partial: true,
-		CanCause: []string{"TaskExpired", "StepFailing"},
+		CanCause: []string{"TaskFailed", "StepFailing"},
 		Summary:  "Proofs will not be ready in time",
 		Meaning: "Proofs are expected after the end of their cycle gap. Their identities publish late and miss the " +
 			"next round, so they lose the rewards of an epoch.",
@@ -190,59 +155,48 @@ var (
 	}
 	TaskFailed = &Problem{
 		Name: "TaskFailed", Severity: Warning, Partial: true, Window: 15 * time.Minute,
-		CanCause:  []string{"StepFailing"},
-		Logs:      []string{"task failed"},
-		Summary:   "Tasks of kind {subject} failed",
-		Meaning:   "No attempt can succeed, for example because the data is damaged.",
-		Diagnosis: "`activation.tasks.error` of the newest failed tasks; the worker's logs.",
-		Resolution: "Wrong labels are repaired automatically, unless the data is read-only or of another user: then " +
-			"run `smeshery post repair` as its owner. For other damage run `smeshery post verify`, move corrupt " +
-			"files away, and run `smeshery identity initialize`.",
+		Check: anyOf(
+			symptom("A task of kind {subject} lost its worker",
+				rises(metric("activation_tasks_total").by("kind").where("event", "lost"), 0, 15*time.Minute)),
+			symptom("Tasks of kind {subject} missed their deadline",
+				rises(metric("activation_tasks_total").by("kind").where("event", "late"), 0, 15*time.Minute)),
+		),
+		CanCause: []string{"StepFailing"},
+		Logs:     []string{"task failed"},
+		Meaning: "A task has ended without a result: no attempt can succeed, its worker was lost, or its deadline " +
+			"has passed.",
+		Diagnosis: "`smeshery worker tasks`; the worker's log; `smeshery disk forecast` for deadlines; `smeshery " +
+			"post verify` for damaged data.",
+		Resolution: "Correct what the error names. A task that has lost its worker is repeated. Wrong labels are " +
+			"repaired automatically if the worker may write them, and otherwise by `smeshery post repair`.",
 	}
 	TaskFailing = &Problem{
 		Name: "TaskFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
 		CanCause: []string{"TaskFailed", "ProofsLate"},
 		Logs:     []string{"task will be retried"},
-		Summary:  "{count} tasks keep failing, and are retried",
-		Meaning: "A worker takes the task, fails, and tries again after a pause. The identity does not " +
-			"advance meanwhile.",
+		Summary:  "{count} tasks keep failing",
+		Meaning: "A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, " +
+			"and an identity that is moved keeps proving with its old data.",
 		Diagnosis: "The status shows the last error, and `smeshery worker tasks` each task; the worker's log " +
 			"`task will be retried`.",
 		Resolution: "Correct what the error names, on the worker's machine. The task resumes by itself.",
 	}
-	DataDiskFull = &Problem{
-		Name: "DataDiskFull", For: 10 * time.Second, Severity: Warning, Partial: true,
-		CanCause: []string{"NoSpaceForData", "TaskFailing"},
-		Summary:  "A disk has filled up before the PoST data of {count} identities was complete",
-		Meaning: "Other files have taken the free space that the node had reserved. The labels that were written " +
-			"are kept.",
-		Diagnosis: "`smeshery disk list` shows the free space; `du` on that machine shows what else is on " +
-			"the disk.",
-		Resolution: "Delete other files on that disk, and never label files. The work then resumes by " +
-			"itself. Or give the identity another disk with `smeshery identity move`.",
-	}
-	CopyFailing = &Problem{
-		Name: "CopyFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
-		CanCause: []string{"TaskFailing"},
-		Summary:  "The PoST data of {count} identities cannot be copied to its new disk",
-		Meaning: "The worker with the new disk retries the copy without success. The identities keep proving " +
-			"with the old data.",
-		Diagnosis: "The status shows the last error. A connection that is refused or times out is a " +
-			"firewall, or a wrong address.",
-		Resolution: "Let the workers reach each other: start the old disk's worker with a fixed port such as " +
-			"`--copy-listener :9098`, and open that port in the firewall. Behind NAT, also set `--copy-address`. " +
-			"The copy resumes by itself.",
-	}
-	PostServiceProofsFailing = &Problem{
-		Name: "PostServiceProofsFailing", Severity: Warning, Partial: true, Window: time.Hour,
-		Check: rises(
-			metric("activation_post_service_proofs_total").by("outcome").except("outcome", "done"),
-			0, time.Hour),
-		CanCause:   []string{"PostServiceUnproven", "StepFailing"},
-		Logs:       []string{"post-service did not prove"},
-		Summary:    "Proofs of post-services ended {subject}",
-		Meaning:    "A post-service disconnected while it was proving, or its proof is invalid.",
-		Diagnosis:  "The post-service's log; connected post-services on dashboard PoST work.",
-		Resolution: "Restart the post-service; check its data and its version.",
+	PostServiceFailing = &Problem{
+		Name: "PostServiceFailing", Severity: Warning, Partial: true, Window: time.Hour,
+		Check: anyOf(
+			symptom("Proofs of post-services ended {subject}",
+				rises(
+					metric("activation_post_service_proofs_total").by("outcome").except("outcome", "done"),
+					0, time.Hour)),
+			symptom("A post-service returned no proof; the node fell back to another {subject}",
+				rises(metric("activation_post_service_fallbacks_total").by("to"), 0, time.Hour)),
+		),
+		CanCause: []string{"StepFailing"},
+		Logs:     []string{"post-service did not prove"},
+		Meaning: "A post-service has disconnected while it was proving, is too slow, or has returned an invalid " +
+			"proof. Any client of the plain post listener can connect for an identity.",
+		Diagnosis: "Logs `post-service did not prove`; which machines connect to the post listener.",
+		Resolution: "If the post-service is yours, its log has the reason. Otherwise close the plain listener to " +
+			"its network, or use TLS.",
 	}
 )

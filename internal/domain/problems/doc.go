@@ -2,6 +2,8 @@
 // the entry in the runbook of each problem. The console, the CLI and the alerts show these problems and define none
 // (ADR 0030).
 //
+// There is one problem for each thing that an operator does. It may have several symptoms, which have no names.
+//
 // A problem is found in one of two places:
 //
 //   - Each process finds the problems with a Check in its own metrics (Sampler), and reports them to the

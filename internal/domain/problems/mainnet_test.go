@@ -144,6 +144,8 @@ func (all *reads) Value(q problems.Query) problems.Values {
 	return nil
 }
 
+func (all *reads) Streak(q problems.Query) problems.Values { return all.Value(q) }
+
 func (all *reads) Rise(q problems.Query, _ time.Duration) problems.Values { return all.Value(q) }
 
 // The silence of a check means nothing if the epoch lacks its metrics.
@@ -182,7 +184,7 @@ func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
 					*h.SampleCount++
 				}
 			}
-			if failuresOfAFailover[name] != "" {
+			if name == "RequestsFailing" {
 				countAgain(families)
 			}
 		}
@@ -192,25 +194,27 @@ func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
 // These checks depend on the times of the protocol.
 func TestMainnet_DeadlinesLeaveTimeToAct(t *testing.T) {
 	day := epochStart.Add(24 * time.Hour)
-	for name, c := range map[string]struct {
+	for _, c := range []struct {
+		name     string
 		fault    func(*farm)
 		from, by time.Time
 	}{
-		"NextBeaconMissing": {
-			func(f *farm) { f.beacon = 0 }, epochEnd.Add(-time.Hour), epochEnd.Add(-50 * time.Minute),
+		{
+			"BeaconAtRisk", func(f *farm) { f.beacon = 0 }, epochEnd.Add(-time.Hour), epochEnd.Add(-50 * time.Minute),
 		},
-		"PoetProofMissing": {
+		{
+			"PoetStopped",
 			func(f *farm) { f.proving = 24 * time.Hour }, gapOpens.Add(time.Hour), gapCloses.Add(-10 * time.Hour),
 		},
-		"PoetWorkStalled": {func(f *farm) { f.poetStops = day }, day, day.Add(10 * time.Minute)},
-		"TortoiseStalled": {func(f *farm) { f.tortoiseStops = day }, day.Add(time.Hour), day.Add(2 * time.Hour)},
+		{"PoetStopped", func(f *farm) { f.poetStops = day }, day, day.Add(10 * time.Minute)},
+		{"ConsensusFailing", func(f *farm) { f.tortoiseStops = day }, day.Add(time.Hour), day.Add(2 * time.Hour)},
 	} {
 		f, p, now := healthyFarm(), newProcess(), c.from
 		c.fault(&f)
-		for ; !slices.Contains(p.alerts(now, parse(t, f.series(now))), name); now = now.Add(time.Minute) {
-			require.True(t, now.Before(c.by), name)
+		for ; !slices.Contains(p.alerts(now, parse(t, f.series(now))), c.name); now = now.Add(time.Minute) {
+			require.True(t, now.Before(c.by), c.name)
 		}
-		require.True(t, now.After(c.from), name)
+		require.True(t, now.After(c.from), c.name)
 	}
 }
 
@@ -224,41 +228,41 @@ func countAgain(families []*dto.MetricFamily) {
 	}
 }
 
-// failuresOfAFailover has the series that rise until a standby has taken over, by their problems.
-var failuresOfAFailover = map[string]string{
-	"CallsFailing":             `gossip_bus_calls_total{code="unavailable"}`,
-	"ApiErrors":                `api_gateway_calls_total{code="Unavailable"}`,
-	"LeaseRenewalFailing":      "state_lease_renewals_failed_total",
-	"SigningWithoutLease":      `activation_signatures_total{outcome="not_held"}`,
-	"DatabaseErrors":           `state_database_query_errors_total{class="connection"}`,
-	"PoetRequestsFailing":      `poet_request_seconds_count{status="503"}`,
-	"BootstrapRequestsFailing": `bootstrap_requests_total{status="500"}`,
+// failuresOfAFailover has the series that rise until a standby has taken over.
+var failuresOfAFailover = []string{
+	`gossip_bus_calls_total{code="unavailable"}`,
+	`api_gateway_calls_total{code="Unavailable"}`,
+	"state_lease_renewals_failed_total",
+	`activation_signatures_total{outcome="not_held"}`,
+	`state_database_query_errors_total{class="connection"}`,
+	`poet_request_seconds_count{status="503"}`,
+	`bootstrap_requests_total{status="500"}`,
 }
 
 func TestMainnet_FailuresAreAlertsOnlyWhileTheyGoOn(t *testing.T) {
 	const outage = 3 * time.Minute
-	for name, series := range failuresOfAFailover {
+	for _, series := range failuresOfAFailover {
 		p := newProcess()
 		var alerts []string
 		for passed := time.Duration(0); passed <= outage+time.Minute; passed += contract.ProblemsInterval {
 			failures := min(passed, outage).Seconds()
 			alerts = p.alerts(gapOpens.Add(passed), parse(t, fmt.Sprint(series, " ", failures)))
 			if passed == outage {
-				require.Equal(t, []string{name}, alerts)
+				require.Equal(t, []string{"RequestsFailing"}, alerts, series)
 			}
 		}
-		require.Empty(t, alerts, name)
+		require.Empty(t, alerts, series)
 	}
 }
 
 func TestMainnet_BurstOfFailuresIsNoAlert(t *testing.T) {
-	const burst = 15 * time.Second
-	for name, series := range failuresOfAFailover {
+	const burst = time.Minute
+	for _, series := range failuresOfAFailover {
 		p := newProcess()
 		for passed := time.Duration(0); passed <= 5*time.Minute; passed += contract.ProblemsInterval {
 			failures := min(passed, burst).Seconds()
 			alerts := p.alerts(gapOpens.Add(passed), parse(t, fmt.Sprint(series, " ", failures)))
-			require.Empty(t, alerts, "%s after %v", name, passed)
+			require.Empty(t, alerts, "%s after %v", series, passed)
 		}
 	}
 }

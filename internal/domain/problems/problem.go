@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"sync"
@@ -42,7 +43,8 @@ type Problem struct {
 	// Logs are the messages of the log whose attribute "err" has the error behind the problem.
 	Logs []string
 	// Summary is one line. It may have {service} and {subject} of a finding, and its value as {count},
-	// {duration}, {percent} or {bytes}.
+	// {duration}, {percent} or {bytes}. It is empty if the problem has several symptoms. The subject of each finding is
+	// then such a line, which says what was observed.
 	Summary string
 	// Meaning, Diagnosis and Resolution are the entry in the runbook.
 	Meaning, Diagnosis, Resolution string
@@ -96,7 +98,7 @@ var singular = strings.NewReplacer(
 
 // String returns the summary of the finding.
 func (f Finding) String() string {
-	summary := f.Summary
+	summary := cmp.Or(f.Summary, f.Subject)
 	if f.Value == 1 {
 		summary = singular.Replace(summary)
 	}

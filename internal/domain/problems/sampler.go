@@ -142,10 +142,23 @@ func (s *Sampler) Rise(q Query, length time.Duration) Values {
 	return out
 }
 
+// Streak implements Metrics. A streak ends after quietTime without an increase.
+func (s *Sampler) Streak(q Query) Values {
+	out := make(Values)
+	for place := range s.Rise(q, quietTime).above(0) {
+		c := s.counters[window{q, quietTime}][place]
+		newest := c.increases[len(c.increases)-1]
+		out[place] = newest.at.Sub(c.risingSince).Seconds()
+	}
+	return out
+}
+
 // counter has the last value of a series, and its increases.
 type counter struct {
 	last      float64
 	increases []increase
+	// risingSince is the last time at which the window had no earlier increase.
+	risingSince time.Time
 }
 
 type increase struct {
@@ -156,6 +169,9 @@ type increase struct {
 func (c *counter) observe(now time.Time, value float64) {
 	if value < c.last { // its service was restarted
 		c.last = 0
+	}
+	if len(c.increases) == 0 {
+		c.risingSince = now
 	}
 	if value > c.last {
 		c.increases = append(c.increases, increase{now, value - c.last})

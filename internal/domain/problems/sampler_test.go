@@ -51,6 +51,33 @@ func find(t *testing.T, samples ...string) (summaries []string) {
 	return summaries
 }
 
+// findGradually is find for counters that reach their values within some minutes. Histograms keep their proportions.
+func findGradually(t *testing.T, series string) (summaries []string) {
+	const samples = 16
+	s := problems.NewSampler()
+	for i := uint64(1); i <= samples; i++ {
+		families := parse(t, series)
+		for _, family := range families {
+			for _, m := range family.Metric {
+				if m.Counter != nil {
+					*m.Counter.Value *= float64(i) / samples
+				}
+				if m.Histogram != nil {
+					*m.Histogram.SampleCount *= i
+				}
+				for _, bucket := range m.GetHistogram().GetBucket() {
+					*bucket.CumulativeCount *= i
+				}
+			}
+		}
+		summaries = nil
+		for _, f := range s.Find(time.Unix(10*int64(i), 0), families) {
+			summaries = append(summaries, f.Name+": "+f.String())
+		}
+	}
+	return summaries
+}
+
 const (
 	epochs = "consensus_epoch_layers 100; consensus_effective_genesis_layer 199; "
 	disk   = `process_disk_size_bytes{directory="data"} `
@@ -60,108 +87,108 @@ const (
 // checks has series with a %s, a value for it that is healthy, one that is not, and the summary.
 var checks = [][4]string{
 	{`state_lease_changes_total{event="acquired"} 9; state_lease_changes_total{event="lost"} %s`, "2", "3",
-		"LeaseFlapping: state lost leases 3 times in 15 minutes"},
-	{`process_log_lines_dropped_total %s`, "0", "2", "LogLinesDropped: A process has dropped 2 lines of its log"},
+		"Overloaded: state lost leases 3 times in 15 minutes"},
+	{`process_log_lines_dropped_total %s`, "0", "2", "Overloaded: A process has dropped 2 lines of its log"},
 	{`process_disk_read_only{directory="data"} %s`, "0", "1", "DiskReadOnly: The data directory cannot be written"},
 	{`process_failing_seconds{component="state",operation="a"} %s`, "0", "40", "LayerWorkFailing"},
-	{`process_failing_seconds{component="gossip",operation="a"} %s`, "0", "40", "SyncFailing"},
+	{`process_failing_seconds{component="gossip",operation="a"} %s`, "0", "40", "LayerWorkFailing"},
 	{`process_failing_seconds{component="poet",operation="a"} %s`, "0", "40",
 		"WorkFailing: Work keeps failing in poet: a"},
 	{`process_unable{component="poet",cause="disk"} %s`, "0", "1", "ProcessUnable: A process cannot work: poet: disk"},
 	{`process_certificate_remaining_seconds{certificate="a"} %s`, "2419200", "2415600",
 		"CertificateExpiring: The TLS certificate a expires in 671h"},
 	{`process_certificate_remaining_seconds{certificate="a"} %s`, "2419200", "-1",
-		"CertificateExpired: The TLS certificate a has expired"},
-	{"poet_lease_renewals_failed_total %s", "2", "3", "LeaseRenewalFailing: poet cannot"},
-	{"consensus_ballots_waiting_layers %s", "8", "9", "BallotsWaiting: Ballots have waited for a beacon for 9 layers"},
+		"CertificateExpiring: The TLS certificate a has expired"},
+	{"poet_lease_renewals_failed_total %s", "2", "3", "RequestsFailing: poet cannot"},
+	{"consensus_ballots_waiting_layers %s", "8", "9", "BeaconMissing: Ballots have waited for a beacon for 9 layers"},
 	{`consensus_refused_weight_ratio{rule="vrf"} %s`, "0.33", "0.34",
-		"BallotsRefused: This node refuses more than a third of the network's votes, by the rule vrf"},
-	{"consensus_proposals_refused_layers %s", "2", "3", "ProposalsRefused"},
+		"VotesRefused: This node refuses more than a third of the network's votes, by the rule vrf"},
+	{"consensus_proposals_refused_layers %s", "2", "3", "VotesRefused"},
 	{"state_reverts_total %s", "0", "1", "StateReverted"},
-	{"consensus_layers_lost_total %s", "0", "2", "StateLostLayers: State had lost 2"},
-	{epochs + "consensus_clock_layer 300; consensus_verified_layer %s", "280", "279", "TortoiseStalled"},
-	{epochs + "consensus_clock_layer %s; consensus_verified_layer 0", "219", "220", "TortoiseStalled"},
-	{"consensus_layers_missed_total %s", "0", "1", "LayersMissed: 1 layer was skipped"},
+	{"consensus_layers_lost_total %s", "0", "2", "RecordsRepaired: State had lost 2"},
+	{epochs + "consensus_clock_layer 300; consensus_verified_layer %s", "280", "279", "ConsensusFailing"},
+	{epochs + "consensus_clock_layer %s; consensus_verified_layer 0", "219", "220", "ConsensusFailing"},
+	{"consensus_layers_missed_total %s", "0", "1", "Overloaded: 1 layer was skipped"},
 	{`consensus_duties_failed_total{duty="hare"} %s`, "0", "1", "DutyFailed: The duty hare failed"},
-	{"consensus_proposals_late_total %s", "0", "1", "ProposalsLate"},
-	{"consensus_proposals_invalid_total %s", "0", "1", "ProposalInvalid"},
-	{`consensus_hare_layers_total{outcome="%s"} 2`, "output", "failed", "HareFailed: Hare failed in 2 layers"},
-	{`consensus_hare_layers_total{outcome="failed"} %s`, "1", "2", "HareFailed"},
-	{`consensus_hare_outputs_total{made="%s"} 1`, "block", "none", "HareOutputLost"},
-	{epochs + `consensus_clock_layer 391; consensus_beacon_known{epoch="next"} %s`, "1", "0", "NextBeaconMissing"},
-	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "390", "391", "NextBeaconMissing"},
-	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "291", "391", "NextBeaconMissing"},
-	{`activation_signing_records_repaired_total{copy="file"} %s`, "0", "1", "SigningRecordsRepaired"},
-	{`activation_signatures_total{outcome="not_held"} %s`, "5", "6", "SigningWithoutLease"},
+	{"consensus_proposals_late_total %s", "0", "1", "Overloaded"},
+	{"consensus_proposals_invalid_total %s", "0", "1", "VotesRefused"},
+	{`consensus_hare_layers_total{outcome="%s"} 2`, "output", "failed", "ConsensusFailing: Hare failed in 2 layers"},
+	{`consensus_hare_layers_total{outcome="failed"} %s`, "1", "2", "ConsensusFailing"},
+	{`consensus_hare_outputs_total{made="%s"} 1`, "block", "none", "DutyFailed"},
+	{epochs + `consensus_clock_layer 391; consensus_beacon_known{epoch="next"} %s`, "1", "0", "BeaconAtRisk"},
+	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "390", "391", "BeaconAtRisk"},
+	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "291", "391", "BeaconAtRisk"},
+	{`activation_signing_records_repaired_total{copy="file"} %s`, "0", "1", "RecordsRepaired"},
+	{`activation_signatures_total{outcome="not_held"} %s`, "5", "6", "RequestsFailing"},
 	{`activation_poet_mismatch{poet="http://a",setting="cycle-gap"} %s`, "0", "1", "PoetMismatch"},
 	{`activation_poet_failing_identities{poet="http://a",reason="HTTP status 403"} %s`, "0", "2",
 		"PoetFailing: A PoET fails for 2 identities: http://a: HTTP status 403"},
 	{"activation_post_data_other_size %s", "0", "1", "PostDataSizeDiffers"},
-	{`activation_tasks_total{kind="PostInit",event="%s"} 1`, "done", "lost", "TaskRequeued: A task of kind PostInit"},
-	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "late", "TaskExpired"},
-	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "invalid", "TaskResultInvalid"},
-	{`activation_post_service_proofs_total{outcome="%s"} 1`, "done", "wrong", "PostServiceProofsFailing"},
-	{`activation_post_service_fallbacks_total{to="worker"} %s`, "0", "1", "PostServiceUnproven"},
-	{"post_worker_gpu_waiting_seconds %s", "60", "600", "GPUWorkersMissing: New PoST data has waited 10m0s"},
+	{`activation_tasks_total{kind="PostInit",event="%s"} 1`, "done", "lost", "TaskFailed: A task of kind PostInit"},
+	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "late", "TaskFailed"},
+	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "invalid", "WorkerResultInvalid"},
+	{`activation_post_service_proofs_total{outcome="%s"} 1`, "done", "wrong", "PostServiceFailing"},
+	{`activation_post_service_fallbacks_total{to="worker"} %s`, "0", "1", "PostServiceFailing"},
+	{"post_worker_gpu_waiting_seconds %s", "60", "600", "GPUWorkerUnavailable: New PoST data has waited 10m0s"},
 	{`post_worker_gpu_worker_dropped{worker="10.0.0.7:9096",reason="stalled"} %s`, "0", "1",
-		"GPUWorkerDropped: A GPU worker was dropped: 10.0.0.7:9096: stalled"},
+		"GPUWorkerUnavailable: A GPU worker was dropped: 10.0.0.7:9096: stalled"},
 	{`post_worker_gpu_worker_dropped{worker="10.0.0.7:9096",reason="unreachable"} %s`, "0", "1",
-		"GPUWorkerUnreachable: The GPU worker 10.0.0.7:9096 accepts"},
+		"GPUWorkerUnavailable: The GPU worker 10.0.0.7:9096 accepts"},
 	{`post_worker_gpu_worker_dropped{worker="10.0.0.7:9096",reason="wrong_labels"} %s`, "0", "1",
-		"GPUWorkerWrongLabels: The GPU worker 10.0.0.7:9096 returned"},
-	{"activation_unknown_post_services %s", "0", "2", "PostServiceUnknown"},
-	{`certifier_requests_total{status="%s"} 1`, "400", "500", "CertifierFailing"},
-	{`certifier_requests_total{status="429"} %s`, "0", "7", "CertifierOverloaded: The certifier refused 7 requests"},
+		"WorkerResultInvalid: The GPU worker 10.0.0.7:9096 returned"},
+	{"activation_unknown_post_services %s", "0", "2", "PostDataWithoutKey"},
+	{`certifier_requests_total{status="%s"} 1`, "400", "500", "RequestsFailing"},
+	{`certifier_requests_total{status="429"} %s`, "0", "7", "Overloaded: The certifier refused 7 requests"},
 	{`certifier_requests_total{status="403"} 3; certifier_requests_total{status="200"} %s`, "1", "0",
 		"CertifierRejectsAll: The certifier rejected 3 proofs"},
-	{`poet_request_seconds_count{operation="submit",status="%s"} 1`, "404", "503", "PoetRequestsFailing"},
+	{`poet_request_seconds_count{operation="submit",status="%s"} 1`, "404", "503", "RequestsFailing"},
 	{`bootstrap_overdue_seconds{document="beacon"} %s`, "0", "90",
 		"BootstrapDocumentOverdue: The bootstrap document beacon is overdue by 1m30s"},
-	{`bootstrap_published_total{document="beacon",reason="%s"} 1`, "planned", "fallback", "BootstrapFallbackPublished"},
-	{`bootstrap_requests_total{document="active_set",status="%s"} 1`, "404", "500", "BootstrapRequestsFailing"},
-	{"consensus_bootstrap_failed_polls %s", "2", "3", "BootstrapServerFailing: The last 3 polls"},
-	{"activation_weak_posts_total %s", "0", "2", "WeakProofsAccepted: 2 ATXs"},
+	{`bootstrap_published_total{document="beacon",reason="%s"} 1`, "planned", "fallback", "BeaconAtRisk"},
+	{`bootstrap_requests_total{document="active_set",status="%s"} 1`, "404", "500", "RequestsFailing"},
+	{"consensus_bootstrap_failed_polls %s", "2", "3", "BeaconAtRisk: 3 successive polls"},
+	{"activation_weak_posts_total %s", "0", "2", "NetworkAttacked: 2 ATXs"},
 	{`consensus_attacks_total{attack="extra_draws",smesher="ab12"} %s`, "0", "1",
 		"NetworkAttacked: An identity attacks the network with extra_draws: ab12"},
 	{"poet_newcomer_extra_bits %s", "3", "4", "PoetFlooded: A new identity needs 4 more bits"},
 	{"gossip_bus_denied_total %s", "2", "3", "NATSDeniesAccess: NATS denies gossip a subject"},
-	{"poet_proof_delay_ratio %s", "0.1", "0.2", "PoetProofMissing: The PoET has no proof after 20% of the cycle gap"},
+	{"poet_proof_delay_ratio %s", "0.1", "0.2", "PoetStopped: The PoET has no proof after 20% of the cycle gap"},
 	{`consensus_bus_queue_dropped_total{subject="gossip.in.hare"} %s`, "0", "50",
-		"QueueDropping: consensus dropped 50 messages of gossip.in.hare"},
-	{`state_bus_queue_rejected_total{subject="a"} %s`, "0", "1", "QueueRefusing"},
+		"Overloaded: consensus dropped 50 messages of gossip.in.hare"},
+	{`state_bus_queue_rejected_total{subject="a"} %s`, "0", "1", "Overloaded"},
 	{`post_worker_bus_queue_oldest_seconds{subject="a"} %s`, "15", "16",
-		"QueueOld: A message has waited 16s in a of post-worker"},
-	{`gossip_bus_calls_total{code="failed"} 3; gossip_bus_calls_total{code="%s"} 3`, "ok", "late", "CallsFailing"},
+		"Overloaded: A message has waited 16s in a of post-worker"},
+	{`gossip_bus_calls_total{code="failed"} 3; gossip_bus_calls_total{code="%s"} 3`, "ok", "late", "RequestsFailing"},
 	{`state_bus_panics_total{subject="a"} %s`, "0", "1", "HandlerPanicked"},
-	{`gossip_stream_oldest_seconds{stream="%s"} 61`, "EVENTS", "GOSSIP_OUT", "GossipBacklog"},
+	{`gossip_stream_oldest_seconds{stream="%s"} 61`, "EVENTS", "GOSSIP_OUT", "MessagesStuck"},
 	{"gossip_clock_offset_seconds %s", "-2", "-3", "ClockWrong: The clock differs by 3s"},
-	{`gossip_local_messages_total{topic="hare",outcome="expired"} %s`, "0", "1", "VoteExpired: Votes on hare"},
+	{`gossip_local_messages_total{topic="hare",outcome="expired"} %s`, "0", "1", "Overloaded: Votes on hare"},
 	{"consensus_outbox_oldest_seconds 1; state_outbox_oldest_seconds %s", "30", "225",
-		"OutboxOld: A message has waited 3m45s in the outbox of state"},
+		"MessagesStuck: A message has waited 3m45s in the outbox of state"},
 	{"process_database_login_refused %s", "0", "1", "DatabaseLoginRefused: A password or a certificate"},
 	{"state_database_up 1; poet_database_up %s", "1", "0", "DatabaseDown: Postgres cannot be reached"},
 	{"state_database_server_connections %s; state_database_server_connections_limit 100", "90", "95",
 		"DatabaseConnectionsExhausted: Postgres has 95% of"},
-	{`state_database_connections{state="%s"} 8; state_database_connections_limit 8`, "idle", "used", "PoolExhausted"},
+	{`state_database_connections{state="%s"} 8; state_database_connections_limit 8`, "idle", "used", "Overloaded"},
 	{"state_database_oldest_transaction_seconds %s", "300", "301", "LongTransaction"},
 	{`state_database_query_errors_total{class="%s"} 1`, "23", "53", "DatabaseErrors"},
 	{"activation_database_asynchronous_standbys %s", "0", "2", "StandbyAsynchronous: Commits do not wait for 2 of"},
 	{disk + "1e12" + free + "%s", "1e11", "5e10", "DiskLow: 5% of the disk with the data directory is free"},
 	{disk + "2e9" + free + "%s", "1073741824", "536870912", "DiskFull: 512 MiB are free"},
 	{`api_gateway_calls_total{method="/a/B",code="OK"} 3; api_gateway_calls_total{method="/a/B",code="%s"} 1`,
-		"NotFound", "Internal", "ApiErrors: 25% of calls of /a/B fail"},
+		"NotFound", "Internal", "RequestsFailing: 25% of calls of /a/B fail"},
 	{`api_gateway_call_seconds_bucket{le="5"} %s; api_gateway_call_seconds_bucket{le="10"} 100; ` +
-		"api_gateway_call_seconds_count 100", "95", "94", "ApiSlow: 6% of calls"},
-	{`api_gateway_call_seconds_count{method="%s"} 1`, "/a/LayerStream", "/a/Layer", "ApiSlow"},
+		"api_gateway_call_seconds_count 100", "95", "94", "Overloaded: 6% of calls"},
+	{`api_gateway_call_seconds_count{method="%s"} 1`, "/a/LayerStream", "/a/Layer", "Overloaded"},
 	{`api_gateway_webhook_failing{setting="--webhook-url-file"} %s`, "0", "1", "WebhookFailing: Requests to the URL"},
-	{"api_gateway_panics_total %s", "0", "1", "ApiPanicked"},
+	{"api_gateway_panics_total %s", "0", "1", "HandlerPanicked"},
 }
 
 func TestChecks_AtTheirThresholds(t *testing.T) {
-	tested := map[string]bool{"PoetWorkStalled": true} // it needs two samples
+	tested := make(map[string]bool)
 	for _, c := range checks {
-		require.Empty(t, find(t, strings.Replace(c[0], "%s", c[1], 1)), c[3])
-		found := find(t, strings.Replace(c[0], "%s", c[2], 1))
+		require.Empty(t, findGradually(t, strings.Replace(c[0], "%s", c[1], 1)), c[3])
+		found := findGradually(t, strings.Replace(c[0], "%s", c[2], 1))
 		require.Len(t, found, 1, c[3])
 		require.Contains(t, found[0], c[3])
 		name, _, _ := strings.Cut(c[3], ":")
@@ -189,8 +216,8 @@ func TestSampler_CountsWithinWindow(t *testing.T) {
 		}
 		return find(t, values...)
 	}
-	require.Equal(t, []string{"LayersMissed: 5 layers were skipped"}, missed("2", "5", "5"))
-	require.Equal(t, []string{"LayersMissed: 3 layers were skipped"}, missed("2", "5", "5", "5"))
+	require.Equal(t, []string{"Overloaded: 5 layers were skipped"}, missed("2", "5", "5"))
+	require.Equal(t, []string{"Overloaded: 3 layers were skipped"}, missed("2", "5", "5", "5"))
 	require.Empty(t, missed("2", "5", "5", "5", "5"))
-	require.Equal(t, []string{"LayersMissed: 7 layers were skipped"}, missed("5", "2"), "the service restarted")
+	require.Equal(t, []string{"Overloaded: 7 layers were skipped"}, missed("5", "2"), "the service restarted")
 }

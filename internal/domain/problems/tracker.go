@@ -2,6 +2,7 @@ package problems
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -94,6 +95,9 @@ func (t *Tracker) Export(found []Finding) {
 	t.exported = exported
 }
 
+// withoutValue words a symptom for a label, which must not change while its alert lasts.
+var withoutValue = strings.NewReplacer("{count}", "some", "{duration}", "some time", "{percent}", "a part")
+
 // Describe implements prometheus.Collector.
 func (t *Tracker) Describe(ch chan<- *prometheus.Desc) { ch <- t.desc }
 
@@ -103,7 +107,7 @@ func (t *Tracker) Collect(ch chan<- prometheus.Metric) {
 	exported := t.exported
 	t.mu.Unlock()
 	for _, f := range exported {
-		labels := []string{f.Name, string(f.Severity), f.Service, f.Subject, f.Cause}
+		labels := []string{f.Name, string(f.Severity), f.Service, withoutValue.Replace(f.Subject), f.Cause}
 		ch <- prometheus.MustNewConstMetric(t.desc, prometheus.GaugeValue, 1, labels...)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
-var down = problems.Finding{Problem: problems.NoLeaseHeld, Place: problems.Place{Service: "state"}}
+var down = problems.Finding{Problem: problems.ServiceDown, Place: problems.Place{Service: "state"}}
 
 func TestTracker_FindingIsDueAfterItsDelay(t *testing.T) {
 	tracker := problems.NewTracker(problems.NodeMetric)
@@ -51,6 +51,6 @@ func TestTracker_ExportsEachSeriesOnce(t *testing.T) {
 	for _, l := range families[0].Metric[0].Label {
 		labels = append(labels, l.GetName()+"="+l.GetValue())
 	}
-	expected := []string{"cause=", "component=state", "problem=NoLeaseHeld", "severity=critical", "subject="}
+	expected := []string{"cause=", "component=state", "problem=ServiceDown", "severity=critical", "subject="}
 	require.Equal(t, expected, labels)
 }

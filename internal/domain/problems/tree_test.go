@@ -30,9 +30,9 @@ func TestTree_LastingWarningsExplainLittle(t *testing.T) {
 	explains := func(cause, consequence string) bool {
 		return problems.Named(cause).Explains(problems.Named(consequence))
 	}
-	require.True(t, explains("BootstrapServerFailing", "BeaconMissing"))
-	require.False(t, explains("BootstrapServerFailing", "NoBlocks"))
-	require.False(t, explains("CertificateExpired", "ATXMissed"))
+	require.True(t, explains("BeaconAtRisk", "BeaconMissing"))
+	require.False(t, explains("BeaconAtRisk", "LayersBehind"))
+	require.False(t, explains("CertificateExpiring", "ATXMissed"))
 	require.True(t, explains("PoetFailing", "ATXMissed"))
 	require.False(t, explains("PoetFailing", "EligibilitiesLost"))
 }

@@ -13,6 +13,8 @@ type Metrics interface {
 	Value(Query) Values
 	// Rise returns by how much counters have increased within a window.
 	Rise(Query, time.Duration) Values
+	// Streak returns the seconds from the first to the last increase of the counters that still increase.
+	Streak(Query) Values
 }
 
 // Query selects series, and sums them for each Place.
@@ -98,18 +100,43 @@ func rises(q Query, limit float64, window time.Duration) func(Metrics) Values {
 	return func(m Metrics) Values { return m.Rise(q, window).above(limit) }
 }
 
-// quietTime is how long nothing must have failed until failures count as over.
-const quietTime = time.Minute
+const (
+	// quietTime is how long nothing must have failed until failures count as over.
+	quietTime = time.Minute
+	// longestBurst is for how long a failover may cause failures.
+	longestBurst = time.Minute
+	// failureWindow is the time in which keepsRising counts failures.
+	failureWindow = 5 * time.Minute
+)
 
-// outlastsBurst is the delay of the problems that last for quietTime after each failure. With a shorter one, the few
-// seconds of a failover would become an alert after they have ended.
-const outlastsBurst = quietTime + 30*time.Second
-
-// keepsRising is like rises, for failures that need action only while they go on. Those of a failover would otherwise
-// be reported for the whole window.
-func keepsRising(q Query, limit float64, window time.Duration) func(Metrics) Values {
+// keepsRising is like rises, for failures that need action only while they go on. Only a failure makes a streak longer,
+// so the check never begins to hold after the last one.
+func keepsRising(q Query, limit float64) func(Metrics) Values {
 	return func(m Metrics) Values {
-		recent := m.Rise(q, quietTime).above(0)
-		return m.Rise(q, window).above(limit).and(recent)
+		lasting := m.Streak(q).above(longestBurst.Seconds())
+		return m.Rise(q, failureWindow).above(limit).and(lasting)
+	}
+}
+
+// symptom makes a summary the subject of all that a check finds. It is for a problem that has no Summary of its own.
+func symptom(summary string, check func(Metrics) Values) func(Metrics) Values {
+	return func(m Metrics) Values {
+		found := make(Values)
+		for place, value := range check(m) {
+			place.Subject = strings.NewReplacer("{service}", place.Service, "{subject}", place.Subject).Replace(summary)
+			found[place] = value
+		}
+		return found
+	}
+}
+
+// anyOf is the check for a problem with several symptoms.
+func anyOf(symptoms ...func(Metrics) Values) func(Metrics) Values {
+	return func(m Metrics) Values {
+		found := make(Values)
+		for _, check := range symptoms {
+			maps.Copy(found, check(m))
+		}
+		return found
 	}
 }

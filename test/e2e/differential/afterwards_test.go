@@ -121,7 +121,7 @@ func (w *world) checkDependencies(t *testing.T, n *node, to wire.LayerID) {
 func (n *node) checkProblems(t *testing.T) {
 	report, _ := harness.Command(t, "status", "--json", "--data-dir", n.dir).Output() // a problem may fail it
 	require.True(t, json.Valid(report), "the status of %s: %s", n.name, report)
-	assert.NotRegexp(t, "BallotsRefused|ProposalsRefused", string(report), n.name)
+	assert.NotContains(t, string(report), "VotesRefused", n.name)
 }
 
 // checkPeers checks that a node has neither banned nor disconnected an honest peer.

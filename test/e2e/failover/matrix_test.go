@@ -106,9 +106,9 @@ func (n *node) checkReports(t *assert.CollectT, component, victim string, fault 
 	assert.True(t, status.Synced)
 	var critical, expected []string
 	for _, p := range status.Problems {
-		assert.NotEqual(t, "VoteExpired", p.Alert)
-		// Leases do flap here, and the report of a process without Postgres may or may not be due yet.
-		if p.Critical && p.Alert != "LeaseFlapping" && (p.Alert != "DatabaseDown" || fault != harness.CutFromPostgres) {
+		assert.NotContains(t, p.Summary, "expired before they were published")
+		// The report of a process without Postgres may or may not be due yet.
+		if p.Critical && (p.Alert != "DatabaseDown" || fault != harness.CutFromPostgres) {
 			critical = append(critical, p.Alert)
 		}
 	}
@@ -116,7 +116,7 @@ func (n *node) checkReports(t *assert.CollectT, component, victim string, fault 
 		expected = []string{"ProcessUnable"}
 	}
 	assert.Equal(t, expected, critical)
-	// A standalone node is rewarded without gossip. Votes that it has published too late raise VoteExpired.
+	// A standalone node is rewarded without gossip. Votes that it has published too late are a problem.
 	metrics, err := n.Page("gossip-2", "metrics")
 	require.NoError(t, err)
 	assert.True(t, strings.Contains(metrics, `stream_messages{stream="GOSSIP_ROUND"} 0`), "all votes are published")

@@ -31,8 +31,8 @@ const quickNetwork = `{
 // never are the alerts that must not fire. With layers of two seconds, others may fire on a busy
 // machine.
 var never = map[string]bool{
-	"GuardRefusal": true, "SeveralLeaders": true, "HandlerPanicked": true, "ApiPanicked": true, "StateReverted": true,
-	"NothingScraped": true, "DatabaseDown": true, "NoLeaseHeld": true, "QueueDropping": true, "OutboxOld": true,
+	"GuardRefusal": true, "SeveralLeaders": true, "HandlerPanicked": true, "StateReverted": true,
+	"NothingScraped": true, "DatabaseDown": true, "ServiceDown": true, "MessagesStuck": true,
 	"NodeMissing": true, "NodesShareLabel": true,
 }
 
@@ -75,6 +75,7 @@ func monitored(t *testing.T, prometheus string) {
 		waitForSeries(t, prometheus, "spacemesh_"+series+" > 0")
 	}
 	waitForSeries(t, prometheus, "smeshery_api_gateway_node_info")
+	waitForSeries(t, prometheus, `absent({__name__=~"smeshery_.+_bus_queue_dropped_total"} > 0)`)
 	problems, err := monitoringtest.Panels(t.Context(), prometheus, began)
 	require.NoError(t, err)
 	for _, p := range problems {

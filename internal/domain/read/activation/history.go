@@ -71,9 +71,7 @@ func Coinbases(ctx context.Context, q store.Querier) ([]wire.Address, error) {
 const (
 	// IncidentRefused: the guard refused a signature; Kind is a signing.SlotKind.
 	IncidentRefused = "refused"
-	// IncidentExpired: the deadline of a registration or an ATX was missed in the last hour.
-	IncidentExpired = "expired"
-	// IncidentMissed: it was missed earlier, and no ATX was published since.
+	// IncidentMissed: the deadline of a registration or an ATX was missed, and no ATX was published since.
 	IncidentMissed = "missed"
 	// IncidentTask: a task of TaskKind failed.
 	IncidentTask = "task"

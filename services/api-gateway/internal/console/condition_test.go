@@ -29,7 +29,7 @@ func TestConditions_AProblemReplacesTheStep(t *testing.T) {
 
 func TestSpellOut(t *testing.T) {
 	for name, text := range map[string]string{
-		"ATXNotPublished": "ATX not published", "PoetFailing": "PoET failing", "NoSpaceForData": "no space for data",
+		"ATXAtRisk": "ATX at risk", "PoetFailing": "PoET failing", "NoSpaceForData": "no space for data",
 	} {
 		require.Equal(t, text, spellOut(name))
 	}

@@ -19,22 +19,17 @@ var causesWorstFirst = []*problems.Problem{
 	problems.IdentityWithoutLease,
 	problems.WrongCommitment,
 	problems.PostDataUnavailable,
-	problems.RegistrationMissing,
-	problems.ATXNotPublished,
-	problems.DataDiskFull,
-	problems.CopyFailing,
+	problems.ATXAtRisk,
 	problems.TaskFailing,
 	problems.TaskWithoutWorker,
 	problems.NoSpaceForData,
 	problems.ProofsLate,
-	problems.ATXMissed,
 	problems.IdleKeyMissing,
 	problems.TaskFailed,
 	problems.TaskStalled,
 	problems.StepFailing,
-	problems.IdentityStuck,
 	problems.ScheduleUnknown,
-	problems.ATXMissedEarlier,
+	problems.ATXMissed,
 	problems.EligibilitiesLost,
 	problems.KeyNotCopied,
 }
@@ -81,7 +76,7 @@ func (v *FarmView) runHealthChecks() {
 	v.raiseForPlaces(problems.DiskUnavailable, v.unavailableDisks())
 	v.raiseForPlaces(problems.WorkerLost, v.lostWorkers())
 	v.raiseForPlaces(problems.WorkerRefused, v.refusedWorkers())
-	v.raiseForPlaces(problems.PostDataWithoutKey, v.keylessDirectories())
+	v.checkKeylessData()
 	v.checkDiskSpeeds()
 	v.checkBackups()
 }

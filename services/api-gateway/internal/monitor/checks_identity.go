@@ -65,6 +65,10 @@ func (c *identityCheck) raise(cause *problems.Problem, note string) {
 	c.findings.add(cause, finding{identity: c.identity, note: note})
 }
 
+func (c *identityCheck) raiseDeadline(symptom, note string, left time.Duration) {
+	c.findings.add(problems.ATXAtRisk, finding{identity: c.identity, note: note, subject: symptom, duration: &left})
+}
+
 // waitsToSign reports whether the identity holds back its ATX on purpose, because it listens for another node.
 func (c *identityCheck) waitsToSign() bool {
 	return c.step.Step == activation.StepPublish && c.rows.now.Before(c.signsFrom)
@@ -100,7 +104,7 @@ func (c *identityCheck) checkStep() {
 	case step.Message != "" && !c.waitsToSign():
 		c.raise(problems.StepFailing, step.Message)
 	case c.isStuck():
-		c.raise(problems.IdentityStuck, "it is still in the step "+string(step.Step))
+		c.raise(problems.StepFailing, "for a whole epoch it has been in the step "+string(step.Step))
 	}
 }
 
@@ -137,7 +141,7 @@ func (c *identityCheck) checkRegistration() {
 	overdue := c.step.Message != "" || left < calendar.Poet.GracePeriod/4
 	if roundIsNear && overdue {
 		note := cmp.Or(c.step.Message, "not registered yet")
-		c.findings.add(problems.RegistrationMissing, finding{identity: c.identity, note: note, duration: &left})
+		c.raiseDeadline("An identity is not registered with any PoET and its round begins in {duration}", note, left)
 	}
 }
 
@@ -155,7 +159,7 @@ func (c *identityCheck) checkPublication() {
 	}
 	left := atxDue(calendar, c.step.Publish, now).Sub(now)
 	note := cmp.Or(c.step.Message, "its ATX is not published yet")
-	c.findings.add(problems.ATXNotPublished, finding{identity: c.identity, note: note, duration: &left})
+	c.raiseDeadline("An identity has {duration} left to publish its ATX", note, left)
 }
 
 // isATXLate reports whether an identity has missed its cycle gap, or is stuck in it. Proving may take all of the gap.
@@ -212,14 +216,12 @@ func (v *FarmView) checkIncidents(all findings) {
 			rule, _ := signing.RuleOf(signing.SlotKind(incident.Kind))
 			found.subject = rule.Name
 			all.add(problems.GuardRefusal, found)
-		case activation.IncidentExpired:
-			all.add(problems.ATXMissed, found)
 		case activation.IncidentMissed:
 			if isSmeshing(step.Step) {
-				all.add(problems.ATXMissedEarlier, found)
+				all.add(problems.ATXMissed, found)
 			}
 		case activation.IncidentTask:
-			found.subject = incident.TaskKind.String()
+			found.subject = fmt.Sprintf("Tasks of kind %s failed", incident.TaskKind)
 			all.add(problems.TaskFailed, found)
 		case activation.IncidentLease:
 			needsLease := v.rows.keys[incident.Node] && !step.Step.Silent()

@@ -29,13 +29,15 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 		case nats:
 			found = append(found, newProblem(problems.NATSDown, contract.APIService, h.busErr.Error()))
 		case contract.GossipService:
-			found = append(found, newProblem(problems.GossipUnavailable, service.Name, h.gossipErr.Error()))
+			found = append(found, newProblem(problems.ServiceDown, service.Name, h.gossipErr.Error()))
 		case contract.PostWorkerService:
 			// The problem WorkerLost names each missing worker.
 		case contract.PoetService:
-			found = append(found, newProblem(problems.PoetStopped, service.Name, ""))
+			stopped := newProblem(problems.PoetStopped, service.Name, "")
+			stopped.Subject = problems.PoetAbsent
+			found = append(found, stopped)
 		default:
-			found = append(found, newProblem(problems.NoLeaseHeld, service.Name, ""))
+			found = append(found, newProblem(problems.ServiceDown, service.Name, ""))
 		}
 	}
 	return found
@@ -69,18 +71,21 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 	processedFutureLayers := h.layers.Processed > max(h.layers.Current, params.EffectiveGenesis())
 	peersConfirmThem := h.peers.Synced && !standalone // a standalone node is synced without any peer
 	if processedFutureLayers && !peersConfirmThem {
-		return layerProblem(problems.ClockBehindHistory, float64(h.layers.Processed-h.layers.Current))
+		return layerProblem(problems.ClockWrong, "The clock is {count} layers behind the stored history",
+			float64(h.layers.Processed-h.layers.Current))
 	}
 	if !h.gossipReplied() {
 		return nil
 	}
 	if h.peers.Peers == 0 && !standalone {
-		found := newProblem(problems.NoPeers, "", "")
+		found := newProblem(problems.NodeIsolated, "", "")
+		found.Subject = "The node has no peers"
 		found.page = "/peers"
 		return &found
 	}
 	if h.peers.Silent {
-		return layerProblem(problems.NetworkSilent, noLayerCount)
+		return layerProblem(problems.NodeIsolated, "The node has peers, but receives hardly any ballots of other nodes",
+			noLayerCount)
 	}
 	if h.peers.Synced {
 		return nil
@@ -89,7 +94,7 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 	if gainsOnNetwork := sync.GetProgress().GetEta() != nil; gainsOnNetwork {
 		cause = problems.CatchingUp
 	}
-	found := layerProblem(cause, noLayerCount)
+	found := layerProblem(cause, "", noLayerCount)
 	found.detail = fmt.Sprintf("layer %d of %d, %d peers", h.layers.Processed, h.layers.Current, h.peers.Peers)
 	if h.peers.ClockDoubted {
 		found.detail += ", which have not confirmed the clock"
@@ -103,6 +108,7 @@ func clockProblem(offset time.Duration) *problem {
 	if offset < 0 {
 		found.detail = "this machine's clock is ahead"
 	}
+	found.Subject = problems.ClockDiffers
 	found.Value = offset.Abs().Seconds()
 	return &found
 }
@@ -134,17 +140,18 @@ func (h *nodeHealth) checkLayers(params *network.Params) *problem {
 	blockLag := current - float64(h.lastBlock)
 	switch {
 	case processedLag > problems.ProcessedLag:
-		return layerProblem(problems.LayerNotProcessed, processedLag)
+		return layerProblem(problems.LayersBehind, "The tortoise is {count} layers behind the clock", processedLag)
 	case appliedLag > problems.StateLag:
-		return layerProblem(problems.StateBehind, appliedLag)
+		return layerProblem(problems.LayersBehind, "The state is {count} layers behind the clock", appliedLag)
 	case !h.signs.Beacon && h.layers.Current > params.EffectiveGenesis():
-		return layerProblem(problems.BeaconMissing, noLayerCount)
+		return layerProblem(problems.BeaconMissing, "The beacon of this epoch is not known", noLayerCount)
 	case h.lastBlock > 0 && blockLag > problems.BlockLag:
-		return layerProblem(problems.NoBlocks, blockLag)
+		return layerProblem(problems.LayersBehind, "No layer had a block for {count} layers", blockLag)
 	case appliedLag > problems.AppliedLag:
-		return layerProblem(problems.LayerNotApplied, appliedLag)
+		return layerProblem(problems.ConsensusFailing, "The state is {count} layers behind the clock", appliedLag)
 	case h.tip.emptyLayers > 1:
-		return layerProblem(problems.LayersEmpty, float64(h.tip.emptyLayers))
+		return layerProblem(problems.ConsensusFailing, "{count} of the last 16 layers had proposals and no block",
+			float64(h.tip.emptyLayers))
 	default:
 		return nil
 	}
@@ -154,6 +161,10 @@ func (h *nodeHealth) checkLayers(params *network.Params) *problem {
 const noLayerCount = 0
 
 // layerProblem returns a problem that links to the page of the layers. Its summary may show a number of layers.
-func layerProblem(cause *problems.Problem, layers float64) *problem {
-	return &problem{Finding: problems.Finding{Problem: cause, Value: layers}, page: "/layers"}
+func layerProblem(cause *problems.Problem, symptom string, layers float64) *problem {
+	found := newProblem(cause, "", "")
+	found.Subject = symptom
+	found.Value = layers
+	found.page = "/layers"
+	return &found
 }

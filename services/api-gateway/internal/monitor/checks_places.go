@@ -23,9 +23,12 @@ type place struct {
 
 // raiseForPlaces raises one problem for some places, if there are any.
 func (v *FarmView) raiseForPlaces(cause *problems.Problem, places []place) {
-	if len(places) == 0 {
-		return
+	if len(places) > 0 {
+		v.problems = append(v.problems, v.mergePlaces(cause, places))
 	}
+}
+
+func (v *FarmView) mergePlaces(cause *problems.Problem, places []place) problem {
 	var texts []string
 	for _, at := range Window(places, 0, maxNamedPlaces) {
 		texts = append(texts, at.text)
@@ -40,7 +43,7 @@ func (v *FarmView) raiseForPlaces(cause *problems.Problem, places []place) {
 	if len(cause.CanCause) > 0 {
 		found.explainsFor = v.dependentOn(places)
 	}
-	v.problems = append(v.problems, found)
+	return found
 }
 
 // dependentOn returns the workers among some places, and the identities that have their data there or may get it there.
@@ -120,6 +123,14 @@ func (v *FarmView) refusedWorkers() (places []place) {
 		places = append(places, place{text: name + " (two storage workers run with this name)", worker: name})
 	}
 	return places
+}
+
+func (v *FarmView) checkKeylessData() {
+	if places := v.keylessDirectories(); len(places) > 0 {
+		found := v.mergePlaces(problems.PostDataWithoutKey, places)
+		found.Subject = "A disk has PoST data of identities whose keys this node lacks"
+		v.problems = append(v.problems, found)
+	}
 }
 
 // keylessDirectories returns the data of identities that have never worked on this node. An identity that has worked

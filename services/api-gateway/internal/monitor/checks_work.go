@@ -9,7 +9,6 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
-	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // checkTasks adds at most one finding for each task: it fails, lacks free space or a worker, is late, or is stalled.
@@ -26,7 +25,7 @@ func (v *FarmView) checkTasks(all findings) {
 		switch {
 		case v.keepsFailing(task):
 			found.note = task.Error
-			all.add(v.whyItFails(task), found)
+			all.add(problems.TaskFailing, found)
 		case v.unschedulable[task.ID]:
 			found.note = v.whyUnschedulable(task)
 			all.add(problems.NoSpaceForData, found)
@@ -52,26 +51,6 @@ func (v *FarmView) keepsFailing(task *activation.Task) bool {
 	hasWorker := v.disks[task.Disk].isUsable()
 	return task.Delayed || hasWorker && v.waitsFor(task) == forWorker
 }
-
-// whyItFails returns the problem of a task that keeps failing.
-func (v *FarmView) whyItFails(task *activation.Task) *problems.Problem {
-	if task.Kind != contract.PostInit {
-		return problems.TaskFailing
-	}
-	missingBytes := saturatingSub(v.rows.labels(task.Units), task.Done) * post.LabelSize
-	target := v.disks[cmp.Or(task.MovingTo, task.Disk)]
-	switch {
-	case target.isUsable() && target.Free < min(missingBytes, nearlyFull):
-		return problems.DataDiskFull
-	case v.isMove(task):
-		return problems.CopyFailing
-	default:
-		return problems.TaskFailing
-	}
-}
-
-// nearlyFull is the free space below which a disk may have refused a write of labels.
-const nearlyFull = 64 << 20
 
 func (v *FarmView) whyUnschedulable(task *activation.Task) string {
 	needsFirstDisk := task.Disk == "" && !task.IsRecovery && task.MoveTo == ""

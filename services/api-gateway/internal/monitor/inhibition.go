@@ -105,15 +105,11 @@ func (a *inhibition) includes(now time.Time, v *FarmView, p *problem) bool {
 
 // events returns what a problem with a window reports.
 func (p *problem) events() (all []event) {
-	reporter := p.Problem
-	if reporter == problems.ATXMissed { // the same events get this name after an hour
-		reporter = problems.ATXMissedEarlier
-	}
 	if len(p.findings) == 0 {
-		return []event{{problem: reporter}}
+		return []event{{problem: p.Problem}}
 	}
 	for _, found := range p.findings {
-		all = append(all, event{problem: reporter, loss: fmt.Sprint(found.identity.Id, " ", found.lostIn)})
+		all = append(all, event{problem: p.Problem, loss: fmt.Sprint(found.identity.Id, " ", found.lostIn)})
 	}
 	return all
 }
@@ -121,14 +117,12 @@ func (p *problem) events() (all []event) {
 // causesFor returns the recent problems whose consequence p may still be.
 func (a *inhibition) causesFor(now time.Time, p *problem) (causes []problem) {
 	reportsEvents := p.Window > 0
-	isGraveLoss := reportsEvents && p.Severity == problems.Critical
+	isGraveLoss := p.Problem == problems.ATXMissed
 	for _, cause := range a.causes {
 		isRecent := reportsEvents || now.Sub(cause.seen) <= recoveryTime
 		// A short restart is no reason to keep quiet about a lost epoch.
 		mayInhibit := cause.wasShown || !isGraveLoss
-		// A loss that has only become older is not inhibited again.
-		isSameLoss := cause.Problem == problems.ATXMissed && p.Problem == problems.ATXMissedEarlier
-		if isRecent && mayInhibit && !isSameLoss {
+		if isRecent && mayInhibit {
 			causes = append(causes, cause.problem)
 		}
 	}

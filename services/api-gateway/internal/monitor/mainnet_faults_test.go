@@ -71,32 +71,32 @@ var mainnetFaults = []struct {
 }{
 	{problems.DatabaseDown, midRound, time.Minute, func(f *farm) { f.health.databaseErr = io.EOF }},
 	{problems.NATSDown, midRound, time.Minute, func(f *farm) { f.health.busErr = io.EOF }},
-	{problems.GossipUnavailable, midRound, time.Minute, func(f *farm) { f.health.gossipErr = io.EOF }},
+	{problems.ServiceDown, midRound, time.Minute, func(f *farm) { f.health.gossipErr = io.EOF }},
 	{problems.ServiceStarting, midRound, soon, func(f *farm) {
 		f.health.starting = map[string]string{contract.StateService: "it recovers"}
 	}},
-	{problems.NoLeaseHeld, midRound, time.Minute, func(f *farm) { f.health.signs.Consensus = &midRound }},
+	{problems.ServiceDown, midRound, time.Minute, func(f *farm) { f.health.signs.Consensus = &midRound }},
 	// A PoET that stopped a week ago is still a problem when its proof is due.
 	{problems.PoetStopped, gapOpens, time.Minute, func(f *farm) { f.health.signs.PoET = &midRound }},
 
-	{problems.NoPeers, midRound, oneLayer, func(f *farm) { f.health.peers.Peers = 0 }},
+	{problems.NodeIsolated, midRound, oneLayer, func(f *farm) { f.health.peers.Peers = 0 }},
 	{problems.NotSynced, midRound, oneLayer, func(f *farm) { f.health.peers.Synced = false }},
 	{problems.CatchingUp, midRound, 2 * soon, func(f *farm) {
 		f.health.peers.Synced, f.health.peers.ATXSynced = false, true
 		f.health.layers.Processed = wire.LayerID(f.now.Sub(midRound).Seconds())
 	}},
-	{problems.NetworkSilent, midRound, oneLayer, func(f *farm) { f.health.peers.Silent = true }},
-	{problems.ClockBehindHistory, midRound, oneLayer, func(f *farm) {
+	{problems.NodeIsolated, midRound, oneLayer, func(f *farm) { f.health.peers.Silent = true }},
+	{problems.ClockWrong, midRound, oneLayer, func(f *farm) {
 		f.health.peers.Synced, f.health.layers.Processed = false, f.health.layers.Current+12
 	}},
 	{problems.BeaconMissing, midRound, oneLayer, func(f *farm) { f.health.signs.Beacon = false }},
-	{problems.LayersEmpty, midRound, oneLayer, func(f *farm) { f.health.tip.emptyLayers = 2 }},
-	{problems.LayerNotProcessed, midRound, soon, behind(func(v *nodeHealth) *wire.LayerID {
+	{problems.ConsensusFailing, midRound, oneLayer, func(f *farm) { f.health.tip.emptyLayers = 2 }},
+	{problems.LayersBehind, midRound, soon, behind(func(v *nodeHealth) *wire.LayerID {
 		return &v.layers.Processed
 	})},
-	{problems.LayerNotApplied, midRound, soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.layers.Applied })},
-	{problems.StateBehind, midRound, 3 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.layers.Applied })},
-	{problems.NoBlocks, midRound, 2 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.lastBlock })},
+	{problems.ConsensusFailing, midRound, soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.layers.Applied })},
+	{problems.LayersBehind, midRound, 3 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.layers.Applied })},
+	{problems.LayersBehind, midRound, 2 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.lastBlock })},
 	{problems.EligibilitiesLost, midRound, oneLayer, func(f *farm) {
 		f.earnings.recentLosses = map[wire.NodeID]loss{{}: {1, notSigned}}
 	}},
@@ -123,18 +123,17 @@ var mainnetFaults = []struct {
 		f.scheduled[wire.NodeID{}] = activation.IdentitySchedule{State: schedule.State{Option: "gone"}}
 	}},
 
-	{problems.RegistrationMissing, registrationOpens, oneLayer, stuckIn(activation.StepRegister, 31, "refused")},
-	{problems.RegistrationMissing, registrationOpens, 50 * time.Minute, stuckIn(activation.StepRegister, 31, "")},
+	{problems.ATXAtRisk, registrationOpens, oneLayer, stuckIn(activation.StepRegister, 31, "refused")},
+	{problems.ATXAtRisk, registrationOpens, 50 * time.Minute, stuckIn(activation.StepRegister, 31, "")},
 	{problems.StepFailing, gapOpens, soon, stuckIn(activation.StepWaitPoet, 30, "no proof")},
-	{problems.ATXNotPublished, gapOpens, 200 * time.Minute, stuckIn(activation.StepWaitPoet, 30, "")},
-	{problems.ATXNotPublished, gapOpens, 200 * time.Minute, stuckIn(activation.StepProve, 30, "it failed")},
+	{problems.ATXAtRisk, gapOpens, 200 * time.Minute, stuckIn(activation.StepWaitPoet, 30, "")},
+	{problems.ATXAtRisk, gapOpens, 200 * time.Minute, stuckIn(activation.StepProve, 30, "it failed")},
 	// The ATX itself can still be saved, for four days.
-	{problems.ATXNotPublished, gapCloses, oneLayer, stuckIn(activation.StepProve, 30, "")},
-	{problems.IdentityStuck, midRound, soon, func(f *farm) {
+	{problems.ATXAtRisk, gapCloses, oneLayer, stuckIn(activation.StepProve, 30, "")},
+	{problems.StepFailing, midRound, soon, func(f *farm) {
 		f.steps[0].Step, f.steps[0].Publish, f.steps[0].Since = activation.StepWaitData, 0, mainnet.EpochStart(29)
 	}},
-	{problems.ATXMissed, gapCloses, oneLayer, incident(activation.IncidentExpired)},
-	{problems.ATXMissedEarlier, midRound, soon, incident(activation.IncidentMissed)},
+	{problems.ATXMissed, midRound, soon, incident(activation.IncidentMissed)},
 
 	{problems.DiskUnavailable, midRound, time.Minute, func(f *farm) { f.disks[0].Seen = midRound }},
 	{problems.WorkerRefused, midRound, time.Minute, func(f *farm) { f.workers[0].Refusal = "its name is in use" }},
@@ -145,8 +144,8 @@ var mainnetFaults = []struct {
 	}},
 	{problems.NoSpaceForData, midRound, soon, func(f *farm) { f.disks[0].Capacity, f.disks[1].Capacity = 0, 0 }},
 	{problems.TaskFailing, gapOpens, soon, eachTask(contract.PostProve, fails)},
-	{problems.DataDiskFull, midRound, soon, eachTask(contract.PostInit, fails)},
-	{problems.CopyFailing, midRound, soon, func(f *farm) {
+	{problems.TaskFailing, midRound, soon, eachTask(contract.PostInit, fails)},
+	{problems.TaskFailing, midRound, soon, func(f *farm) {
 		f.disks[1].Status.Free = 1 << 50
 		move := f.addTask(contract.PostInit, f.steps[0].Node, midRound, false)
 		move.MoveTo, move.MovingTo = "rack1", "disk1"

@@ -100,8 +100,7 @@ func TestProblems_OfIdentities(t *testing.T) {
 	}
 	for summary, change := range map[string]func(*farmRows){
 		"The guard refused 1 signature of kind atx": incident(activation.IncidentRefused, uint8(signing.SlotATX)),
-		"1 identity missed the deadline":            incident(activation.IncidentExpired, 0),
-		"has no ATX for an epoch":                   incident(activation.IncidentMissed, 0),
+		"1 identity missed the deadline":            incident(activation.IncidentMissed, 0),
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
 		"Tasks of kind PostCheck failed": func(f *farmRows) {
 			f.incidents = []activation.Incident{{Event: activation.IncidentTask, TaskKind: contract.PostCheck}}
@@ -159,22 +158,22 @@ func TestProblems_OfIdentities(t *testing.T) {
 func TestProblems_OfTheNode(t *testing.T) {
 	f := healthy()
 	for name, change := range map[string]func(*nodeHealth){
-		"":                   func(*nodeHealth) {},
-		"DatabaseDown":       func(v *nodeHealth) { v.databaseErr = io.EOF },
-		"GossipUnavailable":  func(v *nodeHealth) { v.gossipErr = io.EOF },
-		"NATSDown":           func(v *nodeHealth) { v.busErr = io.EOF },
-		"NoLeaseHeld":        func(v *nodeHealth) { v.signs.State = new(f.now.Add(-time.Minute)) },
-		"NotSynced":          func(v *nodeHealth) { v.peers.Synced, v.layers.Processed = false, 0 },
-		"LayerNotProcessed":  func(v *nodeHealth) { v.layers.Processed -= 5 },
-		"LayerNotApplied":    func(v *nodeHealth) { v.layers.Applied -= 5 },
-		"StateBehind":        func(v *nodeHealth) { v.layers.Applied -= 13 },
-		"BeaconMissing":      func(v *nodeHealth) { v.signs.Beacon = false },
-		"ClockBehindHistory": func(v *nodeHealth) { v.peers.Synced, v.layers.Processed = false, 9240 },
-		"ClockWrong":         func(v *nodeHealth) { v.peers.Synced, v.peers.ClockOffset = false, time.Minute },
-		"NoPeers":            func(v *nodeHealth) { v.peers.Peers = 0 },
-		"NetworkSilent":      func(v *nodeHealth) { v.peers.Silent = true },
-		"LayersEmpty":        func(v *nodeHealth) { v.tip.emptyLayers = 2 },
-		"NoBlocks":           func(v *nodeHealth) { v.lastBlock -= 9 },
+		"":                          func(*nodeHealth) {},
+		"DatabaseDown":              func(v *nodeHealth) { v.databaseErr = io.EOF },
+		"ServiceDown gossip":        func(v *nodeHealth) { v.gossipErr = io.EOF },
+		"NATSDown":                  func(v *nodeHealth) { v.busErr = io.EOF },
+		"ServiceDown state":         func(v *nodeHealth) { v.signs.State = new(f.now.Add(-time.Minute)) },
+		"NotSynced":                 func(v *nodeHealth) { v.peers.Synced, v.layers.Processed = false, 0 },
+		"LayersBehind tortoise":     func(v *nodeHealth) { v.layers.Processed -= 5 },
+		"ConsensusFailing state":    func(v *nodeHealth) { v.layers.Applied -= 5 },
+		"LayersBehind state":        func(v *nodeHealth) { v.layers.Applied -= 13 },
+		"BeaconMissing":             func(v *nodeHealth) { v.signs.Beacon = false },
+		"ClockWrong history":        func(v *nodeHealth) { v.peers.Synced, v.layers.Processed = false, 9240 },
+		"ClockWrong":                func(v *nodeHealth) { v.peers.Synced, v.peers.ClockOffset = false, time.Minute },
+		"NodeIsolated no peers":     func(v *nodeHealth) { v.peers.Peers = 0 },
+		"NodeIsolated ballots":      func(v *nodeHealth) { v.peers.Silent = true },
+		"ConsensusFailing no block": func(v *nodeHealth) { v.tip.emptyLayers = 2 },
+		"LayersBehind block":        func(v *nodeHealth) { v.lastBlock -= 9 },
 
 		"DatabaseLoginRefused": func(v *nodeHealth) { v.databaseErr = &pgconn.PgError{Code: "28P01"} },
 	} {
@@ -187,10 +186,14 @@ func TestProblems_OfTheNode(t *testing.T) {
 				peers:     contract.GossipReply{Synced: true, Peers: 1, Listed: true, Evidence: contract.EvidenceFound},
 			}
 			change(&m.health)
+			name, observed, _ := strings.Cut(name, " ")
 			first, _ := m.status(f.now)
 			later, _ := m.status(f.now.Add(time.Hour))
 			require.Equal(t, name, strings.Join(namesOf(slices.Concat(first.Problems, first.Notices)), ","))
 			require.Equal(t, name, strings.Join(namesOf(later.Problems), ","))
+			for _, p := range later.Problems {
+				require.Contains(t, p.Summary, observed)
+			}
 			require.Equal(t, first.Services, later.Services, "since when a service is unavailable does not change")
 			require.Equal(t, len(later.Problems), exported(m), "%s is an alert after an hour", name)
 		})
@@ -202,7 +205,7 @@ func TestProblems_NameTheClockOfAStandaloneNode(t *testing.T) {
 	const standalone = true
 	found := h.checkSync(healthy().network, standalone, nil)
 	require.NotNil(t, found)
-	require.Equal(t, problems.ClockBehindHistory, found.Problem)
+	require.Equal(t, problems.ClockWrong, found.Problem)
 }
 
 func namesOf(all []*pb.Problem) []string {
@@ -244,7 +247,7 @@ func TestProblems_NoneBecauseAnIdentityListens(t *testing.T) {
 	d.SigningSince = f.now.Add(-6 * time.Minute)
 	require.Len(t, newFarmView(f).problems, 2, "by now its ATX must be signed")
 	d.Signing, f.now = signing.Imported, mainnet.PublishEnds(30).Add(-time.Hour)
-	require.Equal(t, "ATXNotPublished", newFarmView(f).problems[0].Name)
+	require.Equal(t, "ATXAtRisk", newFarmView(f).problems[0].Name)
 }
 
 func TestProblems_OnlyATXsThatThisNodeCouldHavePublishedAreMissed(t *testing.T) {

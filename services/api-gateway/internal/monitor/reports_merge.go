@@ -26,8 +26,13 @@ func (v *FarmView) addReported(own []problem, reported []reportedProblem, ownRep
 	}
 	all := own
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		if !slices.ContainsFunc(own, func(p problem) bool { return p.Name == name }) {
-			all = append(all, v.mergeReports(byName[name], ownReplica))
+		merged := v.mergeReports(byName[name], ownReplica)
+		i := slices.IndexFunc(own, func(p problem) bool { return p.Name == name })
+		switch {
+		case i < 0:
+			all = append(all, merged)
+		case merged.due && !merged.ofWorker && merged.Subject != all[i].Subject: // it is another symptom
+			all[i].detail = strings.TrimPrefix(all[i].detail+". "+merged.String(), ". ")
 		}
 	}
 	addErrors(all, reported)
@@ -101,7 +106,7 @@ func (v *FarmView) addScopes(merged *problem, all []reportedProblem) {
 	case merged.Problem == problems.PoetFailing:
 		merged.subjects = poets
 		merged.explainsFor = v.identitiesWith(dependsOnPoet)
-	case merged.Problem == problems.PostServiceProofsFailing:
+	case merged.Problem == problems.PostServiceFailing:
 		merged.explainsFor = v.identitiesWith(func(s *activation.IdentityStep) bool { return s.Remote })
 	}
 }

@@ -13,7 +13,8 @@ import (
 func reportOf(replica string, names ...string) contract.ProblemReport {
 	r := contract.ProblemReport{Replica: replica}
 	for _, name := range names {
-		r.Findings = append(r.Findings, contract.ProblemFinding{Problem: name, Subject: "a.b", Value: 20})
+		found := contract.ProblemFinding{Problem: name, Subject: "A message has waited {duration}", Value: 20}
+		r.Findings = append(r.Findings, found)
 	}
 	return r
 }
@@ -26,11 +27,11 @@ func shown(r *reports, now time.Time) []problem {
 func TestReports_EndOrExpire(t *testing.T) {
 	var r reports
 	now := time.Now()
-	r.add(now, contract.StateService, reportOf("state-2", "QueueOld"))
-	r.add(now, contract.StateService, reportOf("state-1", "QueueOld", "OfANewerRelease", "NoBlocks"))
+	r.add(now, contract.StateService, reportOf("state-2", "Overloaded"))
+	r.add(now, contract.StateService, reportOf("state-1", "Overloaded", "OfANewerRelease", "LayersBehind"))
 	found := shown(&r, now)
 	require.Len(t, found, 1)
-	require.Equal(t, "A message has waited 20s in a.b of state", found[0].String())
+	require.Equal(t, "A message has waited 20s", found[0].String())
 	require.Equal(t, "the process state-1 reports this (and 1 more)", found[0].detail)
 
 	r.add(now, contract.StateService, reportOf("state-1"))
@@ -40,7 +41,7 @@ func TestReports_EndOrExpire(t *testing.T) {
 
 func TestReports_OfTheOwnProcessShowOnlyTheError(t *testing.T) {
 	var r reports
-	report := reportOf("gateway", "OutboxOld")
+	report := reportOf("gateway", "MessagesStuck")
 	report.Findings[0].Error = "no stream"
 	r.add(time.Now(), contract.StateService, report)
 	require.Equal(t, "no stream", shown(&r, time.Now())[0].detail)
@@ -52,7 +53,7 @@ func TestReports_AreBoundedForEachService(t *testing.T) {
 	for i := range 2 * maxReports {
 		r.add(now, contract.PostWorkerService, reportOf(fmt.Sprint(i), "DiskLow"))
 	}
-	r.add(now, contract.StateService, reportOf("state", "OutboxOld"))
+	r.add(now, contract.StateService, reportOf("state", "MessagesStuck"))
 	found := shown(&r, now)
 	require.Len(t, found, 2)
 	require.Equal(t, maxReports, found[0].affected)

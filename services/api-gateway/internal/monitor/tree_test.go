@@ -65,7 +65,7 @@ func lacksData(identity int) func(*farm) {
 
 func missedATX(identity byte, epoch wire.EpochID) func(*farm) {
 	return func(f *farm) {
-		incident := activation.Incident{Event: activation.IncidentExpired, Node: wire.NodeID{identity}, Epoch: epoch}
+		incident := activation.Incident{Event: activation.IncidentMissed, Node: wire.NodeID{identity}, Epoch: epoch}
 		f.incidents = append(f.incidents, incident)
 	}
 }
@@ -86,9 +86,9 @@ func TestTree_CauseExplainsOnlyItsOwnIdentities(t *testing.T) {
 func TestTree_IdentitiesStopTheLayersOnlyOfAStandaloneNetwork(t *testing.T) {
 	s := newStory()
 	s.after(0, lacksData(0), noBlocks)
-	require.Equal(t, "PostDataUnavailable NoBlocks", s.after(time.Minute, lacksData(0), noBlocks))
+	require.Equal(t, "PostDataUnavailable LayersBehind", s.after(time.Minute, lacksData(0), noBlocks))
 	standalone := func(f *farm) { f.standalone = true }
-	require.Equal(t, "PostDataUnavailable(NoBlocks)", s.after(time.Minute, lacksData(0), noBlocks, standalone))
+	require.Equal(t, "PostDataUnavailable(LayersBehind)", s.after(time.Minute, lacksData(0), noBlocks, standalone))
 }
 
 func TestTree_CauseComesFirstAlthoughItsDelayIsLonger(t *testing.T) {
@@ -97,7 +97,7 @@ func TestTree_CauseComesFirstAlthoughItsDelayIsLonger(t *testing.T) {
 	require.Empty(t, s.after(0))
 
 	s.now = gapCloses.Add(-time.Minute)
-	require.Equal(t, "PoetFailing(RegistrationMissing StepFailing)",
+	require.Equal(t, "PoetFailing(ATXAtRisk StepFailing)",
 		s.after(0, stuckIn(activation.StepRegister, 31, "refused")))
 	require.True(t, s.status.Problems[0].Critical, "a cause is as urgent as its consequences")
 	require.True(t, s.alerts[0].Due)
@@ -107,7 +107,8 @@ func TestTree_CauseComesFirstAlthoughItsDelayIsLonger(t *testing.T) {
 func TestTree_FailingTaskIsNoMissingWorker(t *testing.T) {
 	s := newStory()
 	fullDisk := func(f *farm) { fails(&f.tasks[0]) }
-	require.Equal(t, "DataDiskFull", s.after(0, fullDisk))
+	s.after(0, fullDisk)
+	require.Equal(t, "TaskFailing", s.after(time.Minute, fullDisk))
 	require.Contains(t, s.status.Problems[0].Detail, "input/output error")
 }
 
@@ -126,10 +127,10 @@ func TestTree_FailingWorkYieldsToItsOwnProblem(t *testing.T) {
 func TestNotices_BecomeProblemsAfterTheirDelay(t *testing.T) {
 	s := newStory()
 	noPeers := func(f *farm) { f.health.peers.Peers = 0 }
-	require.Equal(t, "| NoPeers", s.after(0, noPeers))
+	require.Equal(t, "| NodeIsolated", s.after(0, noPeers))
 	require.False(t, s.status.Notices[0].Critical)
 	require.Zero(t, exported(s.Monitor))
-	require.Equal(t, "NoPeers", s.after(problems.NoPeers.For, noPeers))
+	require.Equal(t, "NodeIsolated", s.after(problems.NodeIsolated.For, noPeers))
 	require.Equal(t, 1, exported(s.Monitor))
 }
 
@@ -190,7 +191,7 @@ func TestNotices_HideNoUrgentConsequence(t *testing.T) {
 	s := newStory()
 	s.now = gapCloses.Add(-time.Minute)
 	noPeers := func(f *farm) { f.health.peers.Peers = 0 }
-	require.Equal(t, "NoPeers(RegistrationMissing)", s.after(0, noPeers, stuckIn(activation.StepRegister, 31, "")))
+	require.Equal(t, "NodeIsolated(ATXAtRisk)", s.after(0, noPeers, stuckIn(activation.StepRegister, 31, "")))
 }
 
 func TestTree_WorkerExplainsNoFaultOfTheNode(t *testing.T) {
@@ -234,5 +235,5 @@ func TestCost_CountsOnlyTheIdentitiesConcerned(t *testing.T) {
 	}
 	ofOne := mergeFindings(problems.PostDataUnavailable, []finding{{identity: v.identities[0]}})
 	require.Regexp(t, `about 10\S* SMH in each epoch, from 1 identity; 1\S* SMH`, v.costOf([]problem{ofOne}, 30))
-	require.Regexp(t, `about 20\S* SMH`, v.costOf([]problem{newProblem(problems.NoPeers, "", "")}, 30))
+	require.Regexp(t, `about 20\S* SMH`, v.costOf([]problem{newProblem(problems.NodeIsolated, "", "")}, 30))
 }

@@ -102,7 +102,7 @@ func beginCall(ctx context.Context, o Options, method string) func(panicked any,
 			level = slog.LevelWarn
 		}
 		o.Log.Log(ctx, level, "call finished", "method", method, "listener", o.Name, "code", code.String(),
-			"took", took, "reason", err) // the problem ApiErrors counts these
+			"took", took, "reason", err) // the problem RequestsFailing counts these
 		return err
 	}
 }

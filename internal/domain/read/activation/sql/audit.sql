@@ -19,8 +19,7 @@ SELECT DISTINCT ON (node_id) 'refused' AS event, node_id AS node, kind, NULL::ac
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
 WHERE at > clock.now() - interval '10 min'
 UNION ALL
-SELECT CASE WHEN noticed > clock.now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0, NULL,
-	'no ATX for epoch ' || epoch, epoch
+SELECT 'missed', node_id, 0, NULL, 'no ATX for epoch ' || epoch, epoch
 FROM activation.missed_epochs AS m
 -- Nothing is left to fix if the network stood still, or if the identity is new on this node.
 WHERE epoch >= $1::bigint AND EXISTS (

@@ -1,0 +1,45 @@
+package problems
+
+import "time"
+
+// certified selects the certifier's requests whose status matches.
+func certified(status string) Query {
+	return metric("certifier_requests_total").where("status", status)
+}
+
+var networkServicesProblems = []*Problem{
+	{
+		Name: "CertifierRejectsAll", For: 10 * time.Minute, Severity: Warning,
+		Check: func(m Metrics) Values {
+			return m.Rise(certified("403"), time.Hour).above(2).and(m.Rise(certified("200"), time.Hour).below(1))
+		},
+		Summary: "The certifier rejected {count} proofs in an hour, and accepted none",
+		Meaning: "Either the certifier has the PoST parameters of another network, so that no identity gets a " +
+			"certificate, or a client sends invalid proofs.",
+		Diagnosis:  "Compare `post_cfg` and `init_cfg` of the certifier with the section `post` of the network's file.",
+		Resolution: "Correct the parameters, and restart the certifier. If they are equal, nothing needs to be done.",
+	},
+	{
+		Name: "PoetFlooded", Severity: Warning,
+		// Four bits are half a million new keys in one round, and sixteen times the work for the next one.
+		Check:   exceeds(metric("poet_newcomer_extra_bits"), 3),
+		Summary: "A new identity needs {count} more bits of work to register at the PoET",
+		Meaning: "Very many keys without an ATX have registered for the open round. Each bit doubles the work " +
+			"for the next such key. Identities with an ATX or a certificate register as usual.",
+		Diagnosis: "The metrics `smeshery_poet_members` and `smeshery_poet_newcomer_extra_bits`. A PoET knows the " +
+			"ATXs only if it shares the database of a synced node.",
+		Resolution: "Run a certifier, so that new identities register with their PoST data and need no further work. " +
+			"The problem ends with the round.",
+	},
+	{
+		Name: "BootstrapDocumentOverdue", For: time.Minute, Severity: Critical,
+		Check:   exceeds(metric("bootstrap_overdue_seconds").by("document"), 0),
+		Logs:    []string{"bootstrap document not published; retrying"},
+		Summary: "The bootstrap document {subject} is overdue by {duration}",
+		Meaning: "The network may need this document for its next or its current epoch. Without a beacon the epoch " +
+			"has no ballots and no rewards.",
+		Diagnosis: "The log `bootstrap document not published; retrying` has the reason.",
+		Resolution: "If the node is not synced, give it peers. If it has no ATXs for the epoch, no identity has " +
+			"published one: check the PoETs and the identities. The document is then published for the next epoch.",
+	},
+}
