@@ -67,7 +67,7 @@ func (m *DataRequest) Fields(c *protobuf.Coder) {
 type DrainRequest struct {
 	// Disks are their public names.
 	Disks []string `json:"disks,omitzero"`
-	// Cancel ends the drain. Data that has moved stays on its new disk.
+	// Cancel ends the drain, and the deletions on these disks. Data that has moved stays on its new disk.
 	Cancel bool `json:"cancel,omitzero"`
 	// Destination is a placement for the data; empty is any disk.
 	Destination string `json:"destination,omitzero"`
@@ -75,6 +75,8 @@ type DrainRequest struct {
 	Rate uint64 `json:"rate,omitzero"`
 	// KeepDevice allows other disks on the same physical device, because that stays.
 	KeepDevice bool `json:"keep_device,omitzero"`
+	// Deletions are as in PruneRequest, but may name the used copies, whose earlier confirmations they replace.
+	Deletions []Deletion `json:"deletions,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -84,15 +86,17 @@ func (m *DrainRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "rate"}, &m.Rate, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "keep_device"}, &m.KeepDevice, protobuf.Bool)
 	protobuf.Repeated(c, protobuf.Field{Number: 6, Name: "disks", MaxCount: 1024}, &m.Disks, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 7, Name: "deletions", MaxCount: 131072}, &m.Deletions, protobuf.Nested)
 }
 
 // MoveRequest has the PoST data of identities moved.
 type MoveRequest struct {
 	Nodes []wire.NodeID `json:"nodes,omitzero"`
-	// Destination is a placement. Empty ends their moves.
+	// Destination is a placement. Empty ends their moves, and the deletions of their copies.
 	Destination string `json:"destination,omitzero"`
-	// Rate is as in DrainRequest.
-	Rate uint64 `json:"rate,omitzero"`
+	// Rate and Deletions are as in DrainRequest.
+	Rate      uint64     `json:"rate,omitzero"`
+	Deletions []Deletion `json:"deletions,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -100,6 +104,7 @@ func (m *MoveRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "nodes", MaxCount: 131072}, &m.Nodes, protobuf.IDs)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "destination", MaxLen: 512}, &m.Destination, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "rate"}, &m.Rate, protobuf.Uint)
+	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "deletions", MaxCount: 131072}, &m.Deletions, protobuf.Nested)
 }
 
 // PruneRequest confirms that unused copies are deleted, once the used copies are verified without them.

@@ -8,7 +8,7 @@ func DrainDisk() Endpoint[DrainRequest, None] { return farmAction[DrainRequest, 
 // MoveData replies when the request is stored. A repeat changes nothing.
 func MoveData() Endpoint[MoveRequest, None] { return farmAction[MoveRequest, None]("move") }
 
-// PruneData replies when the confirmations are stored. It skips copies that have changed or are in use by now.
+// PruneData replies when the confirmations are stored. It skips copies that have changed, or stay in use.
 func PruneData() Endpoint[PruneRequest, None] { return farmAction[PruneRequest, None]("prune") }
 
 // ConfigureDisk passes a request to its worker, and returns the result. Conflict: the worker has refused it, or does

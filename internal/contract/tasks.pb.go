@@ -60,6 +60,8 @@ const (
 	PutBack HiddenStep = 2
 	// DeleteHidden: the used copy is verified, and an operator has confirmed the deletion.
 	DeleteHidden HiddenStep = 3
+	// SendChecksums: leave the files hidden, and send their checksums. Those of the used copy have arrived.
+	SendChecksums HiddenStep = 4
 )
 
 // Worker identifies the process that sends a request. Only activation receives it. For a worker on another machine,
@@ -700,8 +702,11 @@ type HiddenRequest struct {
 	Worker  Worker `json:"worker,omitzero"`
 	Task    uint64 `json:"task,omitzero"`
 	Attempt uint32 `json:"attempt,omitzero"`
-	// Checksums is sent once the files are hidden and read, until a reply has arrived.
+	// Checksums is sent once the files are read, if the last reply was SendChecksums.
 	Checksums *Checksums `json:"checksums,omitzero"`
+	// Listing has the ranges that are going to be read, without checksums. It is sent once the files are hidden, until a
+	// reply has arrived.
+	Listing *Checksums `json:"listing,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -710,6 +715,7 @@ func (m *HiddenRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "task"}, &m.Task, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "attempt"}, &m.Attempt, protobuf.Uint)
 	protobuf.Optional(c, protobuf.Field{Number: 4, Name: "checksums"}, &m.Checksums, protobuf.Nested)
+	protobuf.Optional(c, protobuf.Field{Number: 5, Name: "listing"}, &m.Listing, protobuf.Nested)
 }
 
 // HiddenReply has the next step.

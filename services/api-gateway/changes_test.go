@@ -76,6 +76,19 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, &contract.DrainRequest{Disks: []string{"d"}}, drain.Load())
 	})
+	t.Run("a drain deletes only the bytes of its dry run", func(t *testing.T) {
+		_, err := storetest.Open(t, g.URL, "activation").Exec(ctx, "UPDATE disks SET seen = now()")
+		require.NoError(t, err)
+		plan, err := client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", Delete: true, DryRun: true})
+		require.NoError(t, err)
+		require.True(t, plan.NeedsConfirmation, plan.Effects)
+		require.Contains(t, strings.Join(plan.Effects, " "), "/a, once its identity has moved")
+		_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", Delete: true, Deletable: plan.Deletable - 1})
+		require.Equal(t, codes.FailedPrecondition, status.Code(err), err)
+		_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", Delete: true, Deletable: plan.Deletable})
+		require.NoError(t, err)
+		require.EqualValues(t, 1<<40, drain.Load().Deletions[0].Bytes)
+	})
 	t.Run("only the changes are audited", func(t *testing.T) {
 		g.audit.mu.Lock()
 		defer g.audit.mu.Unlock()
@@ -83,6 +96,7 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 			"Set the units of a.key (ca978112ca) to 4, deleting up to " + humanize.IBytes(r.Deletable) +
 				" of labels beyond them",
 			`Drain disk "rack1:d1"`,
+			`Drain disk "rack1:d1", and delete 1 old copies with 1.0 TiB`,
 		}, g.audit.descriptions)
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -12,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -36,7 +38,7 @@ func (s *Service) hide(ctx context.Context, j *job) (protobuf.Message, error) {
 		return nil, fmt.Errorf("hide: %w", err)
 	}
 	result := &contract.PostData{Node: j.task.Node}
-	reply, err := s.askNextStep(ctx, j, nil)
+	reply, err := s.askNextStep(ctx, j, contract.HiddenRequest{})
 	if err != nil {
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
@@ -60,10 +62,11 @@ func (s *Service) hide(ctx context.Context, j *job) (protobuf.Message, error) {
 	return result, nil
 }
 
-func (s *Service) askNextStep(ctx context.Context, j *job, sums *contract.Checksums) (contract.HiddenReply, error) {
-	return bus.Request(ctx, s.deps.Bus, contract.ReportHidden(), contract.HiddenRequest{
-		Worker: s.worker, Task: j.task.ID, Attempt: j.attempt.Load(), Checksums: sums,
-	})
+func (s *Service) askNextStep(ctx context.Context, j *job, r contract.HiddenRequest) (contract.HiddenReply, error) {
+	r.Worker = s.worker
+	r.Task = j.task.ID
+	r.Attempt = j.attempt.Load()
+	return bus.Request(ctx, s.deps.Bus, contract.ReportHidden(), r)
 }
 
 // beginHiding leaves an identity out of the announcements, until a scan has begun after the call of end.
@@ -85,9 +88,10 @@ func (d *disk) beginHiding(id wire.NodeID) (end func()) {
 
 // compareIn sends the checksums of a directory that cannot be changed.
 func (s *Service) compareIn(ctx context.Context, j *job, dir postdata.Dir, cfg postdata.ChecksumConfig) error {
-	_, err := s.awaitVerdict(ctx, j, func(ctx context.Context) (postdata.Checksums, error) {
+	sum := func(ctx context.Context, cfg postdata.ChecksumConfig) (postdata.Checksums, error) {
 		return postdata.SumReadable(ctx, dir, cfg)
-	})
+	}
+	_, err := s.awaitVerdict(ctx, j, &unusedReader{sum: sum, cfg: cfg})
 	return err
 }
 
@@ -108,9 +112,7 @@ func (s *Service) hideIn(ctx context.Context, j *job, dir postdata.Dir, cfg post
 	if owner := hidden.Metadata().NodeID; owner != j.task.Node {
 		return fmt.Errorf("%w: it is of %s, expected %s", ErrOtherIdentity, owner, j.task.Node)
 	}
-	verdict, err := s.awaitVerdict(ctx, j, func(ctx context.Context) (postdata.Checksums, error) {
-		return hidden.Sum(ctx, cfg)
-	})
+	verdict, err := s.awaitVerdict(ctx, j, &unusedReader{sum: hidden.Sum, cfg: cfg})
 	if err != nil || verdict.Step != contract.DeleteHidden {
 		return err
 	}
@@ -122,46 +124,66 @@ func (s *Service) hideIn(ctx context.Context, j *job, dir postdata.Dir, cfg post
 	return nil
 }
 
-// awaitVerdict reads the files of the unused copy, and sends their checksums to the queue. It asks for the next step
-// all the time, so that a proof need not wait for the reading.
-func (s *Service) awaitVerdict(
-	ctx context.Context, j *job, sum func(context.Context) (postdata.Checksums, error),
-) (contract.HiddenReply, error) {
+// unusedReader reads an unused copy in the background.
+type unusedReader struct {
+	sum func(context.Context, postdata.ChecksumConfig) (postdata.Checksums, error)
+	cfg postdata.ChecksumConfig
+	// unsentListing and checksums are nil until they are known. hasNews ends the pause before the next request.
+	unsentListing, checksums atomic.Pointer[contract.Checksums]
+	hasNews                  actor.Signal
+}
+
+func (r *unusedReader) run(ctx context.Context, j *job) error {
+	r.cfg.Listed = func(ranges []postdata.Range) {
+		for _, labels := range ranges {
+			j.total.Add(labels.Length / post.LabelSize)
+		}
+		if len(ranges) <= contract.MaxRanges { // otherwise the task fails below
+			r.unsentListing.Store(checksumsOf(postdata.Checksums{Ranges: ranges}))
+			r.hasNews.Notify()
+		}
+	}
+	sums, err := r.sum(ctx, r.cfg)
+	if err != nil {
+		return err
+	}
+	if len(sums.Ranges) > contract.MaxRanges {
+		return fmt.Errorf("it has more than %d files or readable parts", contract.MaxRanges)
+	}
+	j.done.Store(j.total.Load()) // also if it has left out damaged files
+	r.checksums.Store(checksumsOf(sums))
+	r.hasNews.Notify()
+	return nil
+}
+
+// awaitVerdict reads the files of the unused copy, and sends their checksums when the queue asks for them. It asks for
+// the next step all the time, so that a proof need not wait for the reading.
+func (s *Service) awaitVerdict(ctx context.Context, j *job, reader *unusedReader) (contract.HiddenReply, error) {
 	reading, ctx := actor.NewGroup(ctx)
 	defer reading.Stop()
-	read := make(chan *contract.Checksums, 1)
-	var hasRead actor.Signal
-	reading.Go(func() error {
-		sums, err := sum(ctx)
-		if err == nil && len(sums.Ranges) > contract.MaxRanges {
-			err = fmt.Errorf("it has more than %d files or readable parts", contract.MaxRanges)
-		}
-		if err == nil {
-			read <- checksumsOf(sums)
-			hasRead.Notify()
-		}
-		return err
-	})
-	var unsent *contract.Checksums
+	reading.Go(func() error { return reader.run(ctx, j) })
+	step := contract.StayHidden
 	lastReply := time.Now()
-	for hasRead.Sleep(ctx, s.cfg.Heartbeat) == nil {
-		select {
-		case unsent = <-read:
-		default:
+	for reader.hasNews.Sleep(ctx, s.cfg.Heartbeat) == nil {
+		request := contract.HiddenRequest{Listing: reader.unsentListing.Load()}
+		if step == contract.SendChecksums {
+			request.Checksums = reader.checksums.Load()
 		}
-		reply, err := s.askNextStep(ctx, j, unsent)
-		if err != nil && time.Since(lastReply) > maxSilentHeartbeats*s.cfg.Heartbeat {
+		reply, err := s.askNextStep(ctx, j, request)
+		switch {
+		case err != nil && time.Since(lastReply) > maxSilentHeartbeats*s.cfg.Heartbeat:
 			return reply, fmt.Errorf("%w: %w", errNoVerdict, err)
-		}
-		if err != nil {
+		case err != nil:
 			s.deps.Log.Debug("reporting hidden files failed; retrying", "err", err)
 			continue
-		}
-		unsent = nil
-		lastReply = time.Now()
-		if reply.Step != contract.StayHidden {
+		case reply.Step != contract.StayHidden && reply.Step != contract.SendChecksums:
 			return reply, nil
+		case reply.Step != step:
+			reader.hasNews.Notify()
 		}
+		reader.unsentListing.CompareAndSwap(request.Listing, nil)
+		step = reply.Step
+		lastReply = time.Now()
 	}
 	return contract.HiddenReply{}, context.Cause(ctx)
 }

@@ -1134,7 +1134,7 @@ type DrainDiskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A Disk.place, or a name that only one disk has. If a disk with data is missing at that place, that one is meant.
 	Disk string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
-	// Ends the drain. Identities that have moved stay on their new disks.
+	// Ends the drain and its deletions. Identities that have moved stay on their new disks.
 	Cancel bool `protobuf:"varint,2,opt,name=cancel,proto3" json:"cancel,omitempty"`
 	// Only returns the forecast, and is not audited.
 	DryRun bool `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
@@ -1145,7 +1145,11 @@ type DrainDiskRequest struct {
 	// The most bytes that are read from each disk in a second; 0 is no limit.
 	Rate uint64 `protobuf:"varint,6,opt,name=rate,proto3" json:"rate,omitempty"`
 	// The physical device stays, so the data may move to other disks on it.
-	KeepDevice    bool `protobuf:"varint,7,opt,name=keep_device,json=keepDevice,proto3" json:"keep_device,omitempty"`
+	KeepDevice bool `protobuf:"varint,7,opt,name=keep_device,json=keepDevice,proto3" json:"keep_device,omitempty"`
+	// Has the old copies deleted, each after the new one was verified without it.
+	Delete bool `protobuf:"varint,8,opt,name=delete,proto3" json:"delete,omitempty"`
+	// As in PruneDataRequest.
+	Deletable     uint64 `protobuf:"varint,9,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1229,6 +1233,20 @@ func (x *DrainDiskRequest) GetKeepDevice() bool {
 	return false
 }
 
+func (x *DrainDiskRequest) GetDelete() bool {
+	if x != nil {
+		return x.Delete
+	}
+	return false
+}
+
+func (x *DrainDiskRequest) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
+}
+
 type DrainDiskResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Not set for a dry run.
@@ -1242,6 +1260,7 @@ type DrainDiskResponse struct {
 	// As in Change.
 	Effects           []string `protobuf:"bytes,6,rep,name=effects,proto3" json:"effects,omitempty"`
 	NeedsConfirmation bool     `protobuf:"varint,7,opt,name=needs_confirmation,json=needsConfirmation,proto3" json:"needs_confirmation,omitempty"`
+	Deletable         uint64   `protobuf:"varint,8,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -1325,6 +1344,13 @@ func (x *DrainDiskResponse) GetNeedsConfirmation() bool {
 	return false
 }
 
+func (x *DrainDiskResponse) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
+}
+
 // Change is the reply of an action on disks or storage workers. A dry run returns it too, and is not audited.
 type Change struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1334,7 +1360,7 @@ type Change struct {
 	Effects []string `protobuf:"bytes,2,rep,name=effects,proto3" json:"effects,omitempty"`
 	// The action can cost labels, days of computing or rewards, so a person should see its effects first.
 	NeedsConfirmation bool `protobuf:"varint,3,opt,name=needs_confirmation,json=needsConfirmation,proto3" json:"needs_confirmation,omitempty"`
-	// The bytes of labels that PruneData deletes.
+	// The bytes of labels that the change deletes.
 	Deletable uint64 `protobuf:"varint,4,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	// The command line of InviteWorker. It has a secret, which is shown only this once.
 	Command string `protobuf:"bytes,5,opt,name=command,proto3" json:"command,omitempty"`
@@ -1421,9 +1447,12 @@ type MoveIdentitiesRequest struct {
 	// Names, ids, or patterns of names such as rack7-*.
 	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
 	// As in DrainDiskRequest. Empty ends the moves of these identities, which stay where they are by then.
-	Destination   string `protobuf:"bytes,2,opt,name=destination,proto3" json:"destination,omitempty"`
-	Rate          uint64 `protobuf:"varint,3,opt,name=rate,proto3" json:"rate,omitempty"`
-	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	Destination string `protobuf:"bytes,2,opt,name=destination,proto3" json:"destination,omitempty"`
+	Rate        uint64 `protobuf:"varint,3,opt,name=rate,proto3" json:"rate,omitempty"`
+	DryRun      bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in DrainDiskRequest.
+	Delete        bool   `protobuf:"varint,5,opt,name=delete,proto3" json:"delete,omitempty"`
+	Deletable     uint64 `protobuf:"varint,6,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1484,6 +1513,20 @@ func (x *MoveIdentitiesRequest) GetDryRun() bool {
 		return x.DryRun
 	}
 	return false
+}
+
+func (x *MoveIdentitiesRequest) GetDelete() bool {
+	if x != nil {
+		return x.Delete
+	}
+	return false
+}
+
+func (x *MoveIdentitiesRequest) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
 }
 
 type AddDiskRequest struct {
@@ -2827,7 +2870,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12\x1a\n" +
 	"\blocation\x18\x05 \x01(\tR\blocation\x12&\n" +
 	"\x0fafter_first_atx\x18\x06 \x01(\bR\rafterFirstAtx\x12\x1c\n" +
-	"\tdeletable\x18\a \x01(\x04R\tdeletable\"\xc6\x01\n" +
+	"\tdeletable\x18\a \x01(\x04R\tdeletable\"\xfc\x01\n" +
 	"\x10DrainDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x16\n" +
 	"\x06cancel\x18\x02 \x01(\bR\x06cancel\x12\x17\n" +
@@ -2836,7 +2879,9 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vdestination\x18\x05 \x01(\tR\vdestination\x12\x12\n" +
 	"\x04rate\x18\x06 \x01(\x04R\x04rate\x12\x1f\n" +
 	"\vkeep_device\x18\a \x01(\bR\n" +
-	"keepDevice\"\x84\x02\n" +
+	"keepDevice\x12\x16\n" +
+	"\x06delete\x18\b \x01(\bR\x06delete\x12\x1c\n" +
+	"\tdeletable\x18\t \x01(\x04R\tdeletable\"\xa2\x02\n" +
 	"\x11DrainDiskResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x16\n" +
 	"\x06copied\x18\x02 \x01(\rR\x06copied\x12 \n" +
@@ -2844,21 +2889,24 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\rwithout_space\x18\x04 \x01(\rR\fwithoutSpace\x12\x1a\n" +
 	"\bobstacle\x18\x05 \x01(\tR\bobstacle\x12\x18\n" +
 	"\aeffects\x18\x06 \x03(\tR\aeffects\x12-\n" +
-	"\x12needs_confirmation\x18\a \x01(\bR\x11needsConfirmation\"\xcc\x01\n" +
+	"\x12needs_confirmation\x18\a \x01(\bR\x11needsConfirmation\x12\x1c\n" +
+	"\tdeletable\x18\b \x01(\x04R\tdeletable\"\xcc\x01\n" +
 	"\x06Change\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
 	"\aeffects\x18\x02 \x03(\tR\aeffects\x12-\n" +
 	"\x12needs_confirmation\x18\x03 \x01(\bR\x11needsConfirmation\x12\x1c\n" +
 	"\tdeletable\x18\x04 \x01(\x04R\tdeletable\x12\x18\n" +
 	"\acommand\x18\x05 \x01(\tR\acommand\x12\x14\n" +
-	"\x05token\x18\x06 \x01(\tR\x05token\"\x86\x01\n" +
+	"\x05token\x18\x06 \x01(\tR\x05token\"\xbc\x01\n" +
 	"\x15MoveIdentitiesRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
 	"identities\x12 \n" +
 	"\vdestination\x18\x02 \x01(\tR\vdestination\x12\x12\n" +
 	"\x04rate\x18\x03 \x01(\x04R\x04rate\x12\x17\n" +
-	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"=\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\x16\n" +
+	"\x06delete\x18\x05 \x01(\bR\x06delete\x12\x1c\n" +
+	"\tdeletable\x18\x06 \x01(\x04R\tdeletable\"=\n" +
 	"\x0eAddDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x17\n" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\xba\x01\n" +

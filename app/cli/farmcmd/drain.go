@@ -12,7 +12,7 @@ import (
 
 const drainText = `
 Labels are copied, also between machines. Those that no disk can supply are computed, and the command asks first. An
-identity proves from the old disk until its new data is verified. Nothing is deleted.
+identity proves from the old disk until its new data is verified. Nothing is deleted without --delete.
 "smeshery disk list" shows the progress, and says when a disk can be removed.`
 
 func diskDrain(ui *terminal.UI) *cobra.Command {
@@ -35,6 +35,7 @@ func withDrain(ui *terminal.UI, c *cobra.Command, setName func(*pb.DrainDiskRequ
 	r := new(pb.DrainDiskRequest)
 	c.Flags().StringVar(&r.Destination, "to", "", "storage worker or `disk` that gets the identities; default is any")
 	nodeapi.RateFlag(c.Flags(), &r.Rate)
+	nodeapi.DeleteFlag(c.Flags(), &r.Delete)
 	c.Flags().BoolVar(&r.KeepDevice, "keep-device", false,
 		"the physical device stays, so the data may move to its other partitions or directories")
 	c.Flags().BoolVar(&r.Cancel, "cancel", false, "end the drain; identities that have moved stay on their new disks")
@@ -42,6 +43,8 @@ func withDrain(ui *terminal.UI, c *cobra.Command, setName func(*pb.DrainDiskRequ
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
 			setName(r, args[0])
 			r.DryRun = dryRun
-			return c.DrainDisk(ctx, r)
+			reply, err := c.DrainDisk(ctx, r)
+			r.Deletable = reply.GetDeletable() // the real request confirms what the dry run has shown
+			return reply, err
 		})
 }

@@ -59,10 +59,11 @@ func identityMove(ui *terminal.UI) *cobra.Command {
 		Long: `IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'. PLACE is a storage worker, the name of
 disks, or WORKER:DISK. With --cancel, leave out PLACE.
 The labels are copied, also between machines. Each identity proves from its old copy until the new one is verified, and
-loses no epoch. "smeshery identity list" shows the progress. "smeshery disk prune" deletes the old copies afterwards.`,
+loses no epoch. "smeshery identity list" shows the progress. Nothing is deleted without --delete.`,
 	}
 	r := new(pb.MoveIdentitiesRequest)
 	nodeapi.RateFlag(c.Flags(), &r.Rate)
+	nodeapi.DeleteFlag(c.Flags(), &r.Delete)
 	cancel := c.Flags().Bool("cancel", false, "end the moves of these identities")
 	return nodeapi.WithChange(ui, c, 1, command.Many,
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
@@ -75,6 +76,8 @@ loses no epoch. "smeshery identity list" shows the progress. "smeshery disk prun
 				return nil, command.Usagef("missing argument, expected an IDENTITY and a PLACE")
 			}
 			r.DryRun = dryRun
-			return c.MoveIdentities(ctx, r)
+			reply, err := c.MoveIdentities(ctx, r)
+			r.Deletable = reply.GetDeletable() // the real request confirms what the dry run has shown
+			return reply, err
 		})
 }

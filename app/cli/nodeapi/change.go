@@ -70,6 +70,11 @@ func confirm(ui *terminal.UI, yes bool, preview Change) error {
 	return ui.Confirm(yes, strings.TrimSuffix(text.String(), "\n"))
 }
 
+// DeleteFlag adds --delete to a command that moves identities.
+func DeleteFlag(set *pflag.FlagSet, deletes *bool) {
+	set.BoolVar(deletes, "delete", false, "delete each old copy after the new one was verified without it; asks first")
+}
+
 // RateFlag adds --rate to a command that copies labels.
 func RateFlag(set *pflag.FlagSet, bytesPerSecond *uint64) {
 	set.Func("rate", "most `bytes` that are read from each disk in a second, such as 100MB; default is no limit",

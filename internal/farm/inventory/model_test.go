@@ -34,7 +34,7 @@ func TestSequences_LoseNoLabel(t *testing.T) {
 	t.Log(events)
 	for _, event := range []string{
 		"wipe", "remove spare copy", "pruned copy", "move", "initialize", "deleted file", "computed file", "proof",
-		"withheld trial",
+		"withheld trial", "delete after move",
 	} {
 		require.Greater(t, events[event], int(*sequences/4), event)
 	}
@@ -90,14 +90,23 @@ func (m *model) Restore() {
 // Drain leaves the liar's disk alone, because the operator does not know that it lies.
 func (m *model) Drain(r contract.DrainRequest) {
 	m.drains[r.Disks[0]] = !r.Cancel && r.Disks[0] != liarsDisk
+	m.confirm(r.Deletions)
 }
 
-func (m *model) Move(r contract.MoveRequest) { m.of(r.Nodes[0]).MoveTo = r.Destination }
+func (m *model) Move(r contract.MoveRequest) {
+	m.of(r.Nodes[0]).MoveTo = r.Destination
+	m.confirm(r.Deletions)
+}
 
-func (m *model) Prune(r contract.PruneRequest) {
-	deletion := r.Deletions[0]
-	copies := m.of(deletion.Node).Copies
-	copies[slices.IndexFunc(copies, func(c read.Copy) bool { return c.ID == deletion.Copy })].Deletable = deletion.Bytes
+func (m *model) Prune(r contract.PruneRequest) { m.confirm(r.Deletions) }
+
+// confirm stores confirmations that no later request withdraws, so the plan alone must keep the labels.
+func (m *model) confirm(deletions []contract.Deletion) {
+	for _, deletion := range deletions {
+		copies := m.of(deletion.Node).Copies
+		confirmed := slices.IndexFunc(copies, func(c read.Copy) bool { return c.ID == deletion.Copy })
+		copies[confirmed].Deletable = deletion.Bytes
+	}
 }
 
 func (m *model) Initialize(id wire.NodeID) {

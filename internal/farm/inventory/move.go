@@ -8,7 +8,8 @@ import (
 )
 
 // A move gives data a full replica on another disk, because its disk is drained or an operator has named another place.
-// It deletes nothing. Once the replica is credible, chooseCopy switches to it.
+// Once the replica is credible, chooseCopy switches to it. The old copy is then deleted like any unused copy, if an
+// operator has confirmed that before or afterwards (spare.go).
 //
 // Labels are copied from any worker that has them. Copying takes hours, and computing takes days.
 

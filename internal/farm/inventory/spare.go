@@ -140,7 +140,7 @@ func (p *Plan) Hides() bool { return !p.isUnmounted(p.Verifying) }
 // read, and becomes spare in a second verification, when it is unmounted.
 func (p *Plan) OnlyCompares() bool { return p.Hides() && !p.Verifying.CanBeHidden() }
 
-// NeedsProof reports whether the verification without p.Verifying includes a proof. Checksums are enough only if one
+// NeedsProof reports whether the verification without p.Verifying rests on a proof. Checksums are enough only if one
 // worker has both copies, because that worker could destroy the labels anyway.
 func (p *Plan) NeedsProof() bool {
 	isOnOtherWorker := p.Verifying.On.Place.Worker != p.Home.Place.Worker

@@ -39,6 +39,8 @@ type ChecksumConfig struct {
 	Yield func(ctx context.Context)
 	// Progress gets the number of bytes of each read.
 	Progress func(bytes uint64)
+	// Listed gets the range of each file before any is read. Sum does not need it, because it is given its ranges.
+	Listed func([]Range)
 }
 
 // DamageError means that the file with a label has wrong or unreadable labels.

@@ -14,7 +14,7 @@ import (
 func quietSum(suspects ...uint64) ChecksumConfig {
 	return ChecksumConfig{
 		Challenge: [32]byte{1}, Suspects: suspects, Scrypt: smallParams().Scrypt,
-		Yield: func(context.Context) {}, Progress: func(uint64) {},
+		Yield: func(context.Context) {}, Progress: func(uint64) {}, Listed: func([]Range) {},
 	}
 }
 
@@ -34,6 +34,19 @@ func flipBit(t *testing.T, dir string, k uint64, offset int) {
 	require.NoError(t, err)
 	raw[offset] ^= 1
 	require.NoError(t, os.WriteFile(path, raw, fileMode))
+}
+
+func TestHidden_ListsItsRangesBeforeItReads(t *testing.T) {
+	_, opts := initialized(t)
+	var listed []Range
+	cfg := quietSum()
+	cfg.Listed = func(ranges []Range) { listed = ranges }
+	cfg.Progress = func(uint64) { require.NotEmpty(t, listed) }
+	summed := hideAndSum(t, opts.Dir, cfg).Ranges
+	for i := range summed {
+		summed[i].Checksum = nil
+	}
+	require.Equal(t, summed, listed)
 }
 
 func TestSum_MatchesACopyWithOtherFileSizes(t *testing.T) {

@@ -89,6 +89,7 @@ func (s *summer) sumAllReadable(ctx context.Context) (sums Checksums, _ error) {
 		return sums, err
 	}
 	sums.Files = identify(files)
+	s.cfg.Listed(s.rangesOf(files))
 	for _, file := range files {
 		err := s.checkIfSuspect(ctx, file)
 		if _, damaged := errors.AsType[*DamageError](err); damaged {
@@ -97,13 +98,28 @@ func (s *summer) sumAllReadable(ctx context.Context) (sums Checksums, _ error) {
 		if err != nil {
 			return sums, err
 		}
-		ranges, err := s.sumReadable(ctx, file.number*s.fileSize, file.size-file.size%post.LabelSize)
+		whole := s.rangeOf(file)
+		ranges, err := s.sumReadable(ctx, whole.Offset, whole.Length)
 		if err != nil {
 			return sums, err
 		}
 		sums.Ranges = append(sums.Ranges, ranges...)
 	}
 	return sums, nil
+}
+
+func (s *summer) rangeOf(file labelFile) Range {
+	return Range{Offset: file.number * s.fileSize, Length: file.size - file.size%post.LabelSize}
+}
+
+// rangesOf returns the ranges of the files that have labels.
+func (s *summer) rangesOf(files []labelFile) (ranges []Range) {
+	for _, file := range files {
+		if whole := s.rangeOf(file); whole.Length > 0 {
+			ranges = append(ranges, whole)
+		}
+	}
+	return ranges
 }
 
 // sumReadable returns a range as a whole, or else the parts of it that have no bad sectors.

@@ -66,6 +66,9 @@ func (f *folder) readPart(name string, offset uint64, part []byte) error {
 		return err
 	}
 	defer f.closeFile(file)
+	if offset == 0 { // where direct reads are not possible, the cache must not answer for the disk
+		dropCache(file, 0, 0)
+	}
 	_, err = f.readLabels(name, uncached(file), part, offset)
 	if errors.Is(err, syscall.EIO) && f.checkDiskReadable() == nil {
 		err = fmt.Errorf("%w: %w", ErrBadSectors, err)

@@ -42,7 +42,7 @@ func drainBesideLiar(s *site) {
 	command := pick(s, "command",
 		[]string{"disk", "drain", honest.place(), "--to", l.name},
 		[]string{"identity", "move", s.pattern(), l.name})
-	s.move(command...)
+	s.move(s.mayDelete(command...)...)
 	s.followAdvice("the liar has had to prove", func() bool { return l.proofs.Load() > 0 || honest.removed })
 	require.False(s, honest.removed, "the only labels were given up for a claim")
 

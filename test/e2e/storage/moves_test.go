@@ -3,6 +3,7 @@ package storage
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,14 +37,16 @@ func moveBetweenMachines(s *site, choose victim) {
 		[]string{"identity", "move", s.pattern(), target.place()},
 		[]string{"disk", "drain", source.place(), "--to", target.place()},
 		[]string{"worker", "drain", source.machine.name, "--to", target.machine.name})
+	s.requireRefusal("--yes", append(command, "--delete")...)
+	command = s.mayDelete(command...)
 	s.cli.Run(append(command, "--dry-run")...)
-	s.move(append(command, "--rate", lowestRate)...) // without --yes, it would refuse to compute labels
+	s.move(append(command, "--rate", lowestRate)...)
 	begun := pick(s, "files before the kill", 1, files/2, files)
 	s.Every(glance).Await("the copy has begun", func() bool { return len(target.find(labelFiles)) >= begun })
 	s.killAndStart(killed)
 
-	isMove := command[0] == "identity"
-	if isMove { // a drain hides by itself
+	hidesByItself := command[1] == "drain" || slices.Contains(command, "--delete")
+	if !hidesByItself {
 		s.awaitAllOn(target)
 		s.Await("a prune is advised", s.pruneIfAdvised)
 	}
@@ -93,7 +96,7 @@ func drainReadOnlyDisk(s *site) {
 	s.Await("the disk has no open files for writing", func() bool { return remountReadOnly(failing.Dir) == nil })
 	s.Await("the disk is read-only", func() bool { return s.statusOf(source).GetReadOnly() })
 
-	s.move("disk", "drain", source.place(), "--to", target.place())
+	s.move(s.mayDelete("disk", "drain", source.place(), "--to", target.place())...)
 	s.followAdvice("the node asks for an unmount", func() bool {
 		return strings.Contains(s.statusOf(source).GetDrainObstacle(), "unmount its disk")
 	})
@@ -114,7 +117,7 @@ func moveThroughNode(s *site) {
 	own := s.addNew(&machine{Node: s.node}, s.name)
 	for _, move := range [][2]*disk{{remote, own}, {own, remote}} {
 		from, to := move[0], move[1]
-		s.move("identity", "move", s.pattern(), to.place())
+		s.move(s.mayDelete("identity", "move", s.pattern(), to.place())...)
 		s.followAdvice("the old copy is deleted", func() bool { return len(from.find("postdata_*")) == 0 })
 		s.awaitAllOn(to)
 	}

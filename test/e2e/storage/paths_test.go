@@ -76,7 +76,7 @@ func (s *site) drainIfPossible(d, destination *disk) {
 	if d.removed || destination.removed {
 		return
 	}
-	s.move("disk", "drain", d.place(), "--to", destination.place(), "--keep-device", "--yes")
+	s.move(s.mayDelete("disk", "drain", d.place(), "--to", destination.place(), "--keep-device", "--yes")...)
 	s.followAdvice("the drain of "+d.place()+" has a verdict", func() bool {
 		return d.removed || s.statusOf(d).GetDrainObstacle() != "" && s.hasNothingToPrune()
 	})

@@ -61,6 +61,11 @@ func (s *site) move(args ...string) {
 	s.cli.Run(args...)
 }
 
+// mayDelete adds, half of the time, the confirmation to delete the old copies to a command that moves identities.
+func (s *site) mayDelete(args ...string) []string {
+	return append(args, pick(s, "confirmation", nil, []string{"--delete", "--yes"})...)
+}
+
 func (s *site) requireRefusal(why string, args ...string) {
 	s.Helper()
 	out, err := s.cli.Try(args...)

@@ -142,7 +142,8 @@ func (s *sequence) drain() {
 		d := farm.Disks[s.IntN(len(farm.Disks))]
 		s.note("drain", d.Place, !d.Draining)
 		if d.Name != "" {
-			s.Drain(contract.DrainRequest{Disks: []string{d.Name}, Cancel: d.Draining})
+			isLeft := func(p *inventory.Plan) bool { return !d.Draining && p.Disk == d.Name }
+			s.Drain(contract.DrainRequest{Disks: []string{d.Name}, Cancel: d.Draining, Deletions: s.mayDelete(isLeft)})
 		}
 	}
 }
@@ -153,7 +154,26 @@ func (s *sequence) move() {
 	destination := []string{place.String(), place.Worker, ""}[s.IntN(3)]
 	id := Node(s.IntN(Identities))
 	s.note("move", id, destination)
-	s.Move(contract.MoveRequest{Nodes: []wire.NodeID{id}, Destination: destination})
+	isLeft := func(p *inventory.Plan) bool { return p.Observed.Node == id && !p.Home.Place.Matches(destination) }
+	s.Move(contract.MoveRequest{Nodes: []wire.NodeID{id}, Destination: destination, Deletions: s.mayDelete(isLeft)})
+}
+
+// mayDelete confirms, half of the time, that the used copies which a move leaves behind are deleted.
+func (s *sequence) mayDelete(isLeft func(*inventory.Plan) bool) (deletions []contract.Deletion) {
+	if s.IntN(2) == 0 {
+		return nil
+	}
+	_, plans := s.plans()
+	for _, p := range plans {
+		if p.Used == nil || !p.Used.CanBeHidden() || !isLeft(p) {
+			continue
+		}
+		s.note("delete after move", p.Location)
+		old := find(s.Folders(), p.Location)
+		s.pruned[old.key()] = true
+		deletions = append(deletions, contract.Deletion{Node: p.Observed.Node, Copy: p.Used.ID, Bytes: p.Used.Bytes})
+	}
+	return deletions
 }
 
 // followAdvice does everything at once that one status suggests or allows.

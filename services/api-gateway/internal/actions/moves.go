@@ -18,7 +18,9 @@ import (
 // minRate keeps the readers of a slow copy from taking it for a dead one.
 const minRate = 256 << 10
 
-const keepsOldCopies = `Nothing is deleted. "smeshery disk prune" deletes the old copies afterwards.`
+const keepsOldCopies = `Nothing is deleted. Add --delete for that, or run "smeshery disk prune" afterwards.`
+
+const stayWhereTheyAre = "The identities stay on the disks that they use by now, and no further copy is deleted."
 
 func checkRate(rate uint64) error {
 	if rate != 0 && rate < minRate {
@@ -51,18 +53,15 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 	options := contract.DrainRequest{
 		Cancel: r.Cancel, Destination: r.Destination, Rate: r.Rate, KeepDevice: r.KeepDevice,
 	}
-	out := new(pb.DrainDiskResponse)
+	out := &pb.DrainDiskResponse{Effects: []string{"The drain ends. " + stayWhereTheyAre}}
 	description := "Cancel the drain of " + subject
 	if !r.Cancel {
-		moves, err := s.planDrain(ctx, snapshot, disks, options)
-		if err != nil {
+		var deleted *deletions
+		if out, deleted, err = s.previewDrain(ctx, r, snapshot, disks, options); err != nil {
 			return nil, err
 		}
-		out = &pb.DrainDiskResponse{
-			Copied: moves.Copied, Initialized: moves.Initialized, WithoutSpace: moves.WithoutSpace,
-			Obstacle: moves.Obstacle, Effects: moves.Effects(), NeedsConfirmation: moves.Initialized > 0,
-		}
-		description = "Drain " + subject + describeRoute(r.Destination, r.Rate)
+		options.Deletions = deleted.copies
+		description = "Drain " + subject + describeRoute(r.Destination, r.Rate) + deleted.auditSuffix()
 	}
 	if !r.DryRun {
 		out.Action, err = s.runAndRefresh(ctx, description, func(ctx context.Context) error {
@@ -70,6 +69,29 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 		})
 	}
 	return out, err
+}
+
+func (s *Server) previewDrain(
+	ctx context.Context, r *pb.DrainDiskRequest, snapshot *monitor.Snapshot, disks []*activation.Disk,
+	options contract.DrainRequest,
+) (*pb.DrainDiskResponse, *deletions, error) {
+	datasets, err := s.Monitor.Datasets(ctx, disks)
+	if err != nil {
+		return nil, nil, err
+	}
+	deleted, err := planOldCopies(r, snapshot, datasets, monitor.CopiesOn(disks))
+	if err != nil {
+		return nil, nil, err
+	}
+	moves, err := snapshot.PlanDrain(disks, options, datasets)
+	if err != nil {
+		return nil, nil, err
+	}
+	return &pb.DrainDiskResponse{
+		Copied: moves.Copied, Initialized: moves.Initialized, WithoutSpace: moves.WithoutSpace,
+		Obstacle: moves.Obstacle, Effects: append(moves.Effects(), deleted.effects...),
+		NeedsConfirmation: moves.Initialized > 0 || deleted.bytes > 0, Deletable: deleted.bytes,
+	}, deleted, nil
 }
 
 // disksToDrain returns the disks of a request, and their name for the audit.
@@ -100,17 +122,6 @@ func findRealDisk(snapshot *monitor.Snapshot, text string, choices ...monitor.Di
 		return nil, status.Errorf(codes.NotFound, "no disk is known at %.80q: %s", text, disk.Status.Error)
 	}
 	return disk, err
-}
-
-func (s *Server) planDrain(
-	ctx context.Context, snapshot *monitor.Snapshot, disks []*activation.Disk, options contract.DrainRequest,
-	added ...activation.Disk,
-) (*monitor.Moves, error) {
-	datasets, err := s.Monitor.Datasets(ctx, disks)
-	if err != nil {
-		return nil, err
-	}
-	return snapshot.PlanDrain(disks, options, datasets, added...)
 }
 
 // drain sends one request for all disks, so that no identity moves from one of them to another.
@@ -145,27 +156,34 @@ func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest
 		return nil, err
 	}
 	selection := describeSelection(identities, r.Identities)
-	move := send(s, contract.MoveData(), contract.MoveRequest{
-		Nodes: idsOf(identities), Destination: r.Destination, Rate: r.Rate,
-	})
+	move := contract.MoveRequest{Nodes: idsOf(identities), Destination: r.Destination, Rate: r.Rate}
 	if r.Destination == "" {
-		change := &pb.Change{Effects: []string{"The identities stay on the disks that they use by now."}}
-		return s.apply(ctx, change, r.DryRun, "Cancel the move of "+selection, move)
+		change := &pb.Change{Effects: []string{stayWhereTheyAre}}
+		return s.apply(ctx, change, r.DryRun, "Cancel the move of "+selection, send(s, contract.MoveData(), move))
 	}
 
 	datasets, err := s.Monitor.Datasets(ctx, nil, idsOf(identities)...)
 	if err != nil {
 		return nil, err
 	}
+	deleted, err := planOldCopies(r, snapshot, datasets, monitor.CopiesLeftFor(r.Destination))
+	if err != nil {
+		return nil, err
+	}
+	move.Deletions = deleted.copies
 	moves, staying := snapshot.PlanMove(datasets, r.Destination, r.Rate)
 	if err := checkAllFit(moves, r.Destination); err != nil {
 		return nil, err
 	}
-	change := &pb.Change{Effects: moves.Effects(), NeedsConfirmation: moves.Initialized > 0}
+	change := &pb.Change{
+		Effects: moves.Effects(), Deletable: deleted.bytes,
+		NeedsConfirmation: moves.Initialized > 0 || deleted.bytes > 0,
+	}
 	if staying > 0 {
 		change.Effects = append(change.Effects,
 			fmt.Sprintf("%d identities are there already, or get their first data there.", staying))
 	}
-	change.Effects = append(change.Effects, keepsOldCopies)
-	return s.apply(ctx, change, r.DryRun, "Move "+selection+describeRoute(r.Destination, r.Rate), move)
+	change.Effects = append(change.Effects, deleted.effects...)
+	description := "Move " + selection + describeRoute(r.Destination, r.Rate) + deleted.auditSuffix()
+	return s.apply(ctx, change, r.DryRun, description, send(s, contract.MoveData(), move))
 }

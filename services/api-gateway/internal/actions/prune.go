@@ -25,25 +25,77 @@ func (s *Server) PruneData(ctx context.Context, r *pb.PruneDataRequest) (*pb.Cha
 	if r.Cancel {
 		return s.cancelPrune(ctx, r, found)
 	}
-	change := new(pb.Change)
-	var prune contract.PruneRequest
+	deleted := describeDeletions(found, kept, "unused")
+	if err := deleted.checkConfirmed(r); err != nil {
+		return nil, err
+	}
+	change := &pb.Change{Effects: deleted.effects, Deletable: deleted.bytes, NeedsConfirmation: deleted.bytes > 0}
+	description := fmt.Sprintf("Verify and delete %s on %.512q", deleted.summary, r.Disk)
+	prune := contract.PruneRequest{Deletions: deleted.copies}
+	return s.apply(ctx, change, r.DryRun, description, send(s, contract.PruneData(), prune))
+}
+
+// deletions is what a prune, a move or a drain deletes.
+type deletions struct {
+	copies  []contract.Deletion
+	bytes   uint64
+	summary string
+	effects []string
+}
+
+func describeDeletions(found []monitor.Prunable, kept []string, adjective string) *deletions {
+	d := new(deletions)
 	var deleted []string
 	for _, c := range found {
-		prune.Deletions = append(prune.Deletions, c.Deletion)
-		change.Deletable += c.Bytes
+		d.copies = append(d.copies, c.Deletion)
+		d.bytes += c.Bytes
 		deleted = append(deleted, fmt.Sprintf("Deletes %s in %s.", humanize.IBytes(c.Bytes), c.Text))
 	}
-	summary := fmt.Sprintf("%d unused copies with %s", len(found), humanize.IBytes(change.Deletable))
-	change.Effects = slices.Concat(listed(kept), listed(deleted), []string{
-		summary + " are deleted, each after the copy in use was verified without it.",
+	d.summary = fmt.Sprintf("%d %s copies with %s", len(found), adjective, humanize.IBytes(d.bytes))
+	d.effects = slices.Concat(listed(kept), listed(deleted), []string{
+		d.summary + " are deleted, each after the copy in use was verified without it.",
 	})
-	change.NeedsConfirmation = len(found) > 0
-	if !r.DryRun && change.Deletable > r.Deletable {
-		return nil, refused("this deletes %s, which is more than was confirmed; confirm it with %d as deletable",
-			summary, change.Deletable)
+	return d
+}
+
+// confirmation is a request that may delete copies.
+type confirmation interface {
+	GetDryRun() bool
+	GetDeletable() uint64
+}
+
+func (d *deletions) checkConfirmed(r confirmation) error {
+	if !r.GetDryRun() && d.bytes > r.GetDeletable() {
+		return refused("this deletes %s, which is more than was confirmed; confirm it with %d as deletable",
+			d.summary, d.bytes)
 	}
-	description := fmt.Sprintf("Verify and delete %s on %.512q", summary, r.Disk)
-	return s.apply(ctx, change, r.DryRun, description, send(s, contract.PruneData(), prune))
+	return nil
+}
+
+// auditSuffix returns the end of a move's entry in the audit.
+func (d *deletions) auditSuffix() string {
+	if d.bytes == 0 {
+		return ""
+	}
+	return ", and delete " + d.summary
+}
+
+// moveRequest is a request to move identities or to drain disks.
+type moveRequest interface {
+	confirmation
+	GetDelete() bool
+}
+
+// planOldCopies returns what a move deletes. It fails if that is more than the request confirms.
+func planOldCopies(
+	r moveRequest, snapshot *monitor.Snapshot, datasets []activation.Dataset, old monitor.CopyChoice,
+) (*deletions, error) {
+	if !r.GetDelete() {
+		return &deletions{effects: []string{keepsOldCopies}}, nil
+	}
+	found, kept := snapshot.PlanPrune(datasets, old)
+	deleted := describeDeletions(found, kept, "old")
+	return deleted, deleted.checkConfirmed(r)
 }
 
 func (s *Server) planPrune(ctx context.Context, r *pb.PruneDataRequest) ([]monitor.Prunable, []string, error) {
@@ -64,7 +116,11 @@ func (s *Server) planPrune(ctx context.Context, r *pb.PruneDataRequest) ([]monit
 	if err != nil {
 		return nil, nil, err
 	}
-	found, kept := snapshot.PlanPrune(disks, datasets)
+	choice := monitor.UnusedCopiesOn(disks)
+	if r.Cancel { // a move may have the confirmation for a copy that is still in use
+		choice = monitor.CopiesOn(disks)
+	}
+	found, kept := snapshot.PlanPrune(datasets, choice)
 	return found, kept, nil
 }
 

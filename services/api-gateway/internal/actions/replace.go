@@ -38,7 +38,11 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 	}
 	disks := []*activation.Disk{old}
 	options := contract.DrainRequest{Destination: cmp.Or(r.Destination, old.Place.String()), Rate: r.Rate}
-	moves, err := s.planDrain(ctx, snapshot, disks, options, added...)
+	datasets, err := s.Monitor.Datasets(ctx, disks)
+	if err != nil {
+		return nil, err
+	}
+	moves, err := snapshot.PlanDrain(disks, options, datasets, added...)
 	if err = cmp.Or(err, checkAllFit(moves, options.Destination)); err != nil {
 		return nil, err
 	}

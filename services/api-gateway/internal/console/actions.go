@@ -76,7 +76,7 @@ func (c *Console) actionPage(result *pb.Change, failure error) page {
 		for i := range f.Fields {
 			if f.Fields[i].IsConfirmation {
 				f.Fields[i].Value = fmt.Sprint(view.Result.GetDeletable())
-				view.AwaitsPreview = view.Result == nil
+				view.AwaitsPreview = f.Risky && view.Result == nil
 			}
 		}
 		return view, err

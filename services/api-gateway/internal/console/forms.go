@@ -34,7 +34,7 @@ type form struct {
 type field struct {
 	Name, Label, Help, Value string
 	Optional                 bool
-	// IsConfirmation marks a hidden field that the preview fills in. Without it, only the preview can be submitted.
+	// IsConfirmation marks a hidden field that the preview fills in. Until then, a risky form has only its preview.
 	IsConfirmation bool
 	Choices        []string
 }

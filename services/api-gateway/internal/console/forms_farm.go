@@ -19,6 +19,8 @@ var (
 		Name: "rate", Label: "Rate", Optional: true,
 		Help: "The most that is read from each disk in a second, such as 100MB.",
 	}
+	deleteField    = question("delete", "Delete the old copies")
+	deletableField = field{Name: "deletable", IsConfirmation: true}
 )
 
 // question returns a field for yes or no. It names the flag with the same meaning, because errors refer to that flag.
@@ -30,6 +32,8 @@ func question(flag, label string) field {
 }
 
 func (r *request) isYes(name string) bool { return r.text(name) == answerYes }
+
+func (r *request) deletable() uint64 { return r.numberUpTo(deletableField.Name, math.MaxInt64) }
 
 func (r *request) rate() uint64 {
 	text := r.text(rateField.Name)
@@ -76,11 +80,11 @@ func (c *Console) diskForms() []form {
 		},
 		Fields: []field{
 			{Name: "disk", Label: "Disk", Help: "WORKER:DISK, or a storage worker."},
-			{Name: "deletable", IsConfirmation: true},
+			deletableField,
 		},
 		do: submitChange(c.Actions.PruneData, func(r *request, in *pb.PruneDataRequest) {
 			in.Disk = r.text("disk")
-			in.Deletable = r.numberUpTo("deletable", math.MaxInt64)
+			in.Deletable = r.deletable()
 			in.DryRun = r.dryRun
 		}),
 	}, {
@@ -97,7 +101,8 @@ func (c *Console) diskForms() []form {
 func (c *Console) moveForms() []form {
 	effects := []string{
 		"Labels are copied, also between machines. Labels that no disk can supply are computed, which can take days.",
-		"Each identity proves from its old copy until the new one is verified. Nothing is deleted.",
+		"Each identity proves from its old copy until the new one is verified.",
+		"Nothing is deleted unless you ask for it.",
 	}
 	return []form{{
 		Name: "move", Title: "Move identities", Summary: "Copy their data to another disk or machine.",
@@ -105,12 +110,14 @@ func (c *Console) moveForms() []form {
 		Fields: []field{
 			{Name: "identity", Label: "Identities", Help: "Names, ids or patterns such as rack7-*."},
 			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Empty ends their moves.", Optional: true},
-			rateField,
+			rateField, deleteField, deletableField,
 		},
 		do: submitChange(c.Actions.MoveIdentities, func(r *request, in *pb.MoveIdentitiesRequest) {
 			in.Identities = strings.Fields(r.text("identity"))
 			in.Destination = r.text("to")
 			in.Rate = r.rate()
+			in.Delete = r.isYes(deleteField.Name)
+			in.Deletable = r.deletable()
 			in.DryRun = r.dryRun
 		}),
 	}, {
@@ -120,7 +127,7 @@ func (c *Console) moveForms() []form {
 			{Name: "disk", Label: "Disk", Help: diskField.Help, Optional: true},
 			{Name: "worker", Label: "Or a storage worker", Help: "All its disks are drained.", Optional: true},
 			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Empty is any disk.", Optional: true},
-			rateField,
+			rateField, deleteField, deletableField,
 			question("keep-device", "The physical device stays"),
 			question("cancel", "End the drain instead"),
 		},
@@ -132,6 +139,8 @@ func (c *Console) moveForms() []form {
 			}
 			in.Destination = r.text("to")
 			in.Rate = r.rate()
+			in.Delete = r.isYes(deleteField.Name)
+			in.Deletable = r.deletable()
 			in.KeepDevice = r.isYes("keep-device")
 			in.Cancel = r.isYes("cancel")
 			in.DryRun = r.dryRun
@@ -159,11 +168,10 @@ func (c *Console) drain(ctx context.Context, in *pb.DrainDiskRequest) (*pb.Chang
 	if err != nil {
 		return nil, err
 	}
-	change := &pb.Change{Action: reply.Action, Effects: reply.Effects, NeedsConfirmation: reply.NeedsConfirmation}
-	if in.Cancel {
-		change.Effects = []string{"The drain ends. The identities stay on the disks that they use by now."}
-	}
-	return change, nil
+	return &pb.Change{
+		Action: reply.Action, Effects: reply.Effects,
+		NeedsConfirmation: reply.NeedsConfirmation, Deletable: reply.Deletable,
+	}, nil
 }
 
 func (c *Console) workerForms() []form {

@@ -160,8 +160,10 @@ func (v *FarmView) describeCopy(plan *inventory.Plan, dataCopy *inventory.Copy) 
 func noteOn(plan *inventory.Plan, dataCopy *inventory.Copy) string {
 	isConfirmed := dataCopy.Deletable > 0
 	switch {
-	case !dataCopy.IsRedundant(), dataCopy.Obstacle != "", !dataCopy.CanBeHidden():
-		return "keep it: " + whyNotPruned(dataCopy)
+	case !dataCopy.IsRedundant(), dataCopy.Obstacle != "":
+		return "keep it: " + dataCopy.NeededBecause
+	case !dataCopy.CanBeHidden():
+		return "keep it: " + whyNotHidden(dataCopy)
 	case dataCopy.Bytes == 0:
 		return "it has no labels"
 	case dataCopy == plan.Verifying && isConfirmed:
@@ -175,13 +177,9 @@ func noteOn(plan *inventory.Plan, dataCopy *inventory.Copy) string {
 	}
 }
 
-func whyNotPruned(dataCopy *inventory.Copy) string {
-	switch {
-	case !dataCopy.IsRedundant() || dataCopy.Obstacle != "":
-		return dataCopy.NeededBecause
-	case !dataCopy.Reachable:
+func whyNotHidden(dataCopy *inventory.Copy) string {
+	if !dataCopy.Reachable {
 		return "no running worker has its disk"
-	default:
-		return "its disk cannot be written"
 	}
+	return "its disk cannot be written"
 }

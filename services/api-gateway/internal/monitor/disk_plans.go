@@ -6,10 +6,11 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
-// Prunable is an unused copy for which a deletion can be confirmed, or has been.
+// Prunable is a copy for which a deletion can be confirmed, or has been.
 type Prunable struct {
 	contract.Deletion
 	// Text names its directory and its identity.
@@ -17,31 +18,66 @@ type Prunable struct {
 	IsConfirmed bool
 }
 
-// PlanPrune is the dry run of pruning some disks. kept has the reason for each other copy on them that is not in use.
-func (v *FarmView) PlanPrune(
-	disks []*activation.Disk, datasets []activation.Dataset,
-) (found []Prunable, kept []string) {
+// CopyChoice selects the copies that an operator wants deleted.
+type CopyChoice func(*inventory.Plan, *inventory.Copy) bool
+
+// CopiesOn selects all copies on some disks.
+func CopiesOn(disks []*activation.Disk) CopyChoice {
+	return func(_ *inventory.Plan, c *inventory.Copy) bool { return slices.Contains(disks, c.On) }
+}
+
+// UnusedCopiesOn selects the copies on some disks that no identity uses.
+func UnusedCopiesOn(disks []*activation.Disk) CopyChoice {
+	return func(p *inventory.Plan, c *inventory.Copy) bool { return c != p.Used && slices.Contains(disks, c.On) }
+}
+
+// CopiesLeftFor selects the used copies that a move to a destination leaves behind.
+func CopiesLeftFor(destination string) CopyChoice {
+	return func(p *inventory.Plan, c *inventory.Copy) bool { return c == p.Used && c.On.MustBeLeft(destination) }
+}
+
+// PlanPrune is the dry run of deleting some copies, the used ones after a move. kept has the reason for each of them
+// that cannot be deleted.
+func (v *FarmView) PlanPrune(datasets []activation.Dataset, isChosen CopyChoice) (found []Prunable, kept []string) {
 	farm := v.rows.farmOf(v.rows.disks)
 	for _, plan := range slicesx.Map(datasets, farm.Decide) {
-		owner := plan.Observed.Node
 		for _, c := range plan.Copies {
-			if c == plan.Used || c.Bytes == 0 || !slices.Contains(disks, c.On) {
+			if c.Bytes == 0 || !isChosen(plan, c) {
 				continue
 			}
 			where := withWorker(workerName(c.On.Place.Worker), c.Dir)
 			isConfirmed := c.Deletable > 0
-			if canBePruned := c.IsRedundant() && c.CanBeHidden(); !canBePruned && !isConfirmed {
-				kept = append(kept, fmt.Sprintf("%s is kept: %s.", where, whyNotPruned(c)))
+			if reason := whyKept(plan, c); reason != "" && !isConfirmed {
+				kept = append(kept, fmt.Sprintf("%s is kept: %s.", where, reason))
 				continue
 			}
+			successor := "whose identity uses its copy on " + placeName(plan.Place)
+			if c == plan.Used {
+				successor = "once its identity has moved"
+			}
 			found = append(found, Prunable{
-				Deletion:    contract.Deletion{Node: owner, Copy: c.ID, Bytes: c.Bytes},
-				Text:        fmt.Sprintf("%s, whose identity uses its copy on %s", where, placeName(plan.Place)),
+				Deletion:    contract.Deletion{Node: plan.Observed.Node, Copy: c.ID, Bytes: c.Bytes},
+				Text:        where + ", " + successor,
 				IsConfirmed: isConfirmed,
 			})
 		}
 	}
 	return found, kept
+}
+
+// whyKept returns why the deletion of a copy cannot be confirmed; empty if it can.
+func whyKept(plan *inventory.Plan, c *inventory.Copy) string {
+	isUsed := c == plan.Used
+	switch {
+	case !isUsed && !c.IsRedundant():
+		return c.NeededBecause
+	case !c.CanBeHidden():
+		return whyNotHidden(c)
+	case isUsed && (!c.Complete || c.Growing > 0): // a confirmation is for files that do not change
+		return "it is not complete"
+	default:
+		return ""
+	}
 }
 
 // IsInUse reports whether an identity that works on this node proves from a disk, or waits for it.

@@ -665,7 +665,7 @@ CREATE INDEX copies_unused ON copies (disk, place) WHERE NOT used;
 CREATE INDEX copies_by_spare_for ON copies (spare_for) WHERE spare_for IS NOT NULL;
 CREATE INDEX copies_by_compared_with ON copies (compared_with) WHERE compared_with IS NOT NULL;
 
-CREATE TYPE verification_stage AS ENUM ('hiding', 'reading', 'proving', 'passed');
+CREATE TYPE verification_stage AS ENUM ('hiding', 'reading', 'comparing', 'proving', 'passed');
 CREATE TABLE verifications (
 	node_id      bytea PRIMARY KEY CHECK (length(node_id) = 32),
 	unused_copy  bigint NOT NULL,
@@ -681,7 +681,7 @@ CREATE TABLE verifications (
 COMMENT ON TABLE verifications IS 'The used copies that are being verified while an unused copy is out of reach.';
 COMMENT ON COLUMN verifications.hide_task IS 'The PostHide of the unused copy; NULL if its disk is unmounted instead.';
 COMMENT ON COLUMN verifications.hide_attempt IS 'The attempt that hides the files. Any other attempt has put them back in between.';
-COMMENT ON COLUMN verifications.checksums IS 'The bus.v1.Checksums of the hidden files.';
+COMMENT ON COLUMN verifications.checksums IS 'The bus.v1.Checksums of the used copy.';
 COMMENT ON COLUMN verifications.stage_task IS 'The PostChecksum or the PostProve of the used copy that the stage waits for.';
 
 CREATE TABLE drains (

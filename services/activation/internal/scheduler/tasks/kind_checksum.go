@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -21,35 +20,64 @@ func hashOfInput(s *submission) []byte {
 }
 
 func (*Queue) verifyChecksums(_ *task, input *contract.PostChecksumInput, result *contract.Checksums) error {
-	sameRange := func(a, b contract.LabelRange) bool { return a.Offset == b.Offset && a.Length == b.Length }
 	if !slices.EqualFunc(input.Ranges, result.Ranges, sameRange) {
 		return fmt.Errorf("%w: it has other ranges of labels than were requested", errMismatch)
 	}
 	return nil
 }
 
-// compareChecksums continues a verification if the used copy has the labels of the hidden copy, in other files.
-func (c *completion) compareChecksums(ctx context.Context) error {
+// storeUsedChecksums keeps the checksums of the used copy until the hidden copy is read too.
+func (c *completion) storeUsedChecksums(ctx context.Context) error {
 	v, err := c.tx.verificationOf(ctx, c.task)
 	if err != nil || v == nil {
 		return err
 	}
-	stored, err := store.Query[[]byte](ctx, c.tx, statement("hidden_checksums"), v.NodeID).One()
+	if isUnmounted := v.HideTask == 0; isUnmounted {
+		return c.tx.beginProving(ctx, v)
+	}
+	if err := store.Exec(ctx, c.tx, statement("store_used_checksums"), v.NodeID, c.report.Result); err != nil {
+		return err
+	}
+	return c.tx.awaitHider(ctx, v, stageComparing)
+}
+
+// compareChecksums continues a verification if the used copy has the labels of the hidden copy, in other files.
+func (r *reconciliation) compareChecksums(ctx context.Context, v *verification, hidden *contract.Checksums) error {
+	stored, err := store.Query[[]byte](ctx, r, statement("used_checksums"), v.NodeID).One()
 	if err != nil {
 		return err
 	}
-	var hidden, used contract.Checksums
-	if err := errors.Join(protobuf.Unmarshal(stored, &hidden), protobuf.Unmarshal(c.report.Result, &used)); err != nil {
+	var used contract.Checksums
+	if err := protobuf.Unmarshal(stored, &used); err != nil {
 		return err
 	}
-	if haveCommonFile(&hidden, &used) {
-		return c.tx.abandonVerification(ctx, v.NodeID,
+	if haveCommonFile(hidden, &used) {
+		return r.abandonVerification(ctx, v.NodeID,
 			"the copy in use has some of the very same files, through a mount or a link")
 	}
-	if suspects := firstLabelsOfDifferences(hidden.Ranges, used.Ranges); len(suspects) > 0 {
-		return c.storeDifferences(ctx, v, suspects)
+	counterparts, found := findRanges(hidden.Ranges, used.Ranges)
+	if !found { // bad sectors have split a hidden file into other ranges than were listed
+		return r.beginReading(ctx, v, hidden.Ranges)
 	}
-	return c.tx.passStage(ctx, v)
+	if suspects := firstLabelsOfDifferences(hidden.Ranges, counterparts); len(suspects) > 0 {
+		return r.storeDifferences(ctx, v, suspects)
+	}
+	if v.lacksProof(hidden.Ranges) {
+		return r.beginProving(ctx, v)
+	}
+	return r.pass(ctx, v)
+}
+
+func sameRange(a, b contract.LabelRange) bool { return a.Offset == b.Offset && a.Length == b.Length }
+
+// findRanges returns the ranges of all that are wanted, and reports whether none is missing. Both are in one order.
+func findRanges(wanted, all []contract.LabelRange) (found []contract.LabelRange, _ bool) {
+	for _, labels := range all {
+		if next := len(found); next < len(wanted) && sameRange(labels, wanted[next]) {
+			found = append(found, labels)
+		}
+	}
+	return found, len(found) == len(wanted)
 }
 
 func haveCommonFile(a, b *contract.Checksums) bool {
@@ -73,16 +101,16 @@ func firstLabelsOfDifferences(hidden, used []contract.LabelRange) (indices []uin
 
 // storeDifferences has the verification repeated at once, with both workers looking for wrong labels in the files that
 // differ. It fails if they have done that already, and neither has found any.
-func (c *completion) storeDifferences(ctx context.Context, v *verification, suspects []uint64) error {
+func (r *reconciliation) storeDifferences(ctx context.Context, v *verification, suspects []uint64) error {
 	var failure string
 	if len(v.Suspects) > 0 {
 		failure = fmt.Sprintf("%d of its files differ from the copy in use, and it is not known which is right",
 			len(suspects))
 	}
-	if err := store.Exec(ctx, c.tx, statement("store_suspects"), v.UnusedCopy, suspects); err != nil {
+	if err := store.Exec(ctx, r, statement("store_suspects"), v.UnusedCopy, suspects); err != nil {
 		return err
 	}
-	return c.tx.abandonVerification(ctx, v.NodeID, failure)
+	return r.abandonVerification(ctx, v.NodeID, failure)
 }
 
 // storeFailedRead stores the damage that a full read has met, so that the used copy is repaired first. Any other

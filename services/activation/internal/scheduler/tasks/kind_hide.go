@@ -55,8 +55,15 @@ func (r *reconciliation) nextHiddenStep(
 		return stayHidden, store.Exec(ctx, r, statement("record_hiding"), t.node, t.attempt, timeout)
 	case v.HideAttempt != t.attempt:
 		return putBack, r.abandonVerification(ctx, t.node, noFailure)
-	case v.Stage == stageHiding && request.Checksums != nil:
-		return stayHidden, r.storeHiddenChecksums(ctx, v, request.Checksums)
+	case v.Stage == stageHiding && request.Listing != nil:
+		return stayHidden, r.beginReading(ctx, v, request.Listing.Ranges)
+	case v.Stage == stageComparing && request.Checksums == nil:
+		return contract.HiddenReply{Step: contract.SendChecksums}, nil
+	case v.Stage == stageComparing:
+		if err := r.compareChecksums(ctx, v, request.Checksums); err != nil {
+			return putBack, err
+		}
+		return stayHidden, r.replan(ctx, t.node) // a difference leads to other work
 	case v.Stage == stagePassed:
 		return r.conclude(ctx, v, t)
 	default:
@@ -82,14 +89,6 @@ func (r *reconciliation) checkedVerificationOf(ctx context.Context, t *task) (*v
 		return nil, err
 	}
 	return r.verificationOf(ctx, t)
-}
-
-func (r *reconciliation) storeHiddenChecksums(ctx context.Context, v *verification, sums *contract.Checksums) error {
-	encoded := protobuf.MustMarshal(sums)
-	if err := store.Exec(ctx, r, statement("store_hidden_checksums"), v.NodeID, encoded); err != nil {
-		return err
-	}
-	return r.beginReading(ctx, v, sums.Ranges)
 }
 
 // conclude ends a verification that has passed. A copy that is going to be deleted leaves the inventory at once, so

@@ -134,7 +134,7 @@ func (c *completion) passVerification(ctx context.Context) error {
 	if err != nil || v == nil {
 		return err
 	}
-	return c.tx.passStage(ctx, v)
+	return c.tx.pass(ctx, v)
 }
 
 // creditCopy makes the copy that has proved the preferred copy.

@@ -112,7 +112,7 @@ func specOf(kind contract.TaskKind) kindSpec {
 		return kindSpec{
 			key:        hashOfInput,
 			verify:     decoded((*Queue).verifyChecksums),
-			onComplete: (*completion).compareChecksums,
+			onComplete: (*completion).storeUsedChecksums,
 			onFail:     (*completion).storeFailedRead,
 		}
 	}

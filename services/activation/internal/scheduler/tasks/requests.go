@@ -36,10 +36,12 @@ func (q *Queue) Drain(ctx context.Context, r contract.DrainRequest) error {
 		for _, disk := range r.Disks {
 			queueDrain(batch, &r, disk, onDisk[disk])
 		}
+		queueConfirmations(batch, r.Deletions)
 	})
 }
 
 func queueDrain(batch *pgx.Batch, r *contract.DrainRequest, disk string, ids []wire.NodeID) {
+	queueWithdrawals(batch, ids, disk, r.Cancel)
 	if r.Cancel {
 		batch.Queue(statement("cancel_drain"), disk, ids)
 		return
@@ -55,17 +57,32 @@ func (q *Queue) Move(ctx context.Context, r contract.MoveRequest) error {
 	return q.storeRequest(ctx, "move", r.Nodes, func(batch *pgx.Batch) {
 		batch.Queue(statement("add_identities"), r.Nodes)
 		batch.Queue(statement("set_move"), r.Nodes, sanitize(r.Destination), boundedCount(r.Rate))
+		const allDisks = ""
+		cancels := r.Destination == ""
+		queueWithdrawals(batch, r.Nodes, allDisks, cancels)
+		queueConfirmations(batch, r.Deletions)
 	})
 }
 
 // Prune stores or withdraws the confirmations to delete some copies.
 func (q *Queue) Prune(ctx context.Context, r contract.PruneRequest) error {
-	ids := slicesx.Map(r.Deletions, func(d *contract.Deletion) wire.NodeID { return d.Node })
-	copies := slicesx.Map(r.Deletions, func(d *contract.Deletion) int64 { return d.Copy })
-	bytes := slicesx.Map(r.Deletions, func(d *contract.Deletion) int64 { return boundedCount(d.Bytes) })
-	return q.storeRequest(ctx, "deletions", ids, func(batch *pgx.Batch) {
-		batch.Queue(statement("confirm_deletions"), ids, copies, bytes)
+	return q.storeRequest(ctx, "deletions", ownersOf(r.Deletions), func(batch *pgx.Batch) {
+		queueConfirmations(batch, r.Deletions)
 	})
+}
+
+func ownersOf(deletions []contract.Deletion) []wire.NodeID {
+	return slicesx.Map(deletions, func(d *contract.Deletion) wire.NodeID { return d.Node })
+}
+
+func queueConfirmations(batch *pgx.Batch, deletions []contract.Deletion) {
+	copies := slicesx.Map(deletions, func(d *contract.Deletion) int64 { return d.Copy })
+	bytes := slicesx.Map(deletions, func(d *contract.Deletion) int64 { return boundedCount(d.Bytes) })
+	batch.Queue(statement("confirm_deletions"), ownersOf(deletions), copies, bytes)
+}
+
+func queueWithdrawals(batch *pgx.Batch, ids []wire.NodeID, disk string, cancels bool) {
+	batch.Queue(statement("withdraw_deletions"), pgx.StrictNamedArgs{"node_ids": ids, "disk": disk, "cancels": cancels})
 }
 
 // storeRequest stores what an operator requests for some identities, and replans them. What has failed for them is

@@ -17,14 +17,16 @@ import (
 )
 
 // stage is a value of the Postgres enum verification_stage. A verification goes through them in this order. It skips
-// hiding if the unused copy is unmounted, and proving unless it needs a proof.
+// hiding and comparing if the unused copy is unmounted, and proving unless it needs a proof.
 type stage string
 
 const (
-	// stageHiding: a PostHide hides the unused copy, and reads it. That task stays open until the end.
+	// stageHiding: a PostHide hides the unused copy, and lists its ranges. That task stays open until the end.
 	stageHiding stage = "hiding"
-	// stageReading: a PostChecksum reads the used copy.
+	// stageReading: a PostChecksum reads the used copy, while the PostHide reads the unused one.
 	stageReading stage = "reading"
+	// stageComparing: the checksums of the used copy are stored, and the PostHide is asked for its own.
+	stageComparing stage = "comparing"
 	// stageProving: the used copy makes a proof for a fresh challenge.
 	stageProving stage = "proving"
 	// stagePassed: the PostHide has yet to confirm that the files were hidden all the time.
@@ -42,10 +44,23 @@ type verification struct {
 	// HideTask, HideAttempt and StageTask are 0 if there is none.
 	HideTask, StageTask uint64
 	HideAttempt         uint32
-	// Location is that of the used copy. Suspects and Deletable are of the unused copy.
+	// Location is that of the used copy. ProvedLast is set if its files have made the identity's last proof.
 	read.Location
-	Suspects  []uint64
-	Deletable uint64
+	ProvedLast bool
+	// These are of the unused copy.
+	Suspects         []uint64
+	Deletable, Bytes uint64
+}
+
+// lacksProof reports whether the used copy must still prove, after it has matched some ranges of the unused copy. Fresh
+// checksums of all labels that would go show more than a second proof could (ADR 0117).
+func (v *verification) lacksProof(matched []contract.LabelRange) bool {
+	var bytes uint64
+	for _, labels := range matched {
+		bytes += labels.Length
+	}
+	lastProofCounts := v.ProvedLast && bytes >= v.Bytes
+	return v.NeedsProof && !lastProofCounts
 }
 
 // verificationOf returns the open verification that waits for a task; nil if there is none.
@@ -133,18 +148,23 @@ func (r *reconciliation) beginStage(
 	return store.Exec(ctx, r, statement("set_verification_stage"), v.NodeID, string(next), id)
 }
 
-// passStage follows a task of the used copy that has succeeded.
-func (r *reconciliation) passStage(ctx context.Context, v *verification) error {
+func (r *reconciliation) beginProving(ctx context.Context, v *verification) error {
+	input := &contract.PostProveInput{Challenge: freshChallenge()}
+	return r.beginStage(ctx, v, stageProving, contract.PostProve, input)
+}
+
+// awaitHider begins a stage that ends with a request of the PostHide.
+func (r *reconciliation) awaitHider(ctx context.Context, v *verification, next stage) error {
 	const noTask = 0
-	switch {
-	case v.Stage == stageReading && v.NeedsProof:
-		input := &contract.PostProveInput{Challenge: freshChallenge()}
-		return r.beginStage(ctx, v, stageProving, contract.PostProve, input)
-	case v.HideTask != 0:
-		return store.Exec(ctx, r, statement("set_verification_stage"), v.NodeID, string(stagePassed), noTask)
-	default:
-		return store.Exec(ctx, r, statement("mark_spare"), v.NodeID)
+	return store.Exec(ctx, r, statement("set_verification_stage"), v.NodeID, string(next), noTask)
+}
+
+// pass follows the last test of the used copy.
+func (r *reconciliation) pass(ctx context.Context, v *verification) error {
+	if v.HideTask != 0 {
+		return r.awaitHider(ctx, v, stagePassed)
 	}
+	return store.Exec(ctx, r, statement("mark_spare"), v.NodeID)
 }
 
 // abandonVerification ends a verification without a result, so that its worker puts the files back. With a failure, the

@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -39,6 +40,7 @@ func confirmPruning(t *testing.T, place string) *pruning {
 	p := &pruning{testQueue: withCopies(t, withFiles()), t: t}
 	p.mount(t, place, contract.DiskStatus{}, withFiles())
 	p.exec(t, "UPDATE copies SET sampled_at = clock.now(), verified_at = clock.now()")
+	p.exec(t, "UPDATE copies SET preferred = false") // its files have changed since its last proof
 	require.Empty(t, p.takeAll(t, contract.PostHide, 1, place), "nothing is hidden without a request")
 	p.confirm()
 	return p
@@ -49,30 +51,43 @@ func (p *pruning) confirm() {
 	require.NoError(p.t, p.Prune(p.t.Context(), contract.PruneRequest{Deletions: []contract.Deletion{deletion}}))
 }
 
-func (p *pruning) unused() *inventory.Copy { return p.plan(p.t).Copies[1] }
+func (p *pruning) unused() *inventory.Copy {
+	plan := p.plan(p.t)
+	return plan.Copies[slices.IndexFunc(plan.Copies, func(c *inventory.Copy) bool { return c != plan.Used })]
+}
 
-// hideCopy hides the unused copy, and sends its checksums.
+// hideCopy hides the unused copy, and lists its ranges.
 func (p *pruning) hideCopy() {
 	p.hide = p.takeAll(p.t, contract.PostHide, 1, p.unused().Place)[0]
 	require.Equal(p.t, contract.StayHidden, p.nextStep(nil))
 	require.Empty(p.t, p.takeAll(p.t, contract.PostChecksum, 1, "w:a"), "the files may not be hidden yet")
-	require.Equal(p.t, contract.StayHidden, p.nextStep(checksums(hiddenFile, 7)))
+	listing := &contract.Checksums{Ranges: []contract.LabelRange{{Length: unit}}}
+	require.Equal(p.t, contract.StayHidden, p.report(contract.HiddenRequest{Listing: listing}))
 }
 
 func (p *pruning) nextStep(sums *contract.Checksums) contract.HiddenStep {
-	reply, err := p.ReportHidden(p.t.Context(), contract.HiddenRequest{
-		Worker: p.hide.worker, Task: p.hide.ID, Attempt: p.hide.Attempt, Checksums: sums,
-	})
+	return p.report(contract.HiddenRequest{Checksums: sums})
+}
+
+func (p *pruning) report(r contract.HiddenRequest) contract.HiddenStep {
+	r.Worker, r.Task, r.Attempt = p.hide.worker, p.hide.ID, p.hide.Attempt
+	reply, err := p.ReportHidden(p.t.Context(), r)
 	require.NoError(p.t, err)
 	return reply.Step
 }
 
 func (p *pruning) readUsedCopy(result *contract.Checksums) {
+	p.readBoth(result, checksums(hiddenFile, 7))
+}
+
+func (p *pruning) readBoth(used, hidden *contract.Checksums) {
 	reading := p.takeAll(p.t, contract.PostChecksum, 1, "w:a")[0]
 	var input contract.PostChecksumInput
 	require.NoError(p.t, protobuf.Unmarshal(reading.Input, &input))
 	require.Empty(p.t, input.Ranges[0].Checksum, "the worker must not learn the expected checksum")
-	require.NoError(p.t, p.Finish(p.t.Context(), done(reading, result)))
+	require.NoError(p.t, p.Finish(p.t.Context(), done(reading, used)))
+	require.Equal(p.t, contract.SendChecksums, p.nextStep(nil))
+	require.Equal(p.t, contract.StayHidden, p.nextStep(hidden))
 }
 
 func TestVerification_ChecksumsSufficeOnOneWorker(t *testing.T) {

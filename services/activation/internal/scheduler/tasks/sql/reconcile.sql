@@ -19,10 +19,11 @@ SET disk = nullif(@disk, ''), place = @place, dir = @dir,
 WHERE node_id = @node_id
 
 -- name: mark_used_copy
--- The confirmation to delete a copy was for an unused one. A proof still counts after a move within a worker, and
--- after its disk was carried to another worker.
+-- A copy to which the identity turns is no longer to be deleted, unless a drain makes it leave again. A proof still
+-- counts after a move within a worker, and after its disk was carried to another worker.
 UPDATE copies AS c
-SET used = (id = @copy_id), deletable = CASE WHEN id = @copy_id THEN 0 ELSE deletable END,
+SET used = (id = @copy_id),
+	deletable = CASE WHEN id = @copy_id AND c.disk NOT IN (SELECT disk FROM drains) THEN 0 ELSE deletable END,
 	has_proved = EXISTS (
 		SELECT FROM copies AS proved
 		WHERE proved.node_id = c.node_id

@@ -34,12 +34,26 @@ WHERE node_id = $1
 	AND EXISTS (SELECT FROM copies WHERE node_id = $1 AND used AND (preferred OR verified_at IS NOT NULL))
 
 -- name: confirm_deletions
--- A copy whose size differs from the confirmed one has changed since the operator has seen it.
+-- A copy whose size differs from the confirmed one has changed since the operator has seen it. The used copy gets
+-- a confirmation only while its identity is leaving it.
 UPDATE copies AS c
 SET deletable = confirmed.bytes
 FROM unnest($1::bytea[], $2::bigint[], $3::bigint[]) AS confirmed (node_id, id, bytes)
 WHERE (c.node_id, c.id) = (confirmed.node_id, confirmed.id)
-	AND (confirmed.bytes = 0 OR confirmed.bytes = c.bytes AND NOT c.used)
+	AND (confirmed.bytes = 0 OR confirmed.bytes = c.bytes AND (
+		NOT c.used
+		OR c.disk IN (SELECT disk FROM drains)
+		OR EXISTS (SELECT FROM post_data WHERE node_id = c.node_id AND move_to <> '')))
+
+-- name: withdraw_deletions
+-- A new request to move replaces the confirmations of the used copies. A cancellation also stops the deletions of the
+-- copies that have been left already. An empty disk means all disks.
+UPDATE copies
+SET deletable = 0
+WHERE node_id = ANY (@node_ids::bytea[])
+	AND @disk::text IN (disk, '')
+	AND deletable > 0
+	AND (used OR @cancels::boolean)
 
 -- name: add_disk_request
 WITH expired AS (

@@ -10,7 +10,8 @@ SELECT v.node_id, v.unused_copy, v.used_copy, v.stage::text, v.challenge, v.need
 	coalesce(v.hide_task, 0) AS hide_task,
 	coalesce(v.stage_task, 0) AS stage_task,
 	coalesce(v.hide_attempt, 0) AS hide_attempt,
-	used.disk, used.place, used.dir, unused.suspects, unused.deletable
+	used.disk, used.place, used.dir, used.preferred AND used.has_proved AS proved_last,
+	unused.suspects, unused.deletable, unused.bytes
 FROM verifications AS v
 JOIN copies AS used ON used.id = v.used_copy
 JOIN copies AS unused ON unused.id = v.unused_copy
@@ -42,10 +43,10 @@ WHERE kind = 'PostHide'
 	AND node_id = $1
 	AND deadline = 'infinity'
 
--- name: store_hidden_checksums
+-- name: store_used_checksums
 UPDATE verifications SET checksums = coalesce($2::bytea, '') WHERE node_id = $1
 
--- name: hidden_checksums
+-- name: used_checksums
 SELECT checksums FROM verifications WHERE node_id = $1
 
 -- name: set_verification_stage
