@@ -206,11 +206,17 @@ func (m *CopyPermit) Fields(c *protobuf.Coder) {
 // AcquireReply has the most urgent task first.
 type AcquireReply struct {
 	Tasks []Task `json:"tasks,omitzero"`
+	// These hosts, as HOST or HOST:PORT, compute the labels of the tasks. Only the node has that setting.
+	GPUWorkers []string `json:"gpu_workers,omitzero"`
 }
+
+// MaxGPUWorkers limits AcquireReply.GPUWorkers.
+const MaxGPUWorkers = 1024
 
 // Fields implements protobuf.Message.
 func (m *AcquireReply) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "tasks", MaxCount: 1024}, &m.Tasks, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "gpu_workers", MaxCount: 1024}, &m.GPUWorkers, protobuf.String)
 }
 
 // Heartbeat renews one task.
@@ -381,6 +387,8 @@ type DiskStatus struct {
 	FileSystem string `json:"file_system,omitzero"`
 	// Drives are the hardware of Device, as far as the system describes it.
 	Drives []Drive `json:"drives,omitzero"`
+	// System is set if it shares its free space with the operating system, or with the data directory of its process.
+	System bool `json:"system,omitzero"`
 }
 
 // MaxDrives limits DiskStatus.Drives.
@@ -400,6 +408,7 @@ func (m *DiskStatus) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "machine", MaxLen: 64}, &m.Machine, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "file_system", MaxLen: 64}, &m.FileSystem, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 12, Name: "drives", MaxCount: 16}, &m.Drives, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 16, Name: "system"}, &m.System, protobuf.Bool)
 }
 
 // Drive describes a hard disk or an SSD, so that a person can find it.

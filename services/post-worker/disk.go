@@ -37,6 +37,8 @@ type disk struct {
 	set *diskSet
 	// mayBeOnSystemDisk is set if the directory may become a new disk on the file system of the operating system.
 	mayBeOnSystemDisk bool
+	// stateFileSystem is the file system of the data directory; empty if it is unknown.
+	stateFileSystem string
 	// watching runs the goroutines of the disk.
 	watching *actor.Group
 	// copyRate limits the reads of all copies from this disk.
@@ -95,7 +97,9 @@ func (s *Service) newDisk(configured settings.Disk) *disk {
 	d.mayBeOnSystemDisk = d.Create || s.cfg.AllowSystemDisk
 	if s.cfg.StateDir != "" {
 		d.stateDir = filepath.Join(s.cfg.StateDir, contract.DiskName(d.at.Disk))
-		isInDataDir := within(filepath.Dir(s.cfg.StateDir), d.Path)
+		dataDir := filepath.Dir(s.cfg.StateDir)
+		d.stateFileSystem, _ = hostos.FileSystem(dataDir) // a missing directory has nothing to protect
+		isInDataDir := within(dataDir, d.Path)
 		d.mayBeOnSystemDisk = d.mayBeOnSystemDisk || isInDataDir
 	}
 	return d

@@ -104,6 +104,15 @@ func (d *disk) wouldFillSystemDisk(ctx context.Context) bool {
 	return onSystemDisk || err != nil
 }
 
+// isSystemDisk reports whether labels would take the free space of the operating system or of the data directory, which
+// may have the node's database. fileSystem is the disk's.
+func (d *disk) isSystemDisk(fileSystem string) (bool, error) {
+	if fileSystem == d.stateFileSystem {
+		return true, nil
+	}
+	return hostos.OnSystemDisk(d.Path)
+}
+
 // writeSecret makes a blank directory a disk. The node may have taken long to reply since the scan.
 func (d *disk) writeSecret(ctx context.Context) error {
 	if d.hasLostMount() {

@@ -76,6 +76,7 @@ func (s *scan) failed(path string, err error) *scan {
 // read fills in a scan. The error is errDiskChanged if a disk was mounted or unmounted meanwhile.
 func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	*s = scan{status: contract.DiskStatus{Path: truncate(d.Path, contract.MaxDataDir)}}
+	s.status.System = last.status.System // a system disk that fails does not become a data disk
 	s.secretOnDisk, err = d.ownSecret(ctx)
 	secretIsForeign := errors.Is(err, fs.ErrPermission) || errors.Is(err, postdata.ErrRefused)
 	if err != nil && !secretIsForeign {
@@ -142,6 +143,9 @@ func (d *disk) measure(ctx context.Context) (fileSystem, error) {
 		}
 		if err == nil {
 			status.FileSystem, err = hostos.FileSystem(d.Path)
+		}
+		if err == nil {
+			status.System, err = d.isSystemDisk(status.FileSystem)
 		}
 		status.Machine = hostos.Machine()
 		status.Drives = describeDrives(hostos.Drives(status.Device))

@@ -95,7 +95,7 @@ func (f *file) value(d protoreflect.FieldDescriptor) value {
 
 // initialisms are the words that Go does not write with only one capital.
 var initialisms = map[string]string{
-	"atx": "ATX", "atxs": "ATXs", "dht": "DHT", "hrp": "HRP", "id": "ID", "ids": "IDs",
+	"atx": "ATX", "atxs": "ATXs", "dht": "DHT", "gpu": "GPU", "hrp": "HRP", "id": "ID", "ids": "IDs",
 	"nat": "NAT", "tcp": "TCP", "udp": "UDP", "url": "URL", "vrf": "VRF",
 }
 

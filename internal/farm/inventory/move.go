@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -108,10 +109,17 @@ func (p *Plan) hasFailedTrial(c *Copy) bool { return c.countOnWorker(p.failedTri
 // isOnRemainingDisk reports whether a copy is on a disk on which the identity may stay.
 func (p *Plan) isOnRemainingDisk(c *Copy) bool { return !c.Leaving && c.On.Expected(p.farm.Now) }
 
+// isOnProtectedDisk reports whether a copy is on a system disk to which the move must not write.
+func (p *Plan) isOnProtectedDisk(c *Copy) bool {
+	destination := cmp.Or(p.Observed.MoveTo, p.Home.DrainTo)
+	return c.On.Status.System && !read.AllowedBy(destination, p.farm.Disks)(c.On)
+}
+
 // bestRoute prefers finishing a replica to starting a new one.
 func (p *Plan) bestRoute() route {
 	canBeFinished := func(c *Copy) bool {
-		return p.isReplica(c) && p.isOnRemainingDisk(c) && p.farm.canRestore(c, p.Units)
+		mayGetLabels := p.isOnRemainingDisk(c) && !p.isOnProtectedDisk(c)
+		return p.isReplica(c) && mayGetLabels && p.farm.canRestore(c, p.Units)
 	}
 	if replica := p.best(canBeFinished, preferMost(p.storedBytes)); replica != nil {
 		return route{work: restoration(replica, p.Units), source: p.bestSource()}
@@ -149,6 +157,14 @@ func (p *Plan) sourceLocation(r route) read.Location {
 	default:
 		return asSource(r.source.Location)
 	}
+}
+
+// Destination returns the disk that has the new copy of a move, or has begun to receive it; nil if there is none yet.
+func (p *Plan) Destination() *read.Disk {
+	if arrived := p.arrivedReplica(); arrived != nil {
+		return arrived.On
+	}
+	return read.DiskAt(p.farm.Disks, p.Work.Target)
 }
 
 // Demand returns what a new copy of the data requires of a disk.

@@ -4,6 +4,7 @@
 //	Node.Forecast   margins before and during gaps, for the status
 //	Node.Paces      the rates by which auto divides disks among schedules
 //	Plans           the same for hardware that does not exist yet
+//	Placement       whether one more identity on a disk would make proofs late
 //	Ends            when the tasks end that are no proofs for ATXs
 //
 // A gap is the time in which the identities of a schedule must prove. Its margin is the time that is left after these

@@ -42,10 +42,14 @@ type Measured struct {
 	Provers []wire.NodeID
 }
 
-// Measurements reads the recent costs of all disks, by their names in the queue.
-func Measurements(ctx context.Context, q store.Querier) (map[string]Measured, error) {
-	rows, err := store.Query[Cost](ctx, q, statement("costs_of_disks")+statement("costs")).
-		IntoNamed((*Cost).columns).All()
+// Measurements reads the recent costs of disks, by their names in the queue. Without names it reads all disks.
+func Measurements(ctx context.Context, q store.Querier, names ...string) (map[string]Measured, error) {
+	costs := statement("costs_of_disks") + statement("costs")
+	query := store.Query[Cost](ctx, q, statement("all_measured_disks")+costs)
+	if len(names) > 0 {
+		query = store.Query[Cost](ctx, q, statement("measured_disks_by_name")+costs, names)
+	}
+	rows, err := query.IntoNamed((*Cost).columns).All()
 	all := make(map[string]Measured)
 	for _, c := range rows {
 		disk, ok := all[c.Disk]

@@ -32,6 +32,8 @@ type Disk struct {
 	// its other copies. Capacity is the most bytes that all of them may have.
 	Identities                                uint32
 	Units, UnusedUnits, UnusedBytes, Capacity uint64
+	// IsBeingWritten is set while an initialization or a move writes to it.
+	IsBeingWritten bool
 	// SharesSpace is set if other disks are on its file system. Capacity is then that of the file system, and
 	// SharedUnits are the units of those disks.
 	SharesSpace bool
@@ -54,7 +56,7 @@ func (d *Disk) columns() store.Columns {
 		"name": &d.Name, "place_worker": &d.Place.Worker, "place_disk": &d.Place.Disk, "worker": &d.Worker,
 		"present": &d.Mounted, "status": &d.Status, "seen": &d.Seen, "listed": &d.Listed,
 		"identities": &d.Identities, "units": &d.Units, "capacity": &d.Capacity,
-		"unused_units": &d.UnusedUnits, "unused_bytes": &d.UnusedBytes,
+		"unused_units": &d.UnusedUnits, "unused_bytes": &d.UnusedBytes, "is_being_written": &d.IsBeingWritten,
 		"draining": &d.Draining, "drain_units": &d.DrainUnits,
 		"drain_to": &d.DrainTo, "keeps_device": &d.KeepsDevice,
 		"stored": &d.stored, "served": &d.served, "worker_runs": &d.WorkerRuns,

@@ -9,6 +9,7 @@
 //   - A copy is a directory with an identity's data, and a Dataset is all its copies with their tasks.
 //   - A Demand is the free space that an initialization needs. At is where the data is, with Reserved units, and
 //     MovingTo is where it goes. A placement restricts it to a worker or a disk. A draining disk gives up its data.
+//   - A system disk shares its free space with the operating system or a data directory. Any other is a data disk.
 //   - A cost is what a proof has used of its disk and of the cores. A step is what an identity is doing.
 //
 // A cursor is the last row of a page of a list. It is cached for one version of the rows, so that the next page need

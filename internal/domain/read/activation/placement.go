@@ -20,17 +20,21 @@ type Demand struct {
 	// At is where the data is placed already, and Reserved the units that count there. MovingTo receives it.
 	At, MovingTo Location
 	Reserved     uint32
+	// IsLateOn reports whether proofs would miss their cycle gap with the data on a disk. Nil is no forecast.
+	IsLateOn func(*Disk) bool
 }
 
-// Target returns the disk to which the labels are written; nil if no disk has free space. all are the disks of all
-// workers. own are the disks of the worker that asks, which get the data that is new or leaves its machine.
+// Target returns the disk to which the labels are written (ADR 0119). all are the disks of all workers. own are the
+// disks of the worker that asks, which get the data that is new or leaves its machine. The result is nil if no disk has
+// free space, or if only another worker could prove the data in time.
 func (n *Demand) Target(own, all []Disk, unitBytes uint64, now time.Time) *Disk {
+	search := &diskSearch{Demand: n, own: own, all: all, unitBytes: unitBytes, now: now}
 	if n.At.Disk == "" {
-		return n.Choose(own, unitBytes)
+		return search.forNewData()
 	}
 	home := DiskAt(all, n.At)
 	if home.MustBeLeft(n.MoveTo) {
-		return n.targetOfMove(home, own, all, unitBytes, now)
+		return search.forMove(home)
 	}
 	destination := DiskAt(all, n.MovingTo)
 	completesReplica := n.MovingTo.Disk != "" && destination != home
@@ -44,51 +48,113 @@ func (n *Demand) Target(own, all []Disk, unitBytes uint64, now time.Time) *Disk 
 	return home
 }
 
-// targetOfMove prefers the disk on which the move has begun, and then the disks of the worker that has the data.
-func (n *Demand) targetOfMove(from *Disk, own, all []Disk, unitBytes uint64, now time.Time) *Disk {
-	begun := DiskAt(all, n.MovingTo)
-	if begun.Writable() && begun.Expected(now) && !begun.MustBeLeft(n.MoveTo) {
-		return begun
-	}
-	mayReceive := func(disk *Disk) bool {
-		isAvoided := disk.Place.Worker != from.Place.Worker && slices.Contains(n.Avoid, disk.Place.Worker)
-		return disk.Place.Matches(cmp.Or(n.MoveTo, from.DrainTo)) && !from.DrainTakes(disk) && !isAvoided
-	}
-	isNeighbour := func(disk *Disk) bool {
-		return from.Expected(now) && disk.Place.Worker == from.Place.Worker && mayReceive(disk)
-	}
-	if neighbour := n.leastFilled(all, unitBytes, isNeighbour); neighbour != nil {
-		return neighbour
-	}
-	return n.leastFilled(own, unitBytes, mayReceive)
+// diskSearch chooses the disk for a new copy.
+type diskSearch struct {
+	*Demand
+	own, all  []Disk
+	unitBytes uint64
+	now       time.Time
 }
 
-// Choose returns the disk for new data; nil if no disk has free space.
-func (n *Demand) Choose(disks []Disk, unitBytes uint64) *Disk {
-	placement := n.Placement
-	if n.IsRecovery || n.MoveTo != "" {
-		placement = n.MoveTo
+type diskFilter func(*Disk) bool
+
+func (f diskFilter) and(other diskFilter) diskFilter {
+	return func(disk *Disk) bool { return f(disk) && other(disk) }
+}
+
+func (s *diskSearch) forNewData() *Disk {
+	placement := s.Placement
+	if s.IsRecovery || s.MoveTo != "" {
+		placement = s.MoveTo
 	}
-	innermost := longestPathAbove(disks, n.Dir)
-	return n.leastFilled(disks, unitBytes, func(disk *Disk) bool {
-		ownsDir := len(disk.Status.Path) == innermost && disk.Has(n.Dir)
-		return disk.Place.Matches(placement) && (n.Dir == "" || ownsDir)
+	if s.Dir != "" { // the operator has chosen the disk
+		innermost := longestPathAbove(s.own, s.Dir)
+		return s.leastUsed(s.own, func(disk *Disk) bool {
+			ownsDir := len(disk.Status.Path) == innermost && disk.Has(s.Dir)
+			return ownsDir && disk.Place.Matches(placement)
+		})
+	}
+	return s.preferInTime(AllowedBy(placement, s.all), func(isAllowed diskFilter) *Disk {
+		return s.leastUsed(s.own, isAllowed)
 	})
 }
 
-// leastFilled returns the allowed disk with free space that has the least data, because the time of a disk's proofs
-// grows with its data; nil if there is none.
-func (n *Demand) leastFilled(disks []Disk, unitBytes uint64, isAllowed func(*Disk) bool) (best *Disk) {
+// forMove prefers the disk on which the move has begun, and then the disks of the worker that has the data.
+func (s *diskSearch) forMove(from *Disk) *Disk {
+	begun := DiskAt(s.all, s.MovingTo)
+	if begun.Writable() && begun.Expected(s.now) && !begun.MustBeLeft(s.MoveTo) {
+		return begun
+	}
+	isDestination := AllowedBy(cmp.Or(s.MoveTo, from.DrainTo), s.all)
+	mayReceive := func(disk *Disk) bool {
+		isAvoided := disk.Place.Worker != from.Place.Worker && slices.Contains(s.Avoid, disk.Place.Worker)
+		return isDestination(disk) && !from.DrainTakes(disk) && !isAvoided
+	}
+	var isNeighbour diskFilter = func(disk *Disk) bool {
+		return disk.Place.Worker == from.Place.Worker && from.Expected(s.now)
+	}
+	return s.preferInTime(mayReceive, func(isAllowed diskFilter) *Disk {
+		if neighbour := s.leastUsed(s.all, isNeighbour.and(isAllowed)); neighbour != nil {
+			return neighbour
+		}
+		return s.leastUsed(s.own, isAllowed)
+	})
+}
+
+// preferInTime accepts late proofs only if no allowed disk of any worker avoids them. A late identity still earns in
+// every second epoch, and the drain of a dying disk must not wait for faster hardware.
+func (s *diskSearch) preferInTime(isAllowed diskFilter, choose func(diskFilter) *Disk) *Disk {
+	first := choose(isAllowed)
+	if first == nil || s.IsLateOn == nil {
+		return first
+	}
+	if !s.IsLateOn(first) { // the usual case needs only one forecast
+		return first
+	}
+	isInTime := isAllowed.and(func(disk *Disk) bool { return disk.Expected(s.now) && !s.IsLateOn(disk) })
+	if inTime := choose(isInTime); inTime != nil {
+		return inTime
+	}
+	if elsewhere := s.leastUsed(s.all, isInTime); elsewhere != nil {
+		return nil
+	}
+	return first
+}
+
+// leastUsed returns the best allowed disk with free space; nil if there is none. It calls isAllowed last, because that
+// may compute a forecast.
+func (s *diskSearch) leastUsed(disks []Disk, isAllowed diskFilter) (best *Disk) {
 	for i := range disks {
 		disk := &disks[i]
-		if !isAllowed(disk) || !disk.hasSpaceFor(max(1, n.Units), unitBytes) {
+		if best != nil && !disk.isLessUsedThan(best) {
 			continue
 		}
-		if best == nil || disk.Units < best.Units {
+		if disk.hasSpaceFor(max(1, s.Units), s.unitBytes) && isAllowed(disk) {
 			best = disk
 		}
 	}
 	return best
+}
+
+// isLessUsedThan prefers a disk to which nothing is written, so that copies run side by side. Then it prefers less
+// data, because the time of the proofs grows with it. The new copy of a move is unused until the move ends.
+func (d *Disk) isLessUsedThan(other *Disk) bool {
+	if d.IsBeingWritten != other.IsBeingWritten {
+		return other.IsBeingWritten
+	}
+	return d.Units+d.UnusedUnits < other.Units+other.UnusedUnits
+}
+
+// AllowedBy returns the test for the disks on which a placement allows new labels. A system disk is allowed only if the
+// placement matches no data disk, not even a full or a dead one, because a full system disk stops the whole machine.
+func AllowedBy(placement string, all []Disk) func(*Disk) bool {
+	hasDataDisk := slices.ContainsFunc(all, func(disk Disk) bool {
+		return disk.Name != "" && !disk.Status.System && disk.Place.Matches(placement)
+	})
+	return func(disk *Disk) bool {
+		isProtected := disk.Status.System && hasDataDisk
+		return !isProtected && disk.Place.Matches(placement)
+	}
 }
 
 // longestPathAbove returns the length of the path of the innermost disk that has a directory. Mounts can be nested.

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
@@ -92,6 +93,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 		WorkerTimeout: cfg.WorkerTimeout, Activation: cfg.Activation, Timer: cfg.LeaseTimer(),
 		Epoch: cfg.Network.LayerDuration * time.Duration(cfg.Network.LayersPerEpoch),
 		Now:   deps.Clock.Now, Registration: s.registration, Paused: deps.ClockWrong, NotifyOutbox: deps.NotifyOutbox,
+		Outlook: &outlook.Node{Network: &cfg.Network, Schedules: cfg.Schedules},
 	}, deps.Log, deps.Registry)
 	if err != nil {
 		return nil, err

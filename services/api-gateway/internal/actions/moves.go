@@ -90,7 +90,7 @@ func (s *Server) previewDrain(
 	return &pb.DrainDiskResponse{
 		Copied: moves.Copied, Initialized: moves.Initialized, WithoutSpace: moves.WithoutSpace,
 		Obstacle: moves.Obstacle, Effects: append(moves.Effects(), deleted.effects...),
-		NeedsConfirmation: moves.Initialized > 0 || deleted.bytes > 0, Deletable: deleted.bytes,
+		NeedsConfirmation: moves.NeedsConfirmation() || deleted.bytes > 0, Deletable: deleted.bytes,
 	}, deleted, nil
 }
 
@@ -177,7 +177,7 @@ func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest
 	}
 	change := &pb.Change{
 		Effects: moves.Effects(), Deletable: deleted.bytes,
-		NeedsConfirmation: moves.Initialized > 0 || deleted.bytes > 0,
+		NeedsConfirmation: moves.NeedsConfirmation() || deleted.bytes > 0,
 	}
 	if staying > 0 {
 		change.Effects = append(change.Effects,

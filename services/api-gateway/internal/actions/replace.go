@@ -33,7 +33,7 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 	if isInPlace && snapshot.SuccessorOf(old) == nil {
 		added = append(added, activation.Disk{
 			Name: "successor", Place: old.Place, Mounted: true, Listed: true, Seen: s.Node.Now(),
-			Status: preview.Status, Capacity: preview.Status.FreeForData,
+			Worker: old.Worker, Status: preview.Status, Capacity: preview.Status.FreeForData,
 		})
 	}
 	disks := []*activation.Disk{old}
@@ -47,7 +47,7 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 		return nil, err
 	}
 
-	change := &pb.Change{Effects: moves.Effects(), NeedsConfirmation: moves.Initialized > 0}
+	change := &pb.Change{Effects: moves.Effects(), NeedsConfirmation: moves.NeedsConfirmation()}
 	addDoubt(change, &preview)
 	description := fmt.Sprintf("Replace disk %.512q, moving its identities", old.Place) +
 		describeRoute(options.Destination, r.Rate)

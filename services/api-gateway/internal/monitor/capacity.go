@@ -35,10 +35,13 @@ func (v *FarmView) Capacity(r *pb.GetCapacityRequest) (*pb.Capacity, error) {
 	future := v.newFutureFarm(r.Units)
 	disks := v.usableDisks()
 	inputs := v.rows.forecastInputs(disks)
+	isAllowed := activation.AllowedBy(r.Placement, v.rows.disks)
 	bySpace := make([]int, len(disks))
 	for i, disk := range disks {
 		inputs[i].Identities = future.identities[disk.row.Name]
-		bySpace[i] = future.takeFreeSpace(disk.row, r)
+		if isAllowed(disk.row) {
+			bySpace[i] = future.takeFreeSpace(disk.row, r)
+		}
 	}
 	model := outlook.Node{Network: v.rows.network, Schedules: v.rows.schedules}
 	added := outlook.Identity{Units: r.Units, State: schedule.State{Option: r.Schedule}}
@@ -50,7 +53,7 @@ func (v *FarmView) Capacity(r *pb.GetCapacityRequest) (*pb.Capacity, error) {
 		if count > 0 && row.Listed { // only the scan shows whether it has data that waits for its keys
 			open = append(open, row)
 		}
-		if row.Writable() && row.Place.Matches(r.Placement) {
+		if row.Writable() && isAllowed(row) {
 			out.Identities += uint32(count)
 			out.Disks = append(out.Disks, &pb.DiskCapacity{
 				Place: row.Place.String(), Identities: uint32(count), BySpace: uint32(bySpace[i]),
@@ -104,7 +107,7 @@ func (v *FarmView) newFutureFarm(assumedUnits uint32) *futureFarm {
 // place adds an identity that has no disk yet. It has no task either until the node is synced.
 func (f *futureFarm) place(details *activation.LocalDetails, units uint32) {
 	demand := activation.Demand{Units: units, Placement: details.Options.Placement}
-	target := demand.Choose(f.planned, f.rows.unitBytes())
+	target := demand.Target(f.planned, f.planned, f.rows.unitBytes(), f.rows.now)
 	if target == nil { // a worker must not get further identities by withdrawing the disk for this one
 		f.add(details.Node, units, &activation.Disk{Place: contract.ParsePlace(demand.Placement)})
 		return
@@ -133,7 +136,7 @@ func (v *FarmView) awaitsFirstProof(id wire.NodeID) bool {
 
 // takeFreeSpace returns for how many identities a disk has free space, which other disks then cannot share.
 func (f *futureFarm) takeFreeSpace(row *activation.Disk, r *pb.GetCapacityRequest) int {
-	if !row.Place.Matches(r.Placement) || f.hasKeylessData(row) {
+	if f.hasKeylessData(row) {
 		return 0
 	}
 	disk := activation.DiskAt(f.planned, row.Location())

@@ -58,10 +58,12 @@ func (v *FarmView) whyUnschedulable(task *activation.Task) string {
 	if err := v.CheckPlacement(placement); err != nil && needsFirstDisk {
 		return err.Error()
 	}
-	if fitsOnlyOnOwnDevice(v.demandOf(task), v.rows.farmOf(v.plannedDisks)) {
+	farm := v.rows.farmOf(v.plannedDisks)
+	if fitsOnlyOnOwnDevice(v.demandOf(task), farm) {
 		return sameDeviceHint
 	}
-	return fmt.Sprintf("no disk that it may use has free space for %d units", task.Units)
+	hint := systemDiskHint(task.Units, farm)
+	return fmt.Sprintf("no disk that it may use has free space for %d units%s", task.Units, hint)
 }
 
 // hasNoWorker reports whether a task has waited too long for a worker.

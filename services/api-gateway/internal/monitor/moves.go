@@ -26,6 +26,8 @@ type Moves struct {
 	Copied, Initialized, WithoutSpace uint32
 	// CopiedBytes and ComputedBytes are the labels of the first two groups.
 	CopiedBytes, ComputedBytes uint64
+	// Late has the places of the destinations with which proofs would miss their cycle gap.
+	Late []string
 	// Obstacle is what would keep a drained disk from being removed; empty if there is nothing.
 	Obstacle string
 	// FitsOnlyOnOwnDevice is set if some data fits on no disk because a drain leaves its physical device.
@@ -33,6 +35,9 @@ type Moves struct {
 	// Duration is how long the slowest disk needs to supply its copies; 0 if that is not known.
 	Duration time.Duration
 }
+
+// NeedsConfirmation reports whether the moves cost days of computing, or rewards.
+func (m *Moves) NeedsConfirmation() bool { return m.Initialized > 0 || len(m.Late) > 0 }
 
 // Effects describes the moves for people.
 func (m *Moves) Effects() []string {
@@ -47,6 +52,9 @@ func (m *Moves) Effects() []string {
 	}
 	if m.ComputedBytes > 0 {
 		effects = append(effects, humanize.IBytes(m.ComputedBytes)+" are computed, because no disk can supply them.")
+	}
+	if len(m.Late) > 0 {
+		effects = append(effects, describeLateProofs(m.Late))
 	}
 	if m.Obstacle != "" {
 		effects = append(effects, "This keeps the disk from being removed: "+m.Obstacle)
@@ -99,6 +107,7 @@ func (v *FarmView) PlanMove(datasets []activation.Dataset, destination string, r
 // countMoves places the data of plans that leave their homes, one after another.
 func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, rate uint64) *Moves {
 	moves := new(Moves)
+	targets := v.newMoveTargets(farm, plans)
 	copiedFrom := make(map[string]uint64)
 	for _, plan := range plans {
 		// If another disk has a full copy already, the move needs no task, and only ByCopying is set.
@@ -107,7 +116,7 @@ func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, rat
 		}
 		bytes := uint64(plan.Units) * farm.Unit
 		switch {
-		case !reserveTarget(farm, plan):
+		case targets.reserve(plan) == nil:
 			moves.WithoutSpace++
 			if fitsOnlyOnOwnDevice(plan.Demand(), farm) {
 				moves.FitsOnlyOnOwnDevice = true
@@ -124,6 +133,7 @@ func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, rat
 			moves.ComputedBytes += bytes
 		}
 	}
+	moves.Late = targets.late
 	for name, bytes := range copiedFrom {
 		moves.Duration = max(moves.Duration, v.timeToRead(name, bytes, rate))
 	}
@@ -143,20 +153,6 @@ func (v *FarmView) timeToRead(name string, bytes, rate uint64) time.Duration {
 }
 
 func needsTask(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }
-
-// reserveTarget chooses a disk for a move that has none yet, and counts the data there. It returns false if no disk has
-// free space.
-func reserveTarget(farm *inventory.Farm, plan *inventory.Plan) bool {
-	if !needsTask(plan) || plan.Work.Target.Disk != "" {
-		return true
-	}
-	target := plan.Demand().Target(farm.Disks, farm.Disks, farm.Unit, farm.Now)
-	if target == nil {
-		return false
-	}
-	activation.Reserve(farm.Disks, target, uint64(plan.Units))
-	return true
-}
 
 // fitsOnlyOnOwnDevice reports whether data that has found no free space would find it if its drain kept the physical
 // device.

@@ -24,6 +24,7 @@ func (v *FarmView) CheckPlacement(text string) error {
 func (r *farmRows) schedulableDisks() []activation.Disk {
 	disks := slices.Clone(r.disks)
 	for i := range disks {
+		disks[i].IsBeingWritten = false // a plan reaches beyond the tasks that run now
 		if !r.isWorkerUp(disks[i].Seen) {
 			disks[i].Capacity = 0
 		}
@@ -33,7 +34,8 @@ func (r *farmRows) schedulableDisks() []activation.Disk {
 
 // simulatePlacement places all open PostInit tasks on a copy of the disks, as the queue would. So it finds the data
 // that fits on no disk, months before its turn. It also counts the labels to compute, by which GPU workers are
-// scaled.
+// scaled. It leaves out the forecast of proofs, which only chooses among disks with free space, and is too slow for
+// each snapshot.
 func (v *FarmView) simulatePlacement() {
 	rows := v.rows
 	v.plannedDisks = rows.schedulableDisks()

@@ -62,6 +62,11 @@ SELECT d.name, d.worker, d.present, d.status, d.capacity, d.stored,
 	coalesce(placed.units, 0)::bigint AS units,
 	coalesce(unused.units, 0)::bigint AS unused_units,
 	coalesce(unused.bytes, 0)::bigint AS unused_bytes,
+	d.name IN (
+		SELECT target_disk
+		FROM activation.tasks
+		WHERE kind = 'PostInit' AND state = 'running' AND target_disk IS NOT NULL
+	) AS is_being_written,
 	drain.disk IS NOT NULL AS draining,
 	coalesce(drain.units, 0) AS drain_units,
 	coalesce(drain.destination, '') AS drain_to,

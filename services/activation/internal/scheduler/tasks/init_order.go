@@ -25,6 +25,8 @@ const (
 type initialization struct {
 	id uint64
 	read.Demand
+	// schedule is the identity's option.
+	schedule string
 	// done are the labels that its last attempt has reported. For phase, see phaseOf.
 	done  uint64
 	phase int64
@@ -52,7 +54,7 @@ func (i *initialization) columns() store.Columns {
 		"disk": &i.At.Disk, "place": &i.At.Place, "target_disk": &i.MovingTo.Disk, "target_place": &i.MovingTo.Place,
 		"placement": &i.Placement, "dir": &i.Dir, "reserved": &i.Reserved, "is_recovery": &i.IsRecovery,
 		"done": &i.done, "phase": &i.phase, "data_labels": &i.dataLabels, "is_leaving": &i.isLeaving,
-		"move_to": &i.MoveTo, "avoid": &i.Avoid,
+		"move_to": &i.MoveTo, "avoid": &i.Avoid, "schedule": &i.schedule,
 	}
 	maps.Copy(columns, i.priorityColumns())
 	return columns
@@ -124,15 +126,19 @@ func (q *Queue) fitOnDisks(
 	}
 	own := slices.DeleteFunc(slices.Clone(known), func(disk read.Disk) bool { return !worker.has(&disk) })
 
-	// A move may start on the disk of any worker, and prefers to stay on that worker.
-	if slices.ContainsFunc(candidates, func(i initialization) bool { return i.isLeaving }) {
+	now := q.cfg.Now()
+	// A move may start on the disk of any worker. New data that fits here may belong on a better disk elsewhere.
+	dependsOnOthers := func(i initialization) bool {
+		return i.isLeaving || i.At.Disk == "" && i.Target(own, known, q.unitBytes(), now) != nil
+	}
+	if slices.ContainsFunc(candidates, dependsOnOthers) {
 		known, err = read.Disks(ctx, q.db, nil) // nil selects all disks
 		if err != nil {
 			return nil, err
 		}
 	}
 
-	now := q.cfg.Now()
+	forecastFailure := q.addProofForecast(ctx, candidates, known)
 	for i := range candidates {
 		candidate := &candidates[i]
 		candidate.disk = candidate.Target(own, known, q.unitBytes(), now)
@@ -140,5 +146,6 @@ func (q *Queue) fitOnDisks(
 			fitting = append(fitting, candidate)
 		}
 	}
-	return q.withinShare(ctx, fitting)
+	fitting, err = q.withinShare(ctx, fitting)
+	return fitting, cmp.Or(err, forecastFailure())
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -35,6 +36,8 @@ type Config struct {
 	Timer clock.Timer
 	// Registration returns when one of an identity's registrations closes; by default now.
 	Registration func(context.Context, store.Querier, wire.NodeID) (time.Time, error)
+	// Outlook, if set, keeps new copies off the disks on which proofs would be late.
+	Outlook *outlook.Node
 	// Paused, if set, reports whether the clock is wrong, so that no task may be ended or deleted for its age.
 	Paused func() bool
 	// NotifyOutbox is optional.

@@ -6,6 +6,7 @@ WITH candidates AS (
 		coalesce(t.target_disk, '') AS target_disk,
 		coalesce(t.target_place, '') AS target_place,
 		coalesce(options.placement, '') AS placement,
+		coalesce(schedule.option, '') AS schedule,
 		coalesce(data.disk, '') AS disk,
 		CASE WHEN data.disk IS NULL THEN '' ELSE data.place END AS place,
 		coalesce(data.units, 0) AS data_units,
@@ -28,6 +29,7 @@ WITH candidates AS (
 	FROM tasks AS t
 	LEFT JOIN post_data AS data USING (node_id)
 	LEFT JOIN identity_options AS options USING (node_id)
+	LEFT JOIN identity_schedules AS schedule USING (node_id)
 	LEFT JOIN drains AS drain ON drain.disk = data.disk
 	CROSS JOIN LATERAL (
 		SELECT drain.disk IS NOT NULL OR data.disk IS NOT NULL AND data.move_to <> '' AS is_leaving
@@ -58,10 +60,10 @@ WITH candidates AS (
 			OR t.suspect <> @worker AND t.suspect <> ALL (@disks)
 			OR t.suspected_at < clock.clock_timestamp() - interval '1 min')
 )
-SELECT min(id) AS id, units, dir, phase, done, target_disk, target_place, placement, disk, place,
+SELECT min(id) AS id, units, dir, phase, done, target_disk, target_place, placement, schedule, disk, place,
 	data_units, data_labels, complete, finished, is_recovery, is_leaving, move_to, avoid, reserved
 FROM candidates
-GROUP BY units, dir, phase, done, target_disk, target_place, placement, disk, place,
+GROUP BY units, dir, phase, done, target_disk, target_place, placement, schedule, disk, place,
 	data_units, data_labels, complete, finished, is_recovery, is_leaving, move_to, avoid, reserved
 
 -- name: running_inits
