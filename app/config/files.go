@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/gpuworker"
 )
 
 // TLS returns the certificate files of the listener with TLS.
@@ -66,8 +67,18 @@ func (c *checker) natsFiles() {
 }
 
 func (c *checker) gpuWorkers() {
-	hasOwnWorker := c.Runs(contract.ActivationService) && c.Runs(contract.PostWorkerService)
-	if hasOwnWorker && len(c.Smeshery.GPUWorkers) > 0 && c.Smeshery.WorkerListener == "" {
+	const setting = "smeshery.gpu-workers"
+	names := c.Smeshery.GPUWorkers
+	if len(names) > contract.MaxGPUWorkers {
+		c.add(setting, "%d hosts, expected at most %d", len(names), contract.MaxGPUWorkers)
+	}
+	for _, name := range names {
+		if _, err := gpuworker.WithPort(name); err != nil {
+			c.add(setting, "%v", err)
+		}
+	}
+	lacksListener := c.Runs(contract.ActivationService) && c.Smeshery.WorkerListener == ""
+	if lacksListener && len(names) > 0 {
 		c.add("smeshery.worker-listener", "missing: --gpu-workers requires it, because GPU workers join there")
 	}
 }

@@ -47,6 +47,13 @@ func TestChart_WorkersReachOnlyTheirListener(t *testing.T) {
 	}
 }
 
+func TestChart_NodeNamesTheServiceOfGPUWorkers(t *testing.T) {
+	m := render(t, "smeshery", installations["operator"])
+	require.Equal(t, []any{"n-gpu-workers"}, m.settings(t, "activation").at("smeshery", "gpu-workers"))
+	m = render(t, "smeshery", installations["operator"]+" --set-json config.smeshery.gpu-workers=[]")
+	require.Empty(t, m.settings(t, "activation").at("smeshery", "gpu-workers"))
+}
+
 func TestChart_OnlyStorageWorkersReachOtherWorkers(t *testing.T) {
 	m := render(t, "smeshery", installations["operator"])
 	gpu, storage := m["NetworkPolicy/n-gpu-workers"], m["NetworkPolicy/n-storage-workers"]

@@ -15,9 +15,9 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/cpu"
-	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/internal/post/transfer"
@@ -109,7 +109,7 @@ type Service struct {
 	// key is for copies between machines, and permits has those that the node has allowed.
 	key       *transfer.Key
 	permits   *permits
-	gpus      *gpuworker.Client // nil without GPU workers
+	gpus      gpuWorkers
 	running   *running
 	delegates delegates
 }
@@ -137,13 +137,11 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		s.pow = s.localPow
 	}
 	var err error
-	if s.gpus, err = newGPUs(&cfg, &deps); err != nil {
-		return nil, err
-	}
 	if s.key, err = transfer.NewKey(); err != nil {
 		return nil, fmt.Errorf("post-worker: %w", err)
 	}
 	s.metrics = newMetrics(deps.Registry)
+	metric.Register(deps.Registry, gpuMetrics{&s.gpus})
 	return s, nil
 }
 

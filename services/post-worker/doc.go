@@ -12,7 +12,7 @@
 // A lane acquires the tasks of one kind, up to its number of slots. A job is a task in progress. It ends as done or
 // failed, or with a retryError, after which the queue assigns the task again.
 //
-// A disk is a path from the settings or from an operator's request,
+// A disk is a path from the settings, or a mount point below the disk root,
 // at which anything or nothing may be mounted. Its watcher scans it, and announces the
 // scan to the queue. A scan has a finding for each directory; a flaw is why its data cannot be proved. Between scans,
 // cheap probes notice that the disk has died or was replaced. A disk that cannot be written gets a surrogate secret,
@@ -26,7 +26,7 @@
 //   - Data is growing while labels for a larger size are written; its metadata keeps the old size until they are done.
 //   - Suspects are labels that a proof has found wrong or unreadable. The next check compares them first.
 //   - K2pow is the proof of work for one group of nonces. A worker that delegates also has other workers solve it.
-//   - An engine computes labels: on the cores, on a local device, or on GPU workers.
+//   - An engine computes labels: on the cores, on a local device, or on the GPU workers that the node names.
 //
 // Invariants:
 //   - All progress is in files: a run resumes where they end, whichever tool made them.

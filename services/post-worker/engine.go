@@ -19,9 +19,9 @@ type devices struct {
 
 // setEngine sets what computes the labels of a task, and its batch size. The caller must call release at the end.
 func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint64) (release func(), err error) {
-	if s.gpus != nil {
+	if gpus := s.gpus.current(); gpus != nil {
 		labels, _ := post.NumLabels(o.NumUnits, o.Params.LabelsPerUnit) // the session refuses an overflow
-		o.Engine, o.BatchSize, release, err = s.useGPUs(ctx, labels, rank)
+		o.Engine, o.BatchSize, release, err = s.useGPUs(ctx, gpus, labels, rank)
 		return release, err
 	}
 	o.Engine, o.BatchSize, release = s.engine(ctx)
@@ -31,7 +31,8 @@ func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint6
 // repairEngine returns the engine for a damaged file, its batch size, and a function that releases it. It prefers GPU
 // workers, but does not wait for them: a farm switches them off once its disks are full.
 func (s *Service) repairEngine(ctx context.Context, end uint64) (post.Engine, uint64, func(), error) {
-	if s.gpus == nil {
+	gpus := s.gpus.current()
+	if gpus == nil {
 		engine, batch, release := s.engine(ctx)
 		return engine, batch, release, nil
 	}
@@ -39,13 +40,13 @@ func (s *Service) repairEngine(ctx context.Context, end uint64) (post.Engine, ui
 		s.deps.Log.Warn("GPU workers not available; repairing a file on this machine", "err", cause)
 		return s.engine(ctx)
 	}
-	if err := s.gpus.Probe(ctx); err != nil {
+	if err := gpus.Probe(ctx); err != nil {
 		engine, batch, release := useThisMachine(err)
 		return engine, batch, release, nil
 	}
 	const beforeAllNewData = 0 // the rank among the clients of the GPU workers
 	gpuCtx, stopGPUs := context.WithCancel(ctx)
-	engine, batch, release, err := s.useGPUs(gpuCtx, end, beforeAllNewData)
+	engine, batch, release, err := s.useGPUs(gpuCtx, gpus, end, beforeAllNewData)
 	withFallback := &fallback{engine: engine, release: release, stop: stopGPUs, next: useThisMachine}
 	releaseCurrent := func() {
 		stopGPUs()

@@ -2,35 +2,73 @@ package postworker
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"slices"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// newGPUs returns the client of the GPU workers; nil if the worker has none, or initializes no data. It registers their
-// metrics in any case.
-func newGPUs(cfg *Config, deps *Deps) (client *gpuworker.Client, err error) {
-	if len(cfg.GPUWorkers) > 0 && slices.Contains(cfg.Kinds, contract.PostInit) {
-		client, err = gpuworker.NewClient(gpuworker.ClientConfig{
-			Names: cfg.GPUWorkers, Certs: cfg.GPUCerts, Log: deps.Log,
-		})
+// errGPUsChanged stops the initializations that began with other GPU workers, or with none. They resume at once.
+var errGPUsChanged = errors.New("the node has named other GPU workers")
+
+// gpuWorkers are the GPU workers that the node has named last. The zero value has none.
+type gpuWorkers struct {
+	mu     sync.Mutex
+	names  []string
+	client *gpuworker.Client
+}
+
+// current returns their client; nil if there are none.
+func (g *gpuWorkers) current() *gpuworker.Client {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.client
+}
+
+// replace keeps the client while the names are the same, because it remembers which GPU workers have lied.
+func (g *gpuWorkers) replace(cfg gpuworker.ClientConfig) (changed bool, err error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if slices.Equal(g.names, cfg.Names) {
+		return false, nil
 	}
+	var client *gpuworker.Client
+	if len(cfg.Names) > 0 {
+		if client, err = gpuworker.NewClient(cfg); err != nil {
+			return false, err
+		}
+	}
+	g.names = cfg.Names
+	g.client = client
+	return true, nil
+}
+
+// followGPUWorkers adopts the node's list of GPU workers. A worker with devices of its own uses only those devices.
+func (s *Service) followGPUWorkers(names []string) {
+	if len(s.cfg.Providers) > 0 {
+		return
+	}
+	names = slices.Sorted(slices.Values(names)) // the replicas of a node may list them in different orders
+	changed, err := s.gpus.replace(gpuworker.ClientConfig{Names: names, Certs: s.cfg.GPUCerts, Log: s.deps.Log})
 	if err != nil {
-		return nil, fmt.Errorf("post-worker: GPU workers: %w", err)
+		s.deps.Log.Warn("the node's list of GPU workers is invalid", "err", err)
 	}
-	metric.Register(deps.Registry, gpuMetrics{client})
-	return client, nil
+	if changed {
+		s.deps.Log.Info("GPU workers changed", "count", len(names))
+		s.running.stopMatching(func(j *job) bool { return j.task.Kind == contract.PostInit }, errGPUsChanged)
+	}
 }
 
 // useGPUs has GPU workers compute all labels of a task. It waits for them: its own cores would need months.
-func (s *Service) useGPUs(ctx context.Context, end, rank uint64) (post.Engine, uint64, func(), error) {
-	stream, err := s.gpus.Open(ctx, gpuworker.Data{N: s.params.Scrypt.N, End: end, Rank: rank})
+func (s *Service) useGPUs(
+	ctx context.Context, gpus *gpuworker.Client, end, rank uint64,
+) (post.Engine, uint64, func(), error) {
+	stream, err := gpus.Open(ctx, gpuworker.Data{N: s.params.Scrypt.N, End: end, Rank: rank})
 	if err != nil {
 		return nil, 0, nil, err
 	}
@@ -47,7 +85,7 @@ var (
 )
 
 // gpuMetrics has series only for the GPU workers that are dropped at present, since their addresses come and go.
-type gpuMetrics struct{ client *gpuworker.Client }
+type gpuMetrics struct{ gpus *gpuWorkers }
 
 // Describe implements prometheus.Collector.
 func (gpuMetrics) Describe(out chan<- *prometheus.Desc) {
@@ -58,10 +96,11 @@ func (gpuMetrics) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (m gpuMetrics) Collect(out chan<- prometheus.Metric) {
-	if m.client == nil {
+	client := m.gpus.current()
+	if client == nil {
 		return
 	}
-	status := m.client.Status()
+	status := client.Status()
 	out <- prometheus.MustNewConstMetric(gpusConnected, prometheus.GaugeValue, float64(status.Connected))
 	out <- prometheus.MustNewConstMetric(gpusWaiting, prometheus.GaugeValue, status.Waiting.Seconds())
 	for address, reason := range status.Dropped {

@@ -54,6 +54,32 @@ func gpuWorker(t *testing.T, certs string, hook func(out []byte)) net.Addr {
 	return s.Addr()
 }
 
+// nameGPUWorkers changes the node's list, and waits until the worker has adopted it.
+func (w *world) nameGPUWorkers(t *testing.T, names ...string) {
+	changes := func() int { return strings.Count(w.logs.text(), "GPU workers changed") }
+	before := changes()
+	w.queue.mu.Lock()
+	w.queue.gpuWorkers = names
+	w.queue.mu.Unlock()
+	require.Eventually(t, func() bool { return changes() > before }, time.Minute, time.Millisecond)
+}
+
+func TestPostData_FollowsTheNodesListOfGPUWorkers(t *testing.T) {
+	w := start(t, t.TempDir(), nil)
+	w.nameGPUWorkers(t, "127.0.0.1:1")
+	w.give(initTask(1, 1, 2))
+	require.Eventually(t, func() bool { return strings.Contains(w.logs.text(), "GPU worker dropped") },
+		time.Minute, time.Millisecond)
+
+	w.nameGPUWorkers(t)
+	end := <-w.queue.finished
+	require.Equal(t, contract.TaskRetry, end.Outcome, end.Text)
+	require.Zero(t, end.Delay)
+	w.give(initTask(2, 1, 2))
+	end = <-w.queue.finished
+	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
+}
+
 func TestPostData_OnGPUWorkers(t *testing.T) {
 	serverDir, clientDir := workertest.Pair(t)
 	available := make(chan struct{})
@@ -66,8 +92,9 @@ func TestPostData_OnGPUWorkers(t *testing.T) {
 	}).String()
 	registry := prometheus.NewPedanticRegistry()
 	w := start(t, t.TempDir(), func(cfg *Config, deps *Deps) {
-		cfg.GPUWorkers, cfg.GPUCerts, deps.Registry = []string{liar, honest}, clientDir, registry
+		cfg.GPUCerts, deps.Registry = clientDir, registry
 	})
+	w.nameGPUWorkers(t, liar, honest)
 
 	w.give(initTask(1, 1, 2))
 	require.Eventually(t, func() bool { return strings.Contains(w.logs.text(), "GPU worker dropped") },
@@ -92,7 +119,8 @@ func TestRepair_UsesGPUWorkersForMuchDamage(t *testing.T) {
 	serverDir, clientDir := workertest.Pair(t)
 	var computed atomic.Int64
 	address := gpuWorker(t, serverDir, func(out []byte) { computed.Add(int64(len(out))) }).String()
-	w, dir := inOneFile(t, func(c *Config, _ *Deps) { c.GPUWorkers, c.GPUCerts = []string{address}, clientDir })
+	w, dir := inOneFile(t, func(c *Config, _ *Deps) { c.GPUCerts = clientDir })
+	w.nameGPUWorkers(t, address)
 	whole, name := snapshot(t, dir), postdata.FileName(0)
 	repair := func(task uint64, size int) int {
 		labels := []byte(whole[name])

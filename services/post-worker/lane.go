@@ -158,6 +158,9 @@ func (s *Service) acquire(ctx context.Context, l *lane, freeSlots int) (jobs []*
 		}
 	}
 	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), request)
+	if err == nil && l.kind == contract.PostInit { // the replies of several lanes could overtake each other
+		s.followGPUWorkers(reply.GPUWorkers)
+	}
 	if err != nil && ctx.Err() == nil {
 		l.expectTask()
 		s.deps.Log.Debug("taking tasks failed", "err", err)

@@ -21,9 +21,14 @@ import (
 // report describes the worker to the queue, and fetches the requests of operators. When ctx ends, a last report says
 // that it has stopped.
 func (s *Service) report(ctx context.Context, lanes []*lane, server func() contract.LabelServer, requests *configurer) {
-	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames()}
+	r := contract.WorkerReport{Place: s.cfg.Place}
+	devices := s.deviceNames()
 	for !r.Stopped {
 		r.Stopped = ctx.Err() != nil
+		r.Devices = devices
+		if gpus := s.gpus.current(); gpus != nil {
+			r.Devices = append([]string{"[GPU workers]"}, devices...)
+		}
 		r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
 		r.LabelServer = server()
 		r.Refusal = s.refusal()
@@ -56,7 +61,7 @@ func (s *Service) refusal() (text string) {
 	return text
 }
 
-// deviceNames returns what computes for this worker. It loads OpenCL only if devices are configured.
+// deviceNames returns what computes on this machine. It loads OpenCL only if devices are configured.
 func (s *Service) deviceNames() (names []string) {
 	for _, id := range s.cfg.Providers {
 		name := fmt.Sprintf("provider %d: not available", id)
@@ -65,9 +70,6 @@ func (s *Service) deviceNames() (names []string) {
 			name = all[i].Name
 		}
 		names = append(names, name)
-	}
-	for _, name := range s.cfg.GPUWorkers {
-		names = append(names, "[GPU workers] "+name)
 	}
 	return append(names, fmt.Sprintf("[CPU] %d of %d cores", s.cfg.Threads, runtime.NumCPU()))
 }

@@ -143,7 +143,7 @@ func finishRequest(t *contract.Task, result protobuf.Message, err, cause error) 
 	case errors.Is(cause, errStopping):
 		end.Outcome = contract.TaskRetry
 		err = errStopping
-	case errors.Is(cause, errResized), errors.Is(cause, errDiskChanged):
+	case errors.Is(cause, errResized), errors.Is(cause, errDiskChanged), errors.Is(cause, errGPUsChanged):
 		end.Outcome = contract.TaskRetry
 		err = cause
 	case isRetry:

@@ -40,6 +40,7 @@ type fakeQueue struct {
 	mu         sync.Mutex
 	waiting    []contract.Task
 	stop       []uint64
+	gpuWorkers []string
 	requests   []contract.AcquireRequest
 	heartbeats map[uint64]contract.Heartbeat
 	finished   chan contract.FinishRequest
@@ -137,7 +138,7 @@ func (q *fakeQueue) serve(t *testing.T, c *bus.Conn) {
 			q.mu.Lock()
 			defer q.mu.Unlock()
 			q.requests = append(q.requests, r)
-			var out contract.AcquireReply
+			out := contract.AcquireReply{GPUWorkers: q.gpuWorkers}
 			q.waiting = slices.DeleteFunc(q.waiting, func(t contract.Task) bool {
 				// A task without a disk is for the worker's first one.
 				at := slices.IndexFunc(r.Disks, func(secret string) bool {

@@ -40,7 +40,7 @@ The worker needs no database, and gets no keys of identities. It also accepts
 the other flags of smeshery run. See docs/tutorials/storage.md.`,
 	}
 	w := newPostWorker(ui, c, contract.StorageRole, "disk", "disk-root", "data-dir", "copy-listener",
-		"copy-address", "allow-system-disk", "gpu-workers", "metrics-listener")
+		"copy-address", "allow-system-disk", "metrics-listener")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error { return w.run(ctx, args[0]) })
 }
 
@@ -76,6 +76,9 @@ func newPostWorker(ui *terminal.UI, c *cobra.Command, role string, shown ...stri
 }
 
 func (w *postWorker) run(ctx context.Context, addresses string, flagsOfRole ...string) error {
+	if lastValue(w.flags, "gpu-workers") != "" {
+		return command.Usagef("--gpu-workers is a flag of the node, which tells its workers")
+	}
 	dir := cmp.Or(lastValue(w.flags, "data-dir", "data-folder"), os.Getenv("SMESHERY_MAIN_DATA_FOLDER"), w.defaultDir)
 	log := w.ui.Logger(slog.LevelInfo)
 	member, err := w.join.logIn(ctx, addresses, dir, log)

@@ -13,6 +13,8 @@ type Activation struct {
 	InitKeys keyfile.Patterns `mapstructure:"post-init-keys"`
 	// CheckInterval is how often a sample of each identity's labels is checked; 0 is never.
 	CheckInterval time.Duration `mapstructure:"post-check-interval"`
+	// GPUWorkers are the hosts from which all storage workers get new labels.
+	GPUWorkers []string `mapstructure:"gpu-workers"`
 	// TransferSecret opens the keys that are imported into the running node. By default it is beside the key files.
 	TransferSecret keyfile.TransferSecret `mapstructure:"key-transfer-secret-file"`
 	Backup         `mapstructure:",squash"`
@@ -58,8 +60,7 @@ type Proving struct {
 
 // RemoteWork names the machines that compute for a post-worker.
 type RemoteWork struct {
-	GPUWorkers  []string `mapstructure:"gpu-workers"`
-	RemoteK2Pow string   `mapstructure:"remote-k2pow"`
+	RemoteK2Pow string `mapstructure:"remote-k2pow"`
 }
 
 // ClusterPow is the value of remote-k2pow with which other post-workers solve proofs of work.

@@ -18,7 +18,7 @@ import (
 // The Kubernetes node with an OpenCL device has no volume, and the one with the disk has no device.
 func TestEpoch(t *testing.T) {
 	w := newWorld(t)
-	w.startNetwork()
+	w.startNetwork("--gpu-workers", w.gpuWorker)
 
 	pool, rack, i := newPool(), newStoragePool("rack", "a"), newIdentity("one")
 	pool.Spec.GPU, pool.Spec.K2Pow.WarmUpSeconds = new(api.GPUWorkers), 8

@@ -23,7 +23,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
@@ -102,14 +101,12 @@ func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeCla
 // whose names begin with "opencl" see the devices of this one. There is room for one GPU worker.
 type kubelet struct {
 	*world
-	gpuWorker string
-	mu        sync.Mutex
-	workers   map[types.UID]*process
+	mu      sync.Mutex
+	workers map[types.UID]*process
 }
 
 func (w *world) startKubelet() {
-	w.runKubernetesNodes(
-		(&kubelet{world: w, gpuWorker: porttest.Reserve(w.t), workers: make(map[types.UID]*process)}).sync)
+	w.runKubernetesNodes((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
 }
 
 func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
@@ -158,7 +155,6 @@ func (k *kubelet) args(pod *corev1.Pod, token string) (args []string) {
 		"/token/token", token,
 		"/data/worker", filepath.Join(k.dir, string(pod.UID)),
 		"/mnt/smeshery", k.diskRoot(),
-		release+"-gpu-workers", k.gpuWorker,
 		"=:9090", "=127.0.0.1:0",
 		"=:9098", "=127.0.0.1:0",
 	)

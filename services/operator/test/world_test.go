@@ -61,6 +61,8 @@ type world struct {
 	api, listener string
 	// leader is the operator of startNetwork.
 	leader *process
+	// gpuWorker is the address of the only GPU worker, in place of the chart's Service.
+	gpuWorker string
 }
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: namespace, Name: name} }
@@ -106,6 +108,7 @@ func (w *world) diskRoot() string { return w.dir + "/mnt" }
 func newWorld(t testing.TB) *world {
 	w := newCluster(t)
 	w.listener = porttest.Reserve(w.t)
+	w.gpuWorker = porttest.Reserve(w.t)
 	w.api = strings.Replace(porttest.Reserve(w.t), "127.0.0.1", "localhost", 1)
 	for name, content := range w.secret(credentials).Data {
 		w.file(name, content)
@@ -197,11 +200,11 @@ func (w *world) startGateway(dir string) *process {
 }
 
 // startNetwork starts all services but post-workers, with a PoET, and the operator.
-func (w *world) startNetwork() network.Genesis {
+func (w *world) startNetwork(activationFlags ...string) network.Genesis {
 	poet, genesis := porttest.Reserve(w.t), network.Standalone().Genesis
 	genesis.Time = time.Now().UTC().Truncate(time.Second)
 	w.configure(genesis.Time, fmt.Sprintf(`"main": {"poet-servers": [{"address": "http://%s"}]},`, poet))
-	w.startServices("activation", "keys", "--worker-listener", w.listener)
+	w.startServices("activation", "keys", append(activationFlags, "--worker-listener", w.listener)...)
 	w.awaitRows(1, "activation.members") // it creates the streams
 	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", poet)
 	w.startGateway("gateway")

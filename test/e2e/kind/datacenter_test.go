@@ -22,7 +22,7 @@ func TestDatacenter(t *testing.T) {
 }
 
 func (f farm) firstRewards(t *testing.T) {
-	requireGPUWorkers(t, f.storagePod(f.firstServer))
+	f.requireGPUWorkers(t, f.storagePod(f.firstServer))
 	f.awaitNoPods("smeshery.io/pool")
 	f.awaitHelmTest()
 	f.awaitRewards()

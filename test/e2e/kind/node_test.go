@@ -296,8 +296,8 @@ func (n node) requireConfined(t *testing.T, worker string, closed ...string) {
 	}
 }
 
-func requireGPUWorkers(t *testing.T, storage pod) {
+func (n node) requireGPUWorkers(t *testing.T, storage pod) {
 	t.Helper()
-	args := strings.Join(storage.Spec.Containers[0].Args, " ")
-	require.Contains(t, args, "--gpu-workers", "the storage worker computes labels itself")
+	log := n.workers().kubectl("logs", storage.Metadata.Name)
+	require.Contains(t, log, "GPU workers changed", "the storage worker computes labels itself")
 }

@@ -71,7 +71,7 @@ func (n testnet) placement(t *testing.T) {
 	n.awaitField("node/"+n.secondServer, devices, "1")
 	storage := n.split().workers().pod(rack)
 	require.Equal(t, n.firstServer, storage.Spec.NodeName)
-	requireGPUWorkers(t, storage)
+	n.split().requireGPUWorkers(t, storage)
 	n.awaitReason("storagepool/rack", "Ready")
 	n.awaitField("storagepool/rack", ".status.disks", "2/2")
 	n.awaitField("storagepool/rack", ".status.identities", "3")

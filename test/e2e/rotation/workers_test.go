@@ -111,13 +111,13 @@ func startFarm(t *testing.T) *farm {
 		dirs: make(map[string]string), admins: make(map[string]string),
 	}
 	f.node = harness.NewStandalone(t, "--config", harness.ConfigFile(t, harness.Patient),
-		"--worker-listener", f.listener, "--copy-listener", "127.0.0.1:0")
+		"--worker-listener", f.listener, "--copy-listener", "127.0.0.1:0", "--gpu-workers", f.gpu)
 	f.node.Start()
 	f.cli = harness.CLI{T: t, DataDir: f.node.Dir}
 	f.startWorker(contract.GPURole, "--admin", "--listen", f.gpu, "--provider", fmt.Sprint(provider.CPU))
 	f.startWorker(contract.K2PowRole, "--metrics-listener")
 	f.startWorker(contract.StorageRole, "--metrics-listener", "--disk", "d1="+t.TempDir(), "--allow-system-disk",
-		"--copy-listener", "127.0.0.1:0", "--gpu-workers", f.gpu, "--remote-k2pow", "cluster")
+		"--copy-listener", "127.0.0.1:0", "--remote-k2pow", "cluster")
 	return f
 }
 

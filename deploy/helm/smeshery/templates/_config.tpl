@@ -81,6 +81,10 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
   {{- $service := print (include "smeshery.host" (list .root "workers")) ":9097" }}
   {{- $_ := merge $defaults (dict "smeshery" (dict "worker-addresses" (list $service))) }}
 {{- end }}
+{{- if and $ports.workers $v.operator.enabled (not (hasKey ($v.config.smeshery | default dict) "gpu-workers")) }}
+  {{- /* The storage workers resolve this name in their own namespace. */}}
+  {{- $_ := set $defaults.smeshery "gpu-workers" (list (print (include "smeshery.fullname" .root) "-gpu-workers")) }}
+{{- end }}
 {{- include "smeshery.completeAddresses" (list .root (mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson)) }}
 {{- end }}
 

@@ -3,7 +3,6 @@ package workers
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -96,16 +95,6 @@ func (p *storagePass) base(ctx context.Context) (*corev1.Pod, error) {
 	pod, err := p.template(ctx, roleStorage, &scheduling)
 	if err != nil {
 		return nil, err
-	}
-	var all api.WorkerPoolList
-	if err := p.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, err
-	}
-	hasGPUPool := slices.ContainsFunc(all.Items, func(w api.WorkerPool) bool {
-		return w.Spec.Release == p.Release && w.Spec.GPU != nil
-	})
-	if hasGPUPool {
-		addArgs(pod, fmt.Sprintf("--gpu-workers=%s-gpu-workers", p.NamePrefix))
 	}
 	pod.Spec.SecurityContext.RunAsUser = spec.User
 	pod.Spec.SecurityContext.RunAsGroup = spec.Group

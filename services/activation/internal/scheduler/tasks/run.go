@@ -15,7 +15,7 @@ func (q *Queue) Serve(ctx context.Context) error {
 	_, acquireErr := bus.Serve(ctx, q.bus, contract.AcquireTasks(), queue,
 		func(ctx context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
 			tasks, err := q.Acquire(ctx, r)
-			return contract.AcquireReply{Tasks: tasks}, err
+			return contract.AcquireReply{Tasks: tasks, GPUWorkers: q.cfg.GPUWorkers}, err
 		})
 	_, heartbeatErr := bus.Serve(ctx, q.bus, contract.HeartbeatTasks(), queue,
 		func(ctx context.Context, r contract.HeartbeatRequest) (contract.HeartbeatReply, error) {
