@@ -89,6 +89,12 @@ type AcquireRequest struct {
 	Max   uint32     `json:"max,omitzero"`
 	// Place is the name of the storage worker. Without it, the worker gets the tasks of its disks at all places.
 	Place string `json:"place,omitzero"`
+	// WithoutEngine is set if the worker cannot compute the labels of one more PostInit.
+	WithoutEngine bool `json:"without_engine,omitzero"`
+	// Copying are the public names of the disks, of any worker, that its copies occupy.
+	Copying []string `json:"copying,omitzero"`
+	// Proving are the public names of its disks that are busy with long proofs.
+	Proving []string `json:"proving,omitzero"`
 }
 
 // MaxDisks limits AcquireRequest.Disks.
@@ -101,6 +107,9 @@ func (m *AcquireRequest) Fields(c *protobuf.Coder) {
 	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "kinds", MaxCount: 64}, &m.Kinds)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max"}, &m.Max, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "without_engine"}, &m.WithoutEngine, protobuf.Bool)
+	protobuf.Repeated(c, protobuf.Field{Number: 7, Name: "copying", MaxCount: 1024}, &m.Copying, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 8, Name: "proving", MaxCount: 256}, &m.Proving, protobuf.String)
 }
 
 // Task is assigned to a worker until it is finished or the worker is lost.
@@ -130,6 +139,8 @@ type Task struct {
 	SourceWorker *LabelServer `json:"source_worker,omitzero"`
 	// SourceRate is the most bytes that are read from the disk of the source in a second; 0 is no limit.
 	SourceRate uint64 `json:"source_rate,omitzero"`
+	// WithoutEngine is set for a PostInit whose labels all exist, so that it only copies or shrinks data.
+	WithoutEngine bool `json:"without_engine,omitzero"`
 	// Traceparent names the trace of the request that has submitted the task; empty if there is none.
 	Traceparent string `json:"traceparent,omitzero"`
 }
@@ -152,6 +163,7 @@ func (m *Task) Fields(c *protobuf.Coder) {
 	protobuf.Optional(c, protobuf.Field{Number: 16, Name: "source_worker"}, &m.SourceWorker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 17, Name: "source_rate"}, &m.SourceRate, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 20, Name: "traceparent", MaxLen: 55}, &m.Traceparent, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 25, Name: "without_engine"}, &m.WithoutEngine, protobuf.Bool)
 }
 
 // LabelServer says how a storage worker serves its labels to other workers.
@@ -781,6 +793,8 @@ type WorkerReport struct {
 	LabelServer LabelServer `json:"label_server,omitzero"`
 	// Refusal is why the node does not accept one of its disks; empty if it accepts all.
 	Refusal string `json:"refusal,omitzero"`
+	// LinkRate is the speed of its fastest network interface, in bytes a second; 0 is unknown.
+	LinkRate uint64 `json:"link_rate,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -794,6 +808,7 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Packed(c, protobuf.Field{Number: 7, Name: "idle", MaxCount: 64}, &m.Idle)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "label_server"}, &m.LabelServer, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "refusal", MaxLen: 512}, &m.Refusal, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 15, Name: "link_rate"}, &m.LinkRate, protobuf.Uint)
 }
 
 // ReportRequest shows that a worker is running.

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -43,7 +41,7 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	s.waitForProofs(ctx, j.disk)
+	j.chore.Await(ctx)
 	data, layout, err := j.disk.completeData(dir, j.task.Node)
 	if err != nil {
 		return nil, err
@@ -51,7 +49,7 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	j.total.Store(layout.Labels)
 	// One thread: a check has no deadline.
 	sample := postdata.CheckConfig{
-		Scrypt: s.params.Scrypt, Last: true, Nice: s.nice(cpu.InitializingNice), Yield: s.yieldFunc(j.disk),
+		Scrypt: s.params.Scrypt, Last: true, Nice: s.nice(cpu.InitializingNice), Yield: j.chore.Await,
 		Percent: max(float64(in.PerMillion)/1e4, 100*float64(in.Labels)/float64(layout.Labels)),
 	}
 	damage := new(wrongLabelsError)
@@ -84,23 +82,11 @@ func (s *Service) checkSuspects(ctx context.Context, j *job, dir postdata.Dir, l
 		if min(index/layout.LabelsPerFile, layout.Files-1) != file { // the data may have shrunk
 			continue
 		}
-		s.waitForProofs(ctx, j.disk)
+		j.chore.Await(ctx)
 		if err := postdata.CheckLabel(ctx, dir, s.params.Scrypt, index); err != nil {
 			return err
 		}
 		j.disk.suspects.remove(j.task.Node, index)
 	}
 	return nil
-}
-
-// waitForProofs waits while a disk has proofs, which must not be slowed by the seeks of other work.
-func (s *Service) waitForProofs(ctx context.Context, d *disk) {
-	for s.running.isProving(d) && ctx.Err() == nil {
-		_ = actor.Sleep(ctx, min(s.cfg.Poll, time.Second))
-	}
-}
-
-// yieldFunc returns waitForProofs as the callback that package postdata calls between its reads and writes.
-func (s *Service) yieldFunc(d *disk) func(context.Context) {
-	return func(ctx context.Context) { s.waitForProofs(ctx, d) }
 }

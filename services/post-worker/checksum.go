@@ -33,7 +33,7 @@ func (s *Service) checksumIn(ctx context.Context, j *job, dir postdata.Dir) (pro
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	s.waitForProofs(ctx, j.disk)
+	j.chore.Await(ctx)
 	_, layout, err := j.disk.completeData(dir, j.task.Node)
 	if err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func (s *Service) checksumIn(ctx context.Context, j *job, dir postdata.Dir) (pro
 // checksumConfig returns a configuration that yields to the proofs of a job's disk, and counts its progress in labels.
 func (s *Service) checksumConfig(j *job, challenge wire.Hash32, suspects []uint64) postdata.ChecksumConfig {
 	return postdata.ChecksumConfig{
-		Challenge: challenge, Suspects: suspects, Scrypt: s.params.Scrypt, Yield: s.yieldFunc(j.disk),
+		Challenge: challenge, Suspects: suspects, Scrypt: s.params.Scrypt, Yield: j.chore.Await,
 		Progress: func(bytes uint64) { j.done.Add(bytes / post.LabelSize) },
 	}
 }

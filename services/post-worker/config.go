@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
@@ -40,7 +41,7 @@ type Config struct {
 	Name string
 	// Kinds are the accepted tasks; default all that the worker can do.
 	Kinds []contract.TaskKind
-	// Inits is how many identities' data is initialized at a time; default 1.
+	// Inits is how many identities' labels are computed at a time; default 1. Copies do not count.
 	Inits int
 	settings.Proving
 	settings.RemoteWork
@@ -88,7 +89,7 @@ type Deps struct {
 	// Pow may be shared with other services of the process; nil loads RandomX when it is needed, in
 	// light mode for easy proofs, else in fast mode.
 	Pow Pow
-	// Scheduler shares cores and disks among proofs; nil is one for Threads cores.
+	// Scheduler shares cores and disks among all tasks; nil is one for Threads cores.
 	Scheduler *postdata.Scheduler
 	// Engine computes labels; nil uses the cores.
 	Engine func() post.Engine
@@ -112,6 +113,8 @@ type Service struct {
 	gpus      gpuWorkers
 	running   *running
 	delegates delegates
+	// One copy and one repair at a time may use an engine beside the initializations.
+	gapSlot, repairSlot *semaphore.Weighted
 }
 
 // New validates the configuration; it uses neither disk nor bus.
@@ -125,7 +128,8 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	s := &Service{
 		cfg: cfg, deps: deps, params: atx.PostParams(&cfg.Network), pow: deps.Pow, running: newRunning(),
-		worker: contract.Worker{Label: cfg.Name, Secret: rand.Text()},
+		worker:  contract.Worker{Label: cfg.Name, Secret: rand.Text()},
+		gapSlot: semaphore.NewWeighted(1), repairSlot: semaphore.NewWeighted(1),
 	}
 	s.disks = new(diskSet)
 	s.permits = newPermits()

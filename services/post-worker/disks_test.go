@@ -6,9 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -169,25 +167,6 @@ func sampleTask(id uint64, n byte) contract.Task {
 	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostCheck, Node: node(n), Input: input}
 }
 
-func TestYield_WaitsOnlyForProofsOfItsDisk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, busy := &Service{cfg: Config{Poll: time.Second}, running: newRunning()}, mount{disk: new(disk)}
-		proof := &job{task: new(proveTask(1, 1)), mount: busy}
-		s.running.add(proof)
-		s.waitForProofs(t.Context(), new(disk))
-		var resumed atomic.Bool
-		go func() {
-			s.waitForProofs(t.Context(), busy.disk)
-			resumed.Store(true)
-		}()
-		time.Sleep(time.Hour)
-		require.False(t, resumed.Load())
-		s.running.remove(proof)
-		time.Sleep(2 * time.Second)
-		require.True(t, resumed.Load())
-	})
-}
-
 func TestInitialize_PausesWhileItsDiskProves(t *testing.T) {
 	needs.Time(t)
 	for _, units := range []uint32{2, 3} { // the second one grows
@@ -196,8 +175,7 @@ func TestInitialize_PausesWhileItsDiskProves(t *testing.T) {
 			initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 		}
 		w := start(t, dir, nil)
-		proof := &job{task: new(proveTask(9, 2)), mount: mount{disk: w.disks.list()[0]}, cancel: func(error) {}}
-		w.running.add(proof)
+		endProof := beginProof(t, w.Service)
 		late := initTask(1, 1, units)
 		late.Timeout = 200
 		w.give(late)
@@ -205,7 +183,7 @@ func TestInitialize_PausesWhileItsDiskProves(t *testing.T) {
 			return len(w.queue.finished) > 0 || strings.Contains(w.logs.text(), "task cancelled")
 		}, 20*time.Second, time.Millisecond)
 		require.Empty(t, w.queue.finished)
-		w.running.remove(proof)
+		endProof()
 		w.mustEnd(t, initTask(2, 1, units), contract.TaskDone)
 	}
 }

@@ -9,8 +9,8 @@
 //	DISK/disk                        the disk's secret, whose hash is its name in the queue
 //	DISK/<node id, hex>/postdata_*   one identity's data (spec 02 §3)
 //
-// A lane acquires the tasks of one kind, up to its number of slots. A job is a task in progress. It ends as done or
-// failed, or with a retryError, after which the queue assigns the task again.
+// A lane acquires the tasks of one kind, for each physical device that is free (ADR 0116). A job is a task in
+// progress. It ends as done or failed, or with a retryError, after which the queue assigns the task again.
 //
 // A disk is a path from the settings, or a mount point below the disk root,
 // at which anything or nothing may be mounted. Its watcher scans it, and announces the
@@ -40,6 +40,7 @@
 //   - Files are hidden only while their job runs. Each scan puts back what a killed worker has left.
 //   - Labels are served only to a worker that has a task for them.
 //   - Checks, repairs, copies and scans yield to the proofs of their disk.
+//   - A job that waits for an engine, a source or a verdict has no turn on its disk.
 //   - A rehearsal ends when any proof arrives.
 //   - Data is deleted only by a task that names the identity.
 //   - A proof is verified before it is returned.

@@ -28,6 +28,20 @@ func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint6
 	return release, nil
 }
 
+// awaitRepairEngine is repairEngine for one file at a time, since all disks may be repaired at once.
+func (s *Service) awaitRepairEngine(ctx context.Context, end uint64) (post.Engine, uint64, func(), error) {
+	if err := s.repairSlot.Acquire(ctx, 1); err != nil {
+		return nil, 0, nil, err
+	}
+	freeSlot := sync.OnceFunc(func() { s.repairSlot.Release(1) })
+	context.AfterFunc(ctx, freeSlot) // a repair that fails or hangs releases nothing
+	engine, batch, release, err := s.repairEngine(ctx, end)
+	return engine, batch, func() {
+		release()
+		freeSlot()
+	}, err
+}
+
 // repairEngine returns the engine for a damaged file, its batch size, and a function that releases it. It prefers GPU
 // workers, but does not wait for them: a farm switches them off once its disks are full.
 func (s *Service) repairEngine(ctx context.Context, end uint64) (post.Engine, uint64, func(), error) {

@@ -46,7 +46,7 @@ func (s *Service) hide(ctx context.Context, j *job) (protobuf.Message, error) {
 		return result, nil
 	}
 	_, err = s.inDir(ctx, j, dir, func(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
-		s.waitForProofs(ctx, j.disk)
+		j.chore.Await(ctx)
 		cfg := s.checksumConfig(j, in.Challenge, in.Suspects)
 		if in.OnlyCompares {
 			return nil, s.compareIn(ctx, j, dir, cfg)
@@ -144,6 +144,7 @@ func (r *unusedReader) run(ctx context.Context, j *job) error {
 		}
 	}
 	sums, err := r.sum(ctx, r.cfg)
+	j.chore.Release() // the used copy may be on the same device
 	if err != nil {
 		return err
 	}

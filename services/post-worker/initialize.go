@@ -69,13 +69,16 @@ func (s *Service) initializeIn(
 	opts := postdata.Options{
 		Dir: dir, NodeID: j.task.Node, CommitmentATX: in.Commitment, NumUnits: in.Units,
 		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params, ReadForNonce: true,
-		Yield: s.yieldFunc(j.disk), Deletable: j.task.Deletable,
+		Yield: j.chore.Await, Deletable: j.task.Deletable,
 	}
 	release, err := s.setEngine(ctx, &opts, in.Rank)
 	if err != nil {
 		return nil, err
 	}
 	defer release()
+	if j.task.WithoutEngine {
+		opts.Engine = &gapEngine{Engine: opts.Engine, ctx: ctx, job: j, slot: s.gapSlot}
+	}
 	source, closeSource := s.openSource(ctx, j.task)
 	defer closeSource()
 	opts.Engine = withSource(ctx, source, opts.Engine)

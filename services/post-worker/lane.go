@@ -14,6 +14,8 @@ import (
 const (
 	// maxProofs is how many proofs a worker holds. Only its scheduler knows which is next, so it takes all of them.
 	maxProofs = 8000
+	// maxChores is how many tasks of each other kind a worker holds, however many of them wait.
+	maxChores = 2 * contract.MaxDisks
 	// slowPollFactor is the multiple of Config.Poll after which a lost notification about k2pow is made up for. There
 	// may be hundreds of such workers, and a proof does not depend on them.
 	slowPollFactor = 12
@@ -21,8 +23,9 @@ const (
 
 // lane is a limit for tasks of a kind: initializing data takes days and must not delay proofs.
 type lane struct {
-	kind  contract.TaskKind
-	slots int
+	kind contract.TaskKind
+	// maxJobs bounds its jobs. perDevice, if set, bounds those of each physical device.
+	maxJobs, perDevice int
 	// idle is set if the lane has room, and its last request got no task.
 	idle     atomic.Bool
 	notified actor.Signal
@@ -52,22 +55,18 @@ func (s *Service) pollPause(l *lane) time.Duration {
 
 // lanes returns a lane for each kind of task that the worker accepts.
 func (s *Service) lanes() []*lane {
-	var lanes []*lane
-	add := func(slots int, kind contract.TaskKind) {
-		if slices.Contains(s.cfg.Kinds, kind) {
-			lanes = append(lanes, &lane{kind: kind, slots: slots})
-		}
+	all := []*lane{
+		{kind: contract.PostInit, maxJobs: maxChores},
+		{kind: contract.PostDelete, maxJobs: maxChores, perDevice: 1},
+		{kind: contract.PostProve, maxJobs: maxProofs},
+		{kind: contract.K2Pow, maxJobs: 1}, // one task uses all threads
+		{kind: contract.PostCheck, maxJobs: maxChores, perDevice: 1},
+		{kind: contract.PostRepair, maxJobs: maxChores, perDevice: 1},
+		{kind: contract.PostHide, maxJobs: maxChores, perDevice: 2}, // one reads while another waits for its verdict
+		{kind: contract.PostChecksum, maxJobs: maxChores, perDevice: 1},
+		{kind: contract.PostRehearse, maxJobs: contract.MaxDisks}, // all at once, as for proofs: disks may share a bus
 	}
-	add(s.cfg.Inits, contract.PostInit)
-	add(1, contract.PostDelete)
-	add(maxProofs, contract.PostProve)
-	add(1, contract.K2Pow) // one task uses all threads
-	add(1, contract.PostCheck)
-	add(1, contract.PostRepair)
-	add(1, contract.PostHide)
-	add(1, contract.PostChecksum)
-	add(contract.MaxDisks, contract.PostRehearse) // all at once, as for real proofs: disks may share a bus
-	return lanes
+	return slices.DeleteFunc(all, func(l *lane) bool { return !slices.Contains(s.cfg.Kinds, l.kind) })
 }
 
 // listen subscribes to the notifications of new tasks for each lane, and of solved proofs of work.
@@ -93,18 +92,16 @@ func (s *Service) listen(ctx context.Context, lanes []*lane) error {
 func (s *Service) runLane(ctx, background context.Context, l *lane) {
 	jobs, ctx := actor.NewGroup(ctx)
 	defer jobs.Join()
-	freeSlots := make(chan struct{}, l.slots)
-	for range l.slots {
-		freeSlots <- struct{}{}
-	}
+	var held []*job
 	l.expectTask()
 	for ctx.Err() == nil {
-		for _, j := range s.poll(ctx, l, len(freeSlots)) {
-			<-freeSlots
+		held = slices.DeleteFunc(held, func(j *job) bool { return j.returned.Load() })
+		for _, j := range s.poll(ctx, l, held) {
+			held = append(held, j)
 			l.notify() // a reply may have only a part of the open tasks
 			jobs.Spawn(func() {
 				s.runJob(background, j)
-				freeSlots <- struct{}{}
+				j.returned.Store(true)
 				l.notify()
 			})
 		}
@@ -113,19 +110,19 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 }
 
 // poll acquires tasks for a lane if it can take any, and notes whether the lane is idle.
-func (s *Service) poll(ctx context.Context, l *lane, freeSlots int) []*job {
+func (s *Service) poll(ctx context.Context, l *lane, held []*job) []*job {
 	if l.kind.OnDisk() && len(s.disks.list()) == 0 {
 		l.idle.Store(true)
 		return nil
 	}
-	// A request without a free slot lets the queue stop an initialization for a more urgent one.
-	worthAsking := freeSlots > 0 || l.kind == contract.PostInit
-	if !worthAsking || s.mustYield(l) {
+	free := s.offerOf(l, held)
+	lacksDisk := l.kind.OnDisk() && len(free.disks) == 0
+	if free.request.Max == 0 || lacksDisk || s.mustYield(l) {
 		l.idle.Store(false)
 		return nil
 	}
-	jobs := s.acquire(ctx, l, freeSlots)
-	l.idle.Store(freeSlots > 0 && len(jobs) == 0)
+	jobs := s.acquire(ctx, l, &free)
+	l.idle.Store(!free.isPartial && len(jobs) == 0)
 	return jobs
 }
 
@@ -143,13 +140,13 @@ func (s *Service) mustYield(l *lane) bool {
 }
 
 // acquire offers the available disks to the queue, and returns a job for each task that the queue assigns.
-func (s *Service) acquire(ctx context.Context, l *lane, freeSlots int) (jobs []*job) {
-	request := contract.AcquireRequest{
-		Worker: s.worker, Kinds: []contract.TaskKind{l.kind}, Max: uint32(freeSlots), Place: s.cfg.Place,
-	}
+func (s *Service) acquire(ctx context.Context, l *lane, free *offer) (jobs []*job) {
+	request := free.request
+	request.Worker = s.worker
+	request.Place = s.cfg.Place
 	type diskKey struct{ name, place string }
 	mounts := make(map[diskKey]mount)
-	for _, d := range s.disks.list() {
+	for _, d := range free.disks {
 		if secret := d.offeredSecret(); secret != "" {
 			name := contract.DiskName(secret)
 			request.Disks = append(request.Disks, secret)
@@ -166,7 +163,7 @@ func (s *Service) acquire(ctx context.Context, l *lane, freeSlots int) (jobs []*
 		s.deps.Log.Debug("taking tasks failed", "err", err)
 	}
 	for _, task := range reply.Tasks {
-		jobs = append(jobs, &job{task: &task, mount: mounts[diskKey{task.Disk, task.Place}]})
+		jobs = append(jobs, &job{task: &task, lane: l, began: time.Now(), mount: mounts[diskKey{task.Disk, task.Place}]})
 	}
 	return jobs
 }

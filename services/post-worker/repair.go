@@ -50,7 +50,7 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	s.waitForProofs(ctx, j.disk)
+	j.chore.Await(ctx)
 	data, layout, err := j.disk.completeData(dir, j.task.Node)
 	if err != nil {
 		return nil, err
@@ -60,9 +60,9 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	var repaired atomic.Uint64
 	cfg := postdata.RepairConfig{
 		Scrypt: s.params.Scrypt, Block: postdata.SectorLabels, Wrong: in.Wrong,
-		Nice: s.nice(cpu.InitializingNice), Yield: s.yieldFunc(j.disk), Confirm: refuseForeign,
+		Nice: s.nice(cpu.InitializingNice), Yield: j.chore.Await, Confirm: refuseForeign,
 		Engine: func(end uint64) (post.Engine, uint64, func(), error) {
-			engine, batch, release, err := s.repairEngine(ctx, end)
+			engine, batch, release, err := s.awaitRepairEngine(ctx, end)
 			return withSource(ctx, source, engine), batch, release, err
 		},
 		Repaired: func(_ string, _, labels uint64) {

@@ -2,10 +2,13 @@ package postworker
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -22,13 +25,20 @@ func newRunning() *running { return &running{tasks: make(map[uint64]*job)} }
 type job struct {
 	task *contract.Task
 	mount
+	lane  *lane
+	began time.Time
+	// device is the physical device of its directory, and chore its claim to that. A proof has neither.
+	device string
+	chore  *postdata.Chore
+	// waits is the resource that sets the pace of a copy.
+	waits atomic.Int32
 	// attempt is the task's latest attempt.
 	attempt     atomic.Uint32
 	cancel      context.CancelCauseFunc
 	done, total atomic.Uint64
 	stopped     atomic.Bool
-	// ended is set when only the result is left to report.
-	ended atomic.Bool
+	// ended is set when only the result is left to report, and returned when that is done too.
+	ended, returned atomic.Bool
 }
 
 // stop ends the work at its next batch.
@@ -127,6 +137,19 @@ func (r *running) isProving(d *disk) bool {
 	return r.has(func(j *job) bool {
 		return j.disk == d && (j.task.Kind == contract.PostProve || j.task.Kind == contract.PostRehearse)
 	})
+}
+
+// disksProvingFor returns the names of the disks with a proof that has been open for some time.
+func (r *running) disksProvingFor(age time.Duration) (names []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, j := range r.tasks {
+		if j.task.Kind == contract.PostProve && time.Since(j.began) >= age {
+			names = append(names, j.task.Disk)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // hasUrgentWork reports whether the worker has a proof, or a part of another worker's.

@@ -43,17 +43,18 @@ func (s *Service) findCopy(ctx context.Context, wanted transfer.Copy) *ownCopy {
 			continue
 		}
 		if dir, err := d.dirOf(ctx, wanted.Node, wanted.Dir); err == nil {
-			return &ownCopy{disk: d, dir: dir, running: s.running}
+			return &ownCopy{disk: d, dir: dir, device: d.deviceOf(ctx, dir), scheduler: s.deps.Scheduler}
 		}
 	}
 	return nil
 }
 
-// ownCopy is a postdata.Supplier that leaves its disk to the proofs, and keeps to the rate of that disk.
+// ownCopy is a postdata.Supplier that leaves its disk to more urgent work, and keeps to the rate of that disk.
 type ownCopy struct {
-	disk    *disk
-	dir     postdata.Dir
-	running *running
+	disk      *disk
+	dir       postdata.Dir
+	device    string
+	scheduler *postdata.Scheduler
 }
 
 // Metadata implements postdata.Supplier. It fails if the metadata does not belong to the labels.
@@ -67,7 +68,7 @@ func (c *ownCopy) Metadata(ctx context.Context) (*post.Metadata, error) {
 
 // ReadLabels implements postdata.Supplier.
 func (c *ownCopy) ReadLabels(ctx context.Context, k, offset uint64, part []byte) error {
-	if c.running.isProving(c.disk) {
+	if !c.scheduler.MaySupply(c.device) {
 		return postdata.ErrBusy
 	}
 	if err := c.disk.awaitCopyRate(ctx, len(part)); err != nil {
@@ -142,8 +143,10 @@ func (s *Service) copyLabels(ctx context.Context, j *job, source postdata.Suppli
 		logSkipped(err)
 		return nil
 	}
-	err = postdata.Copy(ctx, source, m, opts.Dir, postdata.CopyConfig{
-		Scrypt: s.params.Scrypt, Progress: j.done.Store, Skipped: logSkipped, Yield: s.yieldFunc(j.disk),
+	copying := s.beginCopy(j, source)
+	defer copying.target.Release()
+	err = postdata.Copy(ctx, copying, m, opts.Dir, postdata.CopyConfig{
+		Scrypt: s.params.Scrypt, Progress: j.done.Store, Skipped: logSkipped, Yield: copying.target.Await,
 	})
 	if _, mismatch := errors.AsType[*postdata.MismatchError](err); mismatch {
 		logSkipped(err) // the target has other data, such as a copy that an earlier drain has left

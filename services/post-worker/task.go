@@ -201,6 +201,11 @@ func (s *Service) inDir(
 	ctx context.Context, j *job, dir postdata.Dir,
 	work func(context.Context, *job, postdata.Dir) (protobuf.Message, error),
 ) (protobuf.Message, error) {
+	if j.task.Kind != contract.PostProve {
+		j.device = j.disk.deviceOf(ctx, dir)
+		j.chore = s.deps.Scheduler.NewChore(j.device, choreKindOf(j.task))
+		defer j.chore.Release()
+	}
 	return diskwatch.Run(ctx, dir.String(), s.cfg.DiskTimeout, func(ctx context.Context) (protobuf.Message, error) {
 		return work(ctx, j, dir)
 	})

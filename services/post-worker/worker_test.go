@@ -516,7 +516,7 @@ func TestInitialize_DelaysNeitherDeletionsNorUrgentData(t *testing.T) {
 		w.queue.mu.Lock()
 		defer w.queue.mu.Unlock()
 		return w.queue.heartbeats[1].Total > 0 && slices.ContainsFunc(w.queue.requests,
-			func(r contract.AcquireRequest) bool { return r.Max == 0 && r.Kinds[0] == contract.PostInit })
+			func(r contract.AcquireRequest) bool { return r.WithoutEngine && r.Kinds[0] == contract.PostInit })
 	}, 20*time.Second, time.Millisecond, "the queue can displace the task")
 	w.mustEnd(t, contract.Task{ID: 2, Kind: contract.PostDelete, Node: node(2)}, contract.TaskDone)
 	end := w.mustEnd(t, contract.Task{ID: 3, Kind: contract.PostDelete, Node: node(1)}, contract.TaskRetry)

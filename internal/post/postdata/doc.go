@@ -16,6 +16,7 @@
 //
 // A proof has passes. Each pass solves a proof of work (k2pow) for each group of 16 nonces, and then scans all labels.
 // For the Scheduler a proof is a job, with a part on each disk. A job claims a disk or the cores, and gets turns.
+// All other work on a disk is a Chore, which gets the time that the proofs leave.
 //
 // Grow adds labels behind those that the metadata describes, while they are proved; SetUnits then changes the size in
 // one step. Copy brings data to another disk, file by file, from a Supplier on any machine.

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 )
 
-// Scheduler shares a machine among proofs (ADR 0056). It is safe for concurrent use.
+// Scheduler shares a machine among proofs (ADR 0056) and chores (ADR 0116). It is safe for concurrent use.
 //
 // One proof at a time reads a physical device, because several would make it seek. One proof at a time solves k2pow,
 // on all threads, while others read. Both go to the earliest deadline; among equal ones, a disk reads in the order of
@@ -37,6 +37,9 @@ type disk struct {
 	rate  meter   // bytes
 	// failedUntil is set if the last proof that ended on it failed. A failure does not count in the next gap.
 	failedUntil time.Time
+	// chores are those that want a turn, and the first has it. freed is closed when a proof or a chore has left.
+	chores []*Chore
+	freed  chan struct{}
 }
 
 // job is the state of a Run. All that changes is guarded by the scheduler's mutex.
@@ -110,6 +113,7 @@ func (s *Scheduler) addJob(ctx context.Context, of Job) (j *job, leave func()) {
 			s.jobs = slices.DeleteFunc(s.jobs, func(other *job) bool { return other == j })
 			for _, p := range j.parts {
 				p.disk.parts = slices.DeleteFunc(p.disk.parts, func(other *part) bool { return other == p })
+				p.disk.wakeChores()
 			}
 		})
 	})
@@ -131,6 +135,8 @@ func (s *Scheduler) disk(name string) *disk {
 	if i := slices.IndexFunc(s.disks, func(d *disk) bool { return d.name == name }); i >= 0 {
 		return s.disks[i]
 	}
-	s.disks = append(s.disks, &disk{name: name, rate: assumed(forecast.AssumedReadRate, time.Second)})
+	s.disks = append(s.disks, &disk{
+		name: name, rate: assumed(forecast.AssumedReadRate, time.Second), freed: make(chan struct{}),
+	})
 	return s.disks[len(s.disks)-1]
 }

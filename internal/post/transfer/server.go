@@ -21,9 +21,10 @@ import (
 )
 
 const (
-	maxConnections = 256
-	// maxStreams bounds the buffers. Further readers are told that the disk is busy.
-	maxStreams = 32
+	maxConnections = 1024
+	// maxStreams bounds the buffers, and allows one for each disk of a large server.
+	// Further readers are told that the disk is busy.
+	maxStreams = 128
 	maxHeader  = 16 << 10
 )
 

@@ -122,7 +122,10 @@ func (v *FarmView) isStalled(task *activation.Task) bool {
 		mayYieldOnTarget := task.MovingTo != "" && v.activity.running[selector{kind: contract.PostProve}]
 		yieldsToProofs := v.activity.running[proofsOnDevice] || v.activity.advancing[proofsOnDevice]
 		gpusServeOthers := v.activity.advancing[sameKind(task)]
-		return !mayYieldOnTarget && !yieldsToProofs && !gpusServeOthers
+		verifies := v.activity.advancing[selector{kind: contract.PostHide}] ||
+			v.activity.advancing[selector{kind: contract.PostChecksum}]
+		mayYieldToVerification := task.MovingTo != "" && verifies
+		return !mayYieldOnTarget && !mayYieldToVerification && !yieldsToProofs && !gpusServeOthers
 	case contract.PostProve:
 		solvesK2Pow := task.Done == 0 // a proof reads nothing until it has its proof of work
 		return !solvesK2Pow && !v.activity.advancing[proofsOnDevice]

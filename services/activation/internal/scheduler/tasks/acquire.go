@@ -28,10 +28,16 @@ type requester struct {
 	disks []string
 	// placePrefix begins the places of its disks. It tells a disk from a clone on another worker. Empty is any place.
 	placePrefix string
+	// These are as in contract.AcquireRequest.
+	withoutEngine    bool
+	copying, proving []string
 }
 
 func newRequester(r *contract.AcquireRequest) *requester {
-	worker := &requester{name: r.Worker.Name(), kinds: r.Kinds, limit: int(min(r.Max, maxAcquired))}
+	worker := &requester{
+		name: r.Worker.Name(), kinds: r.Kinds, limit: int(min(r.Max, maxAcquired)),
+		withoutEngine: r.WithoutEngine, copying: r.Copying, proving: r.Proving,
+	}
 	worker.disks = []string{} // nil would be NULL, which read.Disks takes for all disks
 	for _, secret := range r.Disks {
 		if secret != "" {
@@ -51,7 +57,7 @@ func (r *requester) has(disk *read.Disk) bool {
 }
 
 // Acquire assigns tasks to a worker: waiting tasks first, periodic tasks if it would be idle, and initializations last.
-// A busy worker asks for PostInit with Max 0, so that a more urgent initialization can preempt a running one.
+// A worker whose engine is busy still gets copies, and a more urgent initialization can preempt a running one.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
 	worker := newRequester(&r)
 	tasks, err := q.assign(ctx, worker)
@@ -62,9 +68,6 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 }
 
 func (q *Queue) assign(ctx context.Context, worker *requester) ([]contract.Task, error) {
-	if worker.limit == 0 && worker.asksFor(contract.PostInit) {
-		return nil, q.preemptInit(ctx, worker)
-	}
 
 	tasks, err := q.takeMostUrgent(ctx, worker)
 	if err != nil {
@@ -89,6 +92,9 @@ func (q *Queue) assign(ctx context.Context, worker *requester) ([]contract.Task,
 		return tasks, nil
 	}
 	inits, err := q.acquireInits(ctx, worker, worker.limit-len(tasks))
+	if err == nil && len(inits) == 0 && worker.withoutEngine {
+		err = q.preemptInit(ctx, worker)
+	}
 	return append(tasks, inits...), err
 }
 

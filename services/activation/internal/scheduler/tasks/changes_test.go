@@ -278,29 +278,6 @@ func TestDrain_LeavesItsMachineIfItMust(t *testing.T) {
 	}
 }
 
-func TestDrain_DisplacesAnOrdinaryInitialization(t *testing.T) {
-	q := draining(t, 9*unit)
-	q.exec(t, "DELETE FROM tasks") // the move comes later
-	// stops has the worker report that it is busy, and returns whether it is then told to stop a task.
-	stops := func(c *claim) bool {
-		require.Empty(t, q.takeAll(t, contract.PostInit, 0, "w:a", "w:b"))
-		stop, err := q.Heartbeat(t.Context(), worker("w").Name(), []contract.Heartbeat{{ID: c.ID, Attempt: c.Attempt}})
-		require.NoError(t, err)
-		return len(stop) > 0
-	}
-	q.submitInit(t, 3, contract.PostInitInput{Units: 1}, time.Time{})
-	q.submitInit(t, 4, contract.PostInitInput{Units: 1}, time.Time{})
-	ordinary := q.takeAll(t, contract.PostInit, 1, "w:a", "w:b")[0]
-	require.False(t, stops(ordinary))
-	require.Empty(t, q.changes(t, 1, "w:a")) // it submits the move
-	require.True(t, stops(ordinary))
-	move := q.takeAll(t, contract.PostInit, 1, "w:a", "w:b")[0]
-	require.Equal(t, node(1), move.Node)
-	require.False(t, stops(move))
-	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
-	require.Equal(t, ordinary.ID, q.takeAll(t, contract.PostInit, 1, "w:a", "w:b")[0].ID)
-}
-
 func TestDrain_IsCancelled(t *testing.T) {
 	q := draining(t, unit)
 	move := q.changes(t, 1, "w:a", "w:b")[0]

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -47,14 +48,14 @@ func (q *Queue) acquireInits(ctx context.Context, worker *requester, limit int) 
 }
 
 // preemptInit requeues a busy worker's least urgent initialization of new labels, if a task with a higher priority
-// waits for that worker. The worker learns of it with its next heartbeat, and resumes the labels later.
+// waits for its engine. An initialization whose disk is proving gives way to any task. The worker learns of it with its
+// next heartbeat, and resumes the labels later.
 func (q *Queue) preemptInit(ctx context.Context, worker *requester) error {
-	waiting, err := q.mostUrgentInit(ctx, worker)
-	if err != nil {
+	withEngine := *worker
+	withEngine.withoutEngine = false
+	waiting, err := q.mostUrgentInit(ctx, &withEngine)
+	if err != nil || waiting == nil || !waiting.needsEngine() {
 		return err
-	}
-	if waiting == nil || waiting.priority() == priorityNewLabels {
-		return nil
 	}
 	leastUrgentFirst, err := store.Query[initialization](ctx, q.db, statement("inits_of_worker"), worker.name).
 		IntoNamed((*initialization).priorityColumns).All()
@@ -62,7 +63,8 @@ func (q *Queue) preemptInit(ctx context.Context, worker *requester) error {
 		return err
 	}
 	for _, running := range leastUrgentFirst {
-		if running.priority() == priorityNewLabels {
+		givesWay := waiting.priority() != priorityNewLabels || slices.Contains(worker.proving, running.At.Disk)
+		if running.priority() == priorityNewLabels && givesWay {
 			return store.Exec(ctx, q.db, statement("select_if_assigned")+statement("requeue"),
 				pgx.StrictNamedArgs{"id": running.id, "worker": worker.name})
 		}
@@ -87,6 +89,7 @@ func (q *Queue) takeInit(ctx context.Context, worker *requester, chosen *initial
 	}
 	q.metrics.countTaken(taken)
 	task := taken.forWorker()
+	task.WithoutEngine = !chosen.needsEngine()
 	task.Input, err = chosen.inputForWorker(&task)
 	return task, err
 }

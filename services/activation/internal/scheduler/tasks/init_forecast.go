@@ -24,6 +24,8 @@ type initForecast struct {
 	// labelsPerSecond is the worker's share of the speed of all workers; 0 is unknown.
 	labelsPerSecond float64
 	running         []runningInit
+	// readers counts the running tasks of all workers by the disk of their source.
+	readers map[string]int
 }
 
 type runningInit struct {
@@ -31,6 +33,7 @@ type runningInit struct {
 	Registration int64
 	Units        uint32
 	Done         uint64
+	SourceDisk   string
 }
 
 func (q *Queue) loadInitForecast(ctx context.Context, worker string) (*initForecast, error) {
@@ -43,10 +46,19 @@ func (q *Queue) loadInitForecast(ctx context.Context, worker string) (*initForec
 	if err != nil {
 		return nil, err
 	}
-	own, workers := splitByWorker(running, worker)
+	readers := make(map[string]int)
+	var computing []runningInit
+	for _, task := range running {
+		if task.SourceDisk == "" {
+			computing = append(computing, task)
+		} else {
+			readers[task.SourceDisk]++
+		}
+	}
+	own, workers := splitByWorker(computing, worker)
 	return &initForecast{
 		now: q.cfg.Now(), epoch: q.cfg.Epoch, labelsPerUnit: q.labelsPerUnit(),
-		labelsPerSecond: speed / float64(workers), running: own,
+		labelsPerSecond: speed / float64(workers), running: own, readers: readers,
 	}, nil
 }
 

@@ -35,6 +35,10 @@ type initialization struct {
 	dataUnits                     uint32
 	dataLabels                    uint64
 	complete, finished, isLeaving bool
+	// hasFullSource is set if the disk sourceDisk can supply all labels. readers counts the tasks that read that disk.
+	sourceDisk    string
+	hasFullSource bool
+	readers       int
 
 	// mostUrgentInit sets these: where the labels would go, how many are left to write, and the Unix time of the first
 	// PoET registration that the data can reach.
@@ -46,15 +50,17 @@ type initialization struct {
 func (i *initialization) priorityColumns() store.Columns {
 	return store.Columns{
 		"id": &i.id, "units": &i.Units, "data_units": &i.dataUnits, "complete": &i.complete, "finished": &i.finished,
+		"disk": &i.At.Disk,
 	}
 }
 
 func (i *initialization) columns() store.Columns {
 	columns := store.Columns{
-		"disk": &i.At.Disk, "place": &i.At.Place, "target_disk": &i.MovingTo.Disk, "target_place": &i.MovingTo.Place,
+		"place": &i.At.Place, "target_disk": &i.MovingTo.Disk, "target_place": &i.MovingTo.Place,
 		"placement": &i.Placement, "dir": &i.Dir, "reserved": &i.Reserved, "is_recovery": &i.IsRecovery,
 		"done": &i.done, "phase": &i.phase, "data_labels": &i.dataLabels, "is_leaving": &i.isLeaving,
 		"move_to": &i.MoveTo, "avoid": &i.Avoid, "schedule": &i.schedule,
+		"source_disk": &i.sourceDisk, "has_full_source": &i.hasFullSource,
 	}
 	maps.Copy(columns, i.priorityColumns())
 	return columns
@@ -88,6 +94,7 @@ func (i *initialization) labelsPresent() uint64 {
 func byUrgency(a, b *initialization) int {
 	return cmp.Or(
 		cmp.Compare(a.priority(), b.priority()),
+		cmp.Compare(a.readers, b.readers), // several workers that empty a server begin with different disks
 		cmp.Compare(a.registration, b.registration),
 		cmp.Compare(a.labelsLeft, b.labelsLeft),
 		cmp.Compare(a.id, b.id))
@@ -98,6 +105,7 @@ func (q *Queue) mostUrgentInit(ctx context.Context, worker *requester) (*initial
 	candidates, err := store.Query[initialization](ctx, q.db, statement("init_candidates"), pgx.StrictNamedArgs{
 		"worker": worker.name, "disks": worker.disks, "timeout_ms": q.cfg.WorkerTimeout.Milliseconds(),
 	}).IntoNamed((*initialization).columns).All()
+	candidates = slices.DeleteFunc(candidates, worker.rulesOut) // choosing their disks is not cheap
 	if err != nil || len(candidates) == 0 {
 		return nil, err
 	}
@@ -110,13 +118,14 @@ func (q *Queue) mostUrgentInit(ctx context.Context, worker *requester) (*initial
 		return nil, err
 	}
 	for _, candidate := range fitting {
+		candidate.readers = forecast.readers[candidate.sourceDisk]
 		candidate.labelsLeft = forecast.labelsLeft(candidate.Units, candidate.labelsPresent())
 		candidate.registration = forecast.firstReachableRegistration(candidate.phase, candidate.labelsLeft)
 	}
 	return slices.MinFunc(fitting, byUrgency), nil
 }
 
-// fitOnDisks chooses a disk for each candidate, and returns the candidates that get a disk of this worker.
+// fitOnDisks chooses a disk for each candidate, and returns the candidates that can begin on a disk of this worker.
 func (q *Queue) fitOnDisks(
 	ctx context.Context, worker *requester, candidates []initialization,
 ) (fitting []*initialization, _ error) {
@@ -138,11 +147,14 @@ func (q *Queue) fitOnDisks(
 		}
 	}
 
+	copying := onSameDevices(known, worker.copying)
+	markWritten(own, copying)
+	markWritten(known, copying)
 	forecastFailure := q.addProofForecast(ctx, candidates, known)
 	for i := range candidates {
 		candidate := &candidates[i]
 		candidate.disk = candidate.Target(own, known, q.unitBytes(), now)
-		if candidate.disk != nil && worker.has(candidate.disk) {
+		if candidate.disk != nil && worker.has(candidate.disk) && worker.canBegin(candidate, copying) {
 			fitting = append(fitting, candidate)
 		}
 	}

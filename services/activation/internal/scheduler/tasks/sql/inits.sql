@@ -2,7 +2,15 @@
 -- The initializations that a worker may take. A new farm has thousands that are alike, so only the oldest of each
 -- group is returned.
 WITH candidates AS (
-	SELECT t.id, t.units, t.dir, t.phase, t.done,
+	SELECT t.id, t.units, t.dir, t.phase, t.done, t.source_disk,
+		t.source_disk <> '' AND EXISTS (
+			SELECT FROM copies AS source
+			JOIN disks AS d ON (d.name, d.place) = (source.disk, source.place)
+			WHERE (source.node_id, source.disk, source.dir) = (t.node_id, t.source_disk, t.source_dir)
+				AND source.complete
+				AND source.units >= t.units
+				AND d.present
+				AND coalesce(d.status->>'error', '') = '') AS has_full_source,
 		coalesce(t.target_disk, '') AS target_disk,
 		coalesce(t.target_place, '') AS target_place,
 		coalesce(options.placement, '') AS placement,
@@ -61,13 +69,15 @@ WITH candidates AS (
 			OR t.suspected_at < clock.clock_timestamp() - interval '1 min')
 )
 SELECT min(id) AS id, units, dir, phase, done, target_disk, target_place, placement, schedule, disk, place,
+	source_disk, has_full_source,
 	data_units, data_labels, complete, finished, is_recovery, is_leaving, move_to, avoid, reserved
 FROM candidates
 GROUP BY units, dir, phase, done, target_disk, target_place, placement, schedule, disk, place,
+	source_disk, has_full_source,
 	data_units, data_labels, complete, finished, is_recovery, is_leaving, move_to, avoid, reserved
 
 -- name: running_inits
-SELECT worker, registration, units, done
+SELECT worker, registration, units, done, source_disk
 FROM tasks
 WHERE kind = 'PostInit'
 	AND state = 'running'
@@ -75,15 +85,15 @@ WHERE kind = 'PostInit'
 
 -- name: init_speed
 -- The labels a second of all workers together: the labels of the running and the last initializations, divided by the
--- time in which any of them advanced.
+-- time in which any of them advanced. Copies say nothing about the engines.
 WITH recent AS (
 	SELECT done, measured_done, measured_at, advanced_at
 	FROM tasks
-	WHERE kind = 'PostInit' AND state = 'running'
+	WHERE kind = 'PostInit' AND state = 'running' AND source_disk = ''
 	UNION ALL (
 		SELECT done, measured_done, measured_at, advanced_at
 		FROM tasks
-		WHERE kind = 'PostInit' AND state = 'completed'
+		WHERE kind = 'PostInit' AND state = 'completed' AND source_disk = ''
 		ORDER BY ended_at DESC
 		LIMIT 100)
 ), measured AS (
@@ -98,7 +108,7 @@ FROM measured
 
 -- name: inits_of_worker
 -- The least urgent initialization comes first.
-SELECT t.id, t.units, data.units AS data_units, data.complete, data.finished
+SELECT t.id, t.units, data.units AS data_units, data.complete, data.finished, coalesce(data.disk, '') AS disk
 FROM tasks AS t
 JOIN post_data AS data USING (node_id)
 WHERE t.kind = 'PostInit'

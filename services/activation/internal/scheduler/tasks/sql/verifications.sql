@@ -27,7 +27,7 @@ SELECT EXISTS (
 		AND target_disk IS NULL)
 
 -- name: record_hiding
--- The time of a PostHide runs from now on. It may have waited for weeks, because a worker hides one copy at a time.
+-- The time of a PostHide runs from now on. It may have waited for days behind the other copies of its disk.
 WITH begun AS (
 	UPDATE verifications SET hide_attempt = $2 WHERE node_id = $1 RETURNING hide_task
 )
