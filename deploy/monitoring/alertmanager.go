@@ -60,51 +60,49 @@ func alertmanager() alertmanagerConfig {
 		GroupWait: shortestWait,
 		Routes:    waitingRoutes(),
 	}
-	inhibitions := externalInhibitions()
-	for _, cause := range problems.All() {
-		inhibitions = append(inhibitions, inhibitionsBy(cause)...)
-	}
 	return alertmanagerConfig{
 		Route:        route{Receiver: owner, Routes: []route{smeshery}},
 		Receivers:    []map[string]string{{"name": owner}},
-		InhibitRules: inhibitions,
+		InhibitRules: slices.Concat(externalInhibitions(), foldedInhibitions(), outageInhibitions()),
 	}
 }
 
-// inhibitionsBy returns the rules by which a problem inhibits its consequences.
-func inhibitionsBy(cause *problems.Problem) []inhibitRule {
-	if len(cause.CanCause) == 0 {
-		return nil
+// foldedInhibitions returns the rules for what the status shows below a cause. Alertmanager can compare neither the
+// onsets nor the objects of two problems, so it follows the gateway, also for the problems of processes.
+func foldedInhibitions() []inhibitRule {
+	rules := []inhibitRule{{
+		Source: ours(is("alertname", nodeProblem), `cause=~".+"`),
+		Target: ours(is("alertname", processProblem)),
+		Equal:  slices.Concat(sameNode, []string{"problem"}),
+	}}
+	for _, cause := range problems.All() {
+		if len(cause.CanCause) > 0 {
+			rules = append(rules, inhibitRule{
+				Source: ours(is("problem", cause.Name)),
+				Target: ours(is("cause", cause.Name)),
+				Equal:  sameNode,
+			})
+		}
 	}
-	source := is("problem", cause.Name)
-	folded := inhibitRule{Source: ours(source), Target: ours(is("cause", cause.Name)), Equal: sameNode}
-	// A process does not know why it has a problem. So only a cause that concerns the whole node can explain it.
-	if cause.Partial {
-		return []inhibitRule{folded}
-	}
-	var names []string
-	for _, consequence := range consequencesOf(cause) {
-		names = append(names, consequence.Name)
-	}
-	ofProcesses := inhibitRule{
-		Source: ours(source),
-		Target: ours(is("alertname", processProblem), isOneOf("problem", names)),
-		Equal:  sameNode,
-	}
-	if cause.Severity == problems.Critical {
-		return []inhibitRule{folded, ofProcesses}
-	}
-	// A warning wakes nobody, so it must not replace a critical alert, unless its rule has made it critical.
-	ofWarnings := ofProcesses
-	ofWarnings.Target = slices.Concat(ofProcesses.Target, []string{is("severity", string(problems.Warning))})
-	whileCritical := ofProcesses
-	whileCritical.Source = ours(source, is("severity", string(problems.Critical)))
-	return []inhibitRule{folded, ofWarnings, whileCritical}
+	return rules
 }
 
-// consequencesOf returns the problems that a cause explains, in the order of the catalogue.
-func consequencesOf(cause *problems.Problem) []*problems.Problem {
-	return slices.DeleteFunc(problems.All(), func(p *problems.Problem) bool { return !cause.Explains(p) })
+// outageInhibitions returns the rules for the causes that can keep a gateway from hearing of the problems of processes.
+func outageInhibitions() (rules []inhibitRule) {
+	for _, cause := range []*problems.Problem{problems.NATSDown, problems.DatabaseDown} {
+		var names []string
+		for _, p := range problems.All() {
+			if cause.Explains(p) {
+				names = append(names, p.Name)
+			}
+		}
+		rules = append(rules, inhibitRule{
+			Source: ours(is("problem", cause.Name)),
+			Target: ours(is("alertname", processProblem), isOneOf("problem", names)),
+			Equal:  sameNode,
+		})
+	}
+	return rules
 }
 
 // externalInhibitions returns the rules for the alerts that only Prometheus finds. Each cause has a shorter delay than
@@ -135,7 +133,7 @@ func externalInhibitions() []inhibitRule {
 func waitingRoutes() []route {
 	var names []string
 	for _, p := range problems.All() {
-		inhibitsIt := func(cause *problems.Problem) bool { return !cause.Partial && cause.Explains(p) }
+		inhibitsIt := func(cause *problems.Problem) bool { return cause.Explains(p) }
 		if p.Check != nil && slices.ContainsFunc(problems.All(), inhibitsIt) {
 			names = append(names, p.Name)
 		}

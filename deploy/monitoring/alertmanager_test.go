@@ -186,13 +186,12 @@ func TestAlertmanager_ACauseInhibitsItsConsequences(t *testing.T) {
 		e.add(node+", folded by the status", ofGateway.with("cause", cause.Name), true)
 
 		ofProcess := alertOf("ProcessProblem", node, consequence)
-		wouldWakeNobody := cause.Severity == problems.Warning && consequence.Severity == problems.Critical
-		e.add(node+", in a process", ofProcess, !cause.Partial && !wouldWakeNobody)
-		if wouldWakeNobody {
-			raised := node + ", raised"
-			e.add(raised, alertOf("NodeProblem", raised, cause).with("severity", "critical"), false)
-			e.add(raised+", in a process", ofProcess.with("network", raised), !cause.Partial)
-		}
+		e.add(node+", in a process", ofProcess, true)
+
+		apart := node + ", but not by the status"
+		silencesProcesses := cause == problems.NATSDown || cause == problems.DatabaseDown
+		e.add(apart, alertOf("NodeProblem", apart, cause), false)
+		e.add(apart+", in a process", ofProcess.with("network", apart), silencesProcesses)
 	})
 	e.check(t)
 }
@@ -265,7 +264,7 @@ func TestAlertmanager_AConsequenceWaitsForItsCause(t *testing.T) {
 	sent := make(map[string]bool)
 	eachPair(t, func(node string, cause, consequence *problems.Problem) {
 		ofGateway := alertOf("NodeProblem", node, consequence)
-		if consequence.Check != nil && !cause.Partial {
+		if consequence.Check != nil {
 			early[node+", in a process"] = firing{alertOf("ProcessProblem", node, consequence), spread}
 		}
 		// If no cause appears, the consequence must be sent after all.

@@ -13,9 +13,11 @@ var busProblems = []*Problem{
 	{
 		Name: "NATSDeniesAccess", Severity: Critical, Window: deniedWindow,
 		// A single denial may be the reply to a request with a forged reply subject.
-		Check: rises(metric("*_bus_denied_total"), 2, deniedWindow),
+		Check:   rises(metric("*_bus_denied_total"), 2, deniedWindow),
+		Latency: deniedWindow,
 		CanCause: []string{
 			"RequestsFailing", "MessagesStuck", "LayerWorkFailing", "WorkFailing", "NodeIsolated", "ServiceStarting",
+			"WorkerLost",
 		},
 		Logs:    []string{"nats error"},
 		Summary: "NATS denies {service} a subject that it needs",
@@ -47,6 +49,7 @@ var busProblems = []*Problem{
 			symptom("Messages have waited {duration} to be published",
 				exceeds(metric("gossip_stream_oldest_seconds").by("stream").where("stream", "GOSSIP_.*"), 60)),
 		),
+		Latency:  time.Minute,
 		CanCause: []string{"Overloaded"},
 		Logs:     []string{"publishing the outbox failed; retrying"},
 		Meaning: "Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, " +
@@ -61,7 +64,7 @@ var busProblems = []*Problem{
 var (
 	NATSDown = &Problem{
 		Name: "NATSDown", For: 30 * time.Second, Severity: Critical,
-		CanCause: []string{"ProcessUnable", "ServiceStarting"},
+		CanCause: []string{"ProcessUnable", "ServiceStarting", "WorkerLost"},
 		Summary:  "NATS cannot be reached",
 		Meaning: "Services cannot call each other: nothing is signed, applied or published. The status lacks the " +
 			"problems that other processes find.",

@@ -2,6 +2,9 @@ package problems
 
 import "time"
 
+// minFreeBytes is where DiskLow becomes DiskFull.
+const minFreeBytes = 1 << 30
+
 var failedQueries = metric("*_database_query_errors_total")
 
 var databaseProblems = []*Problem{
@@ -13,6 +16,7 @@ var databaseProblems = []*Problem{
 			open := m.Value(metric("*_database_server_connections"))
 			return open.per(m.Value(metric("*_database_server_connections_limit"))).above(0.9)
 		},
+		Latency:   time.Minute,
 		CanCause:  []string{"DatabaseDown"},
 		Summary:   "Postgres has {percent} of its connections in use",
 		Meaning:   "Connections of services that restart or scale out will be refused.",
@@ -23,6 +27,7 @@ var databaseProblems = []*Problem{
 	{
 		Name: "LongTransaction", For: time.Minute, Severity: Warning,
 		Check:      exceeds(metric("state_database_oldest_transaction_seconds"), 300),
+		Latency:    5 * time.Minute,
 		CanCause:   []string{"Overloaded", "RequestsFailing"},
 		Summary:    "A transaction has been open for {duration}",
 		Meaning:    "It may hold locks, and prevents vacuum.",
@@ -32,7 +37,7 @@ var databaseProblems = []*Problem{
 	{
 		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
 		Check:     rises(failedQueries.by("class").where("class", "53|58|XX"), 0, 5*time.Minute),
-		CanCause:  []string{"RequestsFailing"},
+		CanCause:  []string{"RequestsFailing", "WorkerLost"},
 		Summary:   "Postgres has failed queries of {service}, with errors of the class {subject}",
 		Meaning:   "`53`: out of memory, disk space or connections; `58` and `XX`: corruption.",
 		Diagnosis: "The server's log.",
@@ -55,7 +60,8 @@ var databaseProblems = []*Problem{
 		Name: "DiskLow", For: time.Minute, Severity: Warning,
 		Check: func(m Metrics) Values {
 			size := m.Value(metric("process_disk_size_bytes").by("directory"))
-			return m.Value(metric("process_disk_free_bytes").by("directory")).per(size).below(0.1)
+			free := m.Value(metric("process_disk_free_bytes").by("directory"))
+			return free.when(func(bytes float64) bool { return bytes >= minFreeBytes }).per(size).below(0.1)
 		},
 		Summary:    "{percent} of the disk with the {subject} directory is free",
 		Meaning:    "Postgres, streams and PoET rounds stop when the disk is full.",
@@ -77,9 +83,9 @@ var databaseProblems = []*Problem{
 	{
 		Name: "DiskFull", Severity: Critical,
 		Check: func(m Metrics) Values {
-			return m.Value(metric("process_disk_free_bytes").by("directory")).below(1 << 30)
+			return m.Value(metric("process_disk_free_bytes").by("directory")).below(minFreeBytes)
 		},
-		CanCause:  []string{"DiskLow", "DatabaseDown", "Overloaded"},
+		CanCause:  []string{"DatabaseDown", "Overloaded"},
 		Summary:   "{bytes} are free on the disk with the {subject} directory",
 		Meaning:   "Less than 1 GiB: writes will fail within the hour.",
 		Diagnosis: "As for DiskLow.",
@@ -96,7 +102,9 @@ var (
 		Check: func(m Metrics) Values {
 			return m.Value(metric("*_database_up")).below(1)
 		},
-		CanCause:   []string{"DatabaseErrors", "Overloaded", "RequestsFailing", "ProcessUnable", "ServiceStarting"},
+		CanCause: []string{
+			"DatabaseErrors", "Overloaded", "RequestsFailing", "ProcessUnable", "ServiceStarting", "WorkerLost",
+		},
 		Logs:       []string{"postgres disconnected; services wait for it"},
 		Summary:    "Postgres cannot be reached",
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",

@@ -8,9 +8,10 @@ import (
 // RecentLayers is the number of past layers that count for EligibilitiesLost and ConsensusFailing.
 const RecentLayers = 16
 
-// The times of mainnet, which bound those of other networks well enough for the Window of a problem.
+// The times of mainnet, which bound those of other networks well enough for the Window and the Latency of a problem.
 const (
-	recentLayersTime = RecentLayers * 5 * time.Minute
+	mainnetLayer     = 5 * time.Minute
+	recentLayersTime = RecentLayers * mainnetLayer
 	mainnetEpoch     = 14 * 24 * time.Hour
 )
 

@@ -21,7 +21,8 @@ const (
 var (
 	LayerWorkFailing = &Problem{
 		Name: "LayerWorkFailing", Severity: Warning, Window: 15 * time.Minute,
-		Check: exceeds(failingWork.where("component", layerServices), 0),
+		Check:   exceeds(failingWork.where("component", layerServices), 0),
+		Latency: 5 * mainnetLayer,
 		CanCause: []string{
 			"DutyFailed", "NotSynced", "CatchingUp", "LayersBehind", "ConsensusFailing", "BeaconMissing",
 			"RequestsFailing", "Overloaded", "EligibilitiesLost",

@@ -30,6 +30,7 @@ var layersProblems = []*Problem{
 			symptom("Proposals of this node failed its own validation",
 				rises(metric("consensus_proposals_invalid_total"), 0, 15*time.Minute)),
 		),
+		Latency:  3 * mainnetLayer,
 		CanCause: []string{"ConsensusFailing", "StateReverted"},
 		Logs:     []string{"local proposal invalid"},
 		Meaning: "This node and the network disagree on which ballots or proposals are valid. Its state may differ " +
@@ -55,6 +56,7 @@ var layersProblems = []*Problem{
 var (
 	NodeIsolated = &Problem{
 		Name: "NodeIsolated", For: 2 * time.Minute, Severity: Critical, Transient: true,
+		Latency:  2 * mainnetLayer,
 		CanCause: []string{"NotSynced", "EvidenceMissing", "MessagesStuck", "LayerWorkFailing", "StateReverted"},
 		Meaning: "The node has no peers, or less than a quarter of the weight of the other identities has voted in " +
 			"the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on " +
@@ -72,6 +74,7 @@ var (
 			symptom("No layer was verified for {count} layers",
 				unverifiedLayers),
 		),
+		Latency:  recentLayersTime,
 		CanCause: []string{"EligibilitiesLost"},
 		Logs:     []string{"hare failed"},
 		Meaning: "Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity " +
@@ -94,6 +97,7 @@ var (
 	}
 	LayersBehind = &Problem{
 		Name: "LayersBehind", For: 30 * time.Second, Severity: Critical, Transient: true,
+		Latency:  StateLag * mainnetLayer,
 		CanCause: []string{"ConsensusFailing"},
 		Meaning: "Votes are not tallied, layers are not applied, or they have no blocks. Clients see old balances, " +
 			"and no rewards are credited.",

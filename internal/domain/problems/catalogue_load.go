@@ -30,6 +30,7 @@ var overloaded = &Problem{
 		symptom("A process has dropped {count} lines of its log",
 			rises(metric("process_log_lines_dropped_total"), 0, 10*time.Minute)),
 	),
+	Latency: mainnetLayer,
 	CanCause: []string{
 		"RequestsFailing", "DutyFailed", "VotesRefused", "LayersBehind", "ConsensusFailing", "EligibilitiesLost",
 	},

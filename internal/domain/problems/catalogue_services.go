@@ -17,7 +17,7 @@ var servicesProblems = []*Problem{
 	{
 		Name: "ProcessUnable", For: 10 * time.Second, Severity: Critical,
 		Check:    exceeds(metric("process_unable").by("component", "cause"), 0),
-		CanCause: []string{"ServiceDown", "PoetStopped", "RequestsFailing", "Overloaded"},
+		CanCause: []string{"ServiceDown", "PoetStopped", "RequestsFailing", "Overloaded", "WorkerLost"},
 		Logs:     []string{"service cannot work"},
 		Summary:  "A process cannot work: {subject}",
 		Meaning: "`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. " +
@@ -37,7 +37,7 @@ var servicesProblems = []*Problem{
 var (
 	ServiceStarting = &Problem{
 		Name: "ServiceStarting", For: 10 * time.Minute, Severity: Warning, Transient: true,
-		CanCause: []string{"ServiceDown", "PoetStopped", "RecordsRepaired"},
+		CanCause: []string{"ServiceDown", "PoetStopped", "RecordsRepaired", "WorkerLost"},
 		Summary:  "The service {service} is starting",
 		Meaning: "A service in the gateway's process has not been ready since the process started. The other " +
 			"services run meanwhile.",

@@ -47,6 +47,7 @@ var workProblems = []*Problem{
 var (
 	TaskWithoutWorker = &Problem{
 		Name: "TaskWithoutWorker", For: 2 * time.Minute, Severity: Critical, Partial: true,
+		Latency:  WorkerWait,
 		CanCause: []string{"ProofsLate"},
 		Summary:  "Tasks of kind {subject} have waited {duration} without a worker",
 		Meaning: "No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a " +
@@ -136,6 +137,7 @@ var (
 	}
 	TaskStalled = &Problem{
 		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning, Partial: true,
+		Latency:    ProgressWait,
 		CanCause:   []string{"ProofsLate"},
 		Summary:    "Running tasks of kind {subject} make no progress",
 		Meaning:    "The worker sends heartbeats, but makes no progress: its disk or device hangs.",

@@ -40,6 +40,9 @@ type Problem struct {
 	// Window is for how long the problem reports an event, and so outlasts its cause. It is 0 for a problem that
 	// describes the present.
 	Window time.Duration
+	// Latency is for how long the fault may exist on mainnet before it is observed, if that is more than seconds. Its
+	// consequences can be observed that much earlier.
+	Latency time.Duration
 	// Logs are the messages of the log whose attribute "err" has the error behind the problem.
 	Logs []string
 	// Summary is one line. It may have {service} and {subject} of a finding, and its value as {count},

@@ -9,9 +9,10 @@ import (
 
 // Explains reports whether a problem can follow from p, even if no problem between them is present.
 //
-// That holds for all that p can cause, directly or through others, with two exceptions. A warning about the whole node
-// may last for months without any harm, so it explains only its direct consequences. And a problem of some identities
-// does not reach the problems of identities by way of a problem of the whole node.
+// That holds for all that p can cause, directly or through others, with these exceptions. A warning about the whole
+// node may last for months without any harm, so it explains only its direct consequences. A problem of some identities
+// does not reach the problems of identities by way of a problem of the whole node. And a problem of the whole node
+// reaches PoST work only if it cuts the workers off by itself.
 func (p *Problem) Explains(other *Problem) bool { return explained()[p][other] }
 
 var explained = sync.OnceValue(func() map[*Problem]map[*Problem]bool {
@@ -22,10 +23,15 @@ var explained = sync.OnceValue(func() map[*Problem]map[*Problem]bool {
 		if cause.Partial {
 			ofIdentities := cause.reach(func(between *Problem) bool { return between.Partial })
 			maps.DeleteFunc(all[cause], func(p *Problem, _ bool) bool { return p.Partial && !ofIdentities[p] })
+		} else if !slices.Contains(cause.CanCause, WorkerLost.Name) {
+			maps.DeleteFunc(all[cause], func(p *Problem, _ bool) bool { return p.IsOfPostWork() })
 		}
 	}
 	return all
 })
+
+// IsOfPostWork reports whether the problem is about workers, their disks or their tasks.
+func (p *Problem) IsOfPostWork() bool { return slices.Contains(workProblems, p) }
 
 // reach returns the direct consequences of p, and those that follow through the problems that it may pass.
 func (p *Problem) reach(mayPass func(*Problem) bool) map[*Problem]bool {

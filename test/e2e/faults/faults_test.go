@@ -138,6 +138,23 @@ func (f *fault) check(s *site) {
 	s.Logf("result: named after %.0f s, ended after %.0f s", found.Seconds(), ended.Seconds())
 }
 
+func TestFaults_TwoAreBothAtTheTop(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
+	t.Parallel()
+	harness.Program(t)
+	s := newSite(t, withServers)
+	defer s.watch("PostDataUnavailable", "DatabaseDown")()
+	isAtTop := func(name string) bool { return find(s.status().GetProblems(), name) != nil }
+
+	deleteLabelFile(s)
+	s.Await("the node misses the file", func() bool { return isAtTop("PostDataUnavailable") })
+	startPostgres := stopPostgres(s)
+	s.Await("both are named", func() bool { return isAtTop("DatabaseDown") && isAtTop("PostDataUnavailable") })
+	startPostgres()
+	s.Await("only the file is named", func() bool { return !isAtTop("DatabaseDown") && isAtTop("PostDataUnavailable") })
+}
+
 func TestHealthy(t *testing.T) {
 	needs.Suite(t)
 	needs.Root(t)

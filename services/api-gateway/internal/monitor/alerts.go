@@ -18,7 +18,7 @@ type Alert struct {
 	// Size is the number of identities, disks or processes that have the problem.
 	Size int
 	// Due is set for a cause that has lasted for its delay, or whose consequence has. MayBecomeDue is set for the other
-	// causes. Consequences and inhibited problems have neither.
+	// causes. Consequences have neither, even if their cause has ended.
 	Due, MayBecomeDue bool
 	// DueCritical counts the critical problems that are due, among the cause and its consequences.
 	DueCritical int
@@ -26,14 +26,13 @@ type Alert struct {
 
 // addProblems adds the problems and the notices to a status that has all else, and returns them as alerts.
 func (m *Monitor) addProblems(status *pb.Status, now time.Time) (alerts []Alert) {
-	trees, inhibited := m.inhibition.separate(now, m.farm, m.findProblems(status, now))
+	trees, ending := m.timeline.arrange(now, m.findProblems(status, now), m.farm.rows.standalone)
 	var exported []problems.Finding
 	for i := range trees {
 		t := &trees[i]
-		isNotice := t.mayEndByItself()
 		alert := m.alertOf(&t.cause)
 		alert.Problem = m.describeTree(t, status.Epoch)
-		if isNotice {
+		if t.mayEndByItself() {
 			alert.Critical = false
 			alert.Resolution = "This often ends by itself. If it does not: " + alert.Resolution
 			status.Notices = append(status.Notices, alert.Problem)
@@ -48,11 +47,8 @@ func (m *Monitor) addProblems(status *pb.Status, now time.Time) (alerts []Alert)
 		alerts = append(alerts, alert)
 		// The webhook must see that a problem which it has sent is still there, although below another one now.
 		alerts = append(alerts, slicesx.Map(t.consequences, m.alertOf)...)
-		for _, p := range t.members() {
-			m.inhibition.remember(now, p, !isNotice)
-		}
 	}
-	for _, t := range m.farm.fold(inhibited) {
+	for _, t := range ending {
 		notice := m.describeTree(&t, status.Epoch)
 		notice.Critical = false
 		notice.Resolution = "Nothing needs to be done. The cause has ended, and this ends by itself."
@@ -108,13 +104,14 @@ func (m *Monitor) describeTree(t *tree, epoch uint32) *pb.Problem {
 }
 
 // forMetric returns the cause and its consequences that are due. Other processes export their own problems once these
-// are due. Until then the gateway exports such a cause, so that no consequence is an alert before it.
+// are due. Until then the gateway exports such a cause, so that no consequence is an alert before it. It exports all
+// consequences, because Alertmanager learns from them which alerts of processes have a cause.
 func (t *tree) forMetric() (exported []problems.Finding) {
 	if !t.cause.reported || !t.cause.due {
 		exported = append(exported, t.cause.Finding)
 	}
 	for _, p := range t.consequences {
-		if p.due && !p.reported {
+		if p.due {
 			p.Cause = t.cause.Name
 			exported = append(exported, p.Finding)
 		}

@@ -88,6 +88,7 @@ func mergeFindings(cause *problems.Problem, found []finding) problem {
 	merged.affected = len(found)
 	merged.Subject = example.subject
 	merged.findings = found
+	merged.seenOnDisk = cause == problems.PostDataUnavailable
 	merged.explainsFor = make(scope, len(found))
 	for _, each := range found {
 		merged.explainsFor[each.identity.Id] = true

@@ -165,6 +165,9 @@ func layerProblem(cause *problems.Problem, symptom string, layers float64) *prob
 	found := newProblem(cause, "", "")
 	found.Subject = symptom
 	found.Value = layers
+	if cause.Window > 0 {
+		found.events = layers
+	}
 	found.page = "/layers"
 	return &found
 }

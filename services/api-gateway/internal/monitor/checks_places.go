@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,7 +40,11 @@ func (v *FarmView) mergePlaces(cause *problems.Problem, places []place) problem 
 	found.subjects = make(scope)
 	for _, at := range places {
 		found.subjects[workerKey(at.worker)] = true
+		found.seenOnDisk = found.seenOnDisk || v.workerReportsError(at.disk)
 	}
+	found.workerRuns = found.seenOnDisk || slices.ContainsFunc(v.rows.workers, func(w activation.Worker) bool {
+		return found.subjects[workerKey(w.Place)] && v.rows.isWorkerUp(w.Seen)
+	})
 	if len(cause.CanCause) > 0 {
 		found.explainsFor = v.dependentOn(places)
 	}
@@ -83,13 +88,16 @@ func (v *FarmView) unavailableDisks() (places []place) {
 			continue
 		}
 		row := &v.rows.disks[i]
-		workerReportsError := row.Status.Error != "" && v.rows.isWorkerUp(row.Seen)
-		if workerReportsError || v.isNeeded(row) {
+		if v.workerReportsError(row) || v.isNeeded(row) {
 			text := strings.TrimSpace(disk.Place + " (" + disk.Error + ") " + disk.DrivesText())
 			places = append(places, place{text: text, worker: row.Place.Worker, disk: row})
 		}
 	}
 	return places
+}
+
+func (v *FarmView) workerReportsError(disk *activation.Disk) bool {
+	return disk != nil && disk.Status.Error != "" && v.rows.isWorkerUp(disk.Seen)
 }
 
 // isNeeded reports whether an identity depends on a disk. The clone of such a disk counts only if it has identities.

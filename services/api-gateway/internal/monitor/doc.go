@@ -31,8 +31,9 @@
 // problem of one identity, and all findings with the same cause become one problem. Other processes report their own
 // problems over the bus. A problem is due for an alert when it has lasted for its delay.
 //
-// The problems are then folded into trees: each stands below the problem that explains it (ADR 0097). A tree is only a
-// notice while a healthy node could have it too, and if it is a consequence of a cause that has ended.
+// The problems are then folded into trees: each stands below a problem that can cause it, began before it, and concerns
+// the same objects (ADR 0097). The timeline knows when each began. A tree is only a notice while a healthy node could
+// have it too, and if its cause has ended.
 //
 // # Fields of the rows
 //

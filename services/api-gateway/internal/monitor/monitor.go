@@ -40,7 +40,7 @@ type Monitor struct {
 	reading        sync.Mutex
 	health         nodeHealth
 	syncSpeed      syncSpeed
-	inhibition     inhibition
+	timeline       timeline
 	farmProblems   farmProblems
 	farm           *FarmView
 	farmReadAt     time.Time
@@ -68,7 +68,7 @@ func New(n *node.Node, process Process) *Monitor {
 	return &Monitor{
 		node:             n,
 		process:          process,
-		inhibition:       newInhibition(n.Network.LayerDuration),
+		timeline:         newTimeline(n.Network.LayerDuration),
 		tracker:          problems.NewTracker(problems.NodeMetric),
 		calendar:         atx.CalendarOf(&n.Network),
 		farm:             newFarmView(&farmRows{network: &n.Network, schedules: n.Schedules, earnings: noEarnings}),
@@ -108,7 +108,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 func (m *Monitor) noteStart() {
 	m.reading.Lock()
 	defer m.reading.Unlock()
-	m.inhibition.remember(m.node.Now(), newProblem(problems.ServiceStarting, contract.APIService, ""), false)
+	m.timeline.noteCause(newProblem(problems.ServiceStarting, contract.APIService, ""))
 }
 
 // idlePolicy returns the policy and the interval of the next refresh, for the case that no client appears.

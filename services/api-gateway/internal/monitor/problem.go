@@ -26,6 +26,11 @@ type problem struct {
 	// findings, subjects has the workers or PoETs that have it. explainsFor has all whose problems it can explain.
 	findings              []finding
 	subjects, explainsFor scope
+	// seenOnDisk is set if a worker has seen the fault itself, which no lost connection explains. workerRuns is set for
+	// a problem of disks or workers that is more than a lost connection.
+	seenOnDisk, workerRuns bool
+	// events grows with each event that a problem with a Window and without findings reports.
+	events float64
 
 	// reported is set if another process has found the problem, and has measured its delay. ofWorker is set if only
 	// workers have, whose word explains no problem of the node.
@@ -66,9 +71,20 @@ func (p *problem) isUrgent() bool {
 	return p.due && p.Severity == problems.Critical && p.Window == 0 && !p.Transient
 }
 
-// explains reports whether another problem can follow from p, for some identities at least.
-func (p *problem) explains(other *problem) bool {
-	return p.Explains(other.Problem) && (p.Partial || !p.ofWorker)
+// explains reports whether another problem can follow from p, for some objects at least.
+func (p *problem) explains(other *problem, standalone bool) bool {
+	switch {
+	case !p.Explains(other.Problem):
+		return false
+	case other.seenOnDisk:
+		return p.workerRuns
+	case p.Partial:
+		return other.Partial || standalone // in other networks, other identities make the blocks
+	case p.Problem == problems.ServiceDown && other.IsOfPostWork():
+		return p.Service == contract.ActivationService // workers talk to no other service
+	default:
+		return !p.ofWorker
+	}
 }
 
 // describe converts a problem for clients.

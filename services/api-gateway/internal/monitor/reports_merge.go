@@ -80,6 +80,9 @@ func (v *FarmView) mergeReports(all []reportedProblem, ownReplica string) proble
 	}
 	for _, r := range all {
 		merged.ofWorker = merged.ofWorker && r.ofWorker
+		if r.Window > 0 {
+			merged.events += r.Value
+		}
 		if r.due {
 			merged.affected++
 		}

@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"slices"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -15,61 +16,98 @@ type tree struct {
 
 func (t *tree) members() []problem { return append([]problem{t.cause}, t.consequences...) }
 
-// fold puts each problem below its cause. The problem of several identities may have a part in several trees.
-func (v *FarmView) fold(all []problem) (trees []tree) {
+func isAllHidden(t tree) bool {
+	return !slices.ContainsFunc(t.members(), func(p problem) bool { return !p.isHidden() })
+}
+
+// arrange folds the problems of one look into trees. Those that only outlast their cause are returned apart. They
+// explain nothing else, so that no fault can hide below them.
+func (t *timeline) arrange(now time.Time, all []problem, standalone bool) (present, ending []tree) {
+	t.advance(now)
+	t.noteOnsets(all)
+	present, outlasting := t.fold(all, standalone, func(p *problem) bool { return t.outlastsCause(p, standalone) })
+	ending, _ = t.fold(outlasting, standalone, func(*problem) bool { return false })
+	for _, each := range present {
+		for _, p := range each.members() {
+			t.noteCause(p)
+		}
+	}
+	return slices.DeleteFunc(present, isAllHidden), slices.DeleteFunc(ending, isAllHidden)
+}
+
+// fold puts each problem below its cause. The problem of several identities may have a part in several trees. A problem
+// without a cause begins a tree, unless it is set aside.
+func (t *timeline) fold(all []problem, standalone bool, setAside func(*problem) bool) (trees []tree, aside []problem) {
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b problem) int { return problems.CausesFirst(a.Problem, b.Problem) })
 	for i := range all {
 		rest := &all[i]
 		for k := 0; k < len(trees) && rest != nil; k++ {
+			causes := slices.DeleteFunc(trees[k].members(), func(c problem) bool {
+				return !c.explains(rest, standalone)
+			})
 			var explained *problem
-			explained, rest = v.divide(rest, trees[k].members())
+			explained, rest = rest.divide(func(o occurrence) bool { return t.followsFrom(o, causes) })
 			if explained != nil {
 				trees[k].consequences = append(trees[k].consequences, *explained)
 			}
 		}
-		if rest != nil {
+		switch {
+		case rest == nil:
+		case setAside(rest):
+			aside = append(aside, *rest)
+		default:
 			trees = append(trees, tree{cause: *rest})
 		}
 	}
-	return slices.DeleteFunc(trees, func(t tree) bool {
-		return !slices.ContainsFunc(t.members(), func(p problem) bool { return !p.isHidden() })
+	return trees, aside
+}
+
+// followsFrom reports whether one of some causes concerns the object of an occurrence, and began before it.
+func (t *timeline) followsFrom(o occurrence, causes []problem) bool {
+	return slices.ContainsFunc(causes, func(cause problem) bool {
+		concernsIt := cause.objectFor(o) == anyObject || cause.explainsFor[o.object]
+		return concernsIt && t.precedes(&cause, o)
 	})
 }
 
-// divide returns the part of a problem that some others explain, and the rest. Either may be nil.
-func (v *FarmView) divide(p *problem, others []problem) (explained, rest *problem) {
-	causes := slices.DeleteFunc(slices.Clone(others), func(other problem) bool { return !other.explains(p) })
-	if len(causes) == 0 {
-		return nil, p
+// objectFor returns the object that p must concern to explain an occurrence.
+func (p *problem) objectFor(o occurrence) string {
+	if p.Partial {
+		return o.object
 	}
-	isAffected := func(member string) bool {
-		return slices.ContainsFunc(causes, func(c problem) bool { return !c.Partial || c.explainsFor[member] })
-	}
-	if len(p.findings) > 0 {
-		return p.divideFindings(isAffected)
-	}
-	stopsWholeNode := slices.ContainsFunc(causes, func(cause problem) bool { return !cause.Partial })
-	mayStopLayers := stopsWholeNode || v.rows.standalone // in other networks, other identities make the blocks
-	if !p.Partial && !mayStopLayers {
-		return nil, p
-	}
-	for member := range p.subjects {
-		if !isAffected(member) {
-			return nil, p
-		}
-	}
-	return p, nil
+	return anyObject
 }
 
-// divideFindings is divide for the problem of some identities.
-func (p *problem) divideFindings(isAffected func(id string) bool) (explained, rest *problem) {
-	var ofAffected, ofOthers []finding
+// occurrences returns at least one occurrence. For a problem with findings, it returns one for each, in their order.
+func (p *problem) occurrences() (all []occurrence) {
+	key := p.key()
 	for _, found := range p.findings {
-		if isAffected(found.identity.Id) {
-			ofAffected = append(ofAffected, found)
-		} else {
-			ofOthers = append(ofOthers, found)
+		all = append(all, occurrence{key: key, object: found.identity.Id, lostIn: found.lostIn})
+	}
+	for object := range p.subjects {
+		all = append(all, occurrence{key: key, object: object})
+	}
+	if len(all) == 0 {
+		return []occurrence{{key: key, object: anyObject}}
+	}
+	return all
+}
+
+// divide returns the part of a problem that is explained, and the rest. Either may be nil. Only the problem of
+// identities can have both parts.
+func (p *problem) divide(isExplained func(occurrence) bool) (explained, rest *problem) {
+	var ofAffected, ofOthers []finding
+	for i, o := range p.occurrences() {
+		switch {
+		case len(p.findings) == 0:
+			if !isExplained(o) {
+				return nil, p
+			}
+		case isExplained(o):
+			ofAffected = append(ofAffected, p.findings[i])
+		default:
+			ofOthers = append(ofOthers, p.findings[i])
 		}
 	}
 	switch {

@@ -134,7 +134,7 @@ func TestNotices_BecomeProblemsAfterTheirDelay(t *testing.T) {
 	require.Equal(t, 1, exported(s.Monitor))
 }
 
-func TestInhibition_LastsUntilANewLoss(t *testing.T) {
+func TestEndedCause_LastsUntilANewLoss(t *testing.T) {
 	s := newStory()
 	require.Equal(t, "PostDataUnavailable(ATXMissed)", s.after(0, lacksData(0), missedATX(0, 31)))
 	require.Equal(t, "| ATXMissed", s.after(time.Second, missedATX(0, 31)))
@@ -143,43 +143,43 @@ func TestInhibition_LastsUntilANewLoss(t *testing.T) {
 	require.Equal(t, "ATXMissed", s.after(time.Hour, missedATX(0, 32)))
 }
 
-func TestInhibition_HidesNoOtherLoss(t *testing.T) {
+func TestEndedCause_HidesNoOtherLoss(t *testing.T) {
 	s := newStory()
 	s.after(0, lacksData(0), missedATX(0, 31))
 	require.Equal(t, "| ATXMissed", s.after(time.Second, missedATX(0, 31)))
 	require.Equal(t, "ATXMissed", s.after(time.Second, missedATX(0, 31), missedATX(1, 31)))
 }
 
-func TestInhibition_CauseEndsForOneIdentityAfterAnother(t *testing.T) {
+func TestEndedCause_CauseEndsForOneIdentityAfterAnother(t *testing.T) {
 	s := newStory()
 	s.after(0, lacksData(0), lacksData(1))
 	require.Equal(t, "PostDataUnavailable | ATXMissed", s.after(time.Second, missedATX(0, 31), lacksData(1)))
 	require.Equal(t, "| ATXMissed", s.after(time.Second, missedATX(0, 31), missedATX(1, 31)))
 }
 
-func TestInhibition_OfThePresentEndsSoon(t *testing.T) {
+func TestEndedCause_OfThePresentEndsSoon(t *testing.T) {
 	s := newStory()
 	s.after(0, firstDiskFails, lacksData(0))
 	require.Equal(t, "| PostDataUnavailable", s.after(time.Second, lacksData(0)))
 	require.Equal(t, "PostDataUnavailable", s.after(recoveryTime, lacksData(0)))
 }
 
-func TestInhibition_RestartInhibitsLostLayersButNoLostEpoch(t *testing.T) {
+func TestEndedCause_RestartExplainsLostLayersButNoLostEpoch(t *testing.T) {
 	s := newStory()
-	s.inhibition.remember(s.now, newProblem(problems.ServiceStarting, contract.APIService, ""), false)
+	s.noteStart()
 	lostLayer := func(f *farm) { f.earnings.recentLosses = map[wire.NodeID]loss{{1}: {1, nodeDown}} }
 	require.Equal(t, "ATXMissed | EligibilitiesLost", s.after(time.Second, lostLayer, missedATX(0, 31)))
 }
 
-func TestInhibition_HidesNoLastingFault(t *testing.T) {
+func TestEndedCause_HidesNoLastingFault(t *testing.T) {
 	s := newStory()
-	s.inhibition.remember(s.now, newProblem(problems.ServiceStarting, contract.APIService, ""), false)
+	s.noteStart()
 	failedCheck := incident(activation.IncidentTask)
 	require.Equal(t, "| TaskFailed", s.after(time.Second, failedCheck))
 	require.Equal(t, "TaskFailed", s.after(time.Hour, failedCheck))
 }
 
-func TestInhibition_ExplainsNoOtherFault(t *testing.T) {
+func TestEndedCause_ExplainsNoOtherFault(t *testing.T) {
 	s := newStory()
 	s.after(0, lacksData(0), incident(activation.IncidentTask))
 	faults := []func(*farm){incident(activation.IncidentTask), stuckIn(activation.StepProve, 30, "it failed")}

@@ -832,8 +832,7 @@ COMMENT ON TABLE ended_sessions IS 'The last sessions of the console whose users
 
 CREATE TABLE missed_epochs (
 	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
-	epoch   bigint NOT NULL,
-	noticed timestamptz NOT NULL DEFAULT clock.clock_timestamp()
+	epoch   bigint NOT NULL
 );
 COMMENT ON TABLE missed_epochs IS 'Identities that work on an ATX without having published the one before, for whatever reason; epoch is the target of that one.';
 
@@ -845,7 +844,7 @@ BEGIN
 		SELECT FROM step_history WHERE node_id = NEW.node_id AND publish_epoch BETWEEN 1 AND NEW.publish_epoch - 1
 	)) THEN
 		INSERT INTO missed_epochs AS m VALUES (NEW.node_id, NEW.publish_epoch)
-		ON CONFLICT (node_id) DO UPDATE SET epoch = excluded.epoch, noticed = excluded.noticed WHERE m.epoch <> excluded.epoch;
+		ON CONFLICT (node_id) DO UPDATE SET epoch = excluded.epoch WHERE m.epoch <> excluded.epoch;
 	ELSE
 		DELETE FROM missed_epochs WHERE node_id = NEW.node_id;
 	END IF;
