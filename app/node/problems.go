@@ -86,9 +86,7 @@ func (c *selfCheck) check(now time.Time) {
 		c.node.log.Warn("gathering metrics failed", telemetry.KeyErr, err)
 	}
 	found := c.sampler.Find(now, families)
-	c.tracker.Update(now, found)
-	isPending := func(f problems.Finding) bool { return !c.tracker.IsDue(f) }
-	c.tracker.Export(slices.DeleteFunc(slices.Clone(found), isPending))
+	c.tracker.ExportDue(now, found)
 	c.report(found)
 }
 

@@ -129,7 +129,7 @@ func serveCertifierAdmin(ctx context.Context, l net.Listener, registry *promethe
 		for actor.Sleep(ctx, contract.ProblemsInterval) == nil {
 			families, _ := registry.Gather() // counters cannot fail
 			now := time.Now()
-			tracker.Update(now, sampler.Find(now, families))
+			tracker.ExportDue(now, sampler.Find(now, families))
 		}
 	})
 	group.Go(func() error { return telemetry.Admin{Metrics: prometheus.Gatherers{process, registry}}.Serve(ctx, l) })

@@ -79,6 +79,12 @@ func (t *Tracker) IsDue(f Finding) bool {
 	return t.timers[occurrence{f.Problem, f.Place}].due
 }
 
+// ExportDue is Update for a process, which exports all of its findings that are due.
+func (t *Tracker) ExportDue(now time.Time, found []Finding) {
+	t.Update(now, found)
+	t.Export(slices.DeleteFunc(slices.Clone(found), func(f Finding) bool { return !t.IsDue(f) }))
+}
+
 // Export replaces the exported findings.
 func (t *Tracker) Export(found []Finding) {
 	var exported []Finding
