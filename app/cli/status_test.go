@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"net"
 	"strings"
 	"testing"
 
@@ -83,4 +84,24 @@ func TestWatch_ShowsChangesAndOutlastsARestart(t *testing.T) {
 	require.Equal(t, 1, strings.Count(out.String(), "The node syncs"))
 
 	require.Contains(t, commandsOf(t, "-d", t.TempDir())(exitError, "peers", "--watch"), "no node is running")
+}
+
+func TestStatus_ShowsNoValueThatWasNeverRead(t *testing.T) {
+	node := serveFixed(t, &pb.Status{
+		Notices: []*pb.Problem{{Summary: "Something"}},
+		Unknown: []*pb.Unknown{{Part: pb.PartFarm, Reason: "no reply"}, {Part: pb.PartPeers, Reason: "no reply"}},
+	})
+	out := inTerminal(t, exitDifferent, append(node.flags, "status")...)
+	require.Regexp(t, `unknown +identities, disks and income\nunknown +sync and peers\n +no reply\n`, out)
+	require.NotRegexp(t, `no identities|0 peers`, out)
+}
+
+// The kernel accepts the connections of a frozen process.
+func TestStatus_EndsIfTheNodeIsFrozen(t *testing.T) {
+	needs.Time(t)
+	frozen, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = frozen.Close() })
+	out := inTerminal(t, exitError, "status", "--api", frozen.Addr().String(), "--data-dir", t.TempDir())
+	require.Contains(t, out, "has not replied within five seconds")
 }

@@ -353,10 +353,10 @@ func TestConsole_DatabaseUnavailable(t *testing.T) {
 
 	_, err = pb.NewNodeServiceClient(v.conn).GetWork(t.Context(), new(pb.GetWorkRequest))
 	require.Equal(t, codes.Unavailable, status.Code(err))
-	v.expect(200, "The node reconnects by itself", "GET /")
+	v.expect(200, "permission denied for schema", "GET /")
 	v.expect(200, "known.key", "GET /identities")
 	v.expect(200, "The history is unavailable", "GET /identities/known")
-	v.expect(503, "Postgres is unavailable</strong> since <time", "GET /layers")
+	v.expect(503, "could not be read.</strong> Their values are from <time", "GET /layers")
 }
 
 func TestConsole_FutureIsNotPast(t *testing.T) {

@@ -308,8 +308,10 @@ type Status struct {
 	Schedules []*Schedule `protobuf:"bytes,30,rep,name=schedules,proto3" json:"schedules,omitempty"`
 	// As in Work.
 	StorageWorkers []*StorageWorker `protobuf:"bytes,70,rep,name=storage_workers,json=storageWorkers,proto3" json:"storage_workers,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// What the node could not find out in time. A status with such an entry also has a problem or a notice.
+	Unknown       []*Unknown `protobuf:"bytes,71,rep,name=unknown,proto3" json:"unknown,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Status) Reset() {
@@ -531,6 +533,76 @@ func (x *Status) GetStorageWorkers() []*StorageWorker {
 	return nil
 }
 
+func (x *Status) GetUnknown() []*Unknown {
+	if x != nil {
+		return x.Unknown
+	}
+	return nil
+}
+
+// A part of a status that could not be read.
+type Unknown struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// "sync and peers", "layers and services", "smeshing settings", or "identities, disks and income".
+	Part   string `protobuf:"bytes,1,opt,name=part,proto3" json:"part,omitempty"`
+	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// When the values that the status has of this part were read. If it is not set, those values mean nothing.
+	Read          *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=read,proto3" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Unknown) Reset() {
+	*x = Unknown{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Unknown) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Unknown) ProtoMessage() {}
+
+func (x *Unknown) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Unknown.ProtoReflect.Descriptor instead.
+func (*Unknown) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Unknown) GetPart() string {
+	if x != nil {
+		return x.Part
+	}
+	return ""
+}
+
+func (x *Unknown) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Unknown) GetRead() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
 // Backup is what the node knows about the recent backups of its keys.
 type Backup struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -550,7 +622,7 @@ type Backup struct {
 
 func (x *Backup) Reset() {
 	*x = Backup{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_smeshery_v1_node_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -562,7 +634,7 @@ func (x *Backup) String() string {
 func (*Backup) ProtoMessage() {}
 
 func (x *Backup) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_smeshery_v1_node_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -575,7 +647,7 @@ func (x *Backup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backup.ProtoReflect.Descriptor instead.
 func (*Backup) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Backup) GetTime() *timestamppb.Timestamp {
@@ -632,7 +704,7 @@ type Schedule struct {
 
 func (x *Schedule) Reset() {
 	*x = Schedule{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_smeshery_v1_node_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -644,7 +716,7 @@ func (x *Schedule) String() string {
 func (*Schedule) ProtoMessage() {}
 
 func (x *Schedule) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_smeshery_v1_node_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -657,7 +729,7 @@ func (x *Schedule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Schedule.ProtoReflect.Descriptor instead.
 func (*Schedule) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Schedule) GetName() string {
@@ -724,7 +796,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_smeshery_v1_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -736,7 +808,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_smeshery_v1_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -749,7 +821,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Sync) GetStep() string {
@@ -777,7 +849,7 @@ type Clock struct {
 
 func (x *Clock) Reset() {
 	*x = Clock{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_smeshery_v1_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -789,7 +861,7 @@ func (x *Clock) String() string {
 func (*Clock) ProtoMessage() {}
 
 func (x *Clock) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_smeshery_v1_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -802,7 +874,7 @@ func (x *Clock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Clock.ProtoReflect.Descriptor instead.
 func (*Clock) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Clock) GetGenesis() *timestamppb.Timestamp {
@@ -844,7 +916,7 @@ type Layer struct {
 
 func (x *Layer) Reset() {
 	*x = Layer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_smeshery_v1_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -856,7 +928,7 @@ func (x *Layer) String() string {
 func (*Layer) ProtoMessage() {}
 
 func (x *Layer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_smeshery_v1_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -869,7 +941,7 @@ func (x *Layer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Layer.ProtoReflect.Descriptor instead.
 func (*Layer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Layer) GetNumber() uint32 {
@@ -939,7 +1011,7 @@ type IdentityStep struct {
 
 func (x *IdentityStep) Reset() {
 	*x = IdentityStep{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_smeshery_v1_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -951,7 +1023,7 @@ func (x *IdentityStep) String() string {
 func (*IdentityStep) ProtoMessage() {}
 
 func (x *IdentityStep) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_smeshery_v1_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -964,7 +1036,7 @@ func (x *IdentityStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityStep.ProtoReflect.Descriptor instead.
 func (*IdentityStep) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *IdentityStep) GetId() string {
@@ -1026,7 +1098,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_smeshery_v1_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1038,7 +1110,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_smeshery_v1_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1051,7 +1123,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Deadline) GetName() string {
@@ -1092,7 +1164,7 @@ type Problem struct {
 
 func (x *Problem) Reset() {
 	*x = Problem{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_smeshery_v1_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1104,7 +1176,7 @@ func (x *Problem) String() string {
 func (*Problem) ProtoMessage() {}
 
 func (x *Problem) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_smeshery_v1_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1117,7 +1189,7 @@ func (x *Problem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Problem.ProtoReflect.Descriptor instead.
 func (*Problem) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Problem) GetAlert() string {
@@ -1199,7 +1271,7 @@ type Service struct {
 
 func (x *Service) Reset() {
 	*x = Service{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_smeshery_v1_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1211,7 +1283,7 @@ func (x *Service) String() string {
 func (*Service) ProtoMessage() {}
 
 func (x *Service) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_smeshery_v1_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1224,7 +1296,7 @@ func (x *Service) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Service.ProtoReflect.Descriptor instead.
 func (*Service) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Service) GetName() string {
@@ -1272,7 +1344,7 @@ type Totals struct {
 
 func (x *Totals) Reset() {
 	*x = Totals{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1284,7 +1356,7 @@ func (x *Totals) String() string {
 func (*Totals) ProtoMessage() {}
 
 func (x *Totals) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1297,7 +1369,7 @@ func (x *Totals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Totals.ProtoReflect.Descriptor instead.
 func (*Totals) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Totals) GetIdentities() uint32 {
@@ -1357,7 +1429,7 @@ type StateCount struct {
 
 func (x *StateCount) Reset() {
 	*x = StateCount{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1369,7 +1441,7 @@ func (x *StateCount) String() string {
 func (*StateCount) ProtoMessage() {}
 
 func (x *StateCount) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1382,7 +1454,7 @@ func (x *StateCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateCount.ProtoReflect.Descriptor instead.
 func (*StateCount) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *StateCount) GetState() IdentityState {
@@ -1443,7 +1515,7 @@ type Eligibilities struct {
 
 func (x *Eligibilities) Reset() {
 	*x = Eligibilities{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1455,7 +1527,7 @@ func (x *Eligibilities) String() string {
 func (*Eligibilities) ProtoMessage() {}
 
 func (x *Eligibilities) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1468,7 +1540,7 @@ func (x *Eligibilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eligibilities.ProtoReflect.Descriptor instead.
 func (*Eligibilities) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Eligibilities) GetTotal() uint32 {
@@ -1519,7 +1591,7 @@ type Loss struct {
 
 func (x *Loss) Reset() {
 	*x = Loss{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1531,7 +1603,7 @@ func (x *Loss) String() string {
 func (*Loss) ProtoMessage() {}
 
 func (x *Loss) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1544,7 +1616,7 @@ func (x *Loss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Loss.ProtoReflect.Descriptor instead.
 func (*Loss) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Loss) GetReason() string {
@@ -1581,7 +1653,7 @@ type Income struct {
 
 func (x *Income) Reset() {
 	*x = Income{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1593,7 +1665,7 @@ func (x *Income) String() string {
 func (*Income) ProtoMessage() {}
 
 func (x *Income) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1606,7 +1678,7 @@ func (x *Income) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Income.ProtoReflect.Descriptor instead.
 func (*Income) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Income) GetEpoch() uint32 {
@@ -1658,7 +1730,7 @@ type LostIncome struct {
 
 func (x *LostIncome) Reset() {
 	*x = LostIncome{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1670,7 +1742,7 @@ func (x *LostIncome) String() string {
 func (*LostIncome) ProtoMessage() {}
 
 func (x *LostIncome) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1683,7 +1755,7 @@ func (x *LostIncome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostIncome.ProtoReflect.Descriptor instead.
 func (*LostIncome) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *LostIncome) GetCause() string {
@@ -1725,7 +1797,7 @@ type PoetRound struct {
 
 func (x *PoetRound) Reset() {
 	*x = PoetRound{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1737,7 +1809,7 @@ func (x *PoetRound) String() string {
 func (*PoetRound) ProtoMessage() {}
 
 func (x *PoetRound) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1750,7 +1822,7 @@ func (x *PoetRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoetRound.ProtoReflect.Descriptor instead.
 func (*PoetRound) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PoetRound) GetPoet() string {
@@ -1798,7 +1870,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1810,7 +1882,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1823,7 +1895,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -1852,7 +1924,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1864,7 +1936,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1877,7 +1949,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -1920,7 +1992,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1932,7 +2004,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1945,7 +2017,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -2003,7 +2075,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2015,7 +2087,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2028,7 +2100,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -2060,7 +2132,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2072,7 +2144,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2085,7 +2157,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -2104,7 +2176,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2116,7 +2188,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2129,7 +2201,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -2194,7 +2266,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2206,7 +2278,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2219,7 +2291,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Identity) GetId() string {
@@ -2397,7 +2469,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2409,7 +2481,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2422,7 +2494,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -2483,7 +2555,7 @@ type Signing struct {
 
 func (x *Signing) Reset() {
 	*x = Signing{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2495,7 +2567,7 @@ func (x *Signing) String() string {
 func (*Signing) ProtoMessage() {}
 
 func (x *Signing) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2508,7 +2580,7 @@ func (x *Signing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signing.ProtoReflect.Descriptor instead.
 func (*Signing) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Signing) GetState() SigningState {
@@ -2558,7 +2630,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2570,7 +2642,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2583,7 +2655,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -2669,7 +2741,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2681,7 +2753,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2694,7 +2766,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -2728,7 +2800,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2740,7 +2812,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2753,7 +2825,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -2781,7 +2853,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2793,7 +2865,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2806,7 +2878,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2837,7 +2909,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2849,7 +2921,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2862,7 +2934,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -2905,7 +2977,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2917,7 +2989,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2930,7 +3002,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -2969,7 +3041,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2981,7 +3053,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2994,7 +3066,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -3089,7 +3161,7 @@ type Proof struct {
 
 func (x *Proof) Reset() {
 	*x = Proof{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3101,7 +3173,7 @@ func (x *Proof) String() string {
 func (*Proof) ProtoMessage() {}
 
 func (x *Proof) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3114,7 +3186,7 @@ func (x *Proof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proof.ProtoReflect.Descriptor instead.
 func (*Proof) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Proof) GetEnded() *timestamppb.Timestamp {
@@ -3190,7 +3262,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3202,7 +3274,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3215,7 +3287,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -3273,7 +3345,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3285,7 +3357,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3298,7 +3370,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Step) GetName() IdentityState {
@@ -3341,7 +3413,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3353,7 +3425,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3366,7 +3438,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -3421,7 +3493,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3433,7 +3505,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3446,7 +3518,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -3484,7 +3556,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3496,7 +3568,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3509,7 +3581,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -3603,6 +3675,8 @@ type StorageWorker struct {
 	Name    string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Running bool   `protobuf:"varint,2,opt,name=running,proto3" json:"running,omitempty"`
 	Disks   uint32 `protobuf:"varint,3,opt,name=disks,proto3" json:"disks,omitempty"`
+	// How many of them have an error.
+	UnavailableDisks uint32 `protobuf:"varint,8,opt,name=unavailable_disks,json=unavailableDisks,proto3" json:"unavailable_disks,omitempty"`
 	// The sums of these fields of Disk.
 	Identities  uint32  `protobuf:"varint,4,opt,name=identities,proto3" json:"identities,omitempty"`
 	Bytes       uint64  `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
@@ -3622,7 +3696,7 @@ type StorageWorker struct {
 
 func (x *StorageWorker) Reset() {
 	*x = StorageWorker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3634,7 +3708,7 @@ func (x *StorageWorker) String() string {
 func (*StorageWorker) ProtoMessage() {}
 
 func (x *StorageWorker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3647,7 +3721,7 @@ func (x *StorageWorker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StorageWorker.ProtoReflect.Descriptor instead.
 func (*StorageWorker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *StorageWorker) GetName() string {
@@ -3667,6 +3741,13 @@ func (x *StorageWorker) GetRunning() bool {
 func (x *StorageWorker) GetDisks() uint32 {
 	if x != nil {
 		return x.Disks
+	}
+	return 0
+}
+
+func (x *StorageWorker) GetUnavailableDisks() uint32 {
+	if x != nil {
+		return x.UnavailableDisks
 	}
 	return 0
 }
@@ -3752,7 +3833,7 @@ type Copy struct {
 
 func (x *Copy) Reset() {
 	*x = Copy{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3764,7 +3845,7 @@ func (x *Copy) String() string {
 func (*Copy) ProtoMessage() {}
 
 func (x *Copy) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3777,7 +3858,7 @@ func (x *Copy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Copy.ProtoReflect.Descriptor instead.
 func (*Copy) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Copy) GetIdentity() string {
@@ -3858,7 +3939,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3870,7 +3951,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3883,7 +3964,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -3926,7 +4007,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3938,7 +4019,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3951,7 +4032,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Task) GetId() int64 {
@@ -4057,7 +4138,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4069,7 +4150,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4082,7 +4163,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Worker) GetName() string {
@@ -4199,7 +4280,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4211,7 +4292,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4224,7 +4305,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Disk) GetPlace() string {
@@ -4431,7 +4512,7 @@ type Drive struct {
 
 func (x *Drive) Reset() {
 	*x = Drive{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4443,7 +4524,7 @@ func (x *Drive) String() string {
 func (*Drive) ProtoMessage() {}
 
 func (x *Drive) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4456,7 +4537,7 @@ func (x *Drive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drive.ProtoReflect.Descriptor instead.
 func (*Drive) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Drive) GetName() string {
@@ -4509,7 +4590,7 @@ type GapForecast struct {
 
 func (x *GapForecast) Reset() {
 	*x = GapForecast{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4521,7 +4602,7 @@ func (x *GapForecast) String() string {
 func (*GapForecast) ProtoMessage() {}
 
 func (x *GapForecast) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4534,7 +4615,7 @@ func (x *GapForecast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GapForecast.ProtoReflect.Descriptor instead.
 func (*GapForecast) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *GapForecast) GetSchedule() string {
@@ -4607,7 +4688,7 @@ type GetCapacityRequest struct {
 
 func (x *GetCapacityRequest) Reset() {
 	*x = GetCapacityRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4619,7 +4700,7 @@ func (x *GetCapacityRequest) String() string {
 func (*GetCapacityRequest) ProtoMessage() {}
 
 func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4632,7 +4713,7 @@ func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCapacityRequest.ProtoReflect.Descriptor instead.
 func (*GetCapacityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *GetCapacityRequest) GetUnits() uint32 {
@@ -4672,7 +4753,7 @@ type Capacity struct {
 
 func (x *Capacity) Reset() {
 	*x = Capacity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4684,7 +4765,7 @@ func (x *Capacity) String() string {
 func (*Capacity) ProtoMessage() {}
 
 func (x *Capacity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4697,7 +4778,7 @@ func (x *Capacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Capacity.ProtoReflect.Descriptor instead.
 func (*Capacity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Capacity) GetIdentities() uint32 {
@@ -4735,7 +4816,7 @@ type DiskCapacity struct {
 
 func (x *DiskCapacity) Reset() {
 	*x = DiskCapacity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4747,7 +4828,7 @@ func (x *DiskCapacity) String() string {
 func (*DiskCapacity) ProtoMessage() {}
 
 func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4760,7 +4841,7 @@ func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DiskCapacity.ProtoReflect.Descriptor instead.
 func (*DiskCapacity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *DiskCapacity) GetPlace() string {
@@ -4793,7 +4874,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4805,7 +4886,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4818,7 +4899,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -4839,7 +4920,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4851,7 +4932,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4864,7 +4945,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -4894,7 +4975,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4906,7 +4987,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4919,7 +5000,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -4966,7 +5047,7 @@ type ExportRewardsRequest struct {
 
 func (x *ExportRewardsRequest) Reset() {
 	*x = ExportRewardsRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4978,7 +5059,7 @@ func (x *ExportRewardsRequest) String() string {
 func (*ExportRewardsRequest) ProtoMessage() {}
 
 func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4991,7 +5072,7 @@ func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportRewardsRequest.ProtoReflect.Descriptor instead.
 func (*ExportRewardsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ExportRewardsRequest) GetIdentities() []string {
@@ -5033,7 +5114,7 @@ type PaidRewards struct {
 
 func (x *PaidRewards) Reset() {
 	*x = PaidRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5045,7 +5126,7 @@ func (x *PaidRewards) String() string {
 func (*PaidRewards) ProtoMessage() {}
 
 func (x *PaidRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5058,7 +5139,7 @@ func (x *PaidRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidRewards.ProtoReflect.Descriptor instead.
 func (*PaidRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *PaidRewards) GetRewards() []*PaidReward {
@@ -5087,7 +5168,7 @@ type PaidReward struct {
 
 func (x *PaidReward) Reset() {
 	*x = PaidReward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[57]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5099,7 +5180,7 @@ func (x *PaidReward) String() string {
 func (*PaidReward) ProtoMessage() {}
 
 func (x *PaidReward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[57]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5112,7 +5193,7 @@ func (x *PaidReward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidReward.ProtoReflect.Descriptor instead.
 func (*PaidReward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PaidReward) GetTime() *timestamppb.Timestamp {
@@ -5172,7 +5253,7 @@ type ListPeersRequest struct {
 
 func (x *ListPeersRequest) Reset() {
 	*x = ListPeersRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[58]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5184,7 +5265,7 @@ func (x *ListPeersRequest) String() string {
 func (*ListPeersRequest) ProtoMessage() {}
 
 func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[58]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5197,7 +5278,7 @@ func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersRequest.ProtoReflect.Descriptor instead.
 func (*ListPeersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
 }
 
 type ListPeersResponse struct {
@@ -5212,7 +5293,7 @@ type ListPeersResponse struct {
 
 func (x *ListPeersResponse) Reset() {
 	*x = ListPeersResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[59]
+	mi := &file_smeshery_v1_node_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5224,7 +5305,7 @@ func (x *ListPeersResponse) String() string {
 func (*ListPeersResponse) ProtoMessage() {}
 
 func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[59]
+	mi := &file_smeshery_v1_node_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5237,7 +5318,7 @@ func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersResponse.ProtoReflect.Descriptor instead.
 func (*ListPeersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ListPeersResponse) GetAddresses() []string {
@@ -5276,7 +5357,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[60]
+	mi := &file_smeshery_v1_node_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5288,7 +5369,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[60]
+	mi := &file_smeshery_v1_node_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5301,7 +5382,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{60}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Peer) GetId() string {
@@ -5373,7 +5454,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x16smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xd7\b\n" +
+	"\x12WatchStatusRequest\"\x87\t\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -5405,7 +5486,12 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x12%\n" +
 	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\x123\n" +
 	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\x12C\n" +
-	"\x0fstorage_workers\x18F \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\x99\x01\n" +
+	"\x0fstorage_workers\x18F \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\x12.\n" +
+	"\aunknown\x18G \x03(\v2\x14.smeshery.v1.UnknownR\aunknown\"e\n" +
+	"\aUnknown\x12\x12\n" +
+	"\x04part\x18\x01 \x01(\tR\x04part\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12.\n" +
+	"\x04read\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04read\"\x99\x01\n" +
 	"\x06Backup\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x12\n" +
 	"\x04file\x18\x02 \x01(\tR\x04file\x12\x12\n" +
@@ -5671,11 +5757,12 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
 	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
 	"\ftotal_copies\x18\f \x01(\rR\vtotalCopies\x12C\n" +
-	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\x94\x03\n" +
+	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xc1\x03\n" +
 	"\rStorageWorker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
-	"\x05disks\x18\x03 \x01(\rR\x05disks\x12\x1e\n" +
+	"\x05disks\x18\x03 \x01(\rR\x05disks\x12+\n" +
+	"\x11unavailable_disks\x18\b \x01(\rR\x10unavailableDisks\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x04 \x01(\rR\n" +
 	"identities\x12\x14\n" +
@@ -5887,204 +5974,207 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 62)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 2: smeshery.v1.GetStatusRequest
 	(*WatchStatusRequest)(nil),     // 3: smeshery.v1.WatchStatusRequest
 	(*Status)(nil),                 // 4: smeshery.v1.Status
-	(*Backup)(nil),                 // 5: smeshery.v1.Backup
-	(*Schedule)(nil),               // 6: smeshery.v1.Schedule
-	(*Sync)(nil),                   // 7: smeshery.v1.Sync
-	(*Clock)(nil),                  // 8: smeshery.v1.Clock
-	(*Layer)(nil),                  // 9: smeshery.v1.Layer
-	(*IdentityStep)(nil),           // 10: smeshery.v1.IdentityStep
-	(*Deadline)(nil),               // 11: smeshery.v1.Deadline
-	(*Problem)(nil),                // 12: smeshery.v1.Problem
-	(*Service)(nil),                // 13: smeshery.v1.Service
-	(*Totals)(nil),                 // 14: smeshery.v1.Totals
-	(*StateCount)(nil),             // 15: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 16: smeshery.v1.Eligibilities
-	(*Loss)(nil),                   // 17: smeshery.v1.Loss
-	(*Income)(nil),                 // 18: smeshery.v1.Income
-	(*LostIncome)(nil),             // 19: smeshery.v1.LostIncome
-	(*PoetRound)(nil),              // 20: smeshery.v1.PoetRound
-	(*EpochRewards)(nil),           // 21: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 22: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 23: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 24: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 25: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 26: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 27: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 28: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 29: smeshery.v1.Signing
-	(*Storage)(nil),                // 30: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 31: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 32: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 33: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 34: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 35: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 36: smeshery.v1.IdentityHistory
-	(*Proof)(nil),                  // 37: smeshery.v1.Proof
-	(*IdentityEpoch)(nil),          // 38: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 39: smeshery.v1.Step
-	(*Signature)(nil),              // 40: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 41: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 42: smeshery.v1.Work
-	(*StorageWorker)(nil),          // 43: smeshery.v1.StorageWorker
-	(*Copy)(nil),                   // 44: smeshery.v1.Copy
-	(*K2PowWork)(nil),              // 45: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 46: smeshery.v1.Task
-	(*Worker)(nil),                 // 47: smeshery.v1.Worker
-	(*Disk)(nil),                   // 48: smeshery.v1.Disk
-	(*Drive)(nil),                  // 49: smeshery.v1.Drive
-	(*GapForecast)(nil),            // 50: smeshery.v1.GapForecast
-	(*GetCapacityRequest)(nil),     // 51: smeshery.v1.GetCapacityRequest
-	(*Capacity)(nil),               // 52: smeshery.v1.Capacity
-	(*DiskCapacity)(nil),           // 53: smeshery.v1.DiskCapacity
-	(*ListCoinbasesRequest)(nil),   // 54: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 55: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 56: smeshery.v1.Coinbase
-	(*ExportRewardsRequest)(nil),   // 57: smeshery.v1.ExportRewardsRequest
-	(*PaidRewards)(nil),            // 58: smeshery.v1.PaidRewards
-	(*PaidReward)(nil),             // 59: smeshery.v1.PaidReward
-	(*ListPeersRequest)(nil),       // 60: smeshery.v1.ListPeersRequest
-	(*ListPeersResponse)(nil),      // 61: smeshery.v1.ListPeersResponse
-	(*Peer)(nil),                   // 62: smeshery.v1.Peer
-	nil,                            // 63: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 64: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 65: google.protobuf.Duration
+	(*Unknown)(nil),                // 5: smeshery.v1.Unknown
+	(*Backup)(nil),                 // 6: smeshery.v1.Backup
+	(*Schedule)(nil),               // 7: smeshery.v1.Schedule
+	(*Sync)(nil),                   // 8: smeshery.v1.Sync
+	(*Clock)(nil),                  // 9: smeshery.v1.Clock
+	(*Layer)(nil),                  // 10: smeshery.v1.Layer
+	(*IdentityStep)(nil),           // 11: smeshery.v1.IdentityStep
+	(*Deadline)(nil),               // 12: smeshery.v1.Deadline
+	(*Problem)(nil),                // 13: smeshery.v1.Problem
+	(*Service)(nil),                // 14: smeshery.v1.Service
+	(*Totals)(nil),                 // 15: smeshery.v1.Totals
+	(*StateCount)(nil),             // 16: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 17: smeshery.v1.Eligibilities
+	(*Loss)(nil),                   // 18: smeshery.v1.Loss
+	(*Income)(nil),                 // 19: smeshery.v1.Income
+	(*LostIncome)(nil),             // 20: smeshery.v1.LostIncome
+	(*PoetRound)(nil),              // 21: smeshery.v1.PoetRound
+	(*EpochRewards)(nil),           // 22: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 23: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 24: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 25: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 26: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 27: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 28: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 29: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 30: smeshery.v1.Signing
+	(*Storage)(nil),                // 31: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 32: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 33: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 34: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 35: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 36: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 37: smeshery.v1.IdentityHistory
+	(*Proof)(nil),                  // 38: smeshery.v1.Proof
+	(*IdentityEpoch)(nil),          // 39: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 40: smeshery.v1.Step
+	(*Signature)(nil),              // 41: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 42: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 43: smeshery.v1.Work
+	(*StorageWorker)(nil),          // 44: smeshery.v1.StorageWorker
+	(*Copy)(nil),                   // 45: smeshery.v1.Copy
+	(*K2PowWork)(nil),              // 46: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 47: smeshery.v1.Task
+	(*Worker)(nil),                 // 48: smeshery.v1.Worker
+	(*Disk)(nil),                   // 49: smeshery.v1.Disk
+	(*Drive)(nil),                  // 50: smeshery.v1.Drive
+	(*GapForecast)(nil),            // 51: smeshery.v1.GapForecast
+	(*GetCapacityRequest)(nil),     // 52: smeshery.v1.GetCapacityRequest
+	(*Capacity)(nil),               // 53: smeshery.v1.Capacity
+	(*DiskCapacity)(nil),           // 54: smeshery.v1.DiskCapacity
+	(*ListCoinbasesRequest)(nil),   // 55: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 56: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 57: smeshery.v1.Coinbase
+	(*ExportRewardsRequest)(nil),   // 58: smeshery.v1.ExportRewardsRequest
+	(*PaidRewards)(nil),            // 59: smeshery.v1.PaidRewards
+	(*PaidReward)(nil),             // 60: smeshery.v1.PaidReward
+	(*ListPeersRequest)(nil),       // 61: smeshery.v1.ListPeersRequest
+	(*ListPeersResponse)(nil),      // 62: smeshery.v1.ListPeersResponse
+	(*Peer)(nil),                   // 63: smeshery.v1.Peer
+	nil,                            // 64: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 65: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 66: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	64,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	11,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	12,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	12,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
-	13,  // 4: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	14,  // 5: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	5,   // 6: smeshery.v1.Status.backup:type_name -> smeshery.v1.Backup
-	21,  // 7: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	18,  // 8: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
-	20,  // 9: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
-	8,   // 10: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	9,   // 11: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	10,  // 12: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	7,   // 13: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	6,   // 14: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	43,  // 15: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
-	64,  // 16: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
-	65,  // 17: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	65,  // 18: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	65,  // 19: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	32,  // 20: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	34,  // 21: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	64,  // 22: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	65,  // 23: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	0,   // 24: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	64,  // 25: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	64,  // 26: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	12,  // 27: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
-	64,  // 28: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	15,  // 29: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	16,  // 30: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 31: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	64,  // 32: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	17,  // 33: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	19,  // 34: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	64,  // 35: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	27,  // 36: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	27,  // 37: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	0,   // 38: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	64,  // 39: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	34,  // 40: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	16,  // 41: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	22,  // 42: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	18,  // 43: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
-	11,  // 44: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	28,  // 45: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	29,  // 46: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	30,  // 47: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	32,  // 48: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	33,  // 49: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	1,   // 50: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	31,  // 51: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	64,  // 52: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	64,  // 53: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	64,  // 54: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	64,  // 55: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	27,  // 56: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	39,  // 57: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	38,  // 58: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	46,  // 59: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	40,  // 60: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	22,  // 61: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	37,  // 62: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	64,  // 63: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	65,  // 64: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	65,  // 65: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	39,  // 66: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	16,  // 67: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 68: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	64,  // 69: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	64,  // 70: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	46,  // 71: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	46,  // 72: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	47,  // 73: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	48,  // 74: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	45,  // 75: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	44,  // 76: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	43,  // 77: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
-	18,  // 78: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	64,  // 79: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
-	64,  // 80: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
-	64,  // 81: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	64,  // 82: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	34,  // 83: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	64,  // 84: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	64,  // 85: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	64,  // 86: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	63,  // 87: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	34,  // 88: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	49,  // 89: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
-	34,  // 90: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
-	18,  // 91: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	64,  // 92: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	50,  // 93: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	32,  // 94: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	64,  // 95: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	65,  // 96: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	53,  // 97: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
-	56,  // 98: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	59,  // 99: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	64,  // 100: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
-	62,  // 101: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	65,  // 102: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	2,   // 103: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 104: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	23,  // 105: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	25,  // 106: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	35,  // 107: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	41,  // 108: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	51,  // 109: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
-	54,  // 110: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	57,  // 111: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	60,  // 112: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 113: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 114: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	24,  // 115: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	26,  // 116: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	36,  // 117: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	42,  // 118: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	52,  // 119: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
-	55,  // 120: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	58,  // 121: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	61,  // 122: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	113, // [113:123] is the sub-list for method output_type
-	103, // [103:113] is the sub-list for method input_type
-	103, // [103:103] is the sub-list for extension type_name
-	103, // [103:103] is the sub-list for extension extendee
-	0,   // [0:103] is the sub-list for field type_name
+	65,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	12,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	13,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	13,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
+	14,  // 4: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	15,  // 5: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	6,   // 6: smeshery.v1.Status.backup:type_name -> smeshery.v1.Backup
+	22,  // 7: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	19,  // 8: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
+	21,  // 9: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
+	9,   // 10: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	10,  // 11: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	11,  // 12: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	8,   // 13: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	7,   // 14: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	44,  // 15: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
+	5,   // 16: smeshery.v1.Status.unknown:type_name -> smeshery.v1.Unknown
+	65,  // 17: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
+	65,  // 18: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
+	66,  // 19: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	66,  // 20: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	66,  // 21: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	33,  // 22: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	35,  // 23: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	65,  // 24: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	66,  // 25: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	0,   // 26: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
+	65,  // 27: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	65,  // 28: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	13,  // 29: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
+	65,  // 30: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	16,  // 31: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	17,  // 32: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 33: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
+	65,  // 34: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	18,  // 35: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	20,  // 36: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	65,  // 37: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	28,  // 38: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	28,  // 39: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	0,   // 40: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
+	65,  // 41: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	35,  // 42: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	17,  // 43: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	23,  // 44: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	19,  // 45: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	12,  // 46: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	29,  // 47: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	30,  // 48: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	31,  // 49: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	33,  // 50: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	34,  // 51: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	1,   // 52: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	32,  // 53: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	65,  // 54: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	65,  // 55: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	65,  // 56: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	65,  // 57: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	28,  // 58: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	40,  // 59: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	39,  // 60: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	47,  // 61: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	41,  // 62: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	23,  // 63: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	38,  // 64: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	65,  // 65: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	66,  // 66: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	66,  // 67: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	40,  // 68: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	17,  // 69: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 70: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	65,  // 71: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	65,  // 72: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	47,  // 73: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	47,  // 74: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	48,  // 75: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	49,  // 76: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	46,  // 77: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	45,  // 78: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	44,  // 79: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
+	19,  // 80: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
+	65,  // 81: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
+	65,  // 82: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
+	65,  // 83: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	65,  // 84: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	35,  // 85: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	65,  // 86: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	65,  // 87: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	65,  // 88: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	64,  // 89: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	35,  // 90: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	50,  // 91: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	35,  // 92: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	19,  // 93: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	65,  // 94: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	51,  // 95: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	33,  // 96: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	65,  // 97: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	66,  // 98: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	54,  // 99: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
+	57,  // 100: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	60,  // 101: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	65,  // 102: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	63,  // 103: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	66,  // 104: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	2,   // 105: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 106: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	24,  // 107: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	26,  // 108: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	36,  // 109: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	42,  // 110: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	52,  // 111: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	55,  // 112: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	58,  // 113: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	61,  // 114: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 115: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 116: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	25,  // 117: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	27,  // 118: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	37,  // 119: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	43,  // 120: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	53,  // 121: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	56,  // 122: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	59,  // 123: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	62,  // 124: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	115, // [115:125] is the sub-list for method output_type
+	105, // [105:115] is the sub-list for method input_type
+	105, // [105:105] is the sub-list for extension type_name
+	105, // [105:105] is the sub-list for extension extendee
+	0,   // [0:105] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -6092,16 +6182,16 @@ func file_smeshery_v1_node_proto_init() {
 	if File_smeshery_v1_node_proto != nil {
 		return
 	}
-	file_smeshery_v1_node_proto_msgTypes[8].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[13].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[55].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[9].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[14].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[56].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   62,
+			NumMessages:   63,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -19,19 +19,35 @@ func Status(t *terminal.Table, status *pb.Status) {
 // Overview writes where a node is, and what it earns.
 func Overview(w io.Writer, status *pb.Status) {
 	position := fmt.Sprintf("epoch %d, layer %d", status.Epoch, status.Layer)
-	if status.AppliedLayer <= status.Layer { // the state begins at the last layer before the first ballots
+	hasApplied := status.AppliedLayer <= status.Layer // the state begins at the last layer before the first ballots
+	if hasApplied && status.HasValues(pb.PartLayers) {
 		position += fmt.Sprint(", applied ", status.AppliedLayer)
 	}
 	if genesis := status.Clock.GetGenesis(); status.Time.AsTime().Before(genesis.AsTime()) {
 		position = "begins at " + Time(genesis)
 	}
-	fmt.Fprintf(w, "network\t%s, %s\nsynced\t%t, %d peers\n", status.Network, position, status.Synced, status.Peers)
+	terminal.Row(w, "network", status.Network+", "+position)
+	if status.UnknownPart(pb.PartPeers) == nil {
+		fmt.Fprintf(w, "synced\t%t, %d peers\n", status.Synced, status.Peers)
+	}
 	if status.Sync != nil {
 		terminal.Row(w, "", status.Sync.Text(status.Time.AsTime()))
 	}
+	if status.HasValues(pb.PartFarm) {
+		showFarm(w, status)
+	}
+	showUnknown(w, status.Unknown)
+	for _, service := range status.Services {
+		if service.UnavailableSince != nil {
+			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, Time(service.UnavailableSince))
+		}
+	}
+}
+
+func showFarm(w io.Writer, status *pb.Status) {
 	if status.Totals.GetIdentities() == 0 { // Smeshing only says that no operator has stopped it
 		terminal.Row(w, "smeshing", "false, no identities")
-	} else {
+	} else if status.HasValues(pb.PartSettings) {
 		fmt.Fprintf(w, "smeshing\t%t, for %s\n", status.Smeshing, status.Coinbase)
 	}
 	fmt.Fprintf(w, "next\t%s at %s\n", status.NextDeadline.GetName(), Time(status.NextDeadline.GetTime()))
@@ -47,9 +63,18 @@ func Overview(w io.Writer, status *pb.Status) {
 		terminal.Row(w, "PoET", p.Poet+": "+p.Text())
 	}
 	showReboot(w, status)
-	for _, service := range status.Services {
-		if service.UnavailableSince != nil {
-			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, Time(service.UnavailableSince))
+}
+
+// showUnknown writes a row for each part. Parts with the same reason have it once, below the last of them.
+func showUnknown(w io.Writer, all []*pb.Unknown) {
+	for i, unknown := range all {
+		text := unknown.Part
+		if unknown.Read != nil {
+			text += "; the values are from " + Time(unknown.Read)
+		}
+		terminal.Row(w, "unknown", text)
+		if i == len(all)-1 || all[i+1].Reason != unknown.Reason {
+			terminal.Row(w, "", unknown.Reason)
 		}
 	}
 }

@@ -1,6 +1,10 @@
 package problems
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+)
 
 // minFreeBytes is where DiskLow becomes DiskFull.
 const minFreeBytes = 1 << 30
@@ -9,6 +13,8 @@ var failedQueries = metric("*_database_query_errors_total")
 
 var databaseProblems = []*Problem{
 	DatabaseDown,
+	DatabaseLocked,
+	StatusIncomplete,
 	DatabaseLoginRefused,
 	{
 		Name: "DatabaseConnectionsExhausted", For: 30 * time.Second, Severity: Critical,
@@ -111,6 +117,21 @@ var (
 		Diagnosis:  "The server's log; its disk (DiskLow); the network.",
 		Resolution: "Restore it. Services reconnect automatically, also to a database that was restored.",
 		Advice:     adviseOnDatabase,
+	}
+	DatabaseLocked = &Problem{
+		Name: "DatabaseLocked", For: 15 * time.Second, Severity: Critical,
+		CanCause:   append([]string{"LongTransaction"}, DatabaseDown.CanCause...),
+		Summary:    "A session of Postgres has locked {subject}",
+		Meaning:    "Postgres runs, but the services that need this table or row wait until the lock is released.",
+		Diagnosis:  "`smeshery status` has the pid of the session, and `pg_stat_activity` shows what it does.",
+		Resolution: errclass.Lock.Advice(),
+	}
+	StatusIncomplete = &Problem{
+		Name: "StatusIncomplete", For: time.Minute, Severity: Warning, Transient: true,
+		Summary:    "The node could not read its {subject}",
+		Meaning:    "The status has older values of this part, or none, so it may lack problems.",
+		Diagnosis:  "`smeshery status` has the error, and the age of the values.",
+		Resolution: "If the read is slow, `pg_stat_activity` shows what it waits for. Otherwise see the error.",
 	}
 	DatabaseLoginRefused = &Problem{
 		Name: "DatabaseLoginRefused", For: 15 * time.Second, Severity: Critical,

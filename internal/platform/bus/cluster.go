@@ -68,3 +68,11 @@ func (c *Conn) Replicated(ctx context.Context) error {
 	}
 	return nil
 }
+
+// Ping waits for a reply of the server. Unlike Ready, it notices a frozen server at once. ctx must have a deadline.
+func (c *Conn) Ping(ctx context.Context) error {
+	if err := c.nc.FlushWithContext(ctx); err != nil {
+		return fmt.Errorf("ping nats: %w", err)
+	}
+	return nil
+}

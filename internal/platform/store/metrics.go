@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -32,7 +31,7 @@ func NewLoginRefused() prometheus.Gauge {
 
 // metrics of a pool and of its server.
 type metrics struct {
-	pool    *pgxpool.Pool
+	pool    *DB
 	schema  string
 	timeout time.Duration
 
@@ -154,19 +153,25 @@ func (m *metrics) readServer() server {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), m.timeout)
 	defer cancel()
-	s := m.cached
-	err := m.pool.QueryRow(ctx, statement("load")).Scan(&s.connections, &s.limit, &s.oldestTransaction)
-	if err == nil {
-		err = m.pool.QueryRow(ctx, statement("asynchronous_standbys")).Scan(&s.asynchronous)
+	m.cached.up = m.pool.Inspect(ctx, func(q Querier) error { return m.queryServer(ctx, q, now) }) == nil
+	m.read = now
+	return m.cached
+}
+
+// queryServer ignores a failure of the sizes, which wait for each table that is locked.
+func (m *metrics) queryServer(ctx context.Context, q Querier, now time.Time) error {
+	s := &m.cached
+	if err := q.QueryRow(ctx, statement("load")).Scan(&s.connections, &s.limit, &s.oldestTransaction); err != nil {
+		return err
 	}
-	s.up = err == nil
-	sizesAreDue := s.up && (m.sized.IsZero() || now.Sub(m.sized) >= sizesTTL)
-	if sizesAreDue && m.pool.QueryRow(ctx, statement("sizes"), m.schema).Scan(&s.size, &s.schema) == nil {
+	if err := q.QueryRow(ctx, statement("asynchronous_standbys")).Scan(&s.asynchronous); err != nil {
+		return err
+	}
+	sizesAreDue := m.sized.IsZero() || now.Sub(m.sized) >= sizesTTL
+	if sizesAreDue && q.QueryRow(ctx, statement("sizes"), m.schema).Scan(&s.size, &s.schema) == nil {
 		m.sized = now
 	}
-	m.read = now
-	m.cached = s
-	return m.cached
+	return nil
 }
 
 // startKey is the context key for the start of a query.

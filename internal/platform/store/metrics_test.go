@@ -64,3 +64,18 @@ func TestOpen_Metrics(t *testing.T) {
 	require.Error(t, err, "two pools with the same name")
 	db.Close()
 }
+
+func TestMetrics_AnExhaustedPoolIsUp(t *testing.T) {
+	url := storetest.URL(t, store.Schema{Name: "measured", Parts: []store.Part{outbox.Part()}})
+	registry := prometheus.NewPedanticRegistry()
+	db, err := store.Open(t.Context(), store.Config{
+		URL: storetest.Services(t, url), Schema: "measured", Registry: registry, MaxConns: 1,
+	})
+	require.NoError(t, err)
+	defer db.Close()
+	db.ScrapePatiently()
+	only, err := db.Acquire(t.Context())
+	require.NoError(t, err)
+	defer only.Release()
+	require.InDelta(t, 1, value(t, registry, "smeshery_measured_database_up"), 0)
+}

@@ -86,15 +86,16 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		pool.Close()
 		return nil, fmt.Errorf("open database: %w", err)
 	}
+	db := &DB{pool, cfg.Schema, connector, session.settings}
 	if measured != nil {
-		measured.pool = pool
+		measured.pool = db
 		measured.schema = cfg.Schema
 		if err := cfg.Registry.Register(measured); err != nil {
 			pool.Close()
 			return nil, fmt.Errorf("database metrics: %w", err)
 		}
 	}
-	return &DB{pool, cfg.Schema, connector, session.settings}, nil
+	return db, nil
 }
 
 // parse returns the configuration of a pool, with the size that the URL asks for.

@@ -20,6 +20,7 @@ var readersOfServerClock = []string{
 	"internal/platform/store/sql/clock.sql",
 	"internal/platform/store/migrate.go",
 	// These compare with the times in pg_stat_activity.
+	"internal/domain/read/health/sql/locks.sql",
 	"internal/platform/store/sql/server.sql",
 	"internal/platform/store/sql/sessions.sql",
 }

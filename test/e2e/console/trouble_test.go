@@ -65,7 +65,7 @@ func TestConsole_InTrouble(t *testing.T) {
 
 	f.exec("REVOKE USAGE ON SCHEMA activation, consensus, state FROM " + store.ReaderRole)
 	b.open("/")
-	b.shows("#outages", "Postgres is unavailable")
+	b.shows("#outages", "could not be read")
 	b.checkAll(t, "without_postgres", paths)
 }
 

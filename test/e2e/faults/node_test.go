@@ -97,6 +97,8 @@ func stopPostgres(s *site) (repair func()) {
 	return s.postgres.Start
 }
 
+func freezeNATS(s *site) (repair func()) { return s.freeze(s.nats.PID()) }
+
 func killNATS(s *site) (repair func()) {
 	s.nats.Stop()
 	return s.nats.Start
@@ -130,6 +132,14 @@ func takeConnections(s *site) (repair func()) {
 			require.NoError(s, conn.Close(s.Context()))
 		}
 	}
+}
+
+func lockTable(s *site) (repair func()) {
+	conn, err := pgx.Connect(s.Context(), s.postgres.URL())
+	require.NoError(s, err)
+	_, err = conn.Exec(s.Context(), "BEGIN; LOCK TABLE activation.atxs")
+	require.NoError(s, err)
+	return func() { require.NoError(s, conn.Close(s.Context())) }
 }
 
 // breakTable returns a fault for which no problem was written: a table refuses all new rows.

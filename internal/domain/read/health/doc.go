@@ -1,2 +1,2 @@
-// Package health reads the signs of life of all services in one query, for operators.
+// Package health reads the signs of life of all services, and the lock that holds them up, for operators.
 package health

@@ -21,7 +21,7 @@ import (
 
 // withQueryTimeout limits the queries of a page. It does not wait long for a database that is known to hang.
 func (c *Console) withQueryTimeout(r *request) (context.Context, context.CancelFunc) {
-	if !r.snapshot.Available(monitor.Postgres) {
+	if r.snapshot.Status.UnknownPart(pb.PartLayers) != nil {
 		return context.WithTimeout(r.Context(), 3*time.Second)
 	}
 	return c.Node.Bound(r.Context())
@@ -84,6 +84,9 @@ func (f *frame) Verdict() string {
 	}
 	return "good"
 }
+
+// UnknownFarm returns why the identities and disks could not be read; nil if they were read.
+func (f *frame) UnknownFarm() *pb.Unknown { return f.Status.UnknownPart(pb.PartFarm) }
 
 // OutageTone returns the tone of a service that is unavailable. Without a problem, that service is only starting.
 func (f *frame) OutageTone() string {

@@ -11,7 +11,10 @@
 //	earnings    eligibilities, rewards, income        2 s, and 6 s more for each 1,000 identities
 //
 // Without clients the monitor slows down (ADR 0076). A part that cannot be read keeps its last values, and the status
-// names the service that is unavailable. newFarmView computes a FarmView from farmRows, without I/O.
+// names it as unknown. newFarmView computes a FarmView from farmRows, without I/O.
+//
+// Only Run refreshes, and a refresh ends within four seconds (ADR 0121). The farm and the earnings are read beside it,
+// for as long as they need. Clients only request snapshots and wait for them, so each can leave at its own deadline.
 //
 // # The farm
 //

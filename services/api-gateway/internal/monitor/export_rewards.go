@@ -55,7 +55,7 @@ func (m *Monitor) earners(ctx context.Context, names []string) ([]wire.NodeID, e
 	if len(names) == 0 {
 		return state.LocalIdentities(ctx, m.node.DB)
 	}
-	snapshot, err := requireDatabase(m.Recent(ctx))
+	snapshot, err := m.RecentComplete(ctx)
 	if err != nil {
 		return nil, err
 	}

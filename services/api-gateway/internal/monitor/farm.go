@@ -75,7 +75,7 @@ func (v *FarmView) Identity(id wire.NodeID) *pb.Identity {
 	return nil
 }
 
-// WasRead reports whether the view has any rows. It has none if Postgres has been unavailable since the start.
+// WasRead reports whether the view has any rows. It has none until the first read has succeeded.
 func (v *FarmView) WasRead() bool { return v.rows != nil && !v.rows.now.IsZero() }
 
 // stepOf returns the step of a local identity; nil for any other id.

@@ -3,7 +3,7 @@ package monitor
 import (
 	"context"
 	"errors"
-	"time"
+	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -15,9 +15,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
-
-// probeTimeout is how long a service may take to reply before it is unavailable.
-const probeTimeout = 3 * time.Second
 
 // nodeHealth has the last values that could be read of the node's services, and the errors of the last attempt.
 type nodeHealth struct {
@@ -37,27 +34,83 @@ type nodeHealth struct {
 	// starting has the services of this process that were not ready yet, with the reasons.
 	starting map[string]string
 
-	databaseErr, busErr, gossipErr error
+	// databaseErr is set if Postgres replies to nothing. rowsErr is why the values above could not be read from it,
+	// which may also be a lock or a busy pool.
+	databaseErr, rowsErr error
+	// lock holds up services; nil if none does.
+	lock *health.Lock
+
+	busErr, gossipErr, settingsErr error
 	// replicationErr is why not all NATS servers store messages.
 	replicationErr error
 }
 
-// read probes Postgres and NATS, and then the services behind NATS in parallel.
+// read probes Postgres, NATS and the services in parallel, within healthTimeout.
 func (h *nodeHealth) read(ctx context.Context, n *node.Node) {
-	h.databaseErr = h.readRows(ctx, n)
+	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
+	defer cancel()
+
+	// A statement that hangs must still be waiting when we ask Postgres what it waits for.
+	reading, endReading := context.WithTimeout(ctx, inspectAfter)
+	defer endReading()
+	var inspectErr error
+	var inspection actor.Group
+	inspection.Spawn(func() {
+		<-reading.Done()
+		inspectErr = h.readLock(ctx, n.DB)
+	})
+	h.probe(ctx, n)
+	if h.rowsErr == nil {
+		h.rowsErr = errors.Join(h.readBalance(ctx, n.DB), h.countATXs(ctx, n.DB))
+	}
+	endReading()
+	inspection.Join()
+
+	h.databaseErr = nil
+	if h.rowsErr != nil {
+		h.databaseErr = inspectErr
+		h.rowsErr = withPoolState(h.rowsErr, n.DB)
+	}
+}
+
+// withPoolState adds to an error that the pool is exhausted, if it is. A timeout alone does not show that.
+func withPoolState(err error, db *store.DB) error {
+	pool := db.Stat()
+	if pool.AcquiredConns() < pool.MaxConns() {
+		return err
+	}
+	return fmt.Errorf("all %d connections of the gateway to Postgres are in use: %w", pool.MaxConns(), err)
+}
+
+func (h *nodeHealth) readLock(ctx context.Context, db *store.DB) error {
+	h.lock = nil
+	return db.Inspect(ctx, func(q store.Querier) (err error) {
+		h.lock, err = health.BlockingLock(ctx, q)
+		return err
+	})
+}
+
+// probe reads the rows of the services, and requests their replies.
+func (h *nodeHealth) probe(ctx context.Context, n *node.Node) {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
 	h.busErr = n.Bus.Ready()
 	h.replicationErr = nil
 	h.gossipErr = nil
-	if h.busErr != nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
+	h.settingsErr = nil
+	isConnected := h.busErr == nil
+
 	var requests actor.Group
 	defer requests.Join()
-	requests.Spawn(func() { h.requestPeers(ctx, n) })
-	requests.Spawn(func() { h.replicationErr = n.Bus.Replicated(ctx) })
-	h.requestSettings(ctx, n)
+	if isConnected {
+		requests.Spawn(func() { h.busErr = n.Bus.Ping(ctx) })
+		requests.Spawn(func() { h.requestPeers(ctx, n) })
+		requests.Spawn(func() { h.replicationErr = n.Bus.Replicated(ctx) })
+	}
+	h.rowsErr = h.readRows(ctx, n)
+	if isConnected && h.rowsErr == nil {
+		h.requestSettings(ctx, n)
+	}
 }
 
 // isStarting reports whether a service of this process is not ready yet. Such a service gets no requests: they would
@@ -78,8 +131,8 @@ func (h *nodeHealth) requestPeers(ctx context.Context, n *node.Node) {
 	h.peers, h.gossipErr = bus.Request(ctx, n.Bus, contract.GossipStatus(), contract.None{})
 }
 
-// requestSettings asks the replicas of activation until one replies. It ignores failures, because the heartbeat in
-// Postgres decides whether activation is available.
+// requestSettings asks the replicas of activation until one replies. It keeps only the error of a replica that is
+// silent, because the heartbeat in Postgres decides whether activation is available.
 func (h *nodeHealth) requestSettings(ctx context.Context, n *node.Node) {
 	if h.isStarting(contract.ActivationService) {
 		return
@@ -90,13 +143,15 @@ func (h *nodeHealth) requestSettings(ctx context.Context, n *node.Node) {
 			h.settings = &reply
 			return
 		}
+		if errors.Is(err, bus.DeadlineExceeded) {
+			h.settingsErr = err
+			return
+		}
 	}
 }
 
 // readRows reads the heartbeats and the progress of the services. If a query fails, all last values are kept.
 func (h *nodeHealth) readRows(ctx context.Context, n *node.Node) error {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
 	signs, err := health.Read(ctx, n.DB, n.Network.Epoch(n.CurrentLayer()))
 	if err != nil {
 		return err
@@ -130,8 +185,6 @@ func (h *nodeHealth) readBalance(ctx context.Context, q store.Querier) error {
 	if h.settings == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
 	accounts, err := state.AccountsAt(ctx, q, []wire.Address{h.settings.Coinbase}, state.Latest)
 	if err != nil {
 		return err

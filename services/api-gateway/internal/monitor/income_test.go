@@ -63,7 +63,9 @@ func (s *seeded) monitorAt(now time.Time) *Monitor {
 	require.NoError(s.t, err)
 	m := New(n, Process{})
 	m.health.peers.Synced = true
-	require.NoError(s.t, m.refreshFarm(s.t.Context(), noCache))
+	read := m.newFarmRead(noCache, 0)
+	require.NoError(s.t, read.readFarm(s.t.Context(), n))
+	m.farmState = read.farmState
 	return m
 }
 

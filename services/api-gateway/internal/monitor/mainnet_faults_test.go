@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/read/health"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -70,6 +71,8 @@ var mainnetFaults = []struct {
 	fault   func(*farm)
 }{
 	{problems.DatabaseDown, midRound, time.Minute, func(f *farm) { f.health.databaseErr = io.EOF }},
+	{problems.DatabaseLocked, midRound, time.Minute, func(f *farm) { f.health.lock = &health.Lock{PID: 7} }},
+	{problems.StatusIncomplete, midRound, oneLayer, func(f *farm) { f.health.rowsErr = io.EOF }},
 	{problems.NATSDown, midRound, time.Minute, func(f *farm) { f.health.busErr = io.EOF }},
 	{problems.ServiceDown, midRound, time.Minute, func(f *farm) { f.health.gossipErr = io.EOF }},
 	{problems.ServiceStarting, midRound, soon, func(f *farm) {

@@ -3,14 +3,11 @@ package monitor
 import (
 	"context"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -25,6 +22,20 @@ const (
 	heartbeat = 3 * time.Second
 )
 
+// These limits let a status be returned within five seconds, whatever hangs. All count from the start of a refresh.
+const (
+	// inspectAfter is when Postgres is asked for its locks at the latest.
+	inspectAfter = 2 * time.Second
+	// probeTimeout is how long a service may take to reply before it is unavailable.
+	probeTimeout = 3 * time.Second
+	// healthTimeout includes the queries that need those replies.
+	healthTimeout = 3400 * time.Millisecond
+	// refreshTimeout includes the wait for the farm.
+	refreshTimeout = 3700 * time.Millisecond
+	// statusTimeout is how long a client of the status waits.
+	statusTimeout = 4 * time.Second
+)
+
 // Monitor reads snapshots. It is safe for concurrent use.
 type Monitor struct {
 	node     *node.Node
@@ -35,17 +46,23 @@ type Monitor struct {
 	current  atomic.Pointer[Snapshot]
 	// used is notified by each client of a snapshot.
 	used actor.Signal
+	// urgent starts a refresh at once.
+	urgent actor.Signal
+	// requests counts the calls of Fresh.
+	requests atomic.Uint64
+	// started is closed when there is a first snapshot, and stopped when there will be no further one.
+	started, stopped chan struct{}
 
-	// reading guards the fields below.
-	reading        sync.Mutex
-	health         nodeHealth
-	syncSpeed      syncSpeed
-	timeline       timeline
-	farmProblems   farmProblems
-	farm           *FarmView
-	farmReadAt     time.Time
-	earnings       *earnings
-	earningsReadAt time.Time
+	// Only Run uses the fields below.
+	health       nodeHealth
+	syncSpeed    syncSpeed
+	timeline     timeline
+	farmProblems farmProblems
+	farmState
+	// reading is the read of the farm that is under way, or nil.
+	reading *farmRead
+	// readAt has when each part of the health was last read.
+	readAt map[string]time.Time
 	// unavailableSince has the services that are unavailable, by name.
 	unavailableSince map[string]time.Time
 }
@@ -64,50 +81,67 @@ func New(n *node.Node, process Process) *Monitor {
 	if process.Starting == nil {
 		process.Starting = func() map[string]string { return nil }
 	}
-	noEarnings := new(earnings)
 	return &Monitor{
 		node:             n,
 		process:          process,
 		timeline:         newTimeline(n.Network.LayerDuration),
 		tracker:          problems.NewTracker(problems.NodeMetric),
 		calendar:         atx.CalendarOf(&n.Network),
-		farm:             newFarmView(&farmRows{network: &n.Network, schedules: n.Schedules, earnings: noEarnings}),
-		earnings:         noEarnings,
+		started:          make(chan struct{}),
+		stopped:          make(chan struct{}),
+		farmState:        farmState{farm: emptyFarm(n), earnings: new(earnings)},
+		readAt:           make(map[string]time.Time),
 		unavailableSince: make(map[string]time.Time),
 	}
 }
 
 // Run refreshes the snapshot until ctx ends: once in each interval while it has clients, and less often without them.
 func (m *Monitor) Run(ctx context.Context) error {
+	defer close(m.stopped)
 	if err := m.reports.subscribe(ctx, m.node); err != nil {
 		return err
 	}
 	m.noteStart()
-	policy := whileUsed
-	for {
+	readers, ctx := actor.NewGroup(ctx)
+	defer readers.Stop()
+	for policy := whileUsed; ctx.Err() == nil; {
 		earliestNext := time.Now().Add(interval)
-		snapshot := m.refresh(ctx, policy)
-		if snapshot.starting > 0 { // while services start, refresh as often as for a client
-			m.used.Notify()
-		}
-		_ = actor.Sleep(ctx, time.Until(earliestNext)) // select checks ctx
+		snapshot := m.refresh(ctx, readers, policy)
+		policy = m.pause(ctx, snapshot, earliestNext)
+	}
+	return nil
+}
 
-		whileIdle, idleInterval := m.idlePolicy(snapshot)
+// pause waits until the next refresh is due, and returns its policy.
+func (m *Monitor) pause(ctx context.Context, last *Snapshot, earliest time.Time) cachePolicy {
+	policy, idleInterval := m.idlePolicy(last)
+	due := earliest.Add(idleInterval - interval)
+	if last.starting > 0 { // while services start, refresh as often as for a client
+		m.used.Notify()
+	}
+	var farmIsRead <-chan struct{}
+	if m.reading != nil {
+		farmIsRead = m.reading.done
+		due = earliest // only a refresh finds out why the read hangs
+	}
+	for {
 		select {
-		case <-ctx.Done():
-			return nil
 		case <-m.used.C():
 			policy = whileUsed
-		case <-time.After(idleInterval - interval):
-			policy = whileIdle
+			due = earliest
+			continue
+		case <-m.urgent.C():
+			policy = whileUsed
+		case <-farmIsRead:
+		case <-time.After(time.Until(due)):
+		case <-ctx.Done():
 		}
+		return policy
 	}
 }
 
 // noteStart records the start of this process as a cause that has ended. The other services may have been ready first.
 func (m *Monitor) noteStart() {
-	m.reading.Lock()
-	defer m.reading.Unlock()
 	m.timeline.noteCause(newProblem(problems.ServiceStarting, contract.APIService, ""))
 }
 
@@ -124,96 +158,4 @@ func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	}
 	stretched := time.Duration(policy.ttlFactor) * interval
 	return policy, max(stretched, min(policy.minTTL, layer))
-}
-
-// Last returns the last snapshot, or nil. It neither waits nor shortens the interval.
-func (m *Monitor) Last() *Snapshot { return m.current.Load() }
-
-// Current returns the last snapshot. It waits for a new snapshot only if there is none, if a service has started since,
-// or if the monitor has been idle for long.
-func (m *Monitor) Current(ctx context.Context) *Snapshot {
-	m.used.Notify()
-	snapshot := m.lastOrFresh(ctx)
-	age := m.node.Now().Sub(snapshot.Status.Time.AsTime())
-	if age > maxIdleTTLFactor*interval {
-		return m.awaitNewer(ctx, snapshot)
-	}
-	return snapshot
-}
-
-// Fresh reads all parts of a snapshot. It continues if the caller leaves, which is no failure of a service.
-func (m *Monitor) Fresh(ctx context.Context) *Snapshot {
-	return m.refresh(context.WithoutCancel(ctx), noCache)
-}
-
-// Complete is Fresh for callers that cannot use outdated rows. The error is Unavailable.
-func (m *Monitor) Complete(ctx context.Context) (*Snapshot, error) {
-	return requireDatabase(m.Fresh(ctx))
-}
-
-// RecentComplete is Recent with the error of Complete.
-func (m *Monitor) RecentComplete(ctx context.Context) (*Snapshot, error) {
-	return requireDatabase(m.Recent(ctx))
-}
-
-// Recent is Fresh for calls that only read. With many identities it is Current, since reading them takes many times as
-// long as the rest of a call. But a client always sees the effect of the actions that have ended, at any gateway.
-func (m *Monitor) Recent(ctx context.Context) *Snapshot {
-	last := m.current.Load()
-	if last == nil || len(last.identities) <= fewIdentities {
-		return m.Fresh(ctx)
-	}
-	if !last.Available(Postgres) || m.actionEndedSince(ctx, last) {
-		return m.Fresh(ctx)
-	}
-	return m.Current(ctx)
-}
-
-// actionEndedSince is also true if the audit cannot be read, because a fresh snapshot then says why.
-func (m *Monitor) actionEndedSince(ctx context.Context, s *Snapshot) bool {
-	ctx, cancel := m.node.Bound(ctx)
-	defer cancel()
-	ended, err := activation.EndedActions(ctx, m.node.DB)
-	return err != nil || ended != s.rows.endedActions
-}
-
-// Next waits for a newer snapshot than last, and returns the newest. It returns last again after heartbeat, or when ctx
-// ends.
-func (m *Monitor) Next(ctx context.Context, last *Snapshot) *Snapshot {
-	m.used.Notify()
-	return m.awaitNewer(ctx, last)
-}
-
-// NextStatus is Next for a status, which may be nil. Only a live client shortens the interval.
-func (m *Monitor) NextStatus(ctx context.Context, last *pb.Status, live bool) *pb.Status {
-	if live {
-		m.used.Notify()
-	}
-	snapshot := m.lastOrFresh(ctx)
-	if snapshot.Status == last {
-		snapshot = m.awaitNewer(ctx, snapshot)
-	}
-	return snapshot.Status
-}
-
-func (m *Monitor) awaitNewer(ctx context.Context, last *Snapshot) *Snapshot {
-	wait, cancel := context.WithTimeout(ctx, heartbeat)
-	defer cancel()
-	select {
-	case <-last.replaced:
-	case <-wait.Done():
-	}
-	return m.lastOrFresh(ctx)
-}
-
-func (m *Monitor) lastOrFresh(ctx context.Context) *Snapshot {
-	last := m.current.Load()
-	if last == nil {
-		return m.Fresh(ctx)
-	}
-	serviceStartedSince := last.starting > 0 && last.starting != len(m.process.Starting())
-	if serviceStartedSince {
-		return m.Fresh(ctx)
-	}
-	return last
 }

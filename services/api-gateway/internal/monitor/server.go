@@ -31,7 +31,7 @@ func withSnapshot[T any](
 
 // GetStatus implements NodeService.
 func (s Server) GetStatus(ctx context.Context, _ *pb.GetStatusRequest) (*pb.Status, error) {
-	return s.Monitor.Recent(ctx).Status, nil
+	return s.Monitor.Status(ctx), nil
 }
 
 // WatchStatus implements NodeService.

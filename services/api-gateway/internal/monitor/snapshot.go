@@ -2,23 +2,11 @@ package monitor
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/platform/store"
-)
-
-const (
-	// Each identity adds this much to the TTL of a part, because it makes that part slower to read.
-	farmTTLPerIdentity     = time.Millisecond
-	earningsTTLPerIdentity = 6 * time.Millisecond
-	// readTimeout bounds the reading of the farm and the earnings.
-	readTimeout = time.Minute
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Snapshot is the state of the node at one time. Neither it nor its messages may be changed.
@@ -31,6 +19,11 @@ type Snapshot struct {
 	replaced chan struct{}
 	// starting is how many services were starting.
 	starting int
+	// answered is the last request of Fresh that need not wait for a newer snapshot.
+	answered uint64
+	// farmErr is why the farm cannot be read. awaitsFirstFarm is set while its first read is only slow.
+	farmErr         error
+	awaitsFirstFarm bool
 }
 
 // Available reports whether a service is known to be available.
@@ -42,16 +35,12 @@ func (s *Snapshot) Available(name string) bool {
 
 // Partial reports whether problems may be missing, because their rows or reports could not be read.
 func (s *Snapshot) Partial() bool {
-	return s.starting > 0 || !s.Available(Postgres) || !s.Available(nats)
+	lacksRows := s.Status.UnknownPart(pb.PartLayers) != nil || s.Status.UnknownPart(pb.PartFarm) != nil
+	return s.starting > 0 || lacksRows || !s.Available(Postgres) || !s.Available(nats)
 }
 
-// requireDatabase refuses a snapshot whose rows could not be read.
-func requireDatabase(s *Snapshot) (*Snapshot, error) {
-	if !s.Available(Postgres) {
-		return nil, status.Error(codes.Unavailable, "the database is unavailable; the node's status has the reason")
-	}
-	return s, nil
-}
+// hasManyIdentities reports whether the farm is too large to be read for each call. s may be nil.
+func (s *Snapshot) hasManyIdentities() bool { return s != nil && len(s.identities) > fewIdentities }
 
 // cachePolicy says for how long a refresh may reuse the farm and the earnings of the last snapshot.
 type cachePolicy struct {
@@ -71,77 +60,52 @@ func (p cachePolicy) expired(readAt time.Time, usualTTL time.Duration) bool {
 	return time.Since(readAt) >= ttl-interval/2
 }
 
-// refresh reads the node's health and the parts that have expired, and publishes the result as the current snapshot.
-func (m *Monitor) refresh(ctx context.Context, policy cachePolicy) *Snapshot {
-	m.reading.Lock()
-	defer m.reading.Unlock()
+// refresh reads the node's health and the parts that have expired, and publishes the result as the current snapshot. It
+// returns within refreshTimeout. A read of the farm that takes longer continues among readers.
+func (m *Monitor) refresh(ctx context.Context, readers *actor.Group, policy cachePolicy) *Snapshot {
+	deadline := time.Now().Add(refreshTimeout)
+	request := m.requests.Load()
 
 	// This comes first, so that each service which is not starting has written its rows before we read them.
 	m.health.starting = m.process.Starting()
 	m.health.read(ctx, m.node)
-	if m.health.databaseErr == nil {
-		m.health.databaseErr = errors.Join(
-			m.health.readBalance(ctx, m.node.DB),
-			m.health.countATXs(ctx, m.node.DB),
-			m.refreshFarm(ctx, policy),
-		)
+	m.collectFarm()
+	if request > m.farmRequest {
+		policy = noCache
+	}
+	if m.health.databaseErr != nil {
+		m.farmErr = m.health.databaseErr
+	} else if m.reading == nil && m.hasFarmExpired(policy) {
+		read := m.newFarmRead(policy, request)
+		m.reading = read
+		readers.Spawn(func() { read.run(ctx, m.node) })
+		read.wait(min(interval, time.Until(deadline)))
+		m.collectFarm()
 	}
 
-	snapshot := &Snapshot{FarmView: m.farm, replaced: make(chan struct{}), starting: len(m.health.starting)}
-	snapshot.Status, snapshot.Alerts = m.status(m.node.Now())
+	snapshot := m.newSnapshot(request)
 	if ctx.Err() != nil { // the gateway stops, and its errors must not be published as faults of other services
 		return snapshot
 	}
 	if last := m.current.Swap(snapshot); last != nil {
 		close(last.replaced)
+	} else {
+		close(m.started)
 	}
 	return snapshot
 }
 
-// refreshFarm reads the farm if it has expired, and then the earnings if they have expired too. Both expire at the end
-// of an epoch.
-func (m *Monitor) refreshFarm(ctx context.Context, policy cachePolicy) error {
-	identities := len(m.farm.identities)
-	farmTTL := interval + time.Duration(identities)*farmTTLPerIdentity
-	earningsTTL := 2*interval + time.Duration(identities)*earningsTTLPerIdentity
-	newEpoch := m.calendar.EpochAt(m.node.Now()) != m.earnings.epoch
-	if !newEpoch && !policy.expired(m.farmReadAt, farmTTL) {
-		return nil
+// newSnapshot combines the parts that were last read. The health was read after a request of Fresh.
+func (m *Monitor) newSnapshot(request uint64) *Snapshot {
+	snapshot := &Snapshot{
+		FarmView: m.farm, replaced: make(chan struct{}), starting: len(m.health.starting),
+		answered: m.farmRequest, farmErr: m.farmErr,
 	}
-
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	rows := &farmRows{network: &m.node.Network, schedules: m.node.Schedules, now: m.node.Now()}
-	rows.standalone = m.node.Standalone
-	if err := m.node.Snapshot(ctx, func(q store.Querier) error { return rows.read(ctx, q) }); err != nil {
-		return err
+	if m.isFarmBlocked() { // to wait for it would be in vain
+		snapshot.answered = request
+		snapshot.farmErr = m.whyFarmIsUnknown()
 	}
-	earningsInvalid := newEpoch || len(rows.steps) != identities
-	if earningsInvalid || policy.expired(m.earningsReadAt, earningsTTL) {
-		if err := m.refreshEarnings(ctx, rows); err != nil {
-			return err
-		}
-	}
-	rows.earnings = m.earnings
-	m.farm = newFarmView(rows)
-	m.farmReadAt = time.Now()
-	return nil
-}
-
-// refreshEarnings reads the rewards and the income of the identities in rows.
-func (m *Monitor) refreshEarnings(ctx context.Context, rows *farmRows) error {
-	next, err := readEarnings(ctx, m.node, m.earnings, len(rows.steps))
-	if err != nil {
-		return err
-	}
-	if err := next.readIncome(ctx, m.node.DB, rows); err != nil {
-		return err
-	}
-	fetchingATXs := m.health.syncStep(next.epoch).GetStep() == stepATXs
-	if fetchingATXs { // the ATXs that have not arrived yet would count as lost income
-		next.income = income{}
-	}
-	m.earnings = next
-	m.earningsReadAt = time.Now()
-	return nil
+	snapshot.awaitsFirstFarm = !m.farm.WasRead() && snapshot.farmErr == nil
+	snapshot.Status, snapshot.Alerts = m.status(m.node.Now())
+	return snapshot
 }

@@ -62,6 +62,8 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 		Rewards: m.earnings.perEpoch(),
 		Income:  m.earnings.income.total,
 		Poets:   m.earnings.income.poets,
+
+		Unknown: m.unknownParts(now),
 	}
 	if settings := m.health.settings; settings != nil {
 		out.Smeshing = settings.Smeshing
@@ -83,7 +85,7 @@ type probe struct {
 }
 
 // probes returns a result for each service that the node uses. It leaves out a service if nothing can be known about
-// it, because NATS or Postgres is unavailable.
+// it, because NATS is unavailable or the heartbeats could not be read.
 func (h *nodeHealth) probes(params *network.Params) []probe {
 	results := []probe{
 		{service: Postgres, available: h.databaseErr == nil, err: h.databaseErr},
@@ -94,7 +96,7 @@ func (h *nodeHealth) probes(params *network.Params) []probe {
 	if h.busErr == nil && !gossipWaitsForPostgres {
 		results = append(results, probe{service: contract.GossipService, available: h.gossipErr == nil})
 	}
-	if h.databaseErr != nil {
+	if h.databaseErr != nil || h.rowsErr != nil {
 		return results
 	}
 	results = append(results,

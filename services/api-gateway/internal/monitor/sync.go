@@ -28,8 +28,6 @@ func (h *nodeHealth) countATXs(ctx context.Context, q store.Querier) error {
 	if h.peers.ATXSynced || h.peers.Synced {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
 	all, err := activation.CountATXs(ctx, q, nil) // nil selects all epochs
 	if err != nil {
 		return err

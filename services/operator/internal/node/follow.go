@@ -90,7 +90,17 @@ func checkStatus(reported *pb.Status, silent *time.Timer) error {
 	if checkActions(reported) == nil {
 		silent.Reset(maxSilence)
 	}
-	return unavailable(reported, postgres)
+	return cmp.Or(unavailable(reported, postgres), unread(reported, pb.PartLayers, 0),
+		unread(reported, pb.PartFarm, maxSilence))
+}
+
+// unread fails if a gateway could not read a part of the status, unless its values are younger than maxAge.
+func unread(reported *pb.Status, part string, maxAge time.Duration) error {
+	unknown := reported.UnknownPart(part)
+	if unknown == nil || reported.Time.AsTime().Sub(unknown.Read.AsTime()) < maxAge {
+		return nil
+	}
+	return fmt.Errorf("the %s are unknown: %s", part, unknown.Reason)
 }
 
 // poll repeats a call with an empty request, and passes its replies to a channel. A failure ends the group.
