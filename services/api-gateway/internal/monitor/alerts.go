@@ -98,7 +98,7 @@ func (m *Monitor) describeTree(t *tree, epoch uint32) *pb.Problem {
 	}
 	slices.SortStableFunc(shown.Consequences, criticalFirst)
 	if shown.Critical || len(t.cause.findings) > 0 {
-		shown.Cost = m.farm.costOf(t.members(), epoch)
+		shown.Cost = m.farm.costOf(t.members(), epoch).String()
 	}
 	return shown
 }

@@ -4,39 +4,56 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
-// costOf returns a sentence on the income of the identities that some problems concern; empty if none is at stake.
-// Losses have no record of the problem that caused them, so the sentence has all losses of these identities.
-func (v *FarmView) costOf(all []problem, epoch uint32) string {
-	var identities int
-	var perEpoch, lost uint64
+// cost is the income of the identities that some problems concern. Each identity counts once.
+type cost struct {
+	identities int
+	// atStake is what they could earn in the current epoch, or in the next one if that is more.
+	atStake uint64
+	// Losses have no record of the problem that caused them, so these are all losses of the identities.
+	lostNow, lostLater uint64
+}
+
+func (v *FarmView) costOf(all []problem, epoch uint32) (c cost) {
+	var current, next uint64
 	for _, identity := range v.identities {
 		concerns := func(p problem) bool { return !p.Partial || p.explainsFor[identity.Id] }
 		if !slices.ContainsFunc(all, concerns) {
 			continue
 		}
-		identities++
-		present, next := pb.IncomeOf(identity.Income, epoch), pb.IncomeOf(identity.Income, epoch+1)
-		perEpoch += max(present.GetExpected()+present.GetLost(), next.GetExpected()+next.GetLost())
+		c.identities++
+		current += pb.IncomeOf(identity.Income, epoch).WithoutLosses()
+		next += pb.IncomeOf(identity.Income, epoch+1).WithoutLosses()
 		for _, income := range identity.Income {
-			if income.Epoch >= epoch {
-				lost += income.Lost
+			if income.Epoch == epoch {
+				c.lostNow += income.Lost
+			} else if income.Epoch > epoch {
+				c.lostLater += income.Lost
 			}
 		}
 	}
-	if perEpoch == 0 {
+	// The share that one identity loses goes to the others. So the better epoch of each would add up to too much.
+	c.atStake = max(current, next)
+	return c
+}
+
+// String returns sentences on the cost; empty if nothing is at stake.
+func (c cost) String() string {
+	if c.atStake == 0 {
 		return ""
 	}
-	owners := fmt.Sprintf("%d identities", identities)
-	if identities == 1 {
-		owners = "1 identity"
+	text := fmt.Sprintf("At stake are about %s in each epoch, from %s.",
+		rewards.Rounded(c.atStake), english.Plural(c.identities, "identity", ""))
+	if c.lostNow > 0 {
+		text += fmt.Sprintf(" %s of this epoch are lost already.", rewards.Rounded(c.lostNow))
 	}
-	text := fmt.Sprintf("At stake are about %s in each epoch, from %s", rewards.Rounded(perEpoch), owners)
-	if lost > 0 {
-		text += fmt.Sprintf("; %s of this epoch and the next ones are lost already", rewards.Rounded(lost))
+	if c.lostLater > 0 {
+		text += fmt.Sprintf(" %s of the next two epochs are lost already.", rewards.Rounded(c.lostLater))
 	}
-	return text + "."
+	return text
 }

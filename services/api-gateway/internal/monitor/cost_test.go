@@ -1,0 +1,34 @@
+package monitor
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"github.com/smeshery/smeshery/internal/domain/problems"
+)
+
+// The identities have other shares in the next epoch, and each may have several of the problems of one tree.
+func TestCost_NeverExceedsWhatAnEpochPays(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		players := rapid.SliceOfN(rapid.Custom(randomPlayer), 1, 8).Draw(t, "players")
+		players[0].isForeign = false
+		current := play(players, rapid.IntRange(0, playedLayers).Draw(t, "passed layers"))
+		next := play(rapid.Permutation(players).Draw(t, "shares in the next epoch"), 0)
+		for i, identity := range current.identities {
+			income := next.identities[i].Income[0]
+			income.Epoch++
+			identity.Income = append(identity.Income, income)
+		}
+		var members []problem
+		for _, identity := range rapid.SliceOfN(rapid.SampledFrom(current.identities), 1, 20).Draw(t, "concerned") {
+			members = append(members, mergeFindings(problems.PostDataUnavailable, []finding{{identity: identity}}))
+		}
+
+		c := current.costOf(members, playedEpoch)
+		require.LessOrEqual(t, float64(c.atStake), current.subsidy+rounding)
+		require.LessOrEqual(t, c.atStake, max(current.total.WithoutLosses(), next.total.WithoutLosses()))
+		require.LessOrEqual(t, max(c.lostNow, c.lostLater), c.atStake)
+	})
+}
