@@ -76,7 +76,7 @@ func TestBackupRestore_ReplacesNoKeyAndResumesNoMovedOne(t *testing.T) {
 	files, err := keyfile.Load(keys)
 	require.NoError(t, err)
 	require.Len(t, files, 3)
-	require.Contains(t, command(exitOK, "identity", "resume", "--all", "--yes"), "confirmed for 1 identities")
+	require.Contains(t, command(exitOK, "identity", "resume", "--all", "--yes"), "confirmed for 1 identity")
 	coinbase, err := store.Query[wire.Address](t.Context(), storetest.Open(t, url, ""),
 		"SELECT coinbase FROM activation.identity_options WHERE key_file = 'a.key' AND units = 7").One()
 	require.NoError(t, err)

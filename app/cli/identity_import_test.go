@@ -75,7 +75,7 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.NoError(t, holder.Wait())
 	text = identity(exitOK, "import", old, "--post-dir", postDir, "--yes")
 	require.Contains(t, text, "copied 1 ATXs")
-	require.Contains(t, text, "imported 1 identities")
+	require.Contains(t, text, "imported 1 identity")
 
 	require.Contains(t, identity(exitOK, "import", old, "--post-dir", postDir, "--rename-keys", "--yes"),
 		"to *.key.moved")

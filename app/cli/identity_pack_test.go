@@ -111,7 +111,7 @@ func TestIdentityPack_RealDirectory(t *testing.T) {
 	require.NoError(t, os.Mkdir(filepath.Join(dir, keyfile.Dir), 0o700))
 	command := node.serve(t, dir)
 	require.Contains(t, command(exitError, "identity", "import", file), "not confirmed")
-	require.Contains(t, command(exitOK, "identity", "import", file, "--yes"), "imported 1 identities")
+	require.Contains(t, command(exitOK, "identity", "import", file, "--yes"), "imported 1 identity")
 	require.Contains(t, command(exitOK, "identity", "import", file), "they are not changed")
 	node.mu.Lock()
 	defer node.mu.Unlock()

@@ -59,7 +59,7 @@ func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
 	text := command(exitOK, append(commands[1], "--yes")...)
 	require.Regexp(t, `signed +31 atx, 119 ballot, 5 certify\n`, text)
 	require.Contains(t, text, "used in place")
-	require.Contains(t, text, "imported 1 identities")
+	require.Contains(t, text, "imported 1 identity")
 	require.NotContains(t, text, "missing")
 	backups, _ := filepath.Glob(filepath.Join(old+"-smeshery", keyfile.Dir, "signing", "c8f47600*.json"))
 	require.Len(t, backups, 1)
@@ -111,7 +111,7 @@ func TestRun_PrintsTheImportForAnExternalDatabase(t *testing.T) {
 		"--target", "activation", "--nats", "nats://127.0.0.1:1", "--database", url))
 	require.Len(t, commands, 2)
 	text := command(exitOK, append(commands[0], "--yes")...)
-	require.Contains(t, text, "imported 1 identities")
+	require.Contains(t, text, "imported 1 identity")
 	require.Contains(t, text, postDir+": 1 units")
 	require.Contains(t, commands[1], "--database="+url)
 }

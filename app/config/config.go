@@ -49,7 +49,9 @@ func (c *Config) Notes() []string {
 		}
 	}
 	for _, path := range c.Ignored() {
-		out = append(out, path+" has no effect")
+		if path != MinSyncPeersPath { // each file of a network has it for go-spacemesh, so no operator has set it
+			out = append(out, path+" has no effect")
+		}
 	}
 	return out
 }

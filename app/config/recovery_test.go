@@ -27,3 +27,13 @@ func TestCheck_Recovery(t *testing.T) {
 	}
 	require.Equal(t, []string{layer}, standalone("--recovery-layer", "12").Ignored(), "it has no effect without a URI")
 }
+
+func TestNotes_NoneForTheFileOfANetwork(t *testing.T) {
+	node, _, err := Resolve(Input{File: []byte("{}")})
+	require.NoError(t, err)
+	file, _, err := node.Public()
+	require.NoError(t, err)
+	worker, _, err := Resolve(Input{File: file})
+	require.NoError(t, err)
+	require.Empty(t, worker.Notes())
+}

@@ -112,7 +112,9 @@ func (f *identityFlags) addIdentities(
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(ui.Stdout, "done: %s\n", done.Description)
+		if len(r.Names) == 0 {
+			fmt.Fprintln(ui.Stdout, "created", nameRange(done.Created))
+		}
 		names := r.Names
 		if *f.asJSON && len(names) == 0 {
 			names = done.Created
@@ -128,6 +130,14 @@ func (f *identityFlags) addIdentities(
 		return nil
 	})
 	return created, err
+}
+
+// nameRange shortens a list of generated names.
+func nameRange(names []string) string {
+	if len(names) <= 2 {
+		return strings.Join(names, " and ")
+	}
+	return fmt.Sprintf("%d identities, %s to %s", len(names), names[0], names[len(names)-1])
 }
 
 // awaitListed returns the id of a new identity. A node lists an identity once its worker has stored a step.

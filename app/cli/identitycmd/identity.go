@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -116,3 +117,5 @@ func printIdentities(ui *terminal.UI, identities []namedID, fields terminal.Obje
 	maps.Copy(result, fields)
 	return ui.PrintJSON(result)
 }
+
+func countIdentities(n int) string { return english.Plural(n, "identity", "") }

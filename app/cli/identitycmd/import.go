@@ -135,7 +135,7 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 		return err
 	}
 	docs := slicesx.Map(identitiesOf(plans), func(i **importer.Identity) *records.Document { return (*i).Records })
-	description := fmt.Sprintf("Import %d identities of %.200q", len(docs), strings.Join(m.args, ", "))
+	description := fmt.Sprintf("Import %s of %.200q", countIdentities(len(docs)), strings.Join(m.args, ", "))
 	return m.importStopped(ctx, ui, params, description, docs, plans, func(waiting []wire.NodeID) error {
 		return m.place(ui, cfg, identitiesOf(plans), keys, waiting)
 	})
@@ -223,7 +223,7 @@ func (m *importFlags) place(
 			fmt.Fprintf(ui.Stdout, "%s builds no ATX until this node has synced its last one\n", keys.NameFor(identity))
 		}
 	}
-	fmt.Fprintf(ui.Stdout, "imported %d identities; this node uses them after its next start\n", len(all))
+	fmt.Fprintf(ui.Stdout, "imported %s, which this node uses after its next start\n", countIdentities(len(all)))
 	return m.retireOldKeys(ui, all)
 }
 
@@ -244,7 +244,7 @@ func (m *importFlags) placeData(cfg *config.Config, data *importer.Data) error {
 func (m *importFlags) retireOldKeys(ui *terminal.UI, all []*importer.Identity) error {
 	old := strings.Join(m.args, ", ")
 	if !m.rename {
-		fmt.Fprintf(ui.Stdout, "never start an old node with them again: "+
+		fmt.Fprintf(ui.Stdout, "never start an old node with these keys again: "+
 			"run the same command with --rename-keys, or delete the directory identities in %s\n", old)
 		return nil
 	}

@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"github.com/fvbommel/sortorder"
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 
@@ -62,8 +65,8 @@ func allIdentities(
 }
 
 func listKeyFiles(n *nodeapi.Client, query string) error {
-	if _, err := os.Stat(*n.Dir); err != nil { // an empty list would look like lost keys
-		return fmt.Errorf("--data-dir: %w", err)
+	if _, err := os.Stat(*n.Dir); errors.Is(err, fs.ErrNotExist) { // an empty list would look like lost keys
+		return fmt.Errorf("the data directory %s does not exist; name the node with --data-dir or --api", *n.Dir)
 	}
 	found, err := loadKeys(*n.Dir)
 	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
@@ -78,6 +81,7 @@ func listKeyFiles(n *nodeapi.Client, query string) error {
 			out.Total++
 		}
 	}
+	slices.SortFunc(out.Identities, func(a, b *pb.Identity) int { return sortorder.NaturalCompare(a.Name, b.Name) })
 	fmt.Fprintf(n.Stderr, "%v in %s; these are its key files\n", nodeapi.ErrNoNode, *n.Dir)
 	return n.Print(out, func(t *terminal.Table) {
 		for _, i := range out.Identities {

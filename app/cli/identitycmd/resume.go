@@ -89,7 +89,7 @@ func (f *identityFlags) resume(ctx context.Context, ui *terminal.UI, names []str
 		if resumed == 0 {
 			fmt.Fprintln(ui.Stdout, "no identity was waiting for a confirmation; nothing was changed")
 		} else {
-			fmt.Fprintf(ui.Stdout, "confirmed for %d identities; %s\n", resumed, listensFirstNote)
+			fmt.Fprintf(ui.Stdout, "confirmed for %s; %s\n", countIdentities(resumed), listensFirstNote)
 		}
 		return nil
 	})

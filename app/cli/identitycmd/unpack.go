@@ -61,7 +61,7 @@ func (u *unpacker) run(ctx context.Context, all []importer.Packed, yes bool) err
 		return fmt.Errorf("%d of %d identities were refused; repeat the same command to resume: %w",
 			len(failures), len(arrivals), cmp.Or(ctx.Err(), errors.Join(failures[:min(len(failures), 10)]...)))
 	}
-	fmt.Fprintf(u.Stdout, "imported %d identities; %s\n", len(arrivals), listensFirstNote)
+	fmt.Fprintf(u.Stdout, "imported %s; %s\n", countIdentities(len(arrivals)), listensFirstNote)
 	return nil
 }
 

@@ -106,7 +106,7 @@ func settledLayers(before, now *pb.Status) (out []string) {
 		out = append(out, fmt.Sprintf("%s, %s, state %.10s", line, appliedText(l), l.StateRoot))
 	}
 	if len(out) > 0 && now.Coinbase != "" { // it is not known while activation starts
-		out[len(out)-1] += ", balance " + rewards.Coins(now.Balance)
+		out[len(out)-1] += ", balance " + rewards.Rounded(now.Balance)
 	}
 	return out
 }

@@ -24,7 +24,7 @@ const minIdentityLines = 3
 // Render returns the view of a node, which fits a size.
 func Render(s *pb.Status, size Size) []string {
 	top := head(s)
-	foot := append(layerLines(s.Layers), "coinbase   "+s.Coinbase, "balance    "+rewards.Coins(s.Balance))
+	foot := append(layerLines(s.Layers), "coinbase   "+s.Coinbase, "balance    "+rewards.Rounded(s.Balance))
 	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
 		foot = append(foot, "eligible   "+e.Text())
 	}

@@ -63,7 +63,7 @@ func TestRender_FewIdentities(t *testing.T) {
 		"last layer 22: 3 proposals, hare output ab, certified",
 		"block      applied ab, state root cd",
 		"coinbase   standalone1me",
-		"balance    1.5 SMH",
+		"balance    1.500 SMH",
 		"eligible   3 rewarded, 0 pending, 2 lost (2 hare failed)",
 		"",
 		"warning  Not synced",

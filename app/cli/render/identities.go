@@ -18,7 +18,7 @@ func Identities(t *terminal.Table, r *pb.ListIdentitiesResponse) {
 		note := strings.Trim(i.Note+"; "+i.Storage.GetChange(), "; ")
 		list.Row(i.Name, ShortID(i.Id), i.State.Text(), i.SigningText(), i.Units, Percent(i.Data), i.Weight,
 			i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
-			amount(t, i.LastReward.GetAmount()), rewards.Rounded(pb.TotalLost(i.Income)), i.ScheduleText(),
+			amount(t, i.LastReward.GetAmount()), amount(t, pb.TotalLost(i.Income)), i.ScheduleText(),
 			Time(i.NextDeadline.GetTime()), note)
 		if signing := i.SigningText(); signing != "active" && signing != "" {
 			list.Remark("signing: " + signing)
@@ -53,7 +53,7 @@ func History(t *terminal.Table, h *pb.IdentityHistory, current uint32) {
 	for _, e := range h.Epochs {
 		title := epochTitle(e.Epoch, current)
 		if e.Epoch <= current {
-			title += fmt.Sprintf(": weight %d, rewards %s", e.Weight, rewards.Coins(e.Rewards))
+			title += fmt.Sprintf(": weight %d, rewards %s", e.Weight, rewards.Rounded(e.Rewards))
 		} else if e.Atx != "" {
 			title += fmt.Sprintf(": weight %d", e.Weight)
 		}

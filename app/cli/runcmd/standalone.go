@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"strings"
 	"time"
@@ -168,7 +169,9 @@ func printNetwork(out io.Writer, dir *datadir.Dir, nodeCfg *node.Config, log str
 	p := &nodeCfg.Network
 	id := p.Genesis.ID()
 	status := "resumed"
-	if dir.New {
+	// An import binds a directory to its network before any start. Only a private Postgres leaves a sign of a start.
+	hasNeverRun := nodeCfg.DatabaseURL == "" && errors.Is(node.CheckDir(dir.Path, p.Genesis), fs.ErrNotExist)
+	if dir.New || hasNeverRun {
 		status = "first start"
 	}
 	fmt.Fprintf(out, "network    %s %x, layers of %v, %d per epoch; %s, genesis %s\n",

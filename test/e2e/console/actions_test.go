@@ -104,7 +104,7 @@ func (o *operated) addIdentities() {
 	require.FileExists(o.t, filepath.Join(o.Dir, "identities", "rack-0001.key"))
 	o.prints("100%", "identity", "list", "rack-0001")
 
-	o.prints("done: Add identities rack-0002.key", "identity", "create", "--prefix", "rack")
+	o.prints("created rack-0002.key", "identity", "create", "--prefix", "rack")
 	o.prints("waiting for PoST data", "identity", "list", "rack-0002")
 	o.submit("initialize", "identity", "rack-0002", "units", "2")
 	o.b.shows("#done", "Initialize the PoST data of rack-0002.key")
