@@ -1,7 +1,9 @@
 package farmcmd
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
@@ -11,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/contract"
 )
 
 // workQuery is a command that shows a part of the reply of GetWork.
@@ -39,13 +42,35 @@ func (q workQuery) command(ui *terminal.UI) *cobra.Command {
 	return liveview.Watchable(ui, c)
 }
 
+// diskFilter selects disks. Its zero value selects all.
+type diskFilter struct {
+	placement string
+	attention bool
+}
+
+func (f *diskFilter) addFlags(c *cobra.Command) *cobra.Command {
+	c.Flags().StringVar(&f.placement, "placement", "",
+		"only the disks of a storage worker or with this `name`, or WORKER:DISK")
+	c.Flags().BoolVar(&f.attention, "attention", false, "only the disks that have a fault, are too slow or are drained")
+	return c
+}
+
+func (f *diskFilter) apply(all []*pb.Disk) []*pb.Disk {
+	return slices.DeleteFunc(all, func(d *pb.Disk) bool {
+		place := contract.Place{Worker: cmp.Or(d.StorageWorker, contract.SoleProcess), Disk: d.Name}
+		matchesState := !f.attention || render.NeedsAttention(d)
+		return !matchesState || !place.Matches(f.placement)
+	})
+}
+
 func diskList(ui *terminal.UI) *cobra.Command {
-	return workQuery{
+	var filter diskFilter
+	return filter.addFlags(workQuery{
 		name: "list", summary: "list the disks of storage workers", show: render.Disks,
 		part: func(all *pb.Work) *pb.Work {
-			return &pb.Work{Disks: all.Disks, LabelsToInitialize: all.LabelsToInitialize}
+			return &pb.Work{Disks: filter.apply(all.Disks), LabelsToInitialize: all.LabelsToInitialize}
 		},
-	}.command(ui)
+	}.command(ui))
 }
 
 func diskCopies(ui *terminal.UI) *cobra.Command {
@@ -56,10 +81,11 @@ func diskCopies(ui *terminal.UI) *cobra.Command {
 }
 
 func diskForecast(ui *terminal.UI) *cobra.Command {
-	return workQuery{
+	var filter diskFilter
+	return filter.addFlags(workQuery{
 		name: "forecast", summary: "show each disk's margin to the end of its cycle gaps", show: render.Forecast,
-		part: func(all *pb.Work) *pb.Work { return &pb.Work{Disks: all.Disks} },
-	}.command(ui)
+		part: func(all *pb.Work) *pb.Work { return &pb.Work{Disks: filter.apply(all.Disks)} },
+	}.command(ui))
 }
 
 func workerTasks(ui *terminal.UI) *cobra.Command {

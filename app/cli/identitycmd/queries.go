@@ -27,7 +27,6 @@ func identityList(ui *terminal.UI) *cobra.Command {
 	c := nodeapi.CommandOrStopped(ui, "list [IDENTITY]", "list identities; of a stopped node, its key files",
 		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.ListIdentitiesResponse, error) {
 			filter.Query = args[0]
-			filter.Offset = 0
 			return allIdentities(ctx, pb.NewNodeServiceClient(conn), filter)
 		}, render.Identities, func(n *nodeapi.Client, args []string) error {
 			if filter.State != "" || filter.Placement != "" {
@@ -45,11 +44,33 @@ part of a name, or the beginning of an id. All commands accept the ids as this l
 	return liveview.Watchable(ui, c)
 }
 
-// allIdentities joins the pages of a list.
+// allIdentities reads a list again if its order has changed between two pages. It then has some identities twice, and
+// lacks others.
 func allIdentities(
 	ctx context.Context, client pb.NodeServiceClient, r *pb.ListIdentitiesRequest,
 ) (*pb.ListIdentitiesResponse, error) {
+	const attempts = 5
+	for range attempts {
+		list, err := joinPages(ctx, client, r)
+		if err != nil {
+			return nil, err
+		}
+		distinct := make(map[string]bool, len(list.Identities))
+		for _, identity := range list.Identities {
+			distinct[identity.Id] = true
+		}
+		if len(distinct) == len(list.Identities) {
+			return list, nil
+		}
+	}
+	return nil, errors.New("the list changes faster than it can be read; sort it by name, or narrow it")
+}
+
+func joinPages(
+	ctx context.Context, client pb.NodeServiceClient, r *pb.ListIdentitiesRequest,
+) (*pb.ListIdentitiesResponse, error) {
 	var all []*pb.Identity
+	r.Offset = 0
 	for {
 		page, err := client.ListIdentities(ctx, r)
 		if err != nil {

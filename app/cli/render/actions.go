@@ -21,6 +21,9 @@ func Outcome(t *terminal.Table, a *pb.Action) {
 	Done(t, a)
 }
 
+// actionsInPage is the length of a full ListActionsResponse.
+const actionsInPage = 50
+
 // Actions writes a row for each entry of the audit.
 func Actions(t *terminal.Table, r *pb.ListActionsResponse) {
 	list := t.List("id", "time", "actor", "action", terminal.Wide("result"))
@@ -34,6 +37,9 @@ func Actions(t *terminal.Table, r *pb.ListActionsResponse) {
 		if result != "done" {
 			list.Remark("result: " + result)
 		}
+	}
+	if len(r.Actions) >= actionsInPage {
+		fmt.Fprintf(t, "--before %d shows older actions\n", r.Actions[len(r.Actions)-1].Id)
 	}
 }
 

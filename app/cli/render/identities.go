@@ -14,6 +14,7 @@ func Identities(t *terminal.Table, r *pb.ListIdentitiesResponse) {
 	list := t.List("name", "id", "state", wide("signing"), "units", "data", wide("weight"), wide("eligibilities"),
 		wide("rewarded"), wide("lost"), "last reward", wide("lost income"), wide("schedule"), wide("next deadline"),
 		wide("note"))
+	var withNote int
 	for _, i := range r.Identities {
 		note := strings.Trim(i.Note+"; "+i.Storage.GetChange(), "; ")
 		list.Row(i.Name, ShortID(i.Id), i.State.Text(), i.SigningText(), i.Units, Percent(i.Data), i.Weight,
@@ -24,8 +25,14 @@ func Identities(t *terminal.Table, r *pb.ListIdentitiesResponse) {
 			list.Remark("signing: " + signing)
 		}
 		list.Remark(note)
+		if i.Note != "" {
+			withNote++
+		}
 	}
 	fmt.Fprintf(t, "identities: %d\n", r.Total)
+	if withNote > 0 && withNote < len(r.Identities) {
+		fmt.Fprintf(t, "--state attention lists the %d with a note\n", withNote)
+	}
 	for _, id := range r.RefusedPostServices {
 		fmt.Fprintf(t, "the post-service of %s is refused: its key file is missing here\n", id)
 	}

@@ -117,5 +117,5 @@ func Coinbases(t *terminal.Table, r *pb.ListCoinbasesResponse) {
 		list.Row(c.Address, amount(t, c.Balance), thisEpoch, recent)
 		list.Remark(fmt.Sprintf("earned %s in this epoch, and %s in the last 24 epochs", thisEpoch, recent))
 	}
-	fmt.Fprintf(t, "coinbases: %d of %d\n", len(r.Coinbases), r.Total)
+	showPage(t, "coinbases", len(r.Coinbases), r.Total)
 }

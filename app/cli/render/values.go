@@ -3,6 +3,9 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -49,4 +52,31 @@ func epochTitle(epoch, current uint32) string {
 		return fmt.Sprintf("epoch %d (not begun)", epoch)
 	}
 	return fmt.Sprint("epoch ", epoch)
+}
+
+// showCounts sums up a list by the states of its rows, because only the end of a long list stays on the screen.
+func showCounts(t *terminal.Table, rows string, byState map[string]int) {
+	var counts []string
+	for _, state := range slices.Sorted(maps.Keys(byState)) {
+		counts = append(counts, fmt.Sprint(byState[state], " ", state))
+	}
+	terminal.Row(t, rows+": "+cmp.Or(strings.Join(counts, ", "), "0"))
+}
+
+// showPage says how much of a list is shown.
+func showPage(t *terminal.Table, rows string, shown int, total uint32) {
+	text := fmt.Sprintf("%s: %d of %d", rows, shown, total)
+	if shown < int(total) {
+		text += "; --offset shows the others"
+	}
+	terminal.Row(t, text)
+}
+
+// firstNames returns the beginning of a list, and the number of the other names.
+func firstNames(names []string) string {
+	const shown = 10
+	if len(names) <= shown {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s, and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 }

@@ -48,29 +48,31 @@ func Work(t *terminal.Table, r *pb.Work) {
 		list.Row(k.Name, workerName(k.Place), strings.Join(k.Devices, ", "), k.Running, Time(k.UnavailableSince))
 	}
 	Tasks(t, slices.Concat(r.Queue, r.Ended))
+	showPage(t, "open tasks", len(r.Queue), r.Running+r.Waiting)
 }
 
 // Disks writes a row for each disk.
 func Disks(t *terminal.Table, r *pb.Work) {
 	list := t.List("disk", wide("device"), "size", wide("free now"), "free", "identities", wide("data"), "state",
 		wide("drive"))
+	counts := make(map[string]int)
 	for _, d := range r.Disks {
-		state := diskState(d)
-		cell := state
-		if t.IsFitted() {
-			cell = briefDiskState(d)
+		cell := diskState(d)
+		counts[cell]++
+		notes := diskNotes(d)
+		if !t.IsFitted() && notes != "" {
+			cell += "; " + notes
 		}
 		list.Row(d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.FreeForData),
 			d.Identities, humanize.IBytes(d.Bytes), cell, d.DrivesText())
-		if cell != state {
-			list.Remark(state)
-		}
+		list.Remark(notes)
 	}
+	showCounts(t, "disks", counts)
 	fmt.Fprintf(t, "%s wait to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
 }
 
-// briefDiskState returns one word. Whether a disk can be removed is only in its whole state.
-func briefDiskState(d *pb.Disk) string {
+// diskState returns one word. Whether a disk can be removed is only in its notes.
+func diskState(d *pb.Disk) string {
 	switch {
 	case d.Error != "":
 		return "unavailable"
@@ -81,22 +83,34 @@ func briefDiskState(d *pb.Disk) string {
 	}
 }
 
-func diskState(d *pb.Disk) string {
-	state := briefDiskState(d)
-	if d.Warning != "" {
-		state += "; " + d.Warning
+func diskNotes(d *pb.Disk) string {
+	var notes []string
+	if d.Drain != nil {
+		notes = append(notes, drainText(d))
 	}
-	state = cmp.Or(d.Error, state)
+	if fault := cmp.Or(d.Error, d.Warning); fault != "" {
+		notes = append(notes, fault)
+	}
+	if isTooSlow(d) {
+		notes = append(notes, `too slow for its proofs, see "smeshery disk forecast"`)
+	}
 	if d.UnusedBytes > 0 {
-		state += fmt.Sprintf(`; %s not in use, see "smeshery disk copies"`, humanize.IBytes(d.UnusedBytes))
+		notes = append(notes, humanize.IBytes(d.UnusedBytes)+` not in use, see "smeshery disk copies"`)
 	}
 	if d.Filling != nil {
-		state += "; filling: " + Percent(d.Filling) + endText(d.Filling)
+		notes = append(notes, "filling: "+Percent(d.Filling)+endText(d.Filling))
 	}
-	if d.Drain != nil {
-		state = drainText(d) + "; " + state
-	}
-	return state
+	return strings.Join(notes, "; ")
+}
+
+func isTooSlow(d *pb.Disk) bool {
+	return d.Late > 0 || slices.ContainsFunc(d.Gaps, func(g *pb.GapForecast) bool { return g.Advice != "" })
+}
+
+// NeedsAttention reports whether a disk has a fault, is too slow, or is drained.
+func NeedsAttention(d *pb.Disk) bool {
+	hasFault := d.Error != "" || d.Warning != "" || d.ReadOnly
+	return hasFault || isTooSlow(d) || d.Drain != nil
 }
 
 func drainText(d *pb.Disk) string {
@@ -120,20 +134,6 @@ func endText(p *pb.Progress) string {
 	return ", until " + Time(p.Eta)
 }
 
-// StorageWorkers writes a row for each machine with disks.
-func StorageWorkers(t *terminal.Table, r *pb.ListWorkersResponse) {
-	list := t.List("worker", "state", "disks", "identities", "data", "free", wide("reboot"))
-	for _, worker := range r.Workers {
-		state := "not running"
-		if worker.Running {
-			state = "running"
-		}
-		list.Row(workerName(worker.Name), state, worker.Disks, worker.Identities,
-			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.FreeForData), rebootText(worker))
-		list.Remark(rebootText(worker))
-	}
-}
-
 // Copies writes a row for each directory of PoST data that is unused or damaged.
 func Copies(t *terminal.Table, r *pb.Work) {
 	list := t.List("disk", "identity", "state", "labels", wide("verified"), wide("directory"), wide("note"))
@@ -143,20 +143,20 @@ func Copies(t *terminal.Table, r *pb.Work) {
 		list.Remark(c.Directory)
 		list.Remark(c.Note)
 	}
-	fmt.Fprintf(t, "directories that are not in use, or damaged: %d of %d\n", len(r.Copies), r.TotalCopies)
+	showPage(t, "directories that are not in use, or damaged", len(r.Copies), r.TotalCopies)
 }
 
 // Forecast writes a row for each cycle gap of each disk, and then what to do about disks that are too slow.
 func Forecast(t *terminal.Table, r *pb.Work) {
 	list := t.List("disk", "speed", wide("measured"), "schedule", "proofs", wide("nonces"), wide("last proof"),
 		"gap closes", "margin")
-	var notes []string
+	var notes, unmeasured []string
 	for _, d := range r.Disks {
 		switch {
 		case d.Error != "":
 			notes = append(notes, fmt.Sprintf("%s is not available: %s", d.Place, d.Error))
 		case d.BytesPerSecond == 0 && d.Identities > 0:
-			notes = append(notes, d.Place+" is not measured yet. That needs complete PoST data on it.")
+			unmeasured = append(unmeasured, d.Place)
 		}
 		for _, g := range d.Gaps {
 			list.Row(d.Place, humanize.Bytes(uint64(d.BytesPerSecond))+"/s", Time(d.Measured), g.Schedule,
@@ -166,6 +166,9 @@ func Forecast(t *terminal.Table, r *pb.Work) {
 				notes = append(notes, fmt.Sprintf("%s is too slow for %s. %s", d.Place, g.Schedule, g.Advice))
 			}
 		}
+	}
+	if len(unmeasured) > 0 {
+		notes = append(notes, "Not measured yet, which needs complete PoST data: "+firstNames(unmeasured))
 	}
 	for i, note := range notes {
 		if i == 0 {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fvbommel/sortorder"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -38,7 +39,7 @@ func (v *FarmView) addPlans() {
 		v.markDisksWithLargerCopies(plan)
 	}
 	slices.SortStableFunc(v.copies, func(a, b *pb.Copy) int { // spare copies come last
-		return cmp.Or(trueFirst(!a.Spare, !b.Spare), cmp.Compare(a.Place, b.Place))
+		return cmp.Or(trueFirst(!a.Spare, !b.Spare), sortorder.NaturalCompare(a.Place, b.Place))
 	})
 	v.addDrains(farm, plans)
 }

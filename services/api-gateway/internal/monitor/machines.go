@@ -25,6 +25,9 @@ func (v *FarmView) addMachines() {
 		}
 		v.addDueProofs(machine, row)
 		machine.Disks++
+		if disk.Error != "" && disk.Error != pb.DiskReplaced {
+			machine.UnavailableDisks++
+		}
 		machine.Identities += disk.Identities
 		machine.Bytes += disk.Bytes
 		machine.FreeForData += disk.FreeForData

@@ -1,0 +1,65 @@
+package render
+
+import (
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+)
+
+// Workers writes the storage workers, and then the workers of other roles, the invitations and the revocations.
+func Workers(t *terminal.Table, r *pb.ListWorkersResponse) {
+	storageWorkers(t, r.Workers)
+	var rows [][]any
+	for _, e := range r.Enrollments {
+		if e.Joined != nil && e.Role != pb.WorkerRole_WORKER_ROLE_STORAGE {
+			rows = append(rows, []any{e.Name, e.Role.Name(), "joined " + Time(e.Joined)})
+		}
+		if e.InvitedUntil != nil {
+			rows = append(rows, []any{e.Name, e.Role.Name(), "invited until " + Time(e.InvitedUntil)})
+		}
+	}
+	for _, name := range r.Revoked {
+		rows = append(rows, []any{name, "all", "revoked"})
+	}
+	if len(rows) == 0 {
+		return
+	}
+	fmt.Fprintln(t)
+	list := t.List("server", "role", "access")
+	for _, row := range rows {
+		list.Row(row...)
+	}
+}
+
+func storageWorkers(t *terminal.Table, all []*pb.StorageWorker) {
+	list := t.List("worker", "state", "disks", "identities", "data", "free", wide("reboot"))
+	counts := make(map[string]int)
+	for _, worker := range all {
+		state := workerState(worker)
+		counts[state]++
+		list.Row(workerName(worker.Name), state, worker.Disks, worker.Identities,
+			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.FreeForData), rebootText(worker))
+		if state == degraded {
+			list.Remark(fmt.Sprintf("unavailable disks: %d of %d", worker.UnavailableDisks, worker.Disks))
+		}
+		list.Remark(rebootText(worker))
+	}
+	showCounts(t, "storage workers", counts)
+}
+
+// degraded is the state of a worker that runs, but cannot use all of its disks.
+const degraded = "degraded"
+
+func workerState(worker *pb.StorageWorker) string {
+	switch {
+	case !worker.Running:
+		return "not running"
+	case worker.UnavailableDisks > 0:
+		return degraded
+	default:
+		return "running"
+	}
+}
