@@ -1,7 +1,6 @@
 package monitoring
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
@@ -95,10 +94,7 @@ func showThresholds(p *dashboard.Panel) {
 		return
 	}
 	defaults.Color = &dashboard.FieldColor{Mode: dashboard.FieldColorModeIdThresholds}
-	// The color below the first step is for the value unknown and for a query without data, so it must not be green.
-	if steps := defaults.Thresholds.Steps; steps[0].Color == green {
-		defaults.Thresholds.Steps = slices.Concat(colored(red, step(0, green)).steps, steps[1:])
-	}
+	defaults.Thresholds = scale{steps: defaults.Thresholds.Steps}.redIfUnknown().thresholds()
 }
 
 // linesInRed returns an override for the lines whose legends have one of some words after the node.

@@ -46,6 +46,14 @@ func (s scale) naming(texts ...string) scale {
 	return s
 }
 
+// redIfUnknown returns a scale that is not green below 0. Grafana uses that color for a missing value, too.
+func (s scale) redIfUnknown() scale {
+	if s.steps[0].Color == green {
+		s.steps = append(colored(red, step(0, green)).steps, s.steps[1:]...)
+	}
+	return s
+}
+
 func (s scale) thresholds() *dashboard.ThresholdsConfig {
 	return &dashboard.ThresholdsConfig{Mode: dashboard.ThresholdsModeAbsolute, Steps: s.steps}
 }

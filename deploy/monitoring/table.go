@@ -43,7 +43,7 @@ func (c *column) properties() []dashboard.DynamicConfigValue {
 		add("unit", c.unit)
 	}
 	if c.scale.steps != nil {
-		add("thresholds", c.scale.thresholds())
+		add("thresholds", c.scale.redIfUnknown().thresholds())
 		add("custom.cellOptions", map[string]string{"type": "color-text"})
 	}
 	if c.scale.names != nil {
