@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -34,8 +35,11 @@ func (v *FarmView) mergePlaces(cause *problems.Problem, places []place) problem 
 	for _, at := range Window(places, 0, maxNamedPlaces) {
 		texts = append(texts, at.text)
 	}
+	if unnamed := len(places) - len(texts); unnamed > 0 {
+		texts = append(texts, fmt.Sprintf("and %d more", unnamed))
+	}
 	found := newProblem(cause, "", strings.Join(texts, ", "))
-	found.page = "/work"
+	found.page = "/farm"
 	found.affected = len(places)
 	found.subjects = make(scope)
 	for _, at := range places {

@@ -107,6 +107,6 @@ func (v *FarmView) checkDiskSpeeds() {
 	found.Value = float64(shortage.Devices)
 	found.affected = shortage.Devices
 	found.advice = shortage.Advice
-	found.page = "/work"
+	found.page = "/farm"
 	v.problems = append(v.problems, found)
 }

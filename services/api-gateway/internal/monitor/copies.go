@@ -26,7 +26,14 @@ const (
 	copyInUse = ""
 	// copyKeyless is a copy whose identity has no key on this node, and is not retired.
 	copyKeyless = "keyless"
+	copyInvalid = "invalid"
+	copyDamaged = "damaged"
 )
+
+// IsFaulty reports whether something is wrong with a copy, which is not so for one that a move writes or leaves behind.
+func IsFaulty(dataCopy *pb.Copy) bool {
+	return slices.Contains([]string{copyKeyless, copyInvalid, copyDamaged}, dataCopy.State)
+}
 
 // addPlans decides the same plans as activation does for these rows, and shows them: how the data of each identity
 // changes, which copies are unused or damaged, and how far each drain is.
@@ -120,13 +127,13 @@ func (v *FarmView) copyState(plan *inventory.Plan, dataCopy *inventory.Copy) str
 	wrongCommitment := dataset.Bound != wire.ATXID{} && dataCopy.Commitment != dataset.Bound
 	switch {
 	case dataCopy.Invalid, wrongCommitment:
-		return "invalid"
+		return copyInvalid
 	case dataset.Signing.State() == signing.Retired:
 		return "retired"
 	case v.rows.isKeyMissing(dataset.Node):
 		return copyKeyless
 	case dataCopy.Failure != "", inUse && plan.UnavailableReason != "":
-		return "damaged"
+		return copyDamaged
 	case inUse:
 		return copyInUse
 	case !dataCopy.Complete:

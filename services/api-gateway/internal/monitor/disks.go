@@ -29,9 +29,14 @@ func (d *diskView) isDraining() bool { return d != nil && d.row.Draining }
 // addDisks describes all disks, and indexes them by name.
 func (v *FarmView) addDisks() {
 	v.disks = make(map[string]*diskView, len(v.rows.disks))
+	v.served = make(map[string][]*activation.Disk, len(v.rows.disks))
+	for _, row := range v.selectDisks(v.IsServed) {
+		v.served[row.Name] = append(v.served[row.Name], row)
+	}
 	for i := range v.rows.disks {
 		row := &v.rows.disks[i]
 		disk := v.rows.describeDisk(row)
+		disk.Warning = cmp.Or(v.cloneWarning(row), disk.Warning)
 		v.work.Disks = append(v.work.Disks, disk)
 		if row.Name == "" { // nothing is mounted at this place
 			continue
@@ -56,7 +61,7 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 		Free:          reported.Free,
 		ReadOnly:      reported.ReadOnly,
 		Error:         reported.Error,
-		Warning:       cmp.Or(r.cloneWarning(row), reported.Warning),
+		Warning:       reported.Warning,
 		FreeForData:   row.FreeForData(r.unitBytes()),
 		Identities:    row.Identities,
 		Bytes:         row.Units * r.unitBytes(),
@@ -81,13 +86,9 @@ func describeDrive(d *contract.Drive) *pb.Drive {
 }
 
 // cloneWarning names another place at which a disk with the same name is mounted; empty if there is none.
-func (r *farmRows) cloneWarning(disk *activation.Disk) string {
-	for i := range r.disks {
-		other := &r.disks[i]
-		if other.Name != disk.Name || other.Place == disk.Place {
-			continue
-		}
-		if other.Mounted && r.isWorkerUp(other.Seen) {
+func (v *FarmView) cloneWarning(disk *activation.Disk) string {
+	for _, other := range v.served[disk.Name] {
+		if other.Place != disk.Place {
 			return fmt.Sprintf(`%s has the same file "disk" as %s; if one of them is a copy, delete that file there`,
 				placeOf(disk), placeOf(other))
 		}

@@ -41,12 +41,17 @@ type FarmView struct {
 
 	// disks has the disks by the names that tasks use for them.
 	disks map[string]*diskView
+	// served has all disks with each name that running workers have mounted. More than one are clones.
+	served map[string][]*activation.Disk
 	// plannedDisks are the disks as they will be when all open PostInit tasks are done.
 	plannedDisks []activation.Disk
 	// unwritten has those tasks by the planned disk to which they write.
 	unwritten map[*activation.Disk][]*activation.Task
 	// devices have the forecasts for the proofs on the disks.
 	devices []*outlook.Device
+
+	machines []*Machine
+	space    Space
 
 	problems []problem
 }

@@ -1,36 +1,139 @@
 package monitor
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/fvbommel/sortorder"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
-// addMachines gives each disk the income of its identities in the current epoch, and sums up the disks of each storage
-// worker.
+// Machine is all workers and disks that report under one name.
+type Machine struct {
+	// Name is valid in placements and actions, also for a node in one process.
+	Name    string
+	Workers []*pb.Worker
+	Disks   []*Disk
+	Space   Space
+	// Storage has the sums over its disks; nil without disks.
+	Storage *pb.StorageWorker
+	// Refusal is why the node does not accept one of its disks; empty if it accepts all.
+	Refusal string
+}
+
+// Disk is a disk with what is on it.
+type Disk struct {
+	*pb.Disk
+	// Residents are the identities whose data is placed on it, and Tasks are their open tasks.
+	Residents []*pb.Identity
+	Tasks     []*pb.Task
+	// Copies are its directories that are unused or damaged.
+	Copies []*pb.Copy
+}
+
+// Machines returns all machines in the natural order of their names.
+func (v *FarmView) Machines() []*Machine { return v.machines }
+
+// addMachines groups the disks and the workers by machine, and sums up the disks of each.
 func (v *FarmView) addMachines() {
-	epoch := v.rows.earnings.epoch
-	incomes := v.incomesByDisk()
-	var machine *pb.StorageWorker
-	for i, disk := range v.work.Disks { // they are sorted by place
+	byName := make(map[string]*Machine)
+	machineNamed := func(name string) *Machine {
+		if byName[name] == nil {
+			byName[name] = &Machine{Name: name}
+		}
+		return byName[name]
+	}
+	for i, disk := range v.disksWithContents() {
 		row := &v.rows.disks[i]
-		if machine == nil || machine.Name != disk.StorageWorker {
-			machine = &pb.StorageWorker{Name: disk.StorageWorker, Income: sumIncomes(epoch, nil)}
-			machine.Running = v.IsWorkerRunning(row.Place.Worker)
-			v.work.StorageWorkers = append(v.work.StorageWorkers, machine)
+		v.addToMachine(machineNamed(row.Place.Worker), disk, row)
+		v.space.add(disk.Disk, row.Status.FileSystem)
+	}
+	for i, worker := range v.work.Workers {
+		row := &v.rows.workers[i]
+		machine := machineNamed(cmp.Or(row.Place, row.Name))
+		machine.Workers = append(machine.Workers, worker)
+		machine.Refusal = cmp.Or(machine.Refusal, row.Refusal)
+	}
+	v.machines = slices.SortedFunc(maps.Values(byName), func(a, b *Machine) int {
+		return sortorder.NaturalCompare(a.Name, b.Name)
+	})
+}
+
+// addToMachine also gives the disk the income of its identities in the current epoch.
+func (v *FarmView) addToMachine(machine *Machine, disk *Disk, row *activation.Disk) {
+	epoch := v.rows.earnings.epoch
+	if machine.Storage == nil {
+		machine.Storage = &pb.StorageWorker{Name: disk.StorageWorker, Income: sumIncomes(epoch, nil)}
+		machine.Storage.Running = v.IsWorkerRunning(machine.Name)
+		v.work.StorageWorkers = append(v.work.StorageWorkers, machine.Storage)
+	}
+	machine.Disks = append(machine.Disks, disk)
+	machine.Space.add(disk.Disk, row.Status.FileSystem)
+
+	sums := machine.Storage
+	if disk.Identities > 0 {
+		disk.Income = sumIncomes(epoch, disk.incomesIn(uint32(epoch)))
+		sums.Income = sumIncomes(epoch, []*pb.Income{sums.Income, disk.Income})
+	}
+	v.addDueProofs(sums, row)
+	sums.Disks++
+	if disk.Error != "" && disk.Error != pb.DiskReplaced {
+		sums.UnavailableDisks++
+	}
+	sums.Identities += disk.Identities
+	sums.Bytes += disk.Bytes
+	sums.FreeForData = machine.Space.Free
+}
+
+func (d *Disk) incomesIn(epoch uint32) (incomes []*pb.Income) {
+	for _, identity := range d.Residents {
+		if income := pb.IncomeOf(identity.Income, epoch); income != nil {
+			incomes = append(incomes, income)
 		}
-		if disk.Identities > 0 {
-			disk.Income = sumIncomes(epoch, incomes[diskKey{row.Name, row.Place}])
-			machine.Income = sumIncomes(epoch, []*pb.Income{machine.Income, disk.Income})
+	}
+	return incomes
+}
+
+// disksWithContents returns the disks in the order of their rows.
+func (v *FarmView) disksWithContents() (disks []*Disk) {
+	copiesAt := make(map[string][]*pb.Copy)
+	for _, dataCopy := range v.copies {
+		copiesAt[dataCopy.Place] = append(copiesAt[dataCopy.Place], dataCopy)
+	}
+	byKey := make(map[diskKey]*Disk)
+	for i, described := range v.work.Disks {
+		row := &v.rows.disks[i]
+		disk := &Disk{Disk: described}
+		if row.Mounted { // a missing disk has the same place as its replacement
+			disk.Copies = copiesAt[disk.Place]
 		}
-		v.addDueProofs(machine, row)
-		machine.Disks++
-		if disk.Error != "" && disk.Error != pb.DiskReplaced {
-			machine.UnavailableDisks++
+		byKey[diskKey{row.Name, row.Place}] = disk
+		disks = append(disks, disk)
+	}
+	v.addResidents(byKey)
+	return disks
+}
+
+// addResidents gives each disk its identities and their tasks, in the order of the whole lists.
+func (v *FarmView) addResidents(disks map[diskKey]*Disk) {
+	homes := make(map[string]*Disk, len(v.identities)) // by the id of the identity
+	for i := range v.rows.details {
+		details := &v.rows.details[i]
+		homes[v.Identity(details.Node).GetId()] = disks[v.diskWithData(details)]
+	}
+	for _, identity := range v.identities {
+		if home := homes[identity.Id]; home != nil {
+			home.Residents = append(home.Residents, identity)
 		}
-		machine.Identities += disk.Identities
-		machine.Bytes += disk.Bytes
-		machine.FreeForData += disk.FreeForData
+	}
+	for _, task := range v.queue {
+		if home := homes[task.Identity]; home != nil {
+			home.Tasks = append(home.Tasks, task)
+		}
 	}
 }
 
@@ -38,20 +141,6 @@ func (v *FarmView) addMachines() {
 type diskKey struct {
 	name  string
 	place contract.Place
-}
-
-// incomesByDisk returns the incomes of the current epoch, by the disk that has the data of their identities.
-func (v *FarmView) incomesByDisk() map[diskKey][]*pb.Income {
-	incomes := make(map[diskKey][]*pb.Income)
-	for i := range v.rows.details {
-		details := &v.rows.details[i]
-		income := pb.IncomeOf(v.Identity(details.Node).GetIncome(), uint32(v.rows.earnings.epoch))
-		if income != nil {
-			key := v.diskWithData(details)
-			incomes[key] = append(incomes[key], income)
-		}
-	}
-	return incomes
 }
 
 func (v *FarmView) diskWithData(details *activation.LocalDetails) diskKey {

@@ -70,7 +70,7 @@ func (v *FarmView) PlanDrain(
 	farm := v.rows.farmOf(append(v.rows.schedulableDisks(), added...)) // a copy, which we may change
 	var sources []*activation.Disk
 	for _, disk := range disks {
-		if warning := v.rows.cloneWarning(disk); warning != "" {
+		if warning := v.cloneWarning(disk); warning != "" {
 			return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", warning)
 		}
 		source := activation.DiskAt(farm.Disks, disk.Location())

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
@@ -37,6 +38,13 @@ func (s *Snapshot) Available(name string) bool {
 func (s *Snapshot) Partial() bool {
 	lacksRows := s.Status.UnknownPart(pb.PartLayers) != nil || s.Status.UnknownPart(pb.PartFarm) != nil
 	return s.starting > 0 || lacksRows || !s.Available(Postgres) || !s.Available(nats)
+}
+
+// HearsWorkers reports whether the reports of workers reach the snapshot. Otherwise their state is unknown.
+func (s *Snapshot) HearsWorkers() bool {
+	areStored := s.Available(nats) && s.Available(contract.ActivationService)
+	areRead := s.Available(Postgres) && s.Status.UnknownPart(pb.PartFarm) == nil
+	return areStored && areRead
 }
 
 // hasManyIdentities reports whether the farm is too large to be read for each call. s may be nil.
