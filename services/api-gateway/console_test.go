@@ -261,7 +261,7 @@ func TestConsole_LinkedPagesRender(t *testing.T) {
 func FuzzConsole_Addresses(f *testing.F) {
 	paths := []string{
 		"/search?q=", "/layers/", "/layers?offset=", "/blocks/", "/accounts/", "/atxs?identity=", "/identities?q=",
-		"/work?offset=", "/actions?before=", "/transactions.csv?account=",
+		"/work?offset=", "/actions?before=", "/transactions.csv?account=", "/farm?q=", "/machine?name=", "/disk?place=",
 	}
 	for i := range paths {
 		f.Add(uint8(i), "<injected>\x00\xff")

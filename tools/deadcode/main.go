@@ -27,7 +27,7 @@ var exemptions = []string{
 	`api/.*`,
 	// The console's templates call these.
 	`services/api-gateway/internal/console\.frame\.(With|Verdict|Page|IsUnavailable|OutageTone|CountedEpoch)`,
-	`services/api-gateway/internal/console\.(identitiesView\.(Position|RowCount)|workView\.LateTone)`,
+	`services/api-gateway/internal/console\.(identitiesView\.(Position|RowCount)|workView\.LateProofs)`,
 	// The generator of the reference lists the commands.
 	`app/cli\.Commands`,
 	// The simulation runs the real services with these (ADR 0042).

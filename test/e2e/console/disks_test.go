@@ -128,7 +128,7 @@ func (b *barn) awaitUse(disk string, identities int) {
 }
 
 func (b *barn) invite(t *testing.T) {
-	b.open("/work")
+	b.open("/farm")
 	b.until(`!outages.innerText`)
 	b.enter("invite-worker", "worker", "barn")
 	b.submit("#confirm", "#command", "--token")
@@ -144,8 +144,8 @@ func (b *barn) invite(t *testing.T) {
 	b.open("/actions")
 	b.shows("#audit", "Invite storage worker")
 	require.NotContains(t, b.eval(`main.innerText`), token)
-	b.open("/work")
-	b.shows("#workers", "barn")
+	b.open("/farm")
+	b.shows("#machines", "barn")
 }
 
 func (b *barn) addDisks() {
@@ -155,7 +155,7 @@ func (b *barn) addDisks() {
 		b.enter("add-disk", "disk", "barn:"+name)
 		b.preview(dir + " on the device")
 		b.confirm("Add disk")
-		b.open("/work")
+		b.open("/machine?name=barn")
 		b.shows("#disks", "barn:"+name)
 	}
 }
@@ -180,7 +180,7 @@ func (b *barn) move() {
 }
 
 func (b *barn) prune() {
-	b.open("/work")
+	b.open("/copies")
 	b.shows("#copies", "smeshery disk prune")
 	b.enter("prune", "disk", "barn:first")
 	b.until(`!document.getElementById("confirm")`)
@@ -203,18 +203,18 @@ func (b *barn) replace() {
 func (b *barn) forget() {
 	b.enter("forget-disk", "disk", "barn:memory")
 	b.submit("#confirm", "#failure", "2 identities have their data")
-	b.open("/work")
+	b.open("/machine?name=barn")
 	b.shows("#disks", "is on the same physical device") // as the node's own data
 	b.enter("drain", "disk", "barn:first", "keep-device", "yes")
 	b.confirm("Drain disk")
-	b.open("/work")
+	b.open("/machine?name=barn")
 	b.shows("#disks", "it can be removed")
 	require.NoError(b.tb, os.Rename(b.dirs["first"], b.dirs["first"]+"-pulled"))
 	b.shows("#disks", "there is no such directory")
 	b.enter("forget-disk", "disk", "barn:first")
 	b.preview("No file on it is changed")
 	b.confirm("Forget disk")
-	b.open("/work")
+	b.open("/machine?name=barn")
 	b.until(`!disks.innerText.includes("barn:first")`)
 }
 
@@ -249,22 +249,30 @@ func TestConsole_FarmIncomeAddsUp(t *testing.T) {
 	b := newBrowser(t, f.url)
 	b.open("/")
 	node := b.incomeIn(30)
-	b.open("/work")
-	for _, table := range []string{"#disks", "#machines"} {
-		b.shows(table+" th:last-child", "Income in epoch 30")
-		for word, total := range map[string]float64{"paid": node.paid, "still expected": node.open, "lost": node.lost} {
-			amounts := b.eval(fmt.Sprintf(`[...document.querySelectorAll("%s td:last-child")]
-				.map(cell => Number(cell.innerText.match(/([\d.]+) SMH %s/)?.[1] ?? 0))`, table, word)).([]any)
-			require.Len(t, amounts, 8)
-			var sum float64
-			for _, amount := range amounts {
-				sum += amount.(float64)
-			}
-			require.Positive(t, total, word)
-			require.InDelta(t, total, sum, 0.008, "%s in %s; each amount is rounded down", word, table)
+	for _, links := range []string{"#machines .cell", "#machines li:has(.cell) > a"} {
+		b.open("/farm")
+		paths := b.eval(fmt.Sprintf(`[...document.querySelectorAll(%q)].map(a => a.pathname + a.search)`, links))
+		require.Len(t, paths, 8)
+		var sum shownIncome
+		for _, path := range paths.([]any) {
+			b.open(path.(string))
+			b.shows(".tiles", "Income in epoch 30")
+			sum.paid += b.earned("paid")
+			sum.open += b.earned("still expected")
+			sum.lost += b.earned("lost")
 		}
-		b.shows(table+" tr:nth-child(2) td:last-child", "lost")
-		require.NotContains(t, b.eval(fmt.Sprintf(`document.querySelector("%s tr:nth-child(3)").innerText`, table)),
-			"SMH lost")
+		expected := []float64{node.paid, node.open, node.lost}
+		require.NotContains(t, expected, 0.0)
+		require.InDeltaSlice(t, expected, []float64{sum.paid, sum.open, sum.lost}, 0.008, "each is rounded down")
 	}
+	b.open("/machine?name=rack2")
+	require.Positive(t, b.earned("lost"))
+	b.open("/machine?name=rack3")
+	require.Zero(t, b.earned("lost"))
+}
+
+// earned returns a part of the income of the disk or the machine on the page, in SMH.
+func (b *browser) earned(part string) float64 {
+	const amount = `Number(document.querySelector(".earned").innerText.match(/([\d.]+) SMH %s/)?.[1] ?? 0)`
+	return b.eval(fmt.Sprintf(amount, part)).(float64)
 }

@@ -37,7 +37,6 @@ func TestConsole_ShowsADeletedFile(t *testing.T) {
 	w.shows(".states", "waiting for PoET")
 	w.awaitEpochForPicture(3)
 	w.shows("h1", "All is well")
-	w.photograph("standalone")
 
 	all, err := w.api.ListIdentities(t.Context(), new(pb.ListIdentitiesRequest))
 	require.NoError(t, err)

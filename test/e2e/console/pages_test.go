@@ -141,7 +141,9 @@ func (b *browser) checkMarkup(f *farm) {
 	f.exec("UPDATE activation.workers SET report = jsonb_set(report, '{devices, 0}', to_jsonb($1::text))", markup)
 	f.refresh()
 	b.shows("#rows", markup+" event: view data: forged")
-	for _, path := range []string{"/", "/work", "/layers/123744", "/search?q=x" + url.QueryEscape(markup)} {
+	for _, path := range []string{
+		"/", "/machine?name=rack1", "/layers/123744", "/search?q=x" + url.QueryEscape(markup),
+	} {
 		b.until(`!window.injected`)
 		b.open(path)
 		b.shows("main", markup)

@@ -56,6 +56,8 @@ func TestConsole_InTrouble(t *testing.T) {
 	b.run(t, "folds", (*browser).checkFoldsStayOpen)
 	paths := []string{
 		"/identities/rack1-0007", "/identities/rack1-0010", "/login", "/actions/start", "/search?q=x" + longName,
+		"/machine?name=rack2", "/machine?name=" + longName, "/disk?place=rack2:/srv/" + longName,
+		"/disk?place=rack5:/srv/post",
 	}
 	for _, p := range f.pages() {
 		paths = append(paths, p.path)
@@ -92,7 +94,8 @@ func (b *browser) crawl(paths []string) []string {
 		b.open(paths[i])
 		template := filepath.Join(pageTemplates, b.eval(`document.body.dataset.page + ".html"`).(string))
 		unused = slices.DeleteFunc(unused, func(file string) bool { return file == template })
-		links := b.eval(`[...document.links].map(a => a.pathname).filter(path => !path.endsWith(".csv"))`)
+		links := b.eval(`[...document.links].filter(a => !a.pathname.endsWith(".csv"))
+			.map(a => a.pathname + a.search)`)
 		for _, link := range links.([]any) {
 			kind := kindOf(link.(string))
 			if !slices.ContainsFunc(paths, func(known string) bool { return kindOf(known) == kind }) {
@@ -139,7 +142,10 @@ func (b *browser) checkOnEachScreen(name string) {
 func (b *browser) checkNothingIsRed() {
 	b.open("/")
 	b.shows("h1", "All is well")
-	for _, path := range []string{"/", "/identities", "/identities/rack1-0002", "/work", "/runbook", "/actions/stop"} {
+	for _, path := range []string{
+		"/", "/identities", "/identities/rack1-0002", "/farm", "/machine?name=rack1", "/work", "/runbook",
+		"/actions/stop",
+	} {
 		b.open(path)
 		red := b.eval(`[...document.querySelectorAll(".bad:not([hidden])")].map(e => e.outerHTML)`)
 		require.Empty(b.tb, red, path)

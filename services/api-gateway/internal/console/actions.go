@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -35,14 +36,14 @@ func (c *Console) audit(ctx context.Context, r *request) (any, error) {
 }
 
 // formOf returns the form of an address, with what the user has entered. A link can fill in only
-// the identity or the disk: it must not suggest a coinbase.
+// the identity, the disk or the worker: it must not suggest a coinbase.
 func (c *Console) formOf(r *request) (form, error) {
 	for _, f := range c.forms(r.snapshot.Status) {
 		if f.Name != r.text("id") {
 			continue
 		}
 		for i, field := range f.Fields {
-			if r.Method == http.MethodPost || field.Name == "identity" || field.Name == "disk" {
+			if r.Method == http.MethodPost || slices.Contains([]string{"identity", "disk", "worker"}, field.Name) {
 				f.Fields[i].Value = r.text(field.Name)
 			}
 		}

@@ -12,13 +12,14 @@
 // Texts of rows and requests are escaped by html/template. Functions that return template.HTML format
 // numbers and times only. static/lib is written by scripts/console-assets.
 //
-// A tone is the colour of a text. Red (bad) is only for what is broken, and amber (warn) for a risk or a past loss. No
-// text is cut off: it wraps, and its row grows.
+// A tone is the colour of a text. Red (bad) is only for what is broken, and amber (warn) for a risk or a past loss.
+// Green (good) needs evidence, so what is unknown is grey. No text is cut off: it wraps, and its row grows.
 //
 // Terms:
 //   - A snapshot is package monitor's view of the node. Each request carries one.
 //   - A frame is the argument of all templates: a page's data, with its title, its user and the snapshot.
 //   - A pager has the offsets of the previous and the next page of a list.
+//   - The page Farm has a row for each machine and a cell for each disk. Each has one health (ADR 0120).
 //   - The gate authenticates users. A sheet is a CSV download. A lane is one row of the overview's timeline.
 //   - A request's parsers do not return errors. They keep the first one, which is shown in place of the page.
 package console

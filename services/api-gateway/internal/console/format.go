@@ -52,6 +52,7 @@ func (c *Console) functions() template.FuncMap {
 		"duration": duration, "speed": speed, "totalLost": pb.TotalLost,
 		"percent": percent, "hex": hexOf, "short": short, "words": words, "tone": tone, "lower": strings.ToLower,
 		"conditionOf": conditionOf,
+		"isHot":       isHot,
 		"lossCauses":  lossCauses,
 		"plural":      func(n int, noun string) string { return english.Plural(n, noun, "") },
 		"list":        func(all ...any) []any { return all },

@@ -14,7 +14,7 @@ import (
 const answerNo, answerYes = "no", "yes"
 
 var (
-	diskField = field{Name: "disk", Label: "Disk", Help: "WORKER:DISK, as on the page Work."}
+	diskField = field{Name: "disk", Label: "Disk", Help: "WORKER:DISK, such as rack7:d3."}
 	rateField = field{
 		Name: "rate", Label: "Rate", Optional: true,
 		Help: "The most that is read from each disk in a second, such as 100MB.",

@@ -27,10 +27,13 @@ func (c *Console) withQueryTimeout(r *request) (context.Context, context.CancelF
 	return c.Node.Bound(r.Context())
 }
 
-// page is a view with an address. Errors of load may have a code of gRPC.
+// loader returns the data of a page. Its errors may have a code of gRPC.
+type loader func(context.Context, *request) (any, error)
+
+// page is a view with an address.
 type page struct {
 	template, title, section string
-	load                     func(context.Context, *request) (any, error)
+	load                     loader
 }
 
 func failedPage(err error) page {

@@ -29,11 +29,17 @@ func (c *Console) search(w http.ResponseWriter, r *request) {
 	http.Redirect(w, r.Request, to, http.StatusSeeOther)
 }
 
-// resolve returns the path of the page for a search text. It tries an identity, a layer, an address, an id, and a part
-// of an identity's name, in that order. It returns "" if nothing matches.
+// resolve returns the path of the page for a search text. It tries an identity, a machine, a disk, a layer, an address,
+// an id, and a part of an identity's name, in that order. It returns "" if nothing matches.
 func (c *Console) resolve(ctx context.Context, now *monitor.Snapshot, text string) (string, error) {
 	if identity, err := now.Find(text); err == nil {
 		return "/identities/" + hexOf(identity.Node), nil
+	}
+	if machineNamed(now, text) != nil {
+		return "/machine?name=" + url.QueryEscape(text), nil
+	}
+	if machineWith(now, text) != nil {
+		return "/disk?place=" + url.QueryEscape(text), nil
 	}
 	// A layer has at most 13 characters with its commas. A longer text may be an id with leading zeros.
 	if layer, err := strconv.ParseUint(strings.ReplaceAll(text, ",", ""), 10, 32); err == nil && len(text) < 14 {

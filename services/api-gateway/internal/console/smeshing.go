@@ -89,10 +89,17 @@ func (r *request) identityFilter() *pb.ListIdentitiesRequest {
 // errNeverRead replaces a list that would be empty, and so would deny that the node has identities or disks.
 var errNeverRead = errors.New("the node has not been able to read its identities and disks from Postgres yet")
 
-func identities(_ context.Context, r *request) (any, error) {
-	if !r.snapshot.WasRead() {
-		return nil, errNeverRead
+// onceRead returns a loader that fails until the identities and the disks have been read.
+func onceRead(load loader) loader {
+	return func(ctx context.Context, r *request) (any, error) {
+		if !r.snapshot.WasRead() {
+			return nil, errNeverRead
+		}
+		return load(ctx, r)
 	}
+}
+
+func identities(_ context.Context, r *request) (any, error) {
 	filter := r.identityFilter()
 	all, err := r.snapshot.Matching(filter)
 	total := uint32(len(all))
@@ -131,21 +138,20 @@ type workView struct {
 	*pb.Work
 }
 
-// LateTone returns the tone of the late tasks. Only a late proof costs rewards, while new data joins a later round.
-func (v workView) LateTone() string {
-	switch {
-	case slices.ContainsFunc(v.Disks, func(disk *pb.Disk) bool { return disk.Late > 0 }):
-		return "bad"
-	case v.Late > 0:
-		return "warn"
+// LateProofs counts the late tasks that cost rewards, apart from those of post-services.
+func (v workView) LateProofs() (late uint32) {
+	for _, disk := range v.Disks {
+		late += disk.Late
 	}
-	return "good"
+	return late
 }
 
+// queueRows keeps the ended tasks, which follow the queue, within two screens.
+const queueRows = 20
+
 func work(_ context.Context, r *request) (any, error) {
-	if !r.snapshot.WasRead() {
-		return nil, errNeverRead
-	}
 	w := r.snapshot.Work(r.offset())
-	return workView{pagerOf(r.offset(), monitor.PageSize, r.offset()+monitor.PageSize < w.Running+w.Waiting), w}, nil
+	w.Queue = monitor.Window(w.Queue, 0, queueRows)
+	hasMore := r.offset()+queueRows < w.Running+w.Waiting
+	return workView{pagerOf(r.offset(), queueRows, hasMore), w}, nil
 }
