@@ -101,7 +101,7 @@ func (s *diskSearch) forMove(from *Disk) *Disk {
 	})
 }
 
-// preferInTime accepts late proofs only if no allowed disk of any worker avoids them. A late identity still earns in
+// preferInTime accepts late proofs only if it finds no allowed disk that avoids them. A late identity still earns in
 // every second epoch, and the drain of a dying disk must not wait for faster hardware.
 func (s *diskSearch) preferInTime(isAllowed diskFilter, choose func(diskFilter) *Disk) *Disk {
 	first := choose(isAllowed)
@@ -115,10 +115,31 @@ func (s *diskSearch) preferInTime(isAllowed diskFilter, choose func(diskFilter) 
 	if inTime := choose(isInTime); inTime != nil {
 		return inTime
 	}
-	if elsewhere := s.leastUsed(s.all, isInTime); elsewhere != nil {
+	if s.isInTimeElsewhere(isAllowed, isInTime) {
 		return nil
 	}
 	return first
+}
+
+// maxComparedWorkers bounds the forecasts for one choice, which must end within a worker's request.
+const maxComparedWorkers = 16
+
+// isInTimeElsewhere looks for a disk that is in time, on the workers that have the least used disks.
+func (s *diskSearch) isInTimeElsewhere(isAllowed, isInTime diskFilter) bool {
+	compared := make(map[string]bool)
+	isOpen := isAllowed.and(func(disk *Disk) bool { return !compared[disk.Place.Worker] })
+	for range maxComparedWorkers {
+		next := s.leastUsed(s.all, isOpen)
+		if next == nil {
+			return false
+		}
+		var isOnWorker diskFilter = func(disk *Disk) bool { return disk.Place.Worker == next.Place.Worker }
+		if s.leastUsed(s.all, isOnWorker.and(isInTime)) != nil {
+			return true
+		}
+		compared[next.Place.Worker] = true
+	}
+	return false
 }
 
 // leastUsed returns the best allowed disk with free space; nil if there is none. It calls isAllowed last, because that

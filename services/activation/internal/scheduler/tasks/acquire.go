@@ -31,6 +31,8 @@ type requester struct {
 	// These are as in contract.AcquireRequest.
 	withoutEngine    bool
 	copying, proving []string
+	// withoutNewLabels leaves out the initializations of the lowest priority.
+	withoutNewLabels bool
 }
 
 func newRequester(r *contract.AcquireRequest) *requester {

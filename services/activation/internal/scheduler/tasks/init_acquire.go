@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -29,7 +30,8 @@ var errRaceLost = errors.New("the initialization is no longer free for this disk
 func (q *Queue) acquireInits(ctx context.Context, worker *requester, limit int) ([]contract.Task, error) {
 	var tasks []contract.Task
 	racesLost := 0
-	for len(tasks) < limit && racesLost < maxRaces {
+	began := time.Now()
+	for len(tasks) < limit && racesLost < maxRaces && hasTimeForMore(ctx, began) {
 		next, err := q.mostUrgentInit(ctx, worker)
 		if err != nil || next == nil {
 			return tasks, err
@@ -47,23 +49,32 @@ func (q *Queue) acquireInits(ctx context.Context, worker *requester, limit int) 
 	return tasks, nil
 }
 
+// hasTimeForMore reports whether a request has used less than a quarter of its time. One choice may need the forecasts
+// of all workers, and a late reply would lose the tasks that are assigned already. The worker asks again at once.
+func hasTimeForMore(ctx context.Context, began time.Time) bool {
+	deadline, isLimited := ctx.Deadline()
+	return !isLimited || time.Since(began) < deadline.Sub(began)/4
+}
+
 // preemptInit requeues a busy worker's least urgent initialization of new labels, if a task with a higher priority
 // waits for its engine. An initialization whose disk is proving gives way to any task. The worker learns of it with its
 // next heartbeat, and resumes the labels later.
 func (q *Queue) preemptInit(ctx context.Context, worker *requester) error {
-	withEngine := *worker
-	withEngine.withoutEngine = false
-	waiting, err := q.mostUrgentInit(ctx, &withEngine)
-	if err != nil || waiting == nil || !waiting.needsEngine() {
-		return err
-	}
 	leastUrgentFirst, err := store.Query[initialization](ctx, q.db, statement("inits_of_worker"), worker.name).
 		IntoNamed((*initialization).priorityColumns).All()
 	if err != nil {
 		return err
 	}
+	isPaused := func(running initialization) bool { return slices.Contains(worker.proving, running.At.Disk) }
+	withEngine := *worker
+	withEngine.withoutEngine = false
+	withEngine.withoutNewLabels = !slices.ContainsFunc(leastUrgentFirst, isPaused)
+	waiting, err := q.mostUrgentInit(ctx, &withEngine)
+	if err != nil || waiting == nil || !waiting.needsEngine() {
+		return err
+	}
 	for _, running := range leastUrgentFirst {
-		givesWay := waiting.priority() != priorityNewLabels || slices.Contains(worker.proving, running.At.Disk)
+		givesWay := waiting.priority() != priorityNewLabels || isPaused(running)
 		if running.priority() == priorityNewLabels && givesWay {
 			return store.Exec(ctx, q.db, statement("select_if_assigned")+statement("requeue"),
 				pgx.StrictNamedArgs{"id": running.id, "worker": worker.name})

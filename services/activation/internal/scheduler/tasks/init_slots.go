@@ -17,6 +17,9 @@ func (i *initialization) needsEngine() bool {
 
 // rulesOut reports whether an initialization would have to wait, whichever disk it gets.
 func (r *requester) rulesOut(i initialization) bool {
+	if r.withoutNewLabels && i.priority() == priorityNewLabels {
+		return true
+	}
 	if i.needsEngine() {
 		return r.withoutEngine
 	}
