@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
@@ -30,6 +31,7 @@ func (s *Service) report(ctx context.Context, lanes []*lane, server func() contr
 			r.Devices = append([]string{"[GPU workers]"}, devices...)
 		}
 		r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
+		r.LinkRate = hostos.LinkRate()
 		r.LabelServer = server()
 		r.Refusal = s.refusal()
 		mayProve := slices.Contains(s.cfg.Kinds, contract.PostProve) && len(s.disks.list()) > 0

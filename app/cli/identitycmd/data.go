@@ -47,7 +47,7 @@ IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
 			r.DryRun = dryRun
 			action, err := c.CheckData(ctx, r)
 			if dryRun {
-				return &pb.Change{Effects: []string{action.GetDescription() + "."}}, err
+				return &pb.Change{Effects: []string{action.GetDescription()}}, err
 			}
 			return &pb.Change{Action: action}, err
 		})

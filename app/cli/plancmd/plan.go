@@ -31,8 +31,6 @@ with 12 hard disks and 8 GPUs. The speed of a GPU is taken from an RTX 3080 with
 yours with "smeshery post bench", at 16 bytes a label.`
 
 const (
-	// assumedCoreLabels is the bytes of labels that a core computes in a second.
-	assumedCoreLabels = 0.04e6
 	// maxPlannedProofs is what a storage worker can hold.
 	maxPlannedProofs = 8000
 )
@@ -171,7 +169,7 @@ func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, erro
 		},
 	}
 	if f.gpus.value == 0 {
-		farm.LabelRate = assumedCoreLabels * float64(farm.Servers*farm.CPU.Cores)
+		farm.LabelRate = forecast.AssumedCoreLabels * float64(farm.Servers*farm.CPU.Cores)
 	}
 	identitySize := uint64(forecast.New(*rules).Bytes(farm.Units))
 	capacity := f.diskSize.value / identitySize

@@ -1,6 +1,6 @@
 // Package forecast is the arithmetic of proving in time (spec 02 §7, spec 04 §4): what a proof costs with a number of
 // nonces, how long the disks and cores of a server need for a gap, which number of nonces is best, and how the
-// identities of a disk are divided among PoET schedules.
+// identities of a disk are divided among PoET schedules. It also has the times of moves and checks, for dry runs.
 //
 // A nonce has K1 good labels on average, at random places, so their number in a share of the data has a Poisson
 // distribution. A pass ends when the first nonce has K2. More nonces shorten the reading, and cost more k2pow and

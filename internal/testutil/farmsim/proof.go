@@ -163,9 +163,8 @@ func (w *work) readStep(ctx context.Context, turn *postdata.Turn, end float64) e
 	perCore := s.cpu.ScanRate / float64(groups)
 	var alone, disk, demand, rate float64
 	s.locked(func() {
-		readers := float64(w.readers)
 		alone = w.rate
-		disk = w.rate * (1 - seekLoss*(1-1/readers)) / readers
+		disk = w.sharedRate()
 		demand = min(disk/perCore, float64(turn.Threads))
 		s.demand += demand
 		rate = demand * perCore * s.scanningCores() / s.demand

@@ -93,6 +93,12 @@ func (s *Server) AddDisk(rate float64) *Disk {
 	return &Disk{Name: fmt.Sprint("disk", s.disks), server: s, rate: rate}
 }
 
+// sharedRate returns what each reader gets in a second. The caller holds the server's mutex.
+func (d *Disk) sharedRate() float64 {
+	readers := float64(d.readers)
+	return d.rate * (1 - seekLoss*(1-1/readers)) / readers
+}
+
 // SetRate changes the rate. With zero the disk is dead: its proofs get their k2pow, and then fail with ErrDead.
 func (d *Disk) SetRate(rate float64) { d.server.locked(func() { d.rate = rate }) }
 

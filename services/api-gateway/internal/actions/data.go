@@ -48,7 +48,8 @@ func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act
 	}
 	description := fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, selection)
 	if r.DryRun {
-		return &pb.Action{Description: description}, nil
+		duration, err := s.Monitor.DescribeChecking(ctx, idsOf(identities), r.Percent/100)
+		return &pb.Action{Description: description + ". " + duration}, err
 	}
 	check := &contract.PostCheckInput{PerMillion: uint32(math.Round(r.Percent * 1e4))}
 	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {

@@ -107,11 +107,16 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 
 	unitBytes := s.Node.Network.Post.LabelsPerUnit * post.LabelSize
 	filled := uint64(count) * uint64(r.Units)
+	duration, err := s.Monitor.DescribeComputing(ctx, snapshot, disk.Place.Worker, filled*unitBytes)
+	if err != nil {
+		return nil, err
+	}
 	change := &pb.Change{NeedsConfirmation: true, Effects: []string{
 		fmt.Sprintf("%d identities of %d units are created, %s to %s.",
 			count, r.Units, names[0], names[len(names)-1]),
 		fmt.Sprintf("%s are computed, and space for %d more such identities stays free.",
 			humanize.IBytes(filled*unitBytes), capacity.BySpace-count),
+		duration,
 	}}
 	if capacity.Identities < capacity.BySpace {
 		change.Effects = append(change.Effects, fmt.Sprintf("By the forecast, the disk can prove %d new identities "+

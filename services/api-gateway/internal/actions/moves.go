@@ -171,7 +171,7 @@ func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest
 		return nil, err
 	}
 	move.Deletions = deleted.copies
-	moves, staying := snapshot.PlanMove(datasets, r.Destination, r.Rate)
+	moves, staying := snapshot.PlanMove(datasets, &move)
 	if err := checkAllFit(moves, r.Destination); err != nil {
 		return nil, err
 	}

@@ -18,7 +18,11 @@ const maxListedCopies = 100
 
 // PruneData implements ActionService. It changes nothing if that would delete more labels than the request confirms.
 func (s *Server) PruneData(ctx context.Context, r *pb.PruneDataRequest) (*pb.Change, error) {
-	found, kept, err := s.planPrune(ctx, r)
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return nil, err
+	}
+	found, kept, err := s.planPrune(ctx, snapshot, r)
 	if err != nil {
 		return nil, err
 	}
@@ -30,6 +34,9 @@ func (s *Server) PruneData(ctx context.Context, r *pb.PruneDataRequest) (*pb.Cha
 		return nil, err
 	}
 	change := &pb.Change{Effects: deleted.effects, Deletable: deleted.bytes, NeedsConfirmation: deleted.bytes > 0}
+	if len(found) > 0 {
+		change.Effects = append(change.Effects, snapshot.DescribePruning(found))
+	}
 	description := fmt.Sprintf("Verify and delete %s on %.512q", deleted.summary, r.Disk)
 	prune := contract.PruneRequest{Deletions: deleted.copies}
 	return s.apply(ctx, change, r.DryRun, description, send(s, contract.PruneData(), prune))
@@ -98,11 +105,9 @@ func planOldCopies(
 	return deleted, deleted.checkConfirmed(r)
 }
 
-func (s *Server) planPrune(ctx context.Context, r *pb.PruneDataRequest) ([]monitor.Prunable, []string, error) {
-	snapshot, err := s.Monitor.Complete(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
+func (s *Server) planPrune(
+	ctx context.Context, snapshot *monitor.Snapshot, r *pb.PruneDataRequest,
+) ([]monitor.Prunable, []string, error) {
 	disks, err := snapshot.FindDisks(r.Disk)
 	if err != nil {
 		return nil, nil, err

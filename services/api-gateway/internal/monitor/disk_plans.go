@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
@@ -14,8 +15,9 @@ import (
 type Prunable struct {
 	contract.Deletion
 	// Text names its directory and its identity.
-	Text        string
-	IsConfirmed bool
+	Text         string
+	IsConfirmed  bool
+	verification route
 }
 
 // CopyChoice selects the copies that an operator wants deleted.
@@ -59,6 +61,9 @@ func (v *FarmView) PlanPrune(datasets []activation.Dataset, isChosen CopyChoice)
 				Deletion:    contract.Deletion{Node: plan.Observed.Node, Copy: c.ID, Bytes: c.Bytes},
 				Text:        where + ", " + successor,
 				IsConfirmed: isConfirmed,
+				verification: route{
+					from: c.On, to: plan.Home, passes: forecast.Move{Units: plan.Units, Compares: true},
+				},
 			})
 		}
 	}

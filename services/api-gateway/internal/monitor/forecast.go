@@ -22,7 +22,7 @@ import (
 func (v *FarmView) forecastTasks(tasks []*pb.Task) {
 	rows := v.rows
 	proofEnds := v.forecastDisks()
-	queueEnds := outlook.Ends(rows.groupIntoQueues(tasks), rows.now)
+	queueEnds := outlook.Ends(v.groupIntoQueues(tasks), rows.now)
 	for i, task := range tasks {
 		row := &rows.tasks[i]
 		step := v.stepOf(row.Node)
@@ -50,17 +50,17 @@ func (r *farmRows) gapCloses(step *activation.IdentityStep) time.Time {
 }
 
 // groupIntoQueues describes the tasks for package outlook, in the same order. Tasks that wait for each other get the
-// same queue name as their Lane. Each kind has a queue on each disk, except that all PostInit tasks have one queue,
+// same queue name as their Lane. Each kind has a queue on each disk, except that all new labels have one queue,
 // because they share the GPU workers.
-func (r *farmRows) groupIntoQueues(tasks []*pb.Task) []outlook.Task {
+func (v *FarmView) groupIntoQueues(tasks []*pb.Task) []outlook.Task {
 	queue := make([]outlook.Task, len(tasks))
 	for i, task := range tasks {
 		if task.Ended != nil {
 			continue
 		}
 		queueName := task.Kind
-		if r.tasks[i].Kind != contract.PostInit {
-			queueName += " " + r.tasks[i].Disk
+		if row := &v.rows.tasks[i]; row.Kind != contract.PostInit || v.isMove(row) {
+			queueName += " " + row.Disk
 		}
 		left := saturatingSub(task.Progress.Total, task.Progress.Done)
 		queue[i] = outlook.Task{Lane: queueName, Left: float64(left), Speed: task.Progress.PerSecond}

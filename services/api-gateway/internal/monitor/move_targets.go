@@ -18,6 +18,8 @@ type moveTargets struct {
 	forecast *outlook.Placement
 	// late has the places of the chosen disks with which proofs would be late.
 	late []string
+	// lastTargets has the disk that got the last move from each home.
+	lastTargets map[*activation.Disk]*activation.Disk
 }
 
 func (v *FarmView) newMoveTargets(farm *inventory.Farm, plans []*inventory.Plan) *moveTargets {
@@ -43,7 +45,9 @@ func (v *FarmView) newMoveTargets(farm *inventory.Farm, plans []*inventory.Plan)
 		}
 		return disks
 	})
-	return &moveTargets{rows: v.rows, farm: farm, forecast: forecast}
+	return &moveTargets{
+		rows: v.rows, farm: farm, forecast: forecast, lastTargets: make(map[*activation.Disk]*activation.Disk),
+	}
 }
 
 // reserve returns the disk to which a plan moves its data, and counts the data there; nil if no disk has free space.
@@ -54,6 +58,10 @@ func (t *moveTargets) reserve(plan *inventory.Plan) *activation.Disk {
 	}
 	demand := plan.Demand()
 	demand.IsLateOn = func(disk *activation.Disk) bool { return t.forecast.IsLate(additionTo(disk)) }
+	// Each home has one copy at a time, and the copies of other homes avoid its target meanwhile.
+	if last := t.lastTargets[plan.Home]; last != nil {
+		last.IsBeingWritten = false
+	}
 	target := plan.Destination()
 	if target == nil {
 		target = demand.Target(t.farm.Disks, t.farm.Disks, t.farm.Unit, t.farm.Now)
@@ -65,6 +73,8 @@ func (t *moveTargets) reserve(plan *inventory.Plan) *activation.Disk {
 	if place := placeOf(target); demand.IsLateOn(target) && !slices.Contains(t.late, place) {
 		t.late = append(t.late, place)
 	}
+	target.IsBeingWritten = true
+	t.lastTargets[plan.Home] = target
 	t.forecast.Add(additionTo(target))
 	return target
 }

@@ -45,7 +45,7 @@ func TestMoves_AvoidLateProofsOrAsk(t *testing.T) {
 	require.EqualValues(t, 4, anywhere.Copied)
 	require.False(t, anywhere.NeedsConfirmation(), "the emptier disk is slow, and gets only what it can prove")
 
-	named, _ := v.PlanMove(leaving, "rack1", 0)
+	named, _ := v.PlanMove(leaving, &contract.MoveRequest{Destination: "rack1"})
 	require.EqualValues(t, 4, named.Copied)
 	require.True(t, named.NeedsConfirmation())
 	require.Contains(t, strings.Join(named.Effects(), " "), "proofs would be late with this data on rack1:d0,")

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/dustin/go-humanize"
 	"google.golang.org/grpc/codes"
@@ -12,8 +11,8 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
-	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
@@ -32,8 +31,8 @@ type Moves struct {
 	Obstacle string
 	// FitsOnlyOnOwnDevice is set if some data fits on no disk because a drain leaves its physical device.
 	FitsOnlyOnOwnDevice bool
-	// Duration is how long the slowest disk needs to supply its copies; 0 if that is not known.
-	Duration time.Duration
+	// Time says how long the copies and their verifications take; empty if there are none.
+	Time string
 }
 
 // NeedsConfirmation reports whether the moves cost days of computing, or rewards.
@@ -44,11 +43,10 @@ func (m *Moves) Effects() []string {
 	effects := []string{fmt.Sprintf("Identities to copy: %d; to initialize again: %d; without free space: %d.",
 		m.Copied, m.Initialized, m.WithoutSpace)}
 	if m.CopiedBytes > 0 {
-		copying := humanize.IBytes(m.CopiedBytes) + " are copied"
-		if m.Duration >= time.Second {
-			copying += ", which takes at least " + outlook.Duration(m.Duration)
-		}
-		effects = append(effects, copying+".")
+		effects = append(effects, humanize.IBytes(m.CopiedBytes)+" are copied.")
+	}
+	if m.Time != "" {
+		effects = append(effects, m.Time)
 	}
 	if m.ComputedBytes > 0 {
 		effects = append(effects, humanize.IBytes(m.ComputedBytes)+" are computed, because no disk can supply them.")
@@ -83,7 +81,7 @@ func (v *FarmView) PlanDrain(
 	leaving := slices.DeleteFunc(slices.Clone(plans), func(p *inventory.Plan) bool {
 		return !slices.Contains(sources, p.Home)
 	})
-	moves := v.countMoves(farm, leaving, options.Rate)
+	moves := v.countMoves(farm, leaving, moveOptions{rate: options.Rate, compares: true})
 	for _, source := range sources {
 		moves.Obstacle = cmp.Or(moves.Obstacle, farm.Removal(source, plans).Obstacle)
 	}
@@ -92,31 +90,39 @@ func (v *FarmView) PlanDrain(
 
 // PlanMove is the dry run of moving identities to a placement. staying counts those that are there already, or have no
 // data yet.
-func (v *FarmView) PlanMove(datasets []activation.Dataset, destination string, rate uint64) (_ *Moves, staying int) {
+func (v *FarmView) PlanMove(datasets []activation.Dataset, r *contract.MoveRequest) (_ *Moves, staying int) {
 	farm := v.rows.farmOf(v.rows.schedulableDisks())
 	var leaving []*inventory.Plan
 	for i := range datasets {
-		datasets[i].MoveTo = destination
-		if plan := farm.Decide(&datasets[i]); plan.Home.MustBeLeft(destination) {
+		datasets[i].MoveTo = r.Destination
+		if plan := farm.Decide(&datasets[i]); plan.Home.MustBeLeft(r.Destination) {
 			leaving = append(leaving, plan)
 		}
 	}
-	return v.countMoves(farm, leaving, rate), len(datasets) - len(leaving)
+	options := moveOptions{rate: r.Rate, compares: len(r.Deletions) > 0}
+	return v.countMoves(farm, leaving, options), len(datasets) - len(leaving)
+}
+
+type moveOptions struct {
+	rate uint64
+	// compares is set if the old copies are verified as spare afterwards.
+	compares bool
 }
 
 // countMoves places the data of plans that leave their homes, one after another.
-func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, rate uint64) *Moves {
+func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, options moveOptions) *Moves {
 	moves := new(Moves)
 	targets := v.newMoveTargets(farm, plans)
-	copiedFrom := make(map[string]uint64)
+	var routes []route
 	for _, plan := range plans {
 		// If another disk has a full copy already, the move needs no task, and only ByCopying is set.
 		if !needsTask(plan) && !plan.ByCopying {
 			continue
 		}
 		bytes := uint64(plan.Units) * farm.Unit
+		target := targets.reserve(plan)
 		switch {
-		case targets.reserve(plan) == nil:
+		case target == nil:
 			moves.WithoutSpace++
 			if fitsOnlyOnOwnDevice(plan.Demand(), farm) {
 				moves.FitsOnlyOnOwnDevice = true
@@ -126,30 +132,29 @@ func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, rat
 			moves.Copied++
 			if plan.Work.Kind == contract.PostInit {
 				moves.CopiedBytes += bytes
-				copiedFrom[plan.Work.Source.Disk] += bytes
 			}
+			routes = append(routes, routeOf(farm, plan, target, options))
 		default:
 			moves.Initialized++
 			moves.ComputedBytes += bytes
 		}
 	}
 	moves.Late = targets.late
-	for name, bytes := range copiedFrom {
-		moves.Duration = max(moves.Duration, v.timeToRead(name, bytes, rate))
+	if len(routes) > 0 {
+		moves.Time = v.describeRoutes("Copying and verifying", routes, options.rate)
 	}
 	return moves
 }
 
-// timeToRead returns how long a disk needs for some bytes, at its measured speed or at a lower rate; 0 is unknown.
-func (v *FarmView) timeToRead(name string, bytes, rate uint64) time.Duration {
-	speed := float64(rate)
-	if disk := v.disks[name]; disk != nil && disk.BytesPerSecond > 0 {
-		speed = min(cmp.Or(speed, disk.BytesPerSecond), disk.BytesPerSecond)
-	}
-	if end := outlook.End(v.rows.now, float64(bytes), speed); !end.IsZero() {
-		return end.Sub(v.rows.now)
-	}
-	return 0
+// routeOf returns the passes of a move whose labels need not be computed.
+func routeOf(farm *inventory.Farm, plan *inventory.Plan, target *activation.Disk, options moveOptions) route {
+	source := cmp.Or(activation.DiskAt(farm.Disks, plan.Work.Source), plan.Home)
+	return route{from: source, to: target, passes: forecast.Move{
+		Units:    plan.Units,
+		Copies:   plan.Work.Kind == contract.PostInit,
+		Proves:   target.Place.Worker != plan.Home.Place.Worker,
+		Compares: options.compares,
+	}}
 }
 
 func needsTask(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -37,7 +38,8 @@ type runningInit struct {
 }
 
 func (q *Queue) loadInitForecast(ctx context.Context, worker string) (*initForecast, error) {
-	speed, err := store.Query[float64](ctx, q.db, statement("init_speed")).One()
+	const allPlaces = ""
+	speed, err := read.InitSpeed(ctx, q.db, allPlaces)
 	if err != nil {
 		return nil, err
 	}

@@ -18,11 +18,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// sampleLabels is the size of a regular sample. It finds damage to a thousandth of the labels with a chance of 98 %,
-// and has labels of each file.
-const sampleLabels = 4096
-
-var sampleInput = protobuf.MustMarshal(&contract.PostCheckInput{Labels: sampleLabels})
+var sampleInput = protobuf.MustMarshal(&contract.PostCheckInput{Labels: read.SampleLabels})
 
 func newSample(node wire.NodeID) *submission {
 	return &submission{kind: contract.PostCheck, node: node, input: sampleInput, repeatCompleted: true}

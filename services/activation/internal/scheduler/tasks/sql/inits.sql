@@ -83,29 +83,6 @@ WHERE kind = 'PostInit'
 	AND state = 'running'
 	AND heartbeat >= clock.clock_timestamp() - $1::bigint * interval '1 millisecond'
 
--- name: init_speed
--- The labels a second of all workers together: the labels of the running and the last initializations, divided by the
--- time in which any of them advanced. Copies say nothing about the engines.
-WITH recent AS (
-	SELECT done, measured_done, measured_at, advanced_at
-	FROM tasks
-	WHERE kind = 'PostInit' AND state = 'running' AND source_disk = ''
-	UNION ALL (
-		SELECT done, measured_done, measured_at, advanced_at
-		FROM tasks
-		WHERE kind = 'PostInit' AND state = 'completed' AND source_disk = ''
-		ORDER BY ended_at DESC
-		LIMIT 100)
-), measured AS (
-	SELECT sum(done - measured_done)::float8 AS labels, range_agg(tstzrange(measured_at, advanced_at)) AS busy
-	FROM recent
-	WHERE measured_done > 0
-		AND done > measured_done
-		AND measured_at < advanced_at
-)
-SELECT coalesce(labels / (SELECT sum(date_part('epoch', upper(r) - lower(r))) FROM unnest(busy) AS r), 0)
-FROM measured
-
 -- name: inits_of_worker
 -- The least urgent initialization comes first.
 SELECT t.id, t.units, data.units AS data_units, data.complete, data.finished, coalesce(data.disk, '') AS disk
