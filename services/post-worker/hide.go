@@ -165,7 +165,7 @@ func (s *Service) awaitVerdict(ctx context.Context, j *job, reader *unusedReader
 	reading.Go(func() error { return reader.run(ctx, j) })
 	step := contract.StayHidden
 	lastReply := time.Now()
-	for reader.hasNews.Sleep(ctx, s.cfg.Heartbeat) == nil {
+	for reader.hasNews.Sleep(ctx, s.verdictPause()) == nil {
 		request := contract.HiddenRequest{Listing: reader.unsentListing.Load()}
 		if step == contract.SendChecksums {
 			request.Checksums = reader.checksums.Load()
@@ -187,6 +187,13 @@ func (s *Service) awaitVerdict(ctx context.Context, j *job, reader *unusedReader
 		lastReply = time.Now()
 	}
 	return contract.HiddenReply{}, context.Cause(ctx)
+}
+
+// verdictPause returns the time between two requests of a job that hides files. The jobs of many disks must not use up
+// the requests that the node allows a worker, which its proofs need too.
+func (s *Service) verdictPause() time.Duration {
+	const requestsPerHeartbeat = 20
+	return s.cfg.Heartbeat * time.Duration(1+s.running.count(contract.PostHide)/requestsPerHeartbeat)
 }
 
 // removeEmptyDir removes what is left of deleted data, unless the directory has other files.

@@ -132,6 +132,18 @@ func (r *running) has(match func(*job) bool) bool {
 	return false
 }
 
+// count returns the number of jobs of a kind.
+func (r *running) count(kind contract.TaskKind) (jobs int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, j := range r.tasks {
+		if j.task.Kind == kind {
+			jobs++
+		}
+	}
+	return jobs
+}
+
 // isProving reports whether a disk has an open proof, or rehearses one.
 func (r *running) isProving(d *disk) bool {
 	return r.has(func(j *job) bool {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/semaphore"
@@ -92,4 +93,13 @@ func TestOffer_ACopyThatWaitsFreesItsDisks(t *testing.T) {
 	_, err := (&gapEngine{ctx: ended, job: copying, slot: semaphore.NewWeighted(1)}).Labels(post.LabelJob{}, nil)
 	require.ErrorIs(t, err, context.Canceled)
 	require.Empty(t, request().Copying)
+}
+
+func TestHide_OnManyDisksMakesFewRequests(t *testing.T) {
+	s := &Service{cfg: Config{Heartbeat: time.Second}, running: newRunning()}
+	require.Equal(t, time.Second, s.verdictPause())
+	for id := range uint64(maxChores) {
+		s.running.add(&job{task: &contract.Task{ID: id, Kind: contract.PostHide}})
+	}
+	require.LessOrEqual(t, maxChores/s.verdictPause().Seconds(), 20.0)
 }
