@@ -163,7 +163,8 @@ func (s *Service) acquire(ctx context.Context, l *lane, free *offer) (jobs []*jo
 		s.deps.Log.Debug("taking tasks failed", "err", err)
 	}
 	for _, task := range reply.Tasks {
-		jobs = append(jobs, &job{task: &task, lane: l, began: time.Now(), mount: mounts[diskKey{task.Disk, task.Place}]})
+		at := mounts[diskKey{task.Disk, task.Place}]
+		jobs = append(jobs, &job{task: &task, lane: l, began: time.Now(), mount: at})
 	}
 	return jobs
 }
