@@ -117,11 +117,12 @@ func (c *selfCheck) report(found []problems.Finding) {
 
 // describe adds the real error to a finding, if the log has one.
 func (c *selfCheck) describe(f problems.Finding) contract.ProblemFinding {
-	lastError := c.repeats.LastError(f.Service, f.Logs...)
+	last := c.repeats.LastFailure(f.Service, f.Logs...)
 	if service, message, ok := f.FailingOperation(); ok {
-		lastError = c.repeats.LastError(service, message)
+		last = c.repeats.LastFailure(service, message)
 	}
 	return contract.ProblemFinding{
-		Problem: f.Name, Subject: f.Subject, Value: f.Value, Error: strings.ToValidUTF8(lastError, "?"),
+		Problem: f.Name, Subject: f.Subject, Value: f.Value,
+		Error: strings.ToValidUTF8(last.Text, "?"), ErrorClass: string(last.Class),
 	}
 }

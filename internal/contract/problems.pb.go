@@ -31,8 +31,10 @@ type ProblemFinding struct {
 	Problem string  `json:"problem,omitzero"`
 	Subject string  `json:"subject,omitzero"`
 	Value   float64 `json:"value,omitzero"`
-	// Error is the last error that the process has logged about it; optional.
+	// Error is the last error that the process has logged about it, after its operation and its object; optional.
 	Error string `json:"error,omitzero"`
+	// ErrorClass is the class of Error, as package errclass names it.
+	ErrorClass string `json:"error_class,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -41,6 +43,7 @@ func (m *ProblemFinding) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "subject", MaxLen: 256}, &m.Subject, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "value"}, &m.Value, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "error", MaxLen: 2048}, &m.Error, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 15, Name: "error_class", MaxLen: 32}, &m.ErrorClass, protobuf.String)
 }
 
 // WebhookState is what the gateway that calls the webhook has sent.

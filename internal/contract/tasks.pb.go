@@ -285,6 +285,8 @@ type FinishRequest struct {
 	// Worker is the same as in the AcquireRequest. Disk is the secret of the task's disk.
 	Worker Worker `json:"worker,omitzero"`
 	Disk   string `json:"disk,omitzero"`
+	// ErrorClass is the class of the error in Text, as package errclass names it.
+	ErrorClass string `json:"error_class,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -298,6 +300,7 @@ func (m *FinishRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "release"}, &m.Release, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 15, Name: "error_class", MaxLen: 32}, &m.ErrorClass, protobuf.String)
 }
 
 // PostData describes an identity's PoST data.
@@ -363,6 +366,8 @@ type Copy struct {
 	// Invalid: it cannot be read, or has no metadata that matches its labels. Data then has only the directory, what is
 	// known of its files, and the identity that is expected there.
 	Invalid bool `json:"invalid,omitzero"`
+	// FlawClass is the class of Flaw, as package errclass names it.
+	FlawClass string `json:"flaw_class,omitzero"`
 }
 
 // MaxReason limits Copy.Flaw.
@@ -373,6 +378,7 @@ func (m *Copy) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "data"}, &m.Data, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "flaw", MaxLen: 512}, &m.Flaw, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "invalid"}, &m.Invalid, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "flaw_class", MaxLen: 32}, &m.FlawClass, protobuf.String)
 }
 
 // DiskStatus describes the file system at a place.
@@ -389,6 +395,8 @@ type DiskStatus struct {
 	ReadOnly bool `json:"read_only,omitzero"`
 	// Error is why the disk cannot be used; empty if it can.
 	Error string `json:"error,omitzero"`
+	// ErrorClass is the class of Error, as package errclass names it.
+	ErrorClass string `json:"error_class,omitzero"`
 	// Warning is why the search for data may have missed some.
 	Warning string `json:"warning,omitzero"`
 	// KeyFile is the path of one file that may have a private key, which no drain copies.
@@ -420,6 +428,7 @@ func (m *DiskStatus) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "machine", MaxLen: 64}, &m.Machine, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "file_system", MaxLen: 64}, &m.FileSystem, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 12, Name: "drives", MaxCount: 16}, &m.Drives, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 15, Name: "error_class", MaxLen: 32}, &m.ErrorClass, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 16, Name: "system"}, &m.System, protobuf.Bool)
 }
 

@@ -78,7 +78,7 @@ func (c *configurer) run(ctx context.Context) {
 		span.EndWith(err)
 		result.ID = request.ID
 		if err != nil {
-			result.Error = reason(withPermissionHint(err))
+			result.Error = reason(withUser(err))
 		}
 		c.mu.Lock()
 		c.results[request.ID] = result

@@ -179,7 +179,7 @@ func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options,
 	var errno syscall.Errno
 	isDiskError := errors.Is(err, postdata.ErrDiskFull) || errors.As(err, &errno)
 	if errors.Is(err, syscall.EROFS) || errors.Is(err, os.ErrPermission) {
-		err = fmt.Errorf("%s is not writable: %w", o.Dir, err)
+		err = fmt.Errorf("%s is not writable: %w", o.Dir, withOwner(o.Dir, err))
 	}
 	hasLabels, listErr := postdata.HasLabels(o.Dir)
 	looksEmpty := listErr == nil && !hasLabels

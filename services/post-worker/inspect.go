@@ -3,8 +3,6 @@ package postworker
 import (
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/post/postdata"
@@ -17,7 +15,7 @@ import (
 func (d *disk) readData(dir postdata.Dir) (data contract.PostData, m *post.Metadata, flaw, err error) {
 	m, err = postdata.LoadMetadata(dir)
 	if err != nil {
-		return data, nil, nil, withPermissionHint(err)
+		return data, nil, nil, err
 	}
 	data = contract.PostData{
 		Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit, Nonce: m.Nonce,
@@ -35,7 +33,7 @@ func (d *disk) readData(dir postdata.Dir) (data contract.PostData, m *post.Metad
 		err = d.checkMetadata(dir, m, flaw == nil)
 	}
 	if err != nil {
-		return data, m, nil, withPermissionHint(err)
+		return data, m, nil, err
 	}
 	data.Complete = flaw == nil
 	return data, m, flaw, nil
@@ -94,13 +92,4 @@ func (d *disk) compareLabels(dir postdata.Dir, meta *post.Metadata, complete boo
 		}
 	}
 	return fmt.Errorf("%s does not belong to the labels: %w", post.MetadataFile, mismatch)
-}
-
-// withPermissionHint adds what to do to an error about permissions.
-func withPermissionHint(err error) error {
-	if errors.Is(err, fs.ErrPermission) {
-		return fmt.Errorf("%w; this worker runs as user %d: run it as the owner, or in a group that may read the data",
-			err, os.Geteuid())
-	}
-	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -20,6 +21,9 @@ const maxDoubt = contract.MaxReason / 2
 
 var errSystemDisk = errors.New(`no disk is mounted there, so the data would fill the disk of the system; ` +
 	`mount the disk, or start the worker with --allow-system-disk`)
+
+var errNotMounted = errclass.New(errclass.NotMounted,
+	`no disk is mounted; to use the directory as a new disk, run "smeshery disk add"`)
 
 // classifyWithoutSecret completes the scan of a directory without a secret. If it has data and cannot be written, it is
 // used read-only under a surrogate secret. Otherwise it is not available, but it is blank if it may get a secret.
@@ -44,17 +48,16 @@ func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool)
 	case isUnconfirmed:
 		s.status.Error = d.askForConfirmation(s)
 	case isReadOnly:
-		s.status.Error = reason(d.notWritableError())
+		s.setError(d.notWritableError())
 	case s.blank && writeHasFailed:
-		s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.secretWriteErr))
+		s.setError(fmt.Errorf("%s cannot be written: %w", d.Path, d.secretWriteErr))
 	case wouldFillSystemDisk:
-		s.status.Error = reason(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
+		s.setError(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
 	case d.isDiscovered(): // this lasts only while identities wait for another disk there
-		s.status.Error = reason(fmt.Errorf(`%s has an empty file system; to use it as a new disk for the identities `+
+		s.setError(fmt.Errorf(`%s has an empty file system; to use it as a new disk for the identities `+
 			`that were there, run "smeshery disk replace %s"`, d.Path, d.nameInCommands()))
 	default:
-		s.status.Error = reason(fmt.Errorf(`%s: no disk is mounted; to use the directory as a new disk, `+
-			`run "smeshery disk add"`, d.Path))
+		s.setError(fmt.Errorf("%s: %w", d.Path, errNotMounted))
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -66,11 +66,17 @@ func (d *disk) scan(ctx context.Context) *scan {
 func (s *scan) failed(path string, err error) *scan {
 	out := &scan{secretOnDisk: s.secretOnDisk, secret: s.secret, status: s.status, all: make(map[string]*finding)}
 	out.status.Path = truncate(path, contract.MaxDataDir)
-	out.status.Error = reason(withPermissionHint(err))
+	out.setError(withUser(err))
 	for name, f := range s.all {
 		out.all[name] = &finding{node: f.node, dir: f.dir, flaw: err}
 	}
 	return out
+}
+
+// setError says why the disk cannot be used.
+func (s *scan) setError(err error) {
+	s.status.Error = reason(err)
+	s.status.ErrorClass = string(errclass.Of(err))
 }
 
 // read fills in a scan. The error is errDiskChanged if a disk was mounted or unmounted meanwhile.
@@ -88,7 +94,7 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	root, err := d.measure(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		s.blank = d.Create && !d.isUnmounted(ctx)
-		s.status.Error = reason(fmt.Errorf("%s: there is no such directory", d.Path))
+		s.setError(errclass.New(errclass.NotFound, d.Path+": there is no such directory"))
 		return nil
 	}
 	if err != nil {

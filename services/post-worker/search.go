@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -41,6 +42,7 @@ func (f *finding) copy() contract.Copy {
 	c.Data.Files = &f.labels
 	if f.flaw != nil {
 		c.Flaw = reason(f.flaw)
+		c.FlawClass = string(errclass.Of(f.flaw))
 	}
 	return c
 }
@@ -79,7 +81,7 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 	known := slices.SortedFunc(maps.Keys(expected), func(a, b postdata.Dir) int {
 		return cmp.Compare(a.String(), b.String())
 	})
-	missed := candidates.Missed
+	missed := withUser(candidates.Missed)
 	seen := make(map[string]bool)
 	for _, dir := range append(known, candidates.Dirs...) {
 		if seen[dir.String()] || ctx.Err() != nil {
@@ -98,7 +100,7 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 		}
 	}
 	if missed != nil {
-		s.status.Warning = reason(withPermissionHint(missed))
+		s.status.Warning = reason(missed)
 	}
 	return context.Cause(ctx)
 }
@@ -143,7 +145,8 @@ func (d *disk) inspect(ctx context.Context, dir postdata.Dir, expected wire.Node
 	// Corrupt files of one identity must not restart the worker of all.
 	err := actor.Safely(func() (err error) {
 		f, err = diskwatch.Run(ctx, dir.String(), d.timeout, func(context.Context) (finding, error) {
-			return d.inspectNow(dir)
+			found, err := d.inspectNow(dir)
+			return found, withOwner(dir, err)
 		})
 		return err
 	})
@@ -212,6 +215,9 @@ func (d *disk) describe(dir postdata.Dir) (finding, error) {
 	needsMoreLabels := flaw != nil || data.Growing > 0
 	if err == nil && needsMoreLabels {
 		f.missing, err = missingBytes(dir, *m, data.Growing)
+	}
+	if err == nil {
+		err = postdata.CheckReadable(dir)
 	}
 	if err == nil {
 		f.device, err = deviceOf(dir.String())

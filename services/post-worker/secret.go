@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -86,7 +87,7 @@ func (s *Service) checkWritable(ctx context.Context, j *job) error {
 			d.Path, errReadOnly, secretFile)
 	}
 	if now, err := d.ownSecret(ctx); err != nil || now != j.secret {
-		err = errors.Join(fmt.Errorf("%w: %s", errDiskChanged, d.Path), err)
+		err = flawAt(d.Path, cmp.Or(err, errDiskChanged))
 		return &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 )
@@ -155,6 +156,7 @@ func finishRequest(t *contract.Task, result protobuf.Message, err, cause error) 
 		end.Result = protobuf.MustMarshal(&contract.PostRepairInput{Wrong: damage.wrong})
 	}
 	end.Text = truncate(err.Error(), 1000)
+	end.ErrorClass = string(errclass.Of(err))
 	return end
 }
 

@@ -114,9 +114,11 @@ func (p *Plan) whyUnavailable() string {
 	case p.Home == nil || !p.Home.Mounted:
 		return "its PoST data is on a disk that is not mounted where it was" + remedy
 	case !p.Home.Available():
-		return p.Home.Status.Error + remedy
+		return p.Home.Status.Error
 	case p.Used == nil:
 		return fmt.Sprintf("its PoST data is missing on its disk (%s)%s", p.Home.Place, remedy)
+	case p.Used.Invalid && p.Used.Flaw != "": // the labels may all be there, so the class of the flaw has the advice
+		return p.Used.Flaw
 	case p.Used.Invalid, p.Finished:
 		return cmp.Or(p.Used.Flaw, "its PoST data is unfinished") + remedy
 	default:

@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 // Code is the machine-readable part of an error reply. It is an error, so that
@@ -47,14 +50,22 @@ type Error struct {
 	Code Code
 	// Text is for people only.
 	Text string
+	// class is the class of the error that has caused the reply.
+	class errclass.Class
 }
 
 // ErrNoResponders is the case of Unavailable in which no service has received the request.
-var ErrNoResponders error = &Error{Unavailable, "no responders"}
+var ErrNoResponders error = &Error{Code: Unavailable, Text: "no responders"}
 
-// Errorf returns an error for a handler to return.
+// Errorf returns an error for a handler to return. It keeps the class of an error among args.
 func Errorf(code Code, format string, args ...any) *Error {
-	return &Error{code, fmt.Sprintf(format, args...)}
+	reply := &Error{Code: code, Text: fmt.Sprintf(format, args...)}
+	for _, arg := range args {
+		if cause, ok := arg.(error); ok {
+			reply.class = errclass.Of(cause)
+		}
+	}
+	return reply
 }
 
 func (e *Error) Error() string {
@@ -62,6 +73,14 @@ func (e *Error) Error() string {
 		return string(e.Code)
 	}
 	return string(e.Code) + ": " + e.Text
+}
+
+// ErrorClass implements errclass.Classified.
+func (e *Error) ErrorClass() errclass.Class {
+	if e.Code == DeadlineExceeded {
+		return cmp.Or(e.class, errclass.Timeout)
+	}
+	return e.class
 }
 
 // Unwrap returns the code.
@@ -75,13 +94,13 @@ func asError(err error) *Error {
 	case errors.As(err, &e):
 		return e
 	case errors.As(err, &code):
-		return &Error{code, err.Error()}
+		return Errorf(code, "%v", err)
 	case errors.Is(err, context.DeadlineExceeded):
-		return &Error{DeadlineExceeded, err.Error()}
+		return Errorf(DeadlineExceeded, "%v", err)
 	case errors.Is(err, context.Canceled):
-		return &Error{Draining, err.Error()}
+		return Errorf(Draining, "%v", err)
 	}
-	return &Error{Internal, err.Error()}
+	return Errorf(Internal, "%v", err)
 }
 
 // callError converts an error of a NATS request to the error that Request returns.
@@ -90,18 +109,21 @@ func callError(subject string, err error) error {
 	case errors.Is(err, nats.ErrNoResponders):
 		err = ErrNoResponders
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, nats.ErrTimeout):
-		err = &Error{DeadlineExceeded, "no reply in time"}
+		err = &Error{Code: DeadlineExceeded, Text: "no reply in time"}
 	case errors.Is(err, nats.ErrMaxPayload):
-		err = &Error{TooLarge, err.Error()}
+		err = Errorf(TooLarge, "%v", err)
 	case errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, nats.ErrDisconnected),
 		errors.Is(err, nats.ErrReconnectBufExceeded), errors.Is(err, nats.ErrConnectionDraining):
-		err = &Error{Unavailable, err.Error()}
+		err = Errorf(Unavailable, "%v", err)
 	}
 	return fmt.Errorf("request %s: %w", subject, err)
 }
 
 // maxErrorText is the maximum length of an error text in headers, in bytes.
 const maxErrorText = 1024
+
+// errorClassHeader has the class of an error reply.
+const errorClassHeader = "Smeshery-Error-Class"
 
 // putError writes err into the headers of NATS services (package micro).
 func putError(m *nats.Msg, err *Error) {
@@ -112,6 +134,7 @@ func putError(m *nats.Msg, err *Error) {
 	m.Header = nats.Header{
 		micro.ErrorCodeHeader: {string(err.Code)},
 		micro.ErrorHeader:     {strconv.Quote(text)},
+		errorClassHeader:      {string(err.class)},
 	}
 }
 
@@ -125,7 +148,7 @@ func getError(m *nats.Msg) *Error {
 	if plain, err := strconv.Unquote(text); err == nil {
 		text = plain
 	}
-	return &Error{Code(code), text}
+	return &Error{Code: Code(code), Text: text, class: errclass.Named(firstHeader(m.Header, errorClassHeader))}
 }
 
 // firstHeader returns the first value of a header, without canonicalising its name.

@@ -95,7 +95,7 @@ func (s *Subscription) receiveLarge(in *inbound) {
 	actor.Detach(func() error {
 		defer s.arriving.Add(-body.Size())
 		if s.arriving.Add(body.Size()) > int64(s.queue.Bytes) {
-			return &Error{Busy, "too many large requests are arriving"}
+			return &Error{Code: Busy, Text: "too many large requests are arriving"}
 		}
 		in.msg.Data = make([]byte, body.Size())
 		if _, err := body.ReadAt(in.msg.Data, 0); err != nil {

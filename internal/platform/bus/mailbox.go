@@ -34,17 +34,17 @@ func (m *mailbox) add(in *inbound) (refused []*inbound, why *Error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.closed {
-		return []*inbound{in}, &Error{Draining, "service is stopping"}
+		return []*inbound{in}, &Error{Code: Draining, Text: "service is stopping"}
 	}
 	size := len(in.msg.Data)
 	for len(m.waiting) > 0 && (len(m.waiting) >= m.limits.Length || m.counted.bytes+size > m.limits.Bytes) {
 		if !m.limits.DropOldest {
 			m.counted.rejected++
-			return []*inbound{in}, &Error{Busy, "queue is full"}
+			return []*inbound{in}, &Error{Code: Busy, Text: "queue is full"}
 		}
 		m.counted.dropped++
 		refused = append(refused, m.pop())
-		why = &Error{Busy, "queue is full; dropped for a newer request"}
+		why = &Error{Code: Busy, Text: "queue is full; dropped for a newer request"}
 	}
 	m.waiting = append(m.waiting, in)
 	m.counted.bytes += size

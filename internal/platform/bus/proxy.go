@@ -24,7 +24,7 @@ type Proxy interface {
 }
 
 var (
-	errNotConnected = &Error{Unavailable, "not connected yet"}
+	errNotConnected = &Error{Code: Unavailable, Text: "not connected yet"}
 	errNotProxied   = errors.New("a proxy carries only requests and notifications")
 )
 

@@ -53,7 +53,7 @@ func (c *Call[Req, Rep]) Reply(rep Rep) {
 	}
 	body, err := c.rep.Encode(&rep)
 	if err != nil {
-		c.sub.fail(c.in, &Error{Internal, "encode reply: " + err.Error()})
+		c.sub.fail(c.in, &Error{Code: Internal, Text: "encode reply: " + err.Error()})
 		return
 	}
 	c.sub.reply(c.in, &nats.Msg{Subject: c.in.msg.Reply, Data: body})
@@ -116,7 +116,7 @@ func decodeCalls[Req, Rep any](s *Subscription, e contract.Endpoint[Req, Rep], b
 		call.sub = s
 		call.Deadline = in.deadline
 		if err := e.Request.Decode(in.msg.Data, &call.Request); err != nil {
-			call.Fail(&Error{BadRequest, err.Error()})
+			call.Fail(Errorf(BadRequest, "%v", err))
 			continue
 		}
 		calls = append(calls, call)

@@ -12,7 +12,7 @@ const startupPoll = 50 * time.Millisecond
 const maxRejoin = 300 * time.Millisecond
 
 // errStarting is no failed call in the metrics: it would show as a problem for minutes after a healthy start.
-var errStarting error = &Error{Unavailable, "no responders yet; the service may be starting"}
+var errStarting error = &Error{Code: Unavailable, Text: "no responders yet; the service may be starting"}
 
 // startup is the time in which the services of a node start side by side.
 type startup struct {

@@ -121,7 +121,7 @@ func (c *Conn) store(ctx context.Context, messages []StreamMessage, timeout time
 
 // errBeingStored means that a cluster is still replicating another copy of the message, which the relay of another
 // replica or an earlier attempt has sent. That copy may yet be lost, so the message counts as not acknowledged.
-var errBeingStored error = &Error{DeadlineExceeded, "another copy of the message is still being stored"}
+var errBeingStored error = Errorf(DeadlineExceeded, "another copy of the message is still being stored")
 
 // replicationShare is the part of an attempt's timeout for which it first waits for such a copy.
 const replicationShare = 100
@@ -177,10 +177,10 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 		return nil
 	case err := <-ack.Err():
 		if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) {
-			return &Error{Unavailable, "no stream has the subject"}
+			return &Error{Code: Unavailable, Text: "no stream has the subject"}
 		}
 		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) || errors.Is(err, nats.ErrDisconnected) {
-			return &Error{DeadlineExceeded, err.Error()}
+			return Errorf(DeadlineExceeded, "%v", err)
 		}
 		if hasCode(err, natsd.JSStreamDuplicateMessageConflict) {
 			return errBeingStored
@@ -192,6 +192,6 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 	case <-ack.Ok():
 		return nil
 	default:
-		return &Error{DeadlineExceeded, context.Cause(ctx).Error()}
+		return &Error{Code: DeadlineExceeded, Text: context.Cause(ctx).Error()}
 	}
 }

@@ -155,7 +155,7 @@ func (s *Subscription) work(context.Context) error {
 func (s *Subscription) handle(batch []*inbound) {
 	if s.ctx.Err() != nil {
 		for _, in := range batch {
-			s.fail(in, &Error{Draining, "service is stopping"})
+			s.fail(in, &Error{Code: Draining, Text: "service is stopping"})
 		}
 		return
 	}
@@ -165,7 +165,7 @@ func (s *Subscription) handle(batch []*inbound) {
 	var spans tracing.Batch
 	for _, in := range batch {
 		if !in.deadline.After(now) {
-			s.fail(in, &Error{DeadlineExceeded, "expired in the queue"})
+			s.fail(in, &Error{Code: DeadlineExceeded, Text: "expired in the queue"})
 			continue
 		}
 		if in.deadline.After(latestDeadline) {
@@ -203,6 +203,9 @@ func (s *Subscription) Drain(ctx context.Context) {
 
 // fail sends an error reply, unless the message is a notification.
 func (s *Subscription) fail(in *inbound, e *Error) {
+	if e.Code == Internal { // many callers retry in silence
+		s.conn.log.Warn("handling a request failed", telemetry.KeySubject, s.subject, telemetry.KeyErr, e)
+	}
 	m := &nats.Msg{Subject: in.msg.Reply}
 	putError(m, e)
 	in.span.End(string(e.Code))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 const (
@@ -20,7 +21,7 @@ const (
 )
 
 // ErrHung means that a system call has not returned within the timeout.
-var ErrHung = errors.New("the disk does not respond")
+var ErrHung = errclass.New(errclass.DiskHung, "the disk does not respond")
 
 // Run returns the result of work on a directory. If a Call on the directory or above it takes longer than the timeout,
 // Run cancels the work's context and returns ErrHung without waiting for it. So the work must release what it shares

@@ -63,7 +63,9 @@ var advice = map[Class]string{
 		"and the CAs of both sides.",
 	NotTLS: "The other side does not speak TLS. Check the address, and whether both sides are configured for " +
 		"TLS.",
-	Login:     "The server does not accept the login. Correct the credentials, or allow them on the server.",
+	Login: "The server does not accept the login. Correct the credentials, or allow them on the server.",
+	WorkerLogin: "If that machine is to be this worker, and the node's clock is right, run " +
+		"`smeshery worker invite NAME`, and start the worker with the new token. Its data stays.",
 	Privilege: "The server denies this account the operation. Grant the account that right on the server.",
 	Connections: "The server allows no more connections. Close those of other clients, or raise the limit that " +
 		"the error names.",

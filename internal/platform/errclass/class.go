@@ -42,6 +42,7 @@ const (
 	TLSRefused           Class = "tls_refused"
 	NotTLS               Class = "not_tls"
 	Login                Class = "login"
+	WorkerLogin          Class = "worker_login"
 	Privilege            Class = "privilege"
 	Connections          Class = "connections"
 	RateLimit            Class = "rate_limit"

@@ -26,14 +26,17 @@ type Classified interface {
 }
 
 // New returns an error with a class: a sentinel, or an error that another process has sent.
-func New(class Class, text string) error { return &classified{class: class, text: text} }
+func New(class Class, text string) error { return With(class, errors.New(text)) }
+
+// With gives an error a class that its type does not tell.
+func With(class Class, err error) error { return &classified{error: err, class: class} }
 
 type classified struct {
+	error
 	class Class
-	text  string
 }
 
-func (e *classified) Error() string { return e.text }
+func (e *classified) Unwrap() error { return e.error }
 
 // ErrorClass implements Classified.
 func (e *classified) ErrorClass() Class { return e.class }
@@ -91,6 +94,7 @@ var errnos = map[syscall.Errno]Class{
 	syscall.ENOSPC:       NoSpace,
 	syscall.EDQUOT:       NoSpace,
 	syscall.EIO:          IO,
+	syscall.EBADMSG:      IO, // a checksum of the file system is wrong
 	syscall.ENOENT:       NotFound,
 	syscall.ENOTDIR:      WrongFileType,
 	syscall.EISDIR:       WrongFileType,

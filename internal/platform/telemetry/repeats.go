@@ -2,7 +2,6 @@ package telemetry
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"maps"
 	"slices"
@@ -24,7 +23,6 @@ const (
 	maxEvents = 1024
 	// forgetAfter is how long an event is remembered after it was last logged.
 	forgetAfter = 15 * time.Minute
-	maxError    = 500
 )
 
 // Repeats follows the warnings and errors of a process. It keeps a repeated message from flooding the log, and finds
@@ -41,11 +39,11 @@ type event struct{ service, message string }
 var excess = event{message: "further messages"}
 
 type history struct {
-	lines      *rate.Limiter
-	suppressed int
-	lastLogged time.Time
-	lastError  string
-	failures   streak
+	lines       *rate.Limiter
+	suppressed  int
+	lastLogged  time.Time
+	lastFailure Failure
+	failures    streak
 }
 
 // RepeatsOf returns the repeats of a logger from NewLogger, or derived from one; nil for other loggers.
@@ -65,16 +63,16 @@ func FromLibrary(ctx context.Context) context.Context {
 
 // observe notes a record, and reports whether it may be written. It then also returns how many before it were not.
 func (r *Repeats) observe(ctx context.Context, service string, record *slog.Record) (write bool, suppressed int) {
-	failure := ""
+	var failure Failure
 	if ctx.Value(libraryKey{}) == nil {
-		failure = errorOf(record)
+		failure = failureOf(record)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	h := r.historyOf(event{service, record.Message}, record.Time)
 	h.lastLogged = record.Time
-	if failure != "" {
-		h.lastError = failure
+	if failure.Text != "" {
+		h.lastFailure = failure
 		h.failures.add(record.Time)
 	}
 	if !h.lines.AllowN(record.Time, 1) {
@@ -84,17 +82,6 @@ func (r *Repeats) observe(ctx context.Context, service string, record *slog.Reco
 	suppressed = h.suppressed
 	h.suppressed = 0
 	return true, suppressed
-}
-
-// errorOf returns the error of a record; empty if it has none.
-func errorOf(record *slog.Record) (text string) {
-	record.Attrs(func(a slog.Attr) bool {
-		if a.Key == KeyErr && a.Value.Any() != nil {
-			text = fmt.Sprintf("%.*s", maxError, a.Value.String())
-		}
-		return text == ""
-	})
-	return text
 }
 
 // historyOf adds the event if it is new. The caller holds r.mu.
@@ -111,24 +98,24 @@ func (r *Repeats) historyOf(e event, now time.Time) *history {
 	return r.events[e]
 }
 
-// LastError returns the newest recent error that a service has logged with one of some messages; empty if there is
+// LastFailure returns the newest recent error that a service has logged with one of some messages; zero if there is
 // none. An empty service stands for all.
-func (r *Repeats) LastError(service string, messages ...string) (text string) {
+func (r *Repeats) LastFailure(service string, messages ...string) (last Failure) {
 	if r == nil {
-		return ""
+		return last
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	newest := time.Now().Add(-forgetAfter)
 	for e, h := range r.events {
 		isOfService := service == "" || e.service == service
-		isNewer := h.lastError != "" && h.lastLogged.After(newest)
+		isNewer := h.lastFailure.Text != "" && h.lastLogged.After(newest)
 		if isOfService && isNewer && slices.Contains(messages, e.message) {
 			newest = h.lastLogged
-			text = h.lastError
+			last = h.lastFailure
 		}
 	}
-	return text
+	return last
 }
 
 var failingDesc = prometheus.NewDesc("smeshery_process_failing_seconds",

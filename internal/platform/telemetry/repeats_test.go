@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 var errBroken = errors.New("broken")
@@ -56,11 +59,12 @@ func TestRepeats_FindsWorkThatKeepsFailing(t *testing.T) {
 				repeats := RepeatsOf(log)
 				for range streakAttempts * max(1, attemptGap/pause) {
 					time.Sleep(pause)
-					ForService(log, "state").Warn("storing failed; retrying", KeyErr, errBroken)
+					ForService(log, "state").Warn("storing failed; retrying", "dir", "/data", KeyErr, syscall.EROFS)
 				}
 				require.Contains(t, repeats.failing(time.Now()), event{"state", "storing failed; retrying"})
-				require.Equal(t, "broken", repeats.LastError("state", "storing failed; retrying"))
-				require.Empty(t, repeats.LastError("gossip", "storing failed; retrying"))
+				expected := Failure{Text: "storing failed (dir /data): read-only file system", Class: errclass.ReadOnly}
+				require.Equal(t, expected, repeats.LastFailure("state", "storing failed; retrying"))
+				require.Empty(t, repeats.LastFailure("gossip", "storing failed; retrying"))
 
 				time.Sleep(3*pause + minSilence)
 				require.Empty(t, repeats.failing(time.Now()))

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/dialer"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
@@ -30,6 +31,9 @@ type StatusError struct {
 }
 
 func (e *StatusError) Error() string { return fmt.Sprintf("status %d: %.200q", e.Status, e.Body) }
+
+// ErrorClass implements errclass.Classified.
+func (e *StatusError) ErrorClass() errclass.Class { return errclass.OfHTTP(e.Status) }
 
 // statusOf returns 0 if there was no reply.
 func statusOf(err error) int {

@@ -3,6 +3,7 @@ package enrollment
 import (
 	"crypto"
 	"crypto/x509"
+	"errors"
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/platform/mtls"
@@ -97,6 +98,12 @@ func (r *Registry) Authenticate(cert *x509.Certificate) (Worker, error) {
 		return Worker{}, err
 	}
 	return workerOf(cert), nil
+}
+
+// RefusedWorker returns whom Authenticate has refused, if the name in the certificate can be believed: either the CA
+// has signed it, or the list has its key. A revoked server does not count, because the operator wants it refused.
+func (r *Registry) RefusedWorker(cert *x509.Certificate, refusal error) (_ Worker, ok bool) {
+	return workerOf(cert), errors.Is(refusal, ErrUnlisted) || r.CheckListed(cert) == nil
 }
 
 // CheckListed returns ErrRevoked or ErrUnlisted unless the list has the key of a certificate. It checks no signature.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
@@ -19,7 +20,7 @@ var (
 	ErrNoProvider     = errors.New("postdata: no provider specified")
 	ErrReferenceLabel = errors.New("postdata: reference label mismatch")
 	ErrNonceNotFound  = errors.New("postdata: nonce not found")
-	ErrDiskFull       = errors.New("postdata: disk is full")
+	ErrDiskFull       = errclass.New(errclass.NoSpace, "postdata: disk is full")
 	ErrUnconfirmed    = errors.New("postdata: the deletion of these labels is not confirmed")
 	ErrCanceled       = errors.New("postdata: canceled")
 	// ErrInvalidProof is about labels on disk: proofs are verified before they are returned.
@@ -56,6 +57,14 @@ func (e *AlteredError) Error() string {
 		return fmt.Sprintf("postdata: %s %s", e.File, e.Reason)
 	}
 	return fmt.Sprintf("postdata: %s is altered at byte %d: %s", e.File, e.Offset, e.Reason)
+}
+
+// ErrorClass implements errclass.Classified.
+func (e *AlteredError) ErrorClass() errclass.Class {
+	if e.Missing || e.WholeFile {
+		return errclass.LabelsMissing
+	}
+	return errclass.Unknown
 }
 
 // diskError wraps an error of a full disk in ErrDiskFull.

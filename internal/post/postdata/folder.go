@@ -18,6 +18,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -186,14 +187,14 @@ func (f *folder) remove(name string) error {
 func (f *folder) metadata() (*post.Metadata, error) {
 	raw, err := f.read(post.MetadataFile)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w in %s", ErrMetadataMissing, f.path)
+		return nil, errclass.With(errclass.Metadata, fmt.Errorf("%w in %s", ErrMetadataMissing, f.path))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read metadata: %w", err)
 	}
 	m, err := post.ParseMetadata(raw)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", post.MetadataFile, err)
+		return nil, errclass.With(errclass.Metadata, fmt.Errorf("%s: %w", post.MetadataFile, err))
 	}
 	return m, nil
 }

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"sync"
 
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -36,6 +38,31 @@ func Inspect(dir Dir, m *post.Metadata) error {
 		return ErrNonceMissing
 	}
 	return nil
+}
+
+// CheckReadable fails if the process may not read a label file. Otherwise only the next proof would show that.
+func CheckReadable(dir Dir) error {
+	f, err := dir.open()
+	if err != nil {
+		return err
+	}
+	defer f.close()
+	files, err := f.list()
+	for _, file := range files {
+		const ownerReads = 0o400
+		inode, _ := hostos.InodeOf(file.info)
+		if int(inode.UID) == os.Geteuid() && file.info.Mode()&ownerReads != 0 {
+			continue
+		}
+		opened, err := f.open(file.name)
+		if errors.Is(err, fs.ErrPermission) {
+			return err
+		}
+		if err == nil {
+			f.closeFile(opened)
+		}
+	}
+	return err
 }
 
 // Surplus fails if there are labels that the metadata does not describe. A run deletes

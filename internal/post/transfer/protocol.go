@@ -54,6 +54,9 @@ func NewKey() (*Key, error) {
 // errMissing stands for all errors of a copy that lacks the requested labels.
 var errMissing = errors.New("the source lacks these labels")
 
+// errorClassHeader has the class of the error in a reply.
+const errorClassHeader = "Smeshery-Error-Class"
+
 // statuses has the HTTP status for each kind of error of a postdata.Supplier.
 var statuses = map[int]error{
 	http.StatusUnprocessableEntity: postdata.ErrBadSectors,

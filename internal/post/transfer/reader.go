@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -221,11 +222,12 @@ func (r *Reader) get(ctx context.Context, path string, query url.Values) (io.Rea
 	if !known {
 		kind = postdata.ErrUnreachable
 	}
-	return nil, fmt.Errorf("%w: storage worker %s: %.300s", kind, r.server.Worker, strings.TrimSpace(string(text)))
+	cause := errclass.New(errclass.Named(response.Header.Get(errorClassHeader)), strings.TrimSpace(string(text)))
+	return nil, fmt.Errorf("%w: storage worker %s: %.300w", kind, r.server.Worker, cause)
 }
 
 func (r *Reader) unreachable(err error) error {
-	// The cause is only text, so that an error of the network is not taken for one of the target's disk.
-	cause := strings.ReplaceAll(err.Error(), "\n", "; ")
-	return fmt.Errorf("%w: storage worker %s: %s", postdata.ErrUnreachable, r.server.Worker, cause)
+	// The cause keeps only its class, so that an error of the network is not taken for one of the target's disk.
+	cause := errclass.New(errclass.Of(err), strings.ReplaceAll(err.Error(), "\n", "; "))
+	return fmt.Errorf("%w: storage worker %s: %w", postdata.ErrUnreachable, r.server.Worker, cause)
 }

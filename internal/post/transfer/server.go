@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -107,6 +108,7 @@ func (s *Server) withCopy(serve func(http.ResponseWriter, *http.Request, postdat
 		}
 		connlimit.Authenticated(r.Context().Value(connKey{}).(net.Conn))
 		if err := serve(w, r, from); err != nil {
+			w.Header().Set(errorClassHeader, string(errclass.Of(err)))
 			http.Error(w, err.Error(), statusOf(err))
 		}
 	}

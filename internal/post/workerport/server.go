@@ -36,7 +36,9 @@ type Config struct {
 	ScryptN uint64
 	// Handlers has for each role a handler for each subject that its workers may use.
 	Handlers map[string]map[string]Handler
-	Log      *slog.Logger
+	// Refused is called for each request that is refused to a worker which has joined. Strangers cause no call.
+	Refused func(worker string, reason error)
+	Log     *slog.Logger
 }
 
 // Handler handles an encoded request of the worker with a name. A *bus.Error reaches the worker as it is.

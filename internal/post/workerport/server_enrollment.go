@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
@@ -31,6 +32,9 @@ func (s *Server) authenticate(ctx context.Context, cert *x509.Certificate) (enro
 		worker, err = s.cfg.Registry.Authenticate(cert)
 	}
 	if err != nil {
+		if member, ok := s.cfg.Registry.RefusedWorker(cert, err); ok {
+			s.cfg.Refused(member.Name(), errclass.With(errclass.WorkerLogin, err))
+		}
 		return worker, forbidden(err)
 	}
 	if s.cfg.Registry.CompleteRenewal(cert) {

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
@@ -48,6 +49,8 @@ type node struct {
 	ahead   atomic.Int64
 	hanging chan struct{}
 	failing atomic.Bool
+	// refused has the class of the last refusal of each worker.
+	refused sync.Map
 }
 
 func newNode(t *testing.T) *node { return newReplica(t, newSeed()) }
@@ -69,7 +72,8 @@ func newReplica(t *testing.T, caSeed []byte) *node {
 	n.Server, err = Listen(t.Context(), Config{
 		Address: "127.0.0.1:0", Registry: registry, Settings: []byte("settings"), Log: quiet,
 		Handlers: map[string]map[string]Handler{storage: handlers}, Ready: n.ready,
-		Sync: func(context.Context) error { return nil },
+		Refused: func(worker string, reason error) { n.refused.Store(worker, errclass.Of(reason)) },
+		Sync:    func(context.Context) error { return nil },
 	})
 	require.NoError(t, err)
 	var running actor.Group
@@ -375,4 +379,22 @@ func FuzzReadNotification(f *testing.F) {
 		require.NoError(t, err)
 		require.Equal(t, []any{subject, body}, []any{sameSubject, sameBody})
 	})
+}
+
+func TestRefused_NamesOnlyWorkersThatHaveJoined(t *testing.T) {
+	seed := newSeed()
+	n := newReplica(t, seed)
+	workers := map[string]worker{
+		"expired": n.worker("expired"),
+		"revoked": n.worker("revoked"),
+		"unknown": n.client(newReplica(t, seed).worker("unknown").dir),
+	}
+	require.NoError(t, n.cfg.Registry.Revoke("revoked"))
+	n.ahead.Store(int64(400 * day))
+	for name, c := range workers {
+		_, err := c.Settings(t.Context())
+		require.ErrorIs(t, err, bus.Forbidden)
+		class, _ := n.refused.Load(name)
+		require.Equal(t, name == "expired", class == errclass.WorkerLogin, name)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -14,6 +15,7 @@ type BackupResult struct {
 	File       string
 	Identities []wire.NodeID
 	Error      string
+	ErrorClass errclass.Class
 }
 
 // RecentBackups reads the last success and the last failure of each replica, unless they have expired. The newest

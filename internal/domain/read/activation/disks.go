@@ -92,6 +92,7 @@ func mergeEmptyPlaces(sorted []Disk) (disks []Disk) {
 		isDisk := row.Name != ""
 		if isDisk && !row.Mounted {
 			row.Status.Error = "" // it is from the time when the disk was mounted
+			row.Status.ErrorClass = ""
 		}
 		last := len(disks) - 1
 		isNewPlace := last < 0 || disks[last].Place != row.Place
@@ -100,6 +101,7 @@ func mergeEmptyPlaces(sorted []Disk) (disks []Disk) {
 			disks = append(disks, row)
 		case !disks[last].Mounted:
 			disks[last].Status.Error = row.Status.Error
+			disks[last].Status.ErrorClass = row.Status.ErrorClass
 			disks[last].Seen = row.Seen
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -81,11 +82,12 @@ const (
 
 // Incident is something that recently went wrong for a local identity.
 type Incident struct {
-	Event    string
-	Node     wire.NodeID
-	Kind     uint8
-	TaskKind contract.TaskKind
-	Text     string
+	Event      string
+	Node       wire.NodeID
+	Kind       uint8
+	TaskKind   contract.TaskKind
+	Text       string
+	ErrorClass errclass.Class
 	// Epoch is the one for which an ATX is missing; 0 for other incidents.
 	Epoch wire.EpochID
 }

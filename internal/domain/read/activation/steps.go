@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -70,7 +71,8 @@ type IdentityStep struct {
 	Until time.Time
 	Since time.Time
 	// Message is why the identity does not advance; empty if it does.
-	Message string
+	Message      string
+	MessageClass errclass.Class
 	// Remote is set if a post-service has to provide the data; otherwise post-workers initialize
 	// it.
 	Remote bool
@@ -131,6 +133,7 @@ func (r *stepRow) columns() store.Columns {
 		"publish_epoch":    &r.Publish,
 		"until":            &r.untilNanos,
 		"message":          &r.Message,
+		"message_class":    &r.MessageClass,
 		"since":            &r.Since,
 		"remote":           &r.Remote,
 		"connected":        &r.Connected,

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -32,6 +33,7 @@ type Task struct {
 	// Advanced is when Done last changed. Each of these may be nil.
 	Deadline, Heartbeat, Advanced, Ended *time.Time
 	Error                                string
+	ErrorClass                           errclass.Class
 	// Delayed is set while it waits for a retry after a failure.
 	Delayed bool
 }

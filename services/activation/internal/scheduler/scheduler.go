@@ -99,7 +99,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 		return nil, err
 	}
 	s.tasks = queue
-	s.storage = workerlistener.New(cfg, deps.DB, deps.Bus, deps.Log)
+	s.storage = workerlistener.New(cfg, deps.DB, deps.Bus, deps.Log, deps.Registry)
 	s.provider = &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
 	s.poets, err = poets.New(cfg.Schedules.All, poets.Config{

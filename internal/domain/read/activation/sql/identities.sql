@@ -99,11 +99,12 @@ ORDER BY began
 -- name: steps
 -- Data that is missing, damaged or contradicts the identity's ATXs replaces the message of the identity.
 WITH s AS (
-	SELECT node_id, name, step, publish_epoch, until, message, since, remote, false AS stopped
+	SELECT node_id, name, step, publish_epoch, until, message, since, remote, false AS stopped, message_class
 	FROM activation.steps
 	WHERE node_id NOT IN (SELECT node_id FROM activation.signing_records WHERE stopped)
 	UNION ALL
-	SELECT r.node_id, coalesce(s.name, o.key_file, ''), r.state, 0, 0, r.reason, to_timestamp(r.since / 1e6), false, true
+	SELECT r.node_id, coalesce(s.name, o.key_file, ''), r.state, 0, 0, r.reason, to_timestamp(r.since / 1e6),
+		false, true, ''
 	FROM activation.signing_records AS r
 	LEFT JOIN activation.steps AS s USING (node_id)
 	LEFT JOIN activation.identity_options AS o USING (node_id)
@@ -122,6 +123,10 @@ SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
 			'its PoST data has the commitment %s, but its ATXs have %s: bring the right data, or delete this data and initialize it again',
 			encode(coalesce(p.commitment, d.commitment), 'hex'), encode(a.commitment, 'hex'))
 		ELSE s.message END AS message,
+	CASE WHEN p.node_id IS NULL AND d.unavailable_reason <> '' THEN coalesce((
+			SELECT flaw_class FROM activation.copies AS c
+			WHERE (c.node_id, c.disk, c.place, c.dir) = (d.node_id, d.disk, d.place, d.dir)), '')
+		ELSE s.message_class END AS message_class,
 	s.since, s.remote,
 	p.node_id IS NOT NULL AS connected,
 	coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0) AS units,

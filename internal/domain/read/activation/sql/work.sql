@@ -110,7 +110,7 @@ LEFT JOIN activation.post_services AS p USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
 
 -- name: tasks
-SELECT t.id, t.kind, t.state, t.dir, t.done, t.total, t.error,
+SELECT t.id, t.kind, t.state, t.dir, t.done, t.total, t.error, t.error_class,
 	t.node_id AS node,
 	coalesce(t.worker, '') AS worker,
 	coalesce(CASE WHEN t.kind <> 'PostInit' THEN t.target_disk END, s.disk, '') AS disk,

@@ -348,6 +348,7 @@ CREATE TABLE steps (
 	-- Nanoseconds since 1970; 0 where nothing is waited for.
 	until         bigint NOT NULL DEFAULT 0,
 	message       text NOT NULL DEFAULT '',
+	message_class text NOT NULL DEFAULT '',
 	since         timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
 	remote        boolean NOT NULL DEFAULT false,
 	-- These are the names of smeshery.v1.IdentityState, so that no client meets a state without a name.
@@ -424,6 +425,7 @@ CREATE TABLE backups (
 	file       text NOT NULL,
 	identities bytea[] NOT NULL,
 	error      text NOT NULL,
+	error_class text NOT NULL DEFAULT '',
 	PRIMARY KEY (instance, succeeded)
 );
 COMMENT ON TABLE backups IS 'The last backup that each replica has written and read back, and its last attempt that failed.';
@@ -466,6 +468,7 @@ CREATE TABLE tasks (
 	result        bytea,
 	-- Why it failed, or why it waits again.
 	error         text NOT NULL DEFAULT '',
+	error_class   text NOT NULL DEFAULT '',
 	created_at    timestamptz NOT NULL DEFAULT clock.clock_timestamp(),
 	ended_at      timestamptz,
 	taken_at      timestamptz,
@@ -622,6 +625,7 @@ CREATE TABLE copies (
 	complete      boolean NOT NULL,
 	invalid       boolean NOT NULL DEFAULT false,
 	flaw          text NOT NULL DEFAULT '',
+	flaw_class    text NOT NULL DEFAULT '',
 	bytes         bigint NOT NULL,
 	extent        bigint NOT NULL,
 	stamp         bigint NOT NULL DEFAULT 0,

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/blobstore"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -125,7 +126,7 @@ func (w *Writer) Run(ctx context.Context) {
 	}
 	for range actor.Every(ctx, min(w.cfg.Interval, pollInterval)) {
 		if _, err := w.backUpIf(ctx, w.isDue); err != nil && ctx.Err() == nil {
-			err = errors.Join(err, w.save(ctx, result{failure: err.Error()}))
+			err = errors.Join(err, w.save(ctx, result{failure: err.Error(), class: errclass.Of(err)}))
 			w.cfg.Log.Warn("backup failed; retrying", telemetry.KeyErr, err)
 		}
 	}
@@ -249,6 +250,7 @@ type result struct {
 	file       string
 	identities []wire.NodeID
 	failure    string
+	class      errclass.Class
 }
 
 func (w *Writer) save(ctx context.Context, r result) error {
@@ -257,7 +259,7 @@ func (w *Writer) save(ctx context.Context, r result) error {
 	}
 	return store.Exec(ctx, w.cfg.Transfer.DB, statement("save_result"), pgx.StrictNamedArgs{
 		"instance": w.cfg.Replica, "validity": validIntervals * max(w.cfg.Interval, pollInterval),
-		"file": r.file, "identities": r.identities, "error": sanitize(r.failure),
+		"file": r.file, "identities": r.identities, "error": sanitize(r.failure), "error_class": r.class,
 	})
 }
 

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"syscall"
 
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -20,7 +22,7 @@ type failures struct {
 }
 
 // Report notes the outcome of an identity's registration or request for a proof. It logs the first
-// failure, because thousands of identities fail in the same way.
+// failure and each change of its class, because thousands of identities fail in the same way.
 func (s *Server) Report(id wire.NodeID, publish wire.EpochID, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -37,8 +39,8 @@ func (s *Server) Report(id wire.NodeID, publish wire.EpochID, err error) {
 	if !isFirst && isOnlyTimeout(err) {
 		return
 	}
-	if isFirst || isOnlyTimeout(f.last) {
-		s.deps.Log.Warn("PoET request failed", "poet", s.name, "smesher", id, "err", fmt.Sprintf("%.500s", err))
+	if isFirst || isOnlyTimeout(f.last) || errclass.Of(err) != errclass.Of(f.last) {
+		s.deps.Log.Warn("PoET request failed", "poet", s.name, "smesher", id, "err", telemetry.Shortened(err))
 	}
 	f.last = err
 }

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -49,7 +49,7 @@ func (w *worker) prefetchCertificates(ctx context.Context, group *actor.Group) {
 	for _, server := range w.poets(nil) {
 		group.Spawn(func() {
 			if err := server.Certify(ctx, w.id, request); err != nil && ctx.Err() == nil {
-				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", fmt.Sprintf("%.500s", err))
+				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", telemetry.Shortened(err))
 			}
 		})
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -110,12 +111,13 @@ func (r *reporter) setMessage(ctx context.Context, reason error) {
 	r.storedRow = stepRow{} // the next step must be written, to remove the message
 	err := r.retryIfHung(ctx, "message", func(ctx context.Context) error {
 		return store.Exec(ctx, r.deps.DB, statement("save_message"), pgx.StrictNamedArgs{
-			"node_id": r.id,
-			"name":    r.deps.Name(r.id),
-			"step":    string(cmp.Or(r.lastStep, read.StepWaitWindow)),
-			"message": sanitize(reason),
-			"lease":   r.lease,
-			"term":    r.term,
+			"node_id":       r.id,
+			"name":          r.deps.Name(r.id),
+			"step":          string(cmp.Or(r.lastStep, read.StepWaitWindow)),
+			"message":       sanitize(reason),
+			"message_class": errclass.Of(reason),
+			"lease":         r.lease,
+			"term":          r.term,
 		})
 	})
 	if err != nil && ctx.Err() == nil {

@@ -72,7 +72,7 @@ func normalize(r *contract.AnnounceRequest) {
 func sanitizeStatus(status *contract.DiskStatus) {
 	texts := []*string{
 		&status.Path, &status.Device, &status.Error, &status.Warning, &status.KeyFile,
-		&status.Machine, &status.FileSystem,
+		&status.ErrorClass, &status.Machine, &status.FileSystem,
 	}
 	status.Drives = slices.Clone(status.Drives)
 	for i := range status.Drives {

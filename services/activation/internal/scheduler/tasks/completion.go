@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -67,16 +68,14 @@ func (c *completion) complete(ctx context.Context) error {
 
 func (c *completion) fail(ctx context.Context) error {
 	c.event = eventFailed
-	args := pgx.StrictNamedArgs{"error": sanitize(c.report.reason())}
+	args := c.report.errorArgs()
 	return c.transition(ctx, statement("fail"), args, specOf(c.task.kind).onFail)
 }
 
 func (c *completion) retry(ctx context.Context) error {
 	c.event = eventRetry
-	args := pgx.StrictNamedArgs{
-		"error":    sanitize(c.report.reason()),
-		"delay_ms": min(boundedCount(c.report.Delay), maxDelay.Milliseconds()),
-	}
+	args := c.report.errorArgs()
+	args["delay_ms"] = min(boundedCount(c.report.Delay), maxDelay.Milliseconds())
 	return c.transition(ctx, statement("retry"), args, specOf(c.task.kind).onRetry)
 }
 
@@ -90,7 +89,8 @@ func (c *completion) reject(ctx context.Context) error {
 	if c.task.kind.OnDisk() {
 		suspect = c.report.diskName // workers that share the disk would return the same result
 	}
-	args := pgx.StrictNamedArgs{"error": sanitize(c.report.reason()), "suspect": suspect}
+	args := c.report.errorArgs()
+	args["suspect"] = suspect
 	return c.transition(ctx, statement("reject"), args, specOf(c.task.kind).onReject)
 }
 
@@ -109,4 +109,9 @@ func (c *completion) transition(ctx context.Context, transition string, args pgx
 // senderHasCopy reports whether the report comes from the disk with the task's copy. No other sender may discredit it.
 func (c *completion) senderHasCopy() bool {
 	return !c.report.remote && c.report.diskName == c.task.location.Disk
+}
+
+// errorArgs returns the arguments with which a transition stores why the attempt has failed.
+func (r *finishReport) errorArgs() pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{"error": sanitize(r.reason()), "error_class": errclass.Named(r.ErrorClass)}
 }

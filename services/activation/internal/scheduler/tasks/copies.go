@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -30,6 +31,7 @@ type copyRow struct {
 	Units, Growing                      uint32
 	Complete, Invalid                   bool
 	Flaw, Borrowed                      string
+	FlawClass                           errclass.Class
 	Nonce, Bytes, Extent, Stamp, Origin int64
 }
 
@@ -44,6 +46,7 @@ func (q *Queue) rowOf(reported *contract.Copy) copyRow {
 		Complete:   data.Complete,
 		Invalid:    reported.Invalid,
 		Flaw:       sanitize(reported.Flaw),
+		FlawClass:  errclass.Named(reported.FlawClass),
 		Borrowed:   sanitize(strings.Join(files.Borrowed, " ")),
 		Bytes:      boundedCount(files.Bytes),
 		Extent:     boundedCount(files.Extent),
@@ -137,8 +140,9 @@ func (u *copyUpdate) put(row copyRow) {
 	args := u.argsOf(row.copyKey)
 	maps.Copy(args, pgx.StrictNamedArgs{
 		"commitment": row.Commitment, "units": row.Units, "growing": row.Growing, "nonce": row.Nonce,
-		"complete": row.Complete, "invalid": row.Invalid, "flaw": row.Flaw, "borrowed": row.Borrowed,
-		"bytes": row.Bytes, "extent": row.Extent, "stamp": row.Stamp, "origin": row.Origin,
+		"complete": row.Complete, "invalid": row.Invalid, "flaw": row.Flaw, "flaw_class": row.FlawClass,
+		"borrowed": row.Borrowed,
+		"bytes":    row.Bytes, "extent": row.Extent, "stamp": row.Stamp, "origin": row.Origin,
 	})
 	u.batch.Queue(statement("store_copy"), args)
 	if known {

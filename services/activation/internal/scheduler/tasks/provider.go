@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
 )
@@ -164,8 +165,8 @@ func (p *Provider) submitAndWait(ctx context.Context, task *submission) (result 
 		return nil, false, fmt.Errorf("wait for %s: %w", task.kind, err)
 	}
 	if status.State != contract.TaskStateCompleted {
-		reason := cmp.Or(status.Text, string(status.State))
-		return nil, false, fmt.Errorf("%s: %w: %s", task.kind, ErrTask, reason)
+		reason := errclass.New(status.ErrorClass, cmp.Or(status.Text, string(status.State)))
+		return nil, false, fmt.Errorf("%s: %w: %w", task.kind, ErrTask, reason)
 	}
 	return status.Result, false, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -76,7 +77,8 @@ type Status struct {
 	State  contract.TaskState
 	Result []byte
 	// Text is why it failed, or waits again.
-	Text string
+	Text       string
+	ErrorClass errclass.Class
 }
 
 // New returns a queue on activation's tables. registry may be nil.

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -64,7 +65,7 @@ func (q *Queue) Reap(ctx context.Context) error {
 
 func (q *Queue) failLateTasks(ctx context.Context) error {
 	late, err := store.Query[contract.TaskKind](ctx, q.db, statement("select_late")+statement("fail"),
-		pgx.StrictNamedArgs{"error": "not done in time"}).All()
+		pgx.StrictNamedArgs{"error": "not done in time", "error_class": errclass.Unknown}).All()
 	if err != nil || len(late) == 0 {
 		return err
 	}
@@ -78,7 +79,10 @@ func (q *Queue) failLateTasks(ctx context.Context) error {
 // failInitsWithWrongCommitment is needed because an identity's first ATX may arrive after its data was begun.
 func (q *Queue) failInitsWithWrongCommitment(ctx context.Context) error {
 	failed, err := q.db.Exec(ctx, statement("select_inits_with_wrong_commitment")+statement("fail"),
-		pgx.StrictNamedArgs{"error": "the commitment of the data contradicts the identity's first ATX"})
+		pgx.StrictNamedArgs{
+			"error":       "the commitment of the data contradicts the identity's first ATX",
+			"error_class": errclass.Unknown,
+		})
 	if failed.RowsAffected() > 0 {
 		q.notifyWaiters()
 	}

@@ -47,7 +47,9 @@ func TestTransitions_DoWhatTheDocumentationSays(t *testing.T) {
 		selectAll = "WITH chosen AS (SELECT *, false AS worker_lost, '' AS disk, '' AS place FROM tasks)"
 	)
 	q := queue(t, Config{})
-	args := pgx.NamedArgs{"worker": "w", "error": "", "delay_ms": 0, "done": 0, "created_at": q.clock.Now()}
+	args := pgx.NamedArgs{
+		"worker": "w", "error": "", "error_class": "", "delay_ms": 0, "done": 0, "created_at": q.clock.Now(),
+	}
 	for name, documented := range documentedTransitions(t) {
 		t.Run(name, func(t *testing.T) {
 			q.exec(t, taskInEachState)

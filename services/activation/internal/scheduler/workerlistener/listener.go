@@ -12,11 +12,15 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/workerport"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
@@ -29,10 +33,11 @@ type Listener struct {
 	cfg     config.WorkerListener
 	scryptN uint64
 	// secret is what the CA is derived from. Replicas have a configured one.
-	secret keyfile.TransferSecret
-	db     *store.DB
-	bus    *bus.Conn
-	log    *slog.Logger
+	secret   keyfile.TransferSecret
+	db       *store.DB
+	bus      *bus.Conn
+	log      *slog.Logger
+	refusals *prometheus.CounterVec
 	// registry and server are nil while it is off.
 	registry *enrollment.Registry
 	server   *workerport.Server
@@ -46,10 +51,12 @@ type Listener struct {
 }
 
 // New returns a listener; it does no I/O.
-func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger) *Listener {
+func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger, metrics metric.Registry) *Listener {
 	return &Listener{
 		cfg: cfg.WorkerListener, scryptN: uint64(cfg.Network.Post.ScryptN), secret: cfg.TransferSecret,
 		db: db, bus: conn, log: log,
+		refusals: metric.CounterVec(metrics, "smeshery_activation_worker_refusals_total",
+			"Requests that were refused because of the certificate of a worker that has joined.", "worker"),
 	}
 }
 
@@ -81,13 +88,19 @@ func (l *Listener) open(ctx context.Context) error {
 	}
 	l.server, err = workerport.Listen(ctx, workerport.Config{
 		Address: l.cfg.Address, Registry: l.registry, Sync: l.sync, Ready: l.ready,
-		Settings: l.cfg.Settings, ScryptN: l.scryptN, Handlers: handlers, Log: l.log,
+		Settings: l.cfg.Settings, ScryptN: l.scryptN, Handlers: handlers, Refused: l.noteRefusal, Log: l.log,
 	})
 	if err != nil {
 		return err
 	}
 	_ = l.sync(ctx) // a worker may have been revoked while this replica was down; Run retries, and logs the error
 	return nil
+}
+
+// noteRefusal lets the status tell a worker that is refused from one that is silent.
+func (l *Listener) noteRefusal(worker string, reason error) {
+	l.refusals.WithLabelValues(worker).Inc()
+	l.log.Warn("worker refused", "worker", worker, telemetry.KeyErr, reason)
 }
 
 // Run serves the workers until ctx ends.

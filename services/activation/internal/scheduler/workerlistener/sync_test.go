@@ -54,7 +54,7 @@ func (c *cluster) start(dir string) replica {
 	c.t.Cleanup(conn.Close)
 	cfg := &config.Config{WorkerListener: config.WorkerListener{Address: "127.0.0.1:0", Dir: dir}}
 	cfg.TransferSecret = c.secret
-	listener := New(cfg, c.db, conn, quiet)
+	listener := New(cfg, c.db, conn, quiet, nil)
 	require.NoError(c.t, listener.Open(c.t.Context()))
 	running, ctx := actor.NewGroup(c.t.Context())
 	running.Go(func() error { return listener.Run(ctx) })

@@ -13,9 +13,9 @@ SELECT node_id FROM signing_records WHERE state = 'retired'
 DELETE FROM backups WHERE expires_at < clock.now()
 
 -- name: save_result
-INSERT INTO backups (instance, succeeded, ended_at, expires_at, file, identities, error)
+INSERT INTO backups (instance, succeeded, ended_at, expires_at, file, identities, error, error_class)
 VALUES (@instance, @error::text = '', clock.now(), clock.now() + @validity::interval, @file,
-	coalesce(@identities::bytea[], '{}'), @error)
+	coalesce(@identities::bytea[], '{}'), @error, @error_class)
 ON CONFLICT (instance, succeeded) DO UPDATE
 SET ended_at = excluded.ended_at, expires_at = excluded.expires_at, file = excluded.file,
-	identities = excluded.identities, error = excluded.error
+	identities = excluded.identities, error = excluded.error, error_class = excluded.error_class

@@ -6,17 +6,17 @@ FROM unnest(@node_ids::bytea[], @names::text[], @steps::text[], @publish_epochs:
 	AS n (node_id, name, step, publish_epoch, until, message, remote, lease, term)
 JOIN lease AS l ON l.name = n.lease AND l.term = n.term
 ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step, publish_epoch = excluded.publish_epoch,
-	until = excluded.until, message = excluded.message, remote = excluded.remote,
+	until = excluded.until, message = excluded.message, message_class = '', remote = excluded.remote,
 	since = CASE WHEN s.step = excluded.step AND s.publish_epoch = excluded.publish_epoch
 		THEN s.since ELSE clock.clock_timestamp() END
 
 -- name: save_message
 -- A stored step is kept, unless it says that the identity is stopped: a worker that has a message is running.
-INSERT INTO steps AS s (node_id, name, step, message)
-SELECT @node_id, @name, @step, @message
+INSERT INTO steps AS s (node_id, name, step, message, message_class)
+SELECT @node_id, @name, @step, @message, @message_class
 FROM lease
 WHERE name = @lease AND term = @term
-ON CONFLICT (node_id) DO UPDATE SET message = excluded.message,
+ON CONFLICT (node_id) DO UPDATE SET message = excluded.message, message_class = excluded.message_class,
 	step = CASE s.step WHEN 'stopped' THEN excluded.step ELSE s.step END
 
 -- name: mark_stopped
@@ -24,5 +24,6 @@ INSERT INTO steps AS s (node_id, name, step)
 SELECT node_id, name, $3
 FROM unnest($1::bytea[], $2::text[]) AS stopped (node_id, name)
 ON CONFLICT (node_id) DO UPDATE
-SET step = excluded.step, publish_epoch = 0, until = 0, message = '', since = clock.clock_timestamp()
+SET step = excluded.step, publish_epoch = 0, until = 0, message = '', message_class = '',
+	since = clock.clock_timestamp()
 WHERE s.step <> excluded.step

@@ -1,13 +1,15 @@
 -- A copy whose sampled_at is -infinity gets a sample as soon as its worker is idle.
 
 -- name: copies_on_disk
-SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, borrowed, bytes, extent, stamp, origin
+SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, flaw_class,
+	borrowed, bytes, extent, stamp, origin
 FROM copies
 WHERE disk = $1
 	AND place = $2
 
 -- name: copies_of_identity_on_disk
-SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, borrowed, bytes, extent, stamp, origin
+SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, flaw_class,
+	borrowed, bytes, extent, stamp, origin
 FROM copies
 WHERE disk = $1
 	AND place = $2
@@ -17,9 +19,9 @@ WHERE disk = $1
 -- Stores what a worker reports of a copy, unless its disk has been forgotten. A new row is preferred if the identity
 -- proved with these files before any scan listed them.
 INSERT INTO copies (
-	node_id, disk, place, dir, commitment, units, growing, nonce, complete, invalid, flaw,
+	node_id, disk, place, dir, commitment, units, growing, nonce, complete, invalid, flaw, flaw_class,
 	borrowed, bytes, extent, stamp, origin, preferred)
-SELECT @node_id, @disk, @place, @dir, @commitment, @units, @growing, @nonce, @complete, @invalid, @flaw,
+SELECT @node_id, @disk, @place, @dir, @commitment, @units, @growing, @nonce, @complete, @invalid, @flaw, @flaw_class,
 	@borrowed, @bytes, @extent, @stamp, @origin, EXISTS (
 		SELECT FROM post_data
 		WHERE (node_id, disk, place, dir) = (@node_id, @disk, @place, @dir)
@@ -28,7 +30,8 @@ SELECT @node_id, @disk, @place, @dir, @commitment, @units, @growing, @nonce, @co
 WHERE EXISTS (SELECT FROM disks WHERE name = @disk AND place = @place)
 ON CONFLICT (node_id, disk, place, dir) DO UPDATE
 SET commitment = excluded.commitment, units = excluded.units, growing = excluded.growing, nonce = excluded.nonce,
-	complete = excluded.complete, invalid = excluded.invalid, flaw = excluded.flaw, borrowed = excluded.borrowed,
+	complete = excluded.complete, invalid = excluded.invalid, flaw = excluded.flaw, flaw_class = excluded.flaw_class,
+	borrowed = excluded.borrowed,
 	bytes = excluded.bytes, extent = excluded.extent, stamp = excluded.stamp, origin = excluded.origin
 
 -- name: forget_copy

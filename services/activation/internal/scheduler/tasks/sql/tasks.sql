@@ -23,7 +23,8 @@ ON CONFLICT (kind, node_id, key) DO UPDATE
 SET phase = coalesce(@phase::bigint, t.phase), deadline = greatest(t.deadline, excluded.deadline), due = excluded.due,
 	traceparent = CASE WHEN t.state IN ('waiting') AND excluded.traceparent = '' THEN t.traceparent
 		ELSE excluded.traceparent END
-RETURNING id, state, coalesce(result, '') AS result, error AS text, input = @input AS same_input, deletable, done,
+RETURNING id, state, coalesce(result, '') AS result, error AS text, error_class,
+	input = @input AS same_input, deletable, done,
 	created_at, nullif(deadline, 'infinity') AS deadline, clock.clock_timestamp() AS now
 
 -- name: set_input
@@ -59,7 +60,7 @@ WHERE t.id = $1
 FOR UPDATE OF t
 
 -- name: ended
-SELECT id, state, coalesce(result, ''), error
+SELECT id, state, coalesce(result, ''), error, error_class
 FROM tasks
 WHERE id = ANY ($1::bigint[])
 	AND state IN ('completed', 'failed', 'cancelled')

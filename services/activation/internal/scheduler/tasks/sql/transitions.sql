@@ -7,7 +7,8 @@
 -- name: take
 -- The selection also returns the task's copy, and whether its previous worker was lost.
 UPDATE tasks AS t
-SET state = 'running', worker = @worker, attempts = t.attempts + 1, heartbeat = clock.clock_timestamp(), error = '',
+SET state = 'running', worker = @worker, attempts = t.attempts + 1, heartbeat = clock.clock_timestamp(),
+	error = '', error_class = '',
 	taken_at = clock.clock_timestamp(), advanced_at = clock.clock_timestamp(), measured_done = 0
 FROM chosen
 WHERE t.id = chosen.id
@@ -19,7 +20,8 @@ RETURNING t.id, t.attempts, t.kind, t.node_id, t.input, chosen.worker_lost,
 -- name: take_remote
 -- A post-service has no copy in the inventory, and reports no progress that could be measured.
 UPDATE tasks AS t
-SET state = 'running', worker = @worker, attempts = t.attempts + 1, heartbeat = clock.clock_timestamp(), error = ''
+SET state = 'running', worker = @worker, attempts = t.attempts + 1, heartbeat = clock.clock_timestamp(),
+	error = '', error_class = ''
 FROM chosen
 WHERE t.id = chosen.id
 	AND t.state::text IN ('waiting', 'running')
@@ -28,7 +30,7 @@ RETURNING t.id, t.attempts, t.kind, t.node_id, t.input, chosen.worker_lost,
 
 -- name: retry
 UPDATE tasks AS t
-SET state = 'waiting', worker = NULL, heartbeat = NULL, error = @error,
+SET state = 'waiting', worker = NULL, heartbeat = NULL, error = @error, error_class = @error_class,
 	traceparent = '', -- a task may fail for months, and its trace must not grow for ever
 	not_before = clock.clock_timestamp() + @delay_ms::bigint * interval '1 millisecond'
 FROM chosen
@@ -37,7 +39,7 @@ WHERE t.id = chosen.id
 
 -- name: reject
 UPDATE tasks AS t
-SET state = 'waiting', worker = NULL, heartbeat = NULL, error = @error, done = 0,
+SET state = 'waiting', worker = NULL, heartbeat = NULL, error = @error, error_class = @error_class, done = 0,
 	suspect = @suspect, suspected_at = clock.clock_timestamp()
 FROM chosen
 WHERE t.id = chosen.id
@@ -46,7 +48,7 @@ WHERE t.id = chosen.id
 -- name: requeue
 -- The selection also returns the error that operators see while the task waits.
 UPDATE tasks AS t
-SET state = 'waiting', worker = NULL, heartbeat = NULL, error = chosen.error, not_before = '-infinity'
+SET state = 'waiting', worker = NULL, heartbeat = NULL, error = chosen.error, error_class = '', not_before = '-infinity'
 FROM chosen
 WHERE t.id = chosen.id
 	AND t.state::text IN ('waiting', 'running')
@@ -60,7 +62,8 @@ WHERE t.id = chosen.id
 
 -- name: complete
 UPDATE tasks AS t
-SET state = 'completed', worker = NULL, heartbeat = NULL, error = '', ended_at = clock.clock_timestamp(),
+SET state = 'completed', worker = NULL, heartbeat = NULL,
+	error = '', error_class = '', ended_at = clock.clock_timestamp(),
 	result = coalesce(@result::bytea, ''), suspect = NULL, done = greatest(t.done, t.total)
 FROM chosen
 WHERE t.id = chosen.id
@@ -68,7 +71,8 @@ WHERE t.id = chosen.id
 
 -- name: fail
 UPDATE tasks AS t
-SET state = 'failed', worker = NULL, heartbeat = NULL, error = @error, ended_at = clock.clock_timestamp()
+SET state = 'failed', worker = NULL, heartbeat = NULL,
+	error = @error, error_class = @error_class, ended_at = clock.clock_timestamp()
 FROM chosen
 WHERE t.id = chosen.id
 	AND t.state::text IN ('waiting', 'running')
@@ -76,14 +80,15 @@ RETURNING t.kind
 
 -- name: cancel
 UPDATE tasks AS t
-SET state = 'cancelled', worker = NULL, heartbeat = NULL, error = '', ended_at = clock.clock_timestamp()
+SET state = 'cancelled', worker = NULL, heartbeat = NULL,
+	error = '', error_class = '', ended_at = clock.clock_timestamp()
 FROM chosen
 WHERE t.id = chosen.id
 	AND t.state::text IN ('waiting', 'running')
 
 -- name: resubmit
 UPDATE tasks AS t
-SET state = 'waiting', error = '', ended_at = NULL, result = NULL, not_before = '-infinity',
+SET state = 'waiting', error = '', error_class = '', ended_at = NULL, result = NULL, not_before = '-infinity',
 	deadline = coalesce(@deadline::timestamptz, 'infinity'), created_at = @created_at, done = @done,
 	target_disk = NULL, target_place = NULL, target_dir = NULL, source_disk = '', source_dir = ''
 FROM chosen
@@ -93,7 +98,7 @@ WHERE t.id = chosen.id
 -- name: replace
 -- The selection also returns the new input, the new times, and the server that requests the task.
 UPDATE tasks AS t
-SET state = 'waiting', worker = NULL, heartbeat = NULL, error = '', ended_at = NULL, result = NULL,
+SET state = 'waiting', worker = NULL, heartbeat = NULL, error = '', error_class = '', ended_at = NULL, result = NULL,
 	not_before = '-infinity', input = chosen.input, deadline = chosen.deadline, due = chosen.due,
 	requested_by = chosen.requested_by
 FROM chosen

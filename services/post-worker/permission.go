@@ -1,0 +1,44 @@
+package postworker
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+)
+
+// withUser adds the worker's user to an error about permissions.
+func withUser(err error) error {
+	if !errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	return fmt.Errorf("%w; this worker runs as user %d", err, os.Geteuid())
+}
+
+// withOwner is withUser for an error within a directory. It also adds the owner and the mode of the file, or of the
+// directory if that hides the file.
+func withOwner(dir postdata.Dir, err error) error {
+	denied, hasPath := errors.AsType[*fs.PathError](err)
+	if !hasPath || !errors.Is(err, fs.ErrPermission) {
+		return withUser(err)
+	}
+	defer diskwatch.Call(dir.String())()
+	name := filepath.Base(denied.Path)
+	info, statErr := os.Lstat(filepath.Join(dir.String(), name))
+	if statErr != nil {
+		name = "the directory"
+		info, statErr = os.Stat(dir.String())
+	}
+	if statErr != nil {
+		return withUser(err)
+	}
+	if inode, hasOwner := hostos.InodeOf(info); hasOwner {
+		err = fmt.Errorf("%w; %s belongs to user %d and has mode %03o", err, name, inode.UID, info.Mode().Perm())
+	}
+	return withUser(err)
+}
