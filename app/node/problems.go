@@ -93,10 +93,13 @@ func (c *selfCheck) check(now time.Time) {
 // report sends each service's problems with that service's credentials.
 func (c *selfCheck) report(found []problems.Finding) {
 	services := c.node.services()
-	for i, name := range slices.Sorted(maps.Keys(services)) {
+	names := slices.Sorted(maps.Keys(services))
+	// A service that keeps failing has no connection, and another one must report that.
+	firstConnected := slices.IndexFunc(names, func(name string) bool { return services[name].bus.Ready() == nil })
+	for i, name := range names {
 		r := contract.ProblemReport{Replica: c.replica}
 		for _, f := range found {
-			forWholeProcess := f.Service == "" && i == 0 // the first service reports these
+			forWholeProcess := f.Service == "" && i == firstConnected
 			switch {
 			case f.Service != name && !forWholeProcess:
 			case c.tracker.IsDue(f):
@@ -115,11 +118,15 @@ func (c *selfCheck) report(found []problems.Finding) {
 	}
 }
 
+// errorLead is by how much an error may precede the finding that it explains. An older one is of another fault.
+const errorLead = time.Minute
+
 // describe adds the real error to a finding, if the log has one.
 func (c *selfCheck) describe(f problems.Finding) contract.ProblemFinding {
-	last := c.repeats.LastFailure(f.Service, f.Logs...)
+	since := time.Now().Add(-c.tracker.Age(f) - errorLead)
+	last := c.repeats.LastFailure(f.Service, since, f.HasLog)
 	if service, message, ok := f.FailingOperation(); ok {
-		last = c.repeats.LastFailure(service, message)
+		last = c.repeats.LastFailure(service, since, func(logged string) bool { return logged == message })
 	}
 	return contract.ProblemFinding{
 		Problem: f.Name, Subject: f.Subject, Value: f.Value,

@@ -62,7 +62,7 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	require.Equal(t, contract.ProblemReport{
 		Replica: "state-1", Findings: []contract.ProblemFinding{{
 			Problem: "MessagesStuck", Subject: "A message has waited {duration} in the outbox of state",
-			Value: 100, Error: "no stream",
+			Value: 100, Error: "publishing the outbox failed: no stream",
 		}},
 	}, <-reports)
 	require.Empty(t, exported(0))

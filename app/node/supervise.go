@@ -36,7 +36,9 @@ var errExited = errors.New("service exited unexpectedly")
 // it was ever ready stops the node, unless the service is optional, Postgres, NATS or another service is
 // unavailable, its login is refused, or the database was replaced or is not that of the other replicas.
 func (n *Node) supervise(ctx context.Context, m module) {
-	n.supervisor.Supervise(ctx, m.name, func(ctx context.Context) error {
+	supervisor := n.supervisor
+	supervisor.Log = n.logOf(m.name) // the status looks for the error of a service in its own log
+	supervisor.Supervise(ctx, m.name, func(ctx context.Context) error {
 		err := n.run(ctx, m)
 		if err == nil {
 			err = errExited

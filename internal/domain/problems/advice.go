@@ -11,25 +11,26 @@ func adviseOnDatabase(s Setup, _ Place) string {
 	switch {
 	case s.PrivateDatabase:
 		return "The node runs its own Postgres, and starts it again by itself. If that fails, " +
-			s.log("Postgres") + " has the reason. Check the disk with the data directory, and the free memory."
+			s.log("Postgres") + " has the reason."
 	case s.Manager == Kubernetes:
 		return "Look at the pods of Postgres with `kubectl get pods`, or ask the operator of your external server. " +
 			"The node reconnects by itself."
 	default:
-		return "Start the Postgres server that `--database` names, or repair the connection to it. The node " +
-			"reconnects by itself."
+		return "Start the Postgres server that `--database` names, if it is stopped. Otherwise correct what the " +
+			"error names. The node reconnects by itself."
 	}
 }
 
 func adviseOnNATS(s Setup, _ Place) string {
 	switch {
 	case s.OneProcess:
-		return "The node has a built-in NATS server, so " + s.restart("NATS") + "."
+		return "The node has a built-in NATS server, so " + s.log("NATS") + " has the reason."
 	case s.Manager == Kubernetes:
 		return "Look at the pods of NATS with `kubectl get pods`, or ask the operator of your external servers. " +
 			"The node reconnects by itself."
 	default:
-		return "Start a NATS server that `--nats` names, or repair the connection to it. The node reconnects by itself."
+		return "Start a NATS server that `--nats` names, if none runs. Otherwise correct what the error " +
+			"names. The node reconnects by itself."
 	}
 }
 
@@ -39,11 +40,11 @@ func adviseOnMissingService(s Setup, at Place) string {
 		return fmt.Sprintf("Find the pod of %s with `kubectl get pods`. If it does not run, `kubectl describe pod` "+
 			"says why. Otherwise `kubectl logs` has the reason.", at.Service)
 	case s.OneProcess:
-		return fmt.Sprintf("If you start the node with `--target`, add %s to that list. Otherwise %s has the reason; "+
-			"correct it, or %s.", at.Service, s.log(at.Service), s.restart(at.Service))
+		return fmt.Sprintf("If you start the node with `--target`, add %s to that list. Otherwise %s has the reason.",
+			at.Service, s.log(at.Service))
 	default:
-		return fmt.Sprintf("Start a process whose `--target` includes %s. If one runs already, its log has the reason.",
-			at.Service)
+		return fmt.Sprintf("If no process has %s in its `--target`, start one. Otherwise check whether that "+
+			"process is frozen, and read its log.", at.Service)
 	}
 }
 
@@ -60,17 +61,10 @@ func adviseOnStoppedPoet(s Setup, at Place) string {
 
 func adviseOnUnableProcess(s Setup, at Place) string {
 	service, cause, _ := strings.Cut(at.Subject, ": ")
-	switch cause {
-	case "disk":
-		return fmt.Sprintf("Make the directory of %s writable again; `dmesg` on its machine shows errors of the disk. "+
-			"The process then resumes without a restart.", service)
-	case "nats":
-		return "Repair the connection of that process to NATS. It reconnects by itself."
-	case "hung":
-		return "Some work does not end, so " + s.restart(service) + ". `/healthz` of the process names that work."
-	default:
+	if cause != "hung" {
 		return ""
 	}
+	return "Some work does not end, so " + s.restart(service) + ". `/healthz` of the process names that work."
 }
 
 func adviseOnFullDisk(s Setup, _ Place) string {

@@ -10,7 +10,7 @@ var apiProblems = []*Problem{
 		Summary:   "Requests to the URL in {subject} fail",
 		Meaning:   "Problems or heartbeats do not reach you. The gateway retries until they do.",
 		Diagnosis: "Logs of api-gateway for `webhook request failed`; `smeshery node test-webhook`.",
-		Resolution: "Correct the URL in its file, which needs no restart. In Kubernetes, check `webhook.egress` of " +
-			"the chart.",
+		Resolution: "Correct what the error names. A change of the file with the URL needs no restart. In " +
+			"Kubernetes, `webhook.egress` of the chart must allow the connection.",
 	},
 }

@@ -1,6 +1,10 @@
 package problems
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+)
 
 // deniedWindow is longer than the pause between the retries of any service.
 const deniedWindow = 2 * time.Minute
@@ -21,8 +25,9 @@ var busProblems = []*Problem{
 		},
 		Logs:    []string{"nats error"},
 		Summary: "NATS denies {service} a subject that it needs",
-		Meaning: "The accounts of the NATS server are those of another release. The services then cannot call each " +
-			"other, and the identities may earn nothing.",
+		Refines: errclass.Privilege,
+		Meaning: "The accounts of the NATS server lack a permission that this release needs. The services then " +
+			"cannot call each other, and the identities may earn nothing.",
 		Diagnosis: "Logs for `nats error`, with the subject; the log of the NATS server.",
 		Resolution: "Generate `accounts.conf` again with `smeshery config generate nats-accounts`, and restart the " +
 			"NATS servers. With the chart's own server, delete its pod.",
@@ -66,6 +71,7 @@ var (
 		Name: "NATSDown", For: 30 * time.Second, Severity: Critical,
 		CanCause: []string{"ProcessUnable", "ServiceStarting", "WorkerLost"},
 		Summary:  "NATS cannot be reached",
+		Refines:  errclass.Refused,
 		Meaning: "Services cannot call each other: nothing is signed, applied or published. The status lacks the " +
 			"problems that other processes find.",
 		Diagnosis:  "The server's log and `/healthz`; network and credentials.",

@@ -45,10 +45,11 @@ var databaseProblems = []*Problem{
 		Check:     rises(failedQueries.by("class").where("class", "53|58|XX"), 0, 5*time.Minute),
 		CanCause:  []string{"RequestsFailing", "WorkerLost"},
 		Summary:   "Postgres has failed queries of {service}, with errors of the class {subject}",
-		Meaning:   "`53`: out of memory, disk space or connections; `58` and `XX`: corruption.",
+		AnyLog:    true,
+		Meaning:   "`53`: out of memory, disk space or connections; `58`: errors of files; `XX`: internal errors.",
 		Diagnosis: "The server's log.",
-		Resolution: "For the classes `58` and `XX`, stop the node, back up the data directory, and check the " +
-			"disk. Otherwise correct what the log of Postgres names.",
+		Resolution: "Correct what the log of Postgres names. If that is damaged data, first stop the node, and " +
+			"back up its data directory.",
 	},
 	{
 		Name: "StandbyAsynchronous", For: 5 * time.Minute, Severity: Warning,
@@ -83,8 +84,8 @@ var databaseProblems = []*Problem{
 		Meaning: "Its file system is read-only, or the node's user lacks the permission. Linux makes a file " +
 			"system read-only after errors of its disk. Nothing is signed without a record in the data directory.",
 		Diagnosis: "`dmesg` and `findmnt` on that machine; the owner of the directory.",
-		Resolution: "Repair the file system and mount it for writing again, or give the directory to the " +
-			"node's user. The node then continues by itself.",
+		Resolution: "If `findmnt` shows that the file system is read-only, check it and mount it for writing " +
+			"again. Otherwise look at the directory's owner, mode and attributes (`lsattr -d`).",
 	},
 	{
 		Name: "DiskFull", Severity: Critical,
@@ -113,6 +114,7 @@ var (
 		},
 		Logs:       []string{"postgres disconnected; services wait for it"},
 		Summary:    "Postgres cannot be reached",
+		Refines:    errclass.Refused,
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",
 		Diagnosis:  "The server's log; its disk (DiskLow); the network.",
 		Resolution: "Restore it. Services reconnect automatically, also to a database that was restored.",
@@ -138,12 +140,13 @@ var (
 		Check:    exceeds(metric("process_database_login_refused"), 0),
 		CanCause: []string{"DatabaseDown"},
 		Logs:     []string{"postgres login failed"},
-		Summary:  "A password or a certificate for Postgres is not accepted",
+		Summary:  "A login to Postgres fails",
+		Refines:  errclass.Login,
 		Meaning: "A process cannot log in with its files, so it could not start again. Unless its former password " +
 			"still works, it stores and signs nothing once its connections have ended, within an hour.",
 		Diagnosis: "The error names the role or the certificate; the server's log; `pg_hba.conf`.",
-		Resolution: "Correct the password file or the certificates that `--database` names, or set the passwords of " +
-			"that file with `smeshery node migrate --passfile`. Changed files need no restart " +
-			"(docs/operations/rotation.md).",
+		Resolution: "Correct what the error names: the role, `pg_hba.conf`, or the password file or the " +
+			"certificates of `--database`. `smeshery node migrate --passfile` sets the passwords of that file. " +
+			"Changed files need no restart (docs/operations/rotation.md).",
 	}
 )

@@ -15,11 +15,11 @@ var gpuWorkerUnavailable = &Problem{
 			exceeds(droppedGPUWorkers.by("worker", "reason").where("reason", "failed|stalled"), 0)),
 	),
 	CanCause: []string{"TaskStalled"},
-	Logs:     []string{"GPU worker dropped"},
+	Logs:     []string{"GPU worker dropped", "GPU workers not found; waiting"},
 	Meaning: "A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data " +
 		"waits, because cores would need months.",
 	Diagnosis: "The storage worker's logs `GPU workers not found` and `GPU worker dropped`; the GPU worker's " +
 		"log `device failed`; `smeshery worker list`.",
-	Resolution: "Start `smeshery run gpu-worker` if it does not run, or correct what the error names. It is " +
-		"tried again at least once a minute.",
+	Resolution: "Correct what the error names; the log of the GPU worker may have more. It is tried again at " +
+		"least once a minute.",
 }

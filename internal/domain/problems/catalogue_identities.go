@@ -140,8 +140,8 @@ var (
 		Meaning: "That replica cannot take over these identities, and cannot back them up.",
 		Diagnosis: "Logs `copying keys between replicas failed`; whether all replicas have the same " +
 			"`key-transfer-secret-file`.",
-		Resolution: "If two different keys have the same file name, rename one of them. Delete no directory of keys " +
-			"while this problem lasts.",
+		Resolution: "Correct what the log `copying keys between replicas failed` names. Delete no directory of " +
+			"keys while this problem lasts.",
 	}
 	KeyNotBackedUp = &Problem{
 		Name: "KeyNotBackedUp", For: 10 * time.Minute, Severity: Warning, Transient: true,
@@ -223,9 +223,9 @@ var (
 		Meaning: "The PoET has not accepted their registrations, or has not returned a valid proof for them. Another " +
 			"PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.",
 		Diagnosis: "Logs `PoET request failed` with the PoET and the full error; the PoET's `/v1/info`.",
-		Resolution: "Check that the PoET runs, and that this machine reaches its `/v1/info`, also through a " +
-			"proxy that the environment names. If it is not yours, contact its operator, or add another PoET to its " +
-			"schedule. The problem ends with the next request that succeeds.",
+		Resolution: "Compare the error with what the PoET's `/v1/info` returns to this machine, also through a " +
+			"proxy that the environment names. If the PoET is not yours, contact its operator, or add another PoET " +
+			"to its schedule. The problem ends with the next request that succeeds.",
 	}
 	PoetMismatch = &Problem{
 		Name: "PoetMismatch", Severity: Warning, Partial: true,

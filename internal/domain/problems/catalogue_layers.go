@@ -105,8 +105,7 @@ var (
 			"After `blocks of lost layers are not stored`, state needs a newer backup or a checkpoint " +
 			"(`docs/operations/backups.md`).",
 		Resolution: "If the whole network has paused, wait: it needs half as many layers as were missed, and at " +
-			"most about two epochs. If other nodes advance, restart consensus and state, which is safe, and report " +
-			"it with the log.",
+			"most about two epochs. Otherwise the logs of consensus and state show what they wait for.",
 	}
 	CatchingUp = &Problem{
 		Name: "CatchingUp", For: 30 * time.Minute, Severity: Warning, Transient: true,

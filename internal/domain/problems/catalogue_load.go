@@ -38,8 +38,8 @@ var overloaded = &Problem{
 		"skipped layers and lost leases cost rewards. Dropped gossip is fetched later.",
 	Diagnosis: "CPU, memory and disks of the machine and of Postgres; dashboards Bus and Database; for a queue, " +
 		"`/debug/pprof/goroutine?debug=2` with `--pprof-server`; for the log, the program that reads it.",
-	Resolution: "Find out what the work waits for: the cores, the memory, a disk or Postgres. Give it more of " +
-		"that, or take other load away. A single peak needs no action.",
+	Resolution: "Find out what the work waits for: the cores, the memory, a disk or Postgres. The node has " +
+		"seen only the delay. A single peak, or a process that was paused, needs no action.",
 }
 
 func exhaustedPools(m Metrics) Values {

@@ -24,7 +24,8 @@ var requestsFailing = &Problem{
 		symptom("Queries of {service} are cancelled, or lose their connection to Postgres",
 			keepsRising(failedQueries.where("class", "connection|57"), 0)),
 	),
-	Logs: []string{"lease renewal failed", "certifying failed"},
+	Logs:   []string{"lease renewal failed", "certifying failed"},
+	AnyLog: true,
 	Meaning: "Requests between the services, to Postgres, or of clients end with errors. The few seconds of a " +
 		"failover do not count.",
 	Diagnosis: "`/readyz` and the log of the service that should reply. The name of a call begins with that " +

@@ -25,8 +25,8 @@ var servicesProblems = []*Problem{
 			"replica does the work if there is one. Otherwise each layer costs all rewards.",
 		Diagnosis: "The log of the process has the error; `dmesg` on its machine. `/healthz` names the work that " +
 			"hangs.",
-		Resolution: "Make the volume writable, or restore the connection. The process then resumes without a " +
-			"restart. Restart a process that hangs; Kubernetes and systemd do that by themselves.",
+		Resolution: "Correct what the error names. The process then resumes without a restart. Kubernetes and " +
+			"systemd restart a process that hangs.",
 		Advice: adviseOnUnableProcess,
 	},
 	overloaded,
@@ -53,6 +53,7 @@ var (
 		},
 		Logs:    []string{"leader failed; retrying"},
 		Summary: "The service {service} does not work",
+		AnyLog:  true,
 		Meaning: "No process holds the lease of the service, or gossip does not reply. Without activation nothing " +
 			"is signed, without state no layer is applied, without consensus there are no votes, and without gossip " +
 			"nothing is published. Each layer costs all rewards.",
@@ -69,8 +70,8 @@ var (
 		Meaning:  "These identities sign nothing: no ATX, ballot, hare or beacon message.",
 		Diagnosis: "Dashboard Identities, leases; logs of activation for `lease lost`, `lease renewal failed`, " +
 			"`sharing identities failed`; whether a second activation with the same keys runs and holds them.",
-		Resolution: "Start the process of activation that has their keys, or correct the error in its log. " +
-			"After a process was killed, this ends with the TTL of its leases.",
+		Resolution: "If the process of activation with their keys is stopped, start it. Otherwise its log has the " +
+			"reason. After a process was killed, this ends with the TTL of its leases.",
 	}
 	PoetStopped = &Problem{
 		Name: "PoetStopped", For: 30 * time.Second, Severity: Critical, Transient: true,
@@ -82,12 +83,13 @@ var (
 		),
 		CanCause: []string{"PoetFailing"},
 		Logs:     []string{"leader failed; retrying"},
+		AnyLog:   true,
 		Meaning: "No process runs the PoET that this node ran recently, or its round does not advance. Each lost " +
 			"minute costs ticks of all members. Without its proof, those that have no other PoET lose an epoch.",
 		Diagnosis: "Whether the node was started with `--poet-listener`; the log of the PoET, its disk, and its " +
 			"CPU, of which one core must be busy.",
-		Resolution: "Start the PoET again, with a core of its own and with the files of its rounds. Its round " +
-			"resumes from the last checkpoint.",
+		Resolution: "Look at the log of the PoET, and at whether it keeps one core busy. After a restart, its " +
+			"round resumes from the last checkpoint.",
 		Advice: adviseOnStoppedPoet,
 	}
 )

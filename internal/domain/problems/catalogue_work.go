@@ -1,6 +1,10 @@
 package problems
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+)
 
 const (
 	// WorkerWait is how long a task may wait while no other task has its turn, for TaskWithoutWorker.
@@ -14,6 +18,7 @@ var workProblems = []*Problem{
 	TaskFailing,
 	DiskUnavailable,
 	WorkerRefused,
+	WorkerLoginRefused,
 	PostDataUnavailable,
 	PostDataWithoutKey,
 	NoSpaceForData,
@@ -32,7 +37,7 @@ var workProblems = []*Problem{
 				exceeds(droppedGPUWorkers.by("worker").where("reason", "wrong_labels"), 0)),
 		),
 		CanCause: []string{"TaskFailing", "GPUWorkerUnavailable"},
-		Logs:     []string{"invalid result of a worker refused", "GPU worker dropped"},
+		Logs:     []string{"invalid result of a worker refused"},
 		Meaning: "The worker is faulty or compromised. The result was not stored, and other workers get the work. " +
 			"Samples limit the earlier wrong labels of a GPU worker to about 8 MiB, which proofs skip.",
 		Diagnosis: "Activation's log `invalid result of a worker refused`, or the storage worker's log `GPU worker " +
@@ -54,35 +59,31 @@ var (
 			"hard deadline. A task that waits for its turn is no problem.",
 		Diagnosis: "Dashboard PoST work; whether workers are connected, and which disks they report " +
 			"(`activation.post_data`).",
-		Resolution: "Start the storage worker of the machine that has the data. For new data, any worker " +
-			"with a disk will do.",
+		Resolution: "`smeshery worker list` shows whether the storage worker with the data reports to the node. " +
+			"If it does, its log shows why it takes no task. For new data, any worker with a disk will do.",
 		Advice: adviseOnMissingWorker,
 	}
 	PostDataUnavailable = &Problem{
 		Name: "PostDataUnavailable", For: 2 * time.Minute, Severity: Critical, Partial: true,
 		CanCause: []string{"TaskFailing", "TaskWithoutWorker", "PostDataSizeDiffers"},
-		Summary:  "The PoST data of {count} identities is missing or damaged",
-		Meaning: "Existing data is not available: a disk is not mounted, a directory was moved, a file is " +
-			"truncated or belongs to other data. It is not initialized again automatically. The identities cannot " +
-			"prove, and will lose their next ATX.",
+		Summary:  "The PoST data of {count} identities cannot be used",
+		Meaning: "Existing data is missing, cannot be read, or does not match its metadata. It is not initialized " +
+			"again automatically. The identities cannot prove, and will lose their next ATX.",
 		Diagnosis: "`smeshery identity list` or `activation.steps`, `activation.post_data.unavailable_reason` " +
 			"for the directory, the file and the reason; logs `PoST data is not available` and, of post-workers, " +
 			"`disk is not available`.",
-		Resolution: "Mount the disk, or restore the file: the data is used again within seconds, without a restart. " +
-			"If it is permanently lost, `smeshery identity initialize NAME.key` initializes the missing part again.",
+		Resolution: "Correct what the error names. The data is then used again without a restart.",
 	}
 	DiskUnavailable = &Problem{
 		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical, Partial: true, Transient: true,
 		CanCause: []string{"PostDataUnavailable", "TaskFailing", "NoSpaceForData", "TaskFailed", "TaskStalled"},
 		Summary:  "A disk for PoST data is not available",
-		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. " +
+		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. " +
 			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
 		Diagnosis: "`smeshery disk list` has the reason, and `smeshery identity list --placement WORKER:DISK` the " +
 			"identities; `dmesg` on its machine; the NFS server or the FUSE daemon.",
-		Resolution: "If its storage worker does not run, start it. Otherwise repair the disk, or detach it " +
-			"with `umount -l` and mount it again. It is used again within seconds, without a restart. If it is " +
-			"dead, run `smeshery disk replace` or `smeshery disk drain`. If you have revoked its machine, " +
-			"`smeshery worker drain` computes its data again on other machines, including unfinished data.",
+		Resolution: "Correct what the error names. The disk is then used again without a restart. Only if its " +
+			"data is lost for good, run `smeshery disk replace` or `smeshery disk drain`.",
 	}
 	WorkerRefused = &Problem{
 		Name: "WorkerRefused", For: 30 * time.Second, Severity: Warning, Partial: true,
@@ -91,8 +92,20 @@ var (
 		Meaning: "Two machines have the same name, or one has too many disks. Identities on the refused disks cannot " +
 			"prove, and no new data is placed there.",
 		Diagnosis: "`smeshery worker tasks` lists the running workers. The log of the refused one has the reason.",
-		Resolution: "Give the second machine its own name, with `smeshery worker invite`. " +
-			"Remove old disks with `smeshery disk forget`.",
+		Resolution: "If two machines have the same name, stop the second one, and give it its own with `smeshery " +
+			"worker invite`. If a worker has too many disks, remove old ones with `smeshery disk forget`.",
+	}
+	WorkerLoginRefused = &Problem{
+		Name: "WorkerLoginRefused", For: 40 * time.Second, Severity: Warning, Partial: true,
+		Check: rises(metric("activation_worker_refusals_total").by("worker"), 2, 30*time.Second),
+		// A certificate can expire while its worker is off.
+		Latency:    mainnetEpoch,
+		CanCause:   []string{"WorkerLost"},
+		Logs:       []string{"worker refused"},
+		Summary:    "The node refuses the certificate of the worker {subject}",
+		Meaning:    "The worker runs and reaches the node, but it gets no work.",
+		Diagnosis:  "Activation's log `worker refused` has the reason.",
+		Resolution: errclass.WorkerLogin.Advice(),
 	}
 	PostDataWithoutKey = &Problem{
 		Name: "PostDataWithoutKey", For: 10 * time.Minute, Severity: Warning,
@@ -137,12 +150,13 @@ var (
 	}
 	TaskStalled = &Problem{
 		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning, Partial: true,
-		Latency:    ProgressWait,
-		CanCause:   []string{"ProofsLate"},
-		Summary:    "Running tasks of kind {subject} make no progress",
-		Meaning:    "The worker sends heartbeats, but makes no progress: its disk or device hangs.",
-		Diagnosis:  "The worker's logs and its machine: disk, GPU, throttling.",
-		Resolution: "Restart the worker; its task resumes, there or on another worker with the disk.",
+		Latency:   ProgressWait,
+		CanCause:  []string{"ProofsLate"},
+		Summary:   "Running tasks of kind {subject} make no progress",
+		Meaning:   "The worker sends heartbeats, but reports neither progress nor an error.",
+		Diagnosis: "The worker's logs and its machine: disk, GPU, throttling.",
+		Resolution: "Look at the worker's log, and at the load of its disks and devices. A restart of the worker " +
+			"is safe, because its task resumes.",
 	}
 	WorkerLost = &Problem{
 		Name: "WorkerLost", For: 10 * time.Second, Severity: Warning, Partial: true, Transient: true,
@@ -150,10 +164,9 @@ var (
 		Summary:  "A worker has stopped reporting",
 		Meaning: "The worker was killed, hangs, or has lost its connection. Identities on its disks can " +
 			"neither initialize nor prove.",
-		Diagnosis: "Whether the process is running; its logs; its connection to NATS.",
-		Resolution: "Start the worker again on its machine, or repair its connection to the node. If it is " +
-			"lost again and again, check the machine and its memory.",
-		Advice: adviseOnMissingWorker,
+		Diagnosis:  "Whether the process is running; its logs; its connection to NATS.",
+		Resolution: errclass.Silent.Advice(),
+		Advice:     adviseOnMissingWorker,
 	}
 	TaskFailed = &Problem{
 		Name: "TaskFailed", Severity: Warning, Partial: true, Window: 15 * time.Minute,
@@ -181,7 +194,7 @@ var (
 			"and an identity that is moved keeps proving with its old data.",
 		Diagnosis: "The status shows the last error, and `smeshery worker tasks` each task; the worker's log " +
 			"`task will be retried`.",
-		Resolution: "Correct what the error names, on the worker's machine. The task resumes by itself.",
+		Resolution: "Correct what the error names. The task resumes by itself.",
 	}
 	PostServiceFailing = &Problem{
 		Name: "PostServiceFailing", Severity: Warning, Partial: true, Window: time.Hour,

@@ -13,6 +13,8 @@
 // Each problem declares what it can cause, and these declarations have no cycle. The status shows a problem at the top
 // only if no other problem explains it (ADR 0097).
 //
+// The catalogue does not guess at causes. Where a finding has an error, package errclass has the advice (ADR 0122).
+//
 // A process exports a problem that it finds as a metric (Tracker) after its delay. So an
 // alert about a process depends neither on NATS nor on a gateway.
 package problems

@@ -38,6 +38,7 @@ var steady = strings.Join([]string{
 	"consensus_proposals_late_total 0", "consensus_proposals_invalid_total 0",
 	`activation_signing_records_repaired_total{copy="file"} 0`, `activation_signatures_total{outcome="not_held"} 0`,
 	`activation_poet_failing_identities{poet="a",reason=""} 0`, `activation_poet_mismatch{poet="a",setting=""} 0`,
+	`activation_worker_refusals_total{worker="a"} 0`,
 	"activation_post_data_other_size 0", "activation_unknown_post_services 0",
 	`activation_post_service_proofs_total{outcome="done"} 7`, `activation_post_service_fallbacks_total{to="worker"} 0`,
 	// An identity of a farm waits for months for its turn at the GPUs.
@@ -184,7 +185,7 @@ func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
 					*h.SampleCount++
 				}
 			}
-			if name == "RequestsFailing" {
+			if name == "RequestsFailing" || name == "WorkerLoginRefused" {
 				countAgain(families)
 			}
 		}

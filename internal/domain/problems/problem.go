@@ -3,11 +3,14 @@ package problems
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/dustin/go-humanize"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 // Severity is the urgency of a problem.
@@ -45,16 +48,24 @@ type Problem struct {
 	Latency time.Duration
 	// Logs are the messages of the log whose attribute "err" has the error behind the problem.
 	Logs []string
+	// AnyLog is set if any work of the service can meet the error behind the problem.
+	AnyLog bool
 	// Summary is one line. It may have {service} and {subject} of a finding, and its value as {count},
 	// {duration}, {percent} or {bytes}. It is empty if the problem has several symptoms. The subject of each finding is
 	// then such a line, which says what was observed.
 	Summary string
-	// Meaning, Diagnosis and Resolution are the entry in the runbook.
+	// Meaning, Diagnosis and Resolution are the entry in the runbook. Resolution must be true whatever the cause
+	// is. For an error with a class, the status shows the advice for that class instead.
 	Meaning, Diagnosis, Resolution string
 	// Advice returns a resolution that fits the way in which a node is run. If it is nil, or returns an empty text,
 	// Resolution fits.
 	Advice func(Setup, Place) string
+	// Refines is a class for which the problem's own advice is more exact, because it knows the server; optional.
+	Refines errclass.Class
 }
+
+// HasLog reports whether a message of its service's log may have the error behind the problem.
+func (p *Problem) HasLog(message string) bool { return p.AnyLog || slices.Contains(p.Logs, message) }
 
 // Group has the problems of one subject.
 type Group struct {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 // Manager is what starts the processes of a node.
@@ -26,8 +27,11 @@ type Setup struct {
 	OneProcess bool
 }
 
-// Advise returns what the operator of a node should do about a finding.
-func (s Setup) Advise(f Finding) string {
+// Advise returns what the operator of a node should do about a finding whose error has a class.
+func (s Setup) Advise(f Finding, class errclass.Class) string {
+	if advice := class.Advice(); advice != "" && class != f.Refines {
+		return advice
+	}
 	if f.Advice == nil {
 		return f.Resolution
 	}

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -39,6 +40,7 @@ type timer struct {
 	// lasted is at most the delay of the problem.
 	lasted       time.Duration
 	present, due bool
+	began        time.Time
 }
 
 // NewTracker returns a collector for ProcessMetric or NodeMetric.
@@ -61,7 +63,10 @@ func (t *Tracker) Update(now time.Time, found []Finding) {
 		if running.present {
 			running.lasted = min(running.lasted+passed, f.For)
 		}
-		next[o] = timer{lasted: running.lasted, present: true, due: running.due || running.lasted >= f.For}
+		next[o] = timer{
+			lasted: running.lasted, present: true, due: running.due || running.lasted >= f.For,
+			began: cmp.Or(running.began, now),
+		}
 	}
 	for o, running := range t.timers {
 		_, isPresent := next[o]
@@ -83,6 +88,13 @@ func (t *Tracker) IsDue(f Finding) bool {
 func (t *Tracker) ExportDue(now time.Time, found []Finding) {
 	t.Update(now, found)
 	t.Export(slices.DeleteFunc(slices.Clone(found), func(f Finding) bool { return !t.IsDue(f) }))
+}
+
+// Age returns for how long a finding of the last Update has been present without a break.
+func (t *Tracker) Age(f Finding) time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.updated.Sub(t.timers[occurrence{f.Problem, f.Place}].began)
 }
 
 // Export replaces the exported findings.

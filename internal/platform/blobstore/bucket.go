@@ -13,6 +13,8 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 const (
@@ -115,6 +117,9 @@ func (b *bucket) Write(ctx context.Context, name string, content []byte) error {
 	// Not every server implements chunked signatures, and a bucket with object locks requires the MD5.
 	options := minio.PutObjectOptions{DisableMultipart: true, DisableContentSha256: true, SendContentMd5: true}
 	_, err = client.PutObject(ctx, b.name, b.prefix+name, bytes.NewReader(content), int64(len(content)), options)
+	if refusal, ok := errors.AsType[minio.ErrorResponse](err); ok {
+		return errclass.With(errclass.OfHTTP(refusal.StatusCode), err)
+	}
 	return err
 }
 

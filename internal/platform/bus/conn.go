@@ -78,6 +78,8 @@ type Conn struct {
 	streamsInDoubt actor.Signal
 	// denied is notified when the server has denied a subscription, and closed when the client has ended.
 	denied, closed actor.Signal
+	// reconnectErr is why the last attempt of this outage has failed. The client forgets that.
+	reconnectErr atomic.Pointer[error]
 	// disconnects are called when the connection is lost.
 	disconnects callbacks
 	// repairs restore the subscriptions and streams at an external server.
@@ -189,6 +191,9 @@ func (c natsTransport) ready() error {
 	}
 	if err := c.nc.LastError(); err != nil { // such as an expired certificate
 		return fmt.Errorf("nats is %s: %w", s, err)
+	}
+	if err := c.reconnectErr.Load(); err != nil {
+		return fmt.Errorf("nats is %s: %w", s, *err)
 	}
 	return fmt.Errorf("nats is %s", s)
 }

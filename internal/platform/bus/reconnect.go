@@ -43,6 +43,7 @@ func (c *Conn) options(cfg Config) []nats.Option {
 		nats.ErrorHandler(c.onError),
 		nats.DisconnectErrHandler(c.onDisconnect),
 		nats.ReconnectErrHandler(func(_ *nats.Conn, err error) {
+			c.reconnectErr.Store(&err)
 			failures.Do(func() { c.log.Warn("nats disconnected; reconnecting", telemetry.KeyErr, err) })
 		}),
 		nats.ReconnectHandler(c.onReconnect),
@@ -84,6 +85,7 @@ func (c *Conn) onDisconnect(_ *nats.Conn, err error) {
 
 // onReconnect restores what the server may have lost while the connection was down.
 func (c *Conn) onReconnect(nc *nats.Conn) {
+	c.reconnectErr.Store(nil)
 	c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
 	c.repeatLostNotifications()
 	c.streamsInDoubt.Notify()

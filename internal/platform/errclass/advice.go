@@ -20,10 +20,11 @@ var advice = map[Class]string{
 		"if so, unmount and check it. Then mount it for writing.",
 	NoSpace: "The file system is out of space, inodes or quota; `df -h` and `df -i` show the first two. Enlarge " +
 		"it, or delete files that are not Smeshery's.",
-	IO: "The disk or its file system has failed to read or write. `dmesg` on its machine says which. Check the " +
-		"drive and its cable, or unmount and check the file system.",
-	DiskHung: "Calls to that file system do not return. On its machine, look at `dmesg`, and check whether the " +
-		"file system is frozen or has lost its drive or its server.",
+	IO: "The disk or its file system has failed to read or write. `dmesg` on its machine says which. Check " +
+		"the drive and its cable, or unmount and check the file system. `smeshery disk drain` gives up a disk " +
+		"with PoST data.",
+	DiskHung: "Calls to that file system do not return. On its machine, look at `dmesg`, and check whether it " +
+		"is frozen (`fsfreeze`) or has lost its drive or its server. A dead mount is detached with `umount -l`.",
 	NotMounted: "Mount the disk at that path again. If the disk is lost for good, `smeshery disk drain` makes " +
 		"its data again on other disks.",
 	NotFound: "That path does not exist. Put back what was moved or deleted, mount its file system, or correct " +
@@ -51,6 +52,9 @@ var advice = map[Class]string{
 	AddressInUse: "Another socket has that address; `ss -lnp` names its process. Stop that process, or " +
 		"configure another address.",
 	DNS: "The name cannot be resolved. Check its spelling, its DNS record, and the resolver of that machine.",
+	Silent: "The node knows only that the reports have ended. If the worker is stopped, start it. Otherwise " +
+		"check whether it is frozen, and read its log. If its machine is revoked or lost for good, run " +
+		"`smeshery worker drain`.",
 	Timeout: "There was no reply in time, which does not tell why. Check whether the other side is frozen, " +
 		"overloaded or cut off.",
 	CertificateExpired: "The certificate is not valid at this time. If the clocks of both machines are right, " +

@@ -35,6 +35,7 @@ const (
 	Reset                Class = "reset"
 	AddressInUse         Class = "address_in_use"
 	DNS                  Class = "dns"
+	Silent               Class = "silent"
 	Timeout              Class = "timeout"
 	CertificateExpired   Class = "certificate_expired"
 	CertificateUntrusted Class = "certificate_untrusted"

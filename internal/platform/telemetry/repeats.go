@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -98,19 +97,19 @@ func (r *Repeats) historyOf(e event, now time.Time) *history {
 	return r.events[e]
 }
 
-// LastFailure returns the newest recent error that a service has logged with one of some messages; zero if there is
-// none. An empty service stands for all.
-func (r *Repeats) LastFailure(service string, messages ...string) (last Failure) {
+// LastFailure returns the newest error that a service has logged after a time, with a message that matches; zero if
+// there is none. An empty service stands for all.
+func (r *Repeats) LastFailure(service string, after time.Time, matches func(message string) bool) (last Failure) {
 	if r == nil {
 		return last
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	newest := time.Now().Add(-forgetAfter)
+	newest := after
 	for e, h := range r.events {
 		isOfService := service == "" || e.service == service
 		isNewer := h.lastFailure.Text != "" && h.lastLogged.After(newest)
-		if isOfService && isNewer && slices.Contains(messages, e.message) {
+		if isOfService && isNewer && matches(e.message) {
 			newest = h.lastLogged
 			last = h.lastFailure
 		}

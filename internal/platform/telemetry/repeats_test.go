@@ -62,9 +62,11 @@ func TestRepeats_FindsWorkThatKeepsFailing(t *testing.T) {
 					ForService(log, "state").Warn("storing failed; retrying", "dir", "/data", KeyErr, syscall.EROFS)
 				}
 				require.Contains(t, repeats.failing(time.Now()), event{"state", "storing failed; retrying"})
+				all := func(string) bool { return true }
+				require.Empty(t, repeats.LastFailure("state", time.Now(), all), "it is of an earlier fault")
 				expected := Failure{Text: "storing failed (dir /data): read-only file system", Class: errclass.ReadOnly}
-				require.Equal(t, expected, repeats.LastFailure("state", "storing failed; retrying"))
-				require.Empty(t, repeats.LastFailure("gossip", "storing failed; retrying"))
+				require.Equal(t, expected, repeats.LastFailure("state", time.Time{}, all))
+				require.Empty(t, repeats.LastFailure("gossip", time.Time{}, all))
 
 				time.Sleep(3*pause + minSilence)
 				require.Empty(t, repeats.failing(time.Now()))

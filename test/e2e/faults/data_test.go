@@ -3,12 +3,16 @@ package faults
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
+	"github.com/smeshery/smeshery/internal/post/workerport"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -27,6 +31,12 @@ func truncateLabelFile(s *site) (repair func()) {
 	require.NoError(s, err)
 	require.NoError(s, os.Truncate(path, fileBytes/2))
 	return func() { require.NoError(s, os.WriteFile(path, labels, 0o600)) }
+}
+
+func emptyMetadata(s *site) (repair func()) {
+	path, identity := s.labelFile()
+	require.NoError(s, os.Truncate(filepath.Join(filepath.Dir(path), post.MetadataFile), 0))
+	return func() { s.cli.Run("identity", "initialize", identity) }
 }
 
 func moveDataAway(s *site) (repair func()) {
@@ -85,6 +95,24 @@ func stopWorker(s *site) (repair func()) {
 	s.addWorker()
 	s.worker.Interrupt()
 	return s.worker.Launch
+}
+
+// replaceCertificate lets another key join with the name of a running worker.
+func replaceCertificate(s *site) (repair func()) {
+	s.addWorker()
+	invite := func() string {
+		command := strings.Fields(harness.Stdout(s.T, "worker", "invite", "rack", "--data-dir", s.node.Dir))
+		return command[slices.Index(command, "--token")+1]
+	}
+	token, err := enrollment.ParseToken(invite())
+	require.NoError(s, err)
+	_, err = workerport.Join(s.Context(), s.workerListener, token, contract.StorageRole, s.TempDir())
+	require.NoError(s, err)
+	return func() {
+		s.worker.Interrupt()
+		s.worker.Args = append(s.worker.Args, "--token", invite())
+		s.worker.Launch()
+	}
 }
 
 // blockCopies lets a worker name a port at which it cannot be reached.

@@ -51,6 +51,9 @@ func (v *FarmView) checkBackups() {
 		detail = "activation reports no recent backup"
 	}
 	found := newProblem(problems.KeyNotBackedUp, "", cmp.Or(v.backup.Error, detail))
+	if v.backup.Error != "" {
+		found = found.withClass(v.rows.backups[len(v.rows.backups)-1].ErrorClass)
+	}
 	found.Value = float64(v.backup.MissingKeys)
 	backupsWork := v.backup.Time != nil && v.backup.Error == "" // so the next one will have the new keys
 	found.needsAction = !backupsWork

@@ -3,10 +3,12 @@ package monitor
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 // causesWorstFirst are the problems that an identity can have.
@@ -38,6 +40,8 @@ var causesWorstFirst = []*problems.Problem{
 type finding struct {
 	identity *pb.Identity
 	note     string
+	// class is the class of the error in note.
+	class errclass.Class
 	// The summary of the problem shows subject and duration. Without a duration, it shows the number of findings.
 	subject  string
 	duration *time.Duration
@@ -81,28 +85,35 @@ func (v *FarmView) runHealthChecks() {
 	v.checkBackups()
 }
 
-// mergeFindings makes one problem of all findings with a cause. The first finding is its example.
+// mergeFindings makes one problem of all findings with a cause. It shows the first finding of each class.
 func mergeFindings(cause *problems.Problem, found []finding) problem {
-	example := found[0]
-	merged := newProblem(cause, "", example.identity.Name+": "+example.note)
+	first := found[0]
+	merged := newProblem(cause, "", "")
+	var notes []string
 	merged.affected = len(found)
-	merged.Subject = example.subject
+	merged.Subject = first.subject
 	merged.findings = found
 	merged.seenOnDisk = cause == problems.PostDataUnavailable
 	merged.explainsFor = make(scope, len(found))
 	for _, each := range found {
 		merged.explainsFor[each.identity.Id] = true
+		if merged.addExample(each.identity.Name, each.class) {
+			notes = append(notes, each.identity.Name+": "+each.note)
+		}
 	}
-	if example.duration != nil {
-		merged.Value = max(0, example.duration.Seconds())
+	merged.detail = strings.Join(notes, ". ")
+	if more := len(found) - len(notes); more > 0 {
+		merged.detail += fmt.Sprintf(" (and %d more)", more)
+	}
+	if first.duration != nil {
+		merged.Value = max(0, first.duration.Seconds())
 	} else {
 		merged.Value = float64(len(found))
 	}
 	if len(found) == 1 {
-		merged.page = "/identities/" + example.identity.Id
+		merged.page = "/identities/" + first.identity.Id
 	} else {
 		merged.page = "/identities?state=" + Attention
-		merged.detail += fmt.Sprintf(" (and %d more)", len(found)-1)
 	}
 	return merged
 }

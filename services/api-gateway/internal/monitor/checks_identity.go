@@ -69,6 +69,11 @@ func (c *identityCheck) raiseDeadline(symptom, note string, left time.Duration) 
 	c.findings.add(problems.ATXAtRisk, finding{identity: c.identity, note: note, subject: symptom, duration: &left})
 }
 
+// raiseError raises a problem with the error of the identity's step.
+func (c *identityCheck) raiseError(cause *problems.Problem) {
+	c.findings.add(cause, finding{identity: c.identity, note: c.step.Message, class: c.step.MessageClass})
+}
+
 // waitsToSign reports whether the identity holds back its ATX on purpose, because it listens for another node.
 func (c *identityCheck) waitsToSign() bool {
 	return c.step.Step == activation.StepPublish && c.rows.now.Before(c.signsFrom)
@@ -100,9 +105,9 @@ func (c *identityCheck) checkStep() {
 	case step.WrongCommitment:
 		c.raise(problems.WrongCommitment, step.Message)
 	case isDataUnavailable(step):
-		c.raise(problems.PostDataUnavailable, step.Message)
+		c.raiseError(problems.PostDataUnavailable)
 	case step.Message != "" && !c.waitsToSign():
-		c.raise(problems.StepFailing, step.Message)
+		c.raiseError(problems.StepFailing)
 	case c.isStuck():
 		c.raise(problems.StepFailing, "for a whole epoch it has been in the step "+string(step.Step))
 	}
@@ -222,6 +227,7 @@ func (v *FarmView) checkIncidents(all findings) {
 			}
 		case activation.IncidentTask:
 			found.subject = fmt.Sprintf("Tasks of kind %s failed", incident.TaskKind)
+			found.class = incident.ErrorClass
 			all.add(problems.TaskFailed, found)
 		case activation.IncidentLease:
 			needsLease := v.rows.keys[incident.Node] && !step.Step.Silent()

@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -27,9 +28,9 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 		case Postgres:
 			found = append(found, databaseProblem(h.databaseErr))
 		case nats:
-			found = append(found, newProblem(problems.NATSDown, contract.APIService, h.busErr.Error()))
+			found = append(found, errorProblem(problems.NATSDown, contract.APIService, h.busErr))
 		case contract.GossipService:
-			found = append(found, newProblem(problems.ServiceDown, service.Name, h.gossipErr.Error()))
+			found = append(found, errorProblem(problems.ServiceDown, service.Name, h.gossipErr))
 		case contract.PostWorkerService:
 			// The problem WorkerLost names each missing worker.
 		case contract.PoetService:
@@ -45,9 +46,9 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 
 func databaseProblem(err error) problem {
 	if store.LoginRefused(err) {
-		return newProblem(problems.DatabaseLoginRefused, contract.APIService, err.Error())
+		return errorProblem(problems.DatabaseLoginRefused, contract.APIService, err)
 	}
-	return newProblem(problems.DatabaseDown, contract.APIService, reasonOf(err))
+	return newProblem(problems.DatabaseDown, contract.APIService, reasonOf(err)).withClass(errclass.Of(err))
 }
 
 // checkSmeshing returns a problem if the node has PoST data, but does not smesh. A node without data may only be there

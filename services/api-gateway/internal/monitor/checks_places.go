@@ -41,6 +41,11 @@ func (v *FarmView) mergePlaces(cause *problems.Problem, places []place) problem 
 	found := newProblem(cause, "", strings.Join(texts, ", "))
 	found.page = "/farm"
 	found.affected = len(places)
+	for _, at := range Window(places, 0, maxNamedPlaces) {
+		if at.disk != nil {
+			found.addExample(placeOf(at.disk), v.rows.errorClassOf(at.disk))
+		}
+	}
 	found.subjects = make(scope)
 	for _, at := range places {
 		found.subjects[workerKey(at.worker)] = true

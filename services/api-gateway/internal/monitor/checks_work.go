@@ -24,7 +24,8 @@ func (v *FarmView) checkTasks(all findings) {
 		found := finding{identity: v.Identity(task.Node), subject: task.Kind.String()}
 		switch {
 		case v.keepsFailing(task):
-			found.note = task.Error
+			found.note = "its task " + task.Kind.String() + " fails: " + task.Error
+			found.class = task.ErrorClass
 			all.add(problems.TaskFailing, found)
 		case v.unschedulable[task.ID]:
 			found.note = v.whyUnschedulable(task)

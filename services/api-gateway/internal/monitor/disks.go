@@ -3,10 +3,12 @@ package monitor
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
@@ -75,10 +77,24 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 			disk.Error = pb.DiskReplaced
 		}
 	case !r.isWorkerUp(row.Seen):
-		disk.Error = "its storage worker is not running, or was started without it"
+		disk.Error = "its storage worker has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"
 		disk.FreeForData = 0
 	}
 	return disk
+}
+
+// errorClassOf returns the class of the error that describeDisk gives a disk.
+func (r *farmRows) errorClassOf(row *activation.Disk) errclass.Class {
+	isAbsent := !row.Mounted && row.Status.Error == ""
+	switch {
+	case isAbsent && r.successorOf(row) != nil:
+		return errclass.Unknown
+	case isAbsent:
+		return errclass.NotMounted
+	case !r.isWorkerUp(row.Seen):
+		return errclass.Silent
+	}
+	return errclass.Named(row.Status.ErrorClass)
 }
 
 func describeDrive(d *contract.Drive) *pb.Drive {

@@ -30,9 +30,9 @@ func onDisks() *farmRows {
 func TestDisks_UnavailableOneIsAProblem(t *testing.T) {
 	require.Empty(t, newFarmView(onDisks()).problems)
 	for detail, change := range map[string]func(*activation.Disk){
-		"rack1:b (it hangs)":    func(d *activation.Disk) { d.Status.Error = "it hangs" },
-		"worker is not running": func(d *activation.Disk) { d.Seen = d.Seen.Add(-30 * time.Second) },
-		"no disk is mounted":    func(d *activation.Disk) { d.Mounted = false },
+		"rack1:b (it hangs)":  func(d *activation.Disk) { d.Status.Error = "it hangs" },
+		"has not reported it": func(d *activation.Disk) { d.Seen = d.Seen.Add(-30 * time.Second) },
+		"no disk is mounted":  func(d *activation.Disk) { d.Mounted = false },
 	} {
 		t.Run(detail, func(t *testing.T) {
 			f := onDisks()

@@ -19,6 +19,8 @@ type problem struct {
 	detail, page string
 	// advice replaces the catalogue's resolution by a text with numbers.
 	advice string
+	// examples has the classes of the errors in detail.
+	examples []example
 	// affected is the number of identities, disks or processes that have the problem; 0 counts as 1.
 	affected int
 
@@ -94,7 +96,7 @@ func (p *problem) describe(setup problems.Setup) *pb.Problem {
 		Critical:   p.Severity == problems.Critical,
 		Summary:    validUTF8(p.String()),
 		Meaning:    p.Meaning,
-		Resolution: validUTF8(cmp.Or(p.advice, setup.Advise(p.Finding))),
+		Resolution: validUTF8(cmp.Or(p.advice, p.advise(setup))),
 		Detail:     plainText(p.detail),
 		Page:       p.page,
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
@@ -79,7 +80,7 @@ func problemsIn(received contract.ProblemReport, service string) (found []report
 		if cause == nil || cause.Check == nil { // a process can find only problems that have a check of metrics
 			continue
 		}
-		p := newProblem(cause, service, reported.Error)
+		p := newProblem(cause, service, reported.Error).withClass(errclass.Named(reported.ErrorClass))
 		p.Subject = reported.Subject
 		p.Value = reported.Value
 		p.reported = true

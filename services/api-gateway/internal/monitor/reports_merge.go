@@ -9,12 +9,13 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // addReported returns the gateway's own problems, and one problem for each name that only other processes report.
 func (v *FarmView) addReported(own []problem, reported []reportedProblem, ownReplica string) []problem {
 	slices.SortFunc(reported, func(a, b reportedProblem) int { // any order will do that keeps the examples stable
-		return cmp.Or(trueFirst(a.due, b.due),
+		return cmp.Or(trueFirst(a.due, b.due), trueFirst(a.detail != "", b.detail != ""),
 			cmp.Compare(a.Service, b.Service), cmp.Compare(a.replica, b.replica), cmp.Compare(a.Subject, b.Subject))
 	})
 	byName := make(map[string][]reportedProblem)
@@ -63,10 +64,14 @@ func isCoveredByOther(p *problem, others []problem) bool {
 // addErrors gives the problems without a detail the error of the work that keeps failing for them.
 func addErrors(all []problem, reported []reportedProblem) {
 	for _, r := range reported {
-		service, message, _ := r.FailingOperation()
+		service, message, isFailingWork := r.FailingOperation()
+		if !isFailingWork || r.ofWorker {
+			continue
+		}
 		for i := range all {
-			if p := &all[i]; p.detail == "" && p.Service == service && slices.Contains(p.Logs, message) {
+			if p := &all[i]; p.detail == "" && p.Service == service && p.HasLog(message) {
 				p.detail = r.detail
+				p.examples = r.examples
 			}
 		}
 	}
@@ -104,6 +109,9 @@ func (v *FarmView) addScopes(merged *problem, all []reportedProblem) {
 	switch {
 	case merged.ofWorker: // only its GPU workers can hold up identities
 		merged.explainsFor = v.identitiesWith(isInitializing)
+	case merged.Problem == problems.WorkerLoginRefused:
+		workers := slicesx.Map(all, func(r *reportedProblem) place { return place{worker: r.Subject} })
+		merged.explainsFor = v.dependentOn(workers)
 	case merged.Problem == problems.PoetMismatch:
 		merged.explainsFor = poets
 	case merged.Problem == problems.PoetFailing:
