@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -75,7 +76,8 @@ func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
 		disconnected := r.bus.Ready()
 		// With an embedded server the service only restarts. A service that is ready without NATS does not need it.
 		isHarmless := disconnected != nil && (n.server != nil || r.service.Ready() == nil)
-		if isHarmless {
+		failsOtherwise := r.failure != nil && !bus.Unreachable(r.failure)
+		if isHarmless || failsOtherwise {
 			disconnected = nil
 		}
 		for cause, err := range map[string]error{"nats": disconnected, "disk": n.writable(r), "hung": n.hung(r)} {

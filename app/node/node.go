@@ -123,6 +123,8 @@ type running struct {
 	db       *store.DB // nil if the service does not use Postgres
 	bus      *bus.Conn
 	registry *prometheus.Registry
+	// failure is set while the service waits for its restart. Its connections are closed then.
+	failure error
 }
 
 // startLimit bounds the start of the servers, which may include Postgres's crash recovery.

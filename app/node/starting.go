@@ -106,6 +106,10 @@ func (n *Node) markReady(name string) {
 func (n *Node) markFailed(name string, err error) (first bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if failed, hasRun := n.running[name]; hasRun {
+		failed.failure = err
+		n.running[name] = failed
+	}
 	if _, first = n.starting[name]; first {
 		n.starting[name] = err
 	}

@@ -106,7 +106,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 	if err != nil {
 		return err
 	}
-	n.register(m.name, running{instance, deps.db, deps.bus, registry})
+	n.register(m.name, running{service: instance, db: deps.db, bus: deps.bus, registry: registry})
 	watch.Spawn(func() { n.markWhenReady(watching, m.name, instance) })
 	watch.Spawn(func() {
 		select {

@@ -145,7 +145,7 @@ func (o *operated) repairData() {
 
 	require.NoError(o.t, os.Remove(file))
 	o.b.open("/")
-	o.b.shows("#problems", "is missing or damaged")
+	o.b.shows("#problems", "cannot be used")
 	o.prints("done: ", "identity", "initialize", "rack-0001")
 	o.b.open("/identities/rack-0001")
 	o.b.until(`/Initialize\s+rack-0001.key\s+done/.test(tasks.innerText)`)
