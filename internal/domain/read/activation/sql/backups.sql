@@ -1,5 +1,5 @@
 -- name: recent_backups
-SELECT ended_at, file, identities, error, error_class
+SELECT ended_at AS ended, file, identities, error, error_class
 FROM activation.backups
 WHERE expires_at > clock.now()
 ORDER BY ended_at

@@ -60,7 +60,7 @@ WHERE t.id = $1
 FOR UPDATE OF t
 
 -- name: ended
-SELECT id, state, coalesce(result, ''), error, error_class
+SELECT id, state, coalesce(result, '') AS result, error AS text, error_class
 FROM tasks
 WHERE id = ANY ($1::bigint[])
 	AND state IN ('completed', 'failed', 'cancelled')
