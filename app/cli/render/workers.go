@@ -56,7 +56,7 @@ const degraded = "degraded"
 func workerState(worker *pb.StorageWorker) string {
 	switch {
 	case !worker.Running:
-		return "not running"
+		return "silent"
 	case worker.UnavailableDisks > 0:
 		return degraded
 	default:

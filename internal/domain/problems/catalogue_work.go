@@ -97,7 +97,7 @@ var (
 	}
 	WorkerLoginRefused = &Problem{
 		Name: "WorkerLoginRefused", For: 40 * time.Second, Severity: Warning, Partial: true,
-		Check: rises(metric("activation_worker_refusals_total").by("worker"), 2, 30*time.Second),
+		Check: rises(metric("activation_worker_refusals_total").by("worker"), 0, 30*time.Second),
 		// A certificate can expire while its worker is off.
 		Latency:    mainnetEpoch,
 		CanCause:   []string{"WorkerLost"},

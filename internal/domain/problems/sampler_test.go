@@ -88,7 +88,7 @@ const (
 var checks = [][4]string{
 	{`state_lease_changes_total{event="acquired"} 9; state_lease_changes_total{event="lost"} %s`, "2", "3",
 		"Overloaded: state lost leases 3 times in 15 minutes"},
-	{`activation_worker_refusals_total{worker="a"} %s`, "2", "3", "WorkerLoginRefused"},
+	{`activation_worker_refusals_total{worker="a"} %s`, "0", "1", "WorkerLoginRefused"},
 	{`process_log_lines_dropped_total %s`, "0", "2", "Overloaded: A process has dropped 2 lines of its log"},
 	{`process_disk_read_only{directory="data"} %s`, "0", "1", "DiskReadOnly: The data directory cannot be written"},
 	{`process_failing_seconds{component="state",operation="a"} %s`, "0", "40", "LayerWorkFailing"},
@@ -166,7 +166,7 @@ var checks = [][4]string{
 	{`gossip_local_messages_total{topic="hare",outcome="expired"} %s`, "0", "1", "Overloaded: Votes on hare"},
 	{"consensus_outbox_oldest_seconds 1; state_outbox_oldest_seconds %s", "30", "225",
 		"MessagesStuck: A message has waited 3m45s in the outbox of state"},
-	{"process_database_login_refused %s", "0", "1", "DatabaseLoginRefused: A password or a certificate"},
+	{"process_database_login_refused %s", "0", "1", "DatabaseLoginRefused: A login to Postgres"},
 	{"state_database_up 1; poet_database_up %s", "1", "0", "DatabaseDown: Postgres cannot be reached"},
 	{"state_database_server_connections %s; state_database_server_connections_limit 100", "90", "95",
 		"DatabaseConnectionsExhausted: Postgres has 95% of"},

@@ -37,7 +37,7 @@ func TestBackups_CountKeysByTheirIDs(t *testing.T) {
 func TestBackups_MissingKeyIsANoticeOnlyWhileBackupsWork(t *testing.T) {
 	isNotice := func(results ...activation.BackupResult) bool {
 		rows := &farmRows{network: new(network.Mainnet()), keys: map[wire.NodeID]bool{{1}: true}, backups: results}
-		view := &FarmView{backup: rows.describeBackups()}
+		view := &FarmView{rows: rows, backup: rows.describeBackups()}
 		view.checkBackups()
 		return view.problems[0].mayEndByItself()
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/health"
-	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -59,9 +58,8 @@ func (m *Monitor) checkReading() []problem {
 }
 
 func readProblem(part string, err error) problem {
-	found := newProblem(problems.StatusIncomplete, contract.APIService, err.Error())
+	found := errorProblem(problems.StatusIncomplete, contract.APIService, err)
 	found.Subject = part
-	found.advice = errclass.Of(err).Advice()
 	found.needsAction = store.Permanent(err)
 	return found
 }
