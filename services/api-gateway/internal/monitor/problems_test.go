@@ -114,7 +114,7 @@ func TestProblems_OfIdentities(t *testing.T) {
 			f.steps[0].Step, f.steps[0].Message = activation.StepRetired, "why"
 			f.details = []activation.LocalDetails{{Node: f.steps[0].Node, Signing: signing.Malicious}}
 		},
-		"of 2 identities is missing": func(f *farmRows) {
+		"of 2 identities cannot be used": func(f *farmRows) {
 			f.steps[0].Unavailable, f.steps[1].Unavailable = true, true
 		},
 		"contradicts their first ATX": func(f *farmRows) { f.steps[0].WrongCommitment = true },
