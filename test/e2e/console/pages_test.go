@@ -64,7 +64,7 @@ func (b *browser) checkOverview(f *farm) {
 	f.refresh()
 	b.shows("h1", "3 problems need attention")
 	b.shows("#verdict", "3 problems")
-	b.shows("#problems > li:nth-child(1)", "Mount the disk, or restore the file")
+	b.shows("#problems > li:nth-child(1)", "The data is then used again")
 	b.shows("#problems > li:nth-child(2)", "Proofs will not be ready in time")
 	b.shows("#problems > li:nth-child(3)", "spare was last seen")
 	require.Equal(b.tb, "layer", b.eval(`document.activeElement.id`), "an update retains the focus")

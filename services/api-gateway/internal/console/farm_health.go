@@ -11,7 +11,7 @@ import (
 type health struct{ Text, Tone, Sign string }
 
 var (
-	notRunning     = health{"not running", "bad", "×"}
+	silent         = health{"silent", "bad", "×"}
 	notAvailable   = health{"not available", "bad", "×"}
 	dataUnusable   = health{"damaged", "bad", "≠"}
 	proofsLate     = health{"late", "bad", "!"}
@@ -34,7 +34,7 @@ var (
 	idle           = health{"idle", "idle", "–"}
 
 	worstFirst = []health{
-		notRunning, notAvailable, dataUnusable, proofsLate,
+		silent, notAvailable, dataUnusable, proofsLate,
 		workerLost, diskRefused, outOfService, mayNotFit, hasWarning, hot,
 		notKnown, notMeasured, draining, filling, inTime, working,
 		drained, replaced, nothingToProve, empty, idle,
@@ -101,7 +101,7 @@ func healthOfWorkers(machine *monitor.Machine) health {
 	isStopped := machine.Storage != nil && !machine.Storage.Running
 	switch {
 	case isStopped && machine.Storage.Identities > 0:
-		return notRunning
+		return silent
 	case slices.ContainsFunc(machine.Workers, func(w *pb.Worker) bool { return w.UnavailableSince != nil }):
 		return workerLost
 	case machine.Refusal != "":

@@ -28,7 +28,7 @@ func TestMachineRow_HasTheWorstHealth(t *testing.T) {
 	damaged := []*pb.Identity{{Storage: &pb.Storage{Error: "a file is missing"}}}
 	for expected, change := range map[health]func(*monitor.Machine){
 		inTime:       func(m *monitor.Machine) { m.Disks[1].Identities = 0 },
-		notRunning:   func(m *monitor.Machine) { m.Storage.Running = false },
+		silent:       func(m *monitor.Machine) { m.Storage.Running = false },
 		notAvailable: func(m *monitor.Machine) { m.Disks[1].Error = "input/output error" },
 		outOfService: func(m *monitor.Machine) { m.Disks[1].Disk = &pb.Disk{Error: "input/output error"} },
 		dataUnusable: func(m *monitor.Machine) { m.Disks[1].Residents = damaged },

@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -63,7 +64,8 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			require.Empty(t, announce(here).Elsewhere)
 			require.Equal(t, c.lost, announce(c.then).Lost)
 			require.Contains(t, q.unavailableReason(t, 1), c.says)
-			require.Contains(t, q.unavailableReason(t, 1), "smeshery identity initialize")
+			mayLackLabels := name != "metadata damaged"
+			require.Equal(t, mayLackLabels, strings.Contains(q.unavailableReason(t, 1), "smeshery identity initialize"))
 			require.NoError(t, q.updateGauges(t.Context()))
 			reported := q.events(t)
 			require.NotZero(t, reported)
