@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -45,10 +46,25 @@ func Work(t *terminal.Table, r *pb.Work) {
 	fmt.Fprintf(t, "%d running, %d waiting, %d will be late\n\n", r.Running, r.Waiting, r.Late)
 	list := t.List(wide("process"), "worker", "devices", "tasks", "lost since")
 	for _, k := range r.Workers {
-		list.Row(k.Name, workerName(k.Place), strings.Join(k.Devices, ", "), k.Running, Time(k.UnavailableSince))
+		list.Row(k.Name, workerName(k.Place), devicesText(k.Devices), k.Running, Time(k.UnavailableSince))
 	}
 	Tasks(t, slices.Concat(r.Queue, r.Ended))
 	showPage(t, "open tasks", len(r.Queue), r.Running+r.Waiting)
+}
+
+// devicesText names each model once, because a GPU server has many equal cards.
+func devicesText(devices []string) string {
+	counts := make(map[string]int)
+	for _, model := range devices {
+		counts[model]++
+	}
+	models := slices.Sorted(maps.Keys(counts))
+	for i, model := range models {
+		if counts[model] > 1 {
+			models[i] = fmt.Sprintf("%d x %s", counts[model], model)
+		}
+	}
+	return strings.Join(models, ", ")
 }
 
 // Disks writes a row for each disk.

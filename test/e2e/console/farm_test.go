@@ -113,6 +113,7 @@ func farmBus(t testing.TB, coinbase wire.Address) *bus.Conn {
 		contract.GossipReply{Peers: 24, Synced: true, Listed: true, Evidence: contract.EvidenceFound})
 	constant(t, connect(contract.ActivationService), contract.Smeshing("activation"),
 		contract.SmeshingReply{Smeshing: true, Coinbase: coinbase})
+	constant(t, connect(contract.ActivationService), contract.ListEnrollments(), contract.Enrollments{})
 	return connect(contract.APIService)
 }
 
