@@ -154,6 +154,7 @@ var messages = map[string]protobuf.Message{
 	"ProofCost":                new(contract.ProofCost),
 	"PostCheckInput":           new(contract.PostCheckInput),
 	"PostRepairInput":          new(contract.PostRepairInput),
+	"PostRepairResult":         new(contract.PostRepairResult),
 	"PostHideInput":            new(contract.PostHideInput),
 	"LabelRange":               new(contract.LabelRange),
 	"PostChecksumInput":        new(contract.PostChecksumInput),

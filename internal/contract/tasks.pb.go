@@ -24,7 +24,7 @@ const (
 	// PostCheck compares a sample of an identity's labels with computed ones, and fails at a wrong
 	// one: PostCheckInput, PostData. The result of such a failure is a PostRepairInput.
 	PostCheck TaskKind = 6
-	// PostRepair rewrites the wrong labels of files in which a check has found some: PostRepairInput, PostData.
+	// PostRepair rewrites the wrong labels of some files: PostRepairInput, PostRepairResult.
 	PostRepair TaskKind = 7
 	// PostRehearse measures the disk of an identity and the cores of its worker: no input, ProofCost. The result is
 	// empty if that was not possible.
@@ -555,6 +555,8 @@ type PostInitInput struct {
 	// Rank orders the initializations of one storage worker at the GPU workers, the lowest first. The queue sets it
 	// when it assigns the task.
 	Rank uint64 `json:"rank,omitzero"`
+	// IsMove is set if the data leaves another disk. Unless the task names a directory, it then gets an unused one.
+	IsMove bool `json:"is_move,omitzero"`
 }
 
 // MaxDataDir limits PostInitInput.Dir.
@@ -567,6 +569,7 @@ func (m *PostInitInput) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max_file_size"}, &m.MaxFileSize, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "rank"}, &m.Rank, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "is_move"}, &m.IsMove, protobuf.Bool)
 }
 
 // PostProveInput has the challenge to prove.
@@ -653,6 +656,8 @@ func (m *PostCheckInput) Fields(c *protobuf.Coder) {
 // PostRepairInput has the index of a wrong label for each file that has one.
 type PostRepairInput struct {
 	Wrong []uint64 `json:"wrong,omitzero"`
+	// Suspects has the index of a label for each file of the task's source whose checksum has differed.
+	Suspects []uint64 `json:"suspects,omitzero"`
 }
 
 // MaxRepairs limits PostRepairInput.Wrong.
@@ -661,13 +666,28 @@ const MaxRepairs = 1024
 // Fields implements protobuf.Message.
 func (m *PostRepairInput) Fields(c *protobuf.Coder) {
 	protobuf.Packed(c, protobuf.Field{Number: 1, Name: "wrong", MaxCount: 1024}, &m.Wrong)
+	protobuf.Packed(c, protobuf.Field{Number: 2, Name: "suspects", MaxCount: 1024}, &m.Suspects)
+}
+
+// PostRepairResult says which copy was wrong.
+type PostRepairResult struct {
+	// Repaired counts the labels that were rewritten.
+	Repaired uint64 `json:"repaired,omitzero"`
+	// WrongInSource has the index of a wrong label for each suspect file of the source that has one.
+	WrongInSource []uint64 `json:"wrong_in_source,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *PostRepairResult) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "repaired"}, &m.Repaired, protobuf.Uint)
+	protobuf.Packed(c, protobuf.Field{Number: 2, Name: "wrong_in_source", MaxCount: 1024}, &m.WrongInSource)
 }
 
 // PostHideInput begins the verification of the used copy.
 type PostHideInput struct {
 	// Challenge is the key of the checksums. It is random, so that no checksum can be stored in place of the labels.
 	Challenge wire.Hash32 `json:"challenge,omitzero"`
-	// Suspects has the index of a label for each file that may be damaged. Such a file is left out if it is.
+	// Suspects has the indices of labels that were reported as wrong. The file of such a label is left out if it is.
 	Suspects []uint64 `json:"suspects,omitzero"`
 	// OnlyCompares is set for a read-only disk. Its files keep their names, so the verification makes nothing spare.
 	OnlyCompares bool `json:"only_compares,omitzero"`
@@ -699,8 +719,6 @@ func (m *LabelRange) Fields(c *protobuf.Coder) {
 type PostChecksumInput struct {
 	Challenge wire.Hash32  `json:"challenge,omitzero"`
 	Ranges    []LabelRange `json:"ranges,omitzero"`
-	// Suspects is as in PostHideInput. A wrong label fails the task like a PostCheck.
-	Suspects []uint64 `json:"suspects,omitzero"`
 }
 
 // MaxRanges limits PostChecksumInput.Ranges.
@@ -710,7 +728,6 @@ const MaxRanges = 65536
 func (m *PostChecksumInput) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "challenge"}, &m.Challenge, protobuf.ID)
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "ranges", MaxCount: 65536}, &m.Ranges, protobuf.Nested)
-	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "suspects", MaxCount: 2048}, &m.Suspects)
 }
 
 // Checksums is the result of a full read of a copy.

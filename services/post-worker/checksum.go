@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,7 +24,7 @@ func (s *Service) checksum(ctx context.Context, j *job) (protobuf.Message, error
 		err = &wrongLabelsError{error: err, wrong: []uint64{damage.Index}}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", dir, err)
+		return nil, cmp.Or(s.checkMounted(ctx, j), fmt.Errorf("read %s: %w", dir, err))
 	}
 	return result, nil
 }
@@ -43,14 +44,14 @@ func (s *Service) checksumIn(ctx context.Context, j *job, dir postdata.Dir) (pro
 	for _, r := range in.Ranges {
 		ranges = append(ranges, postdata.Range(r))
 	}
-	sums, err := postdata.Sum(ctx, dir, ranges, s.checksumConfig(j, in.Challenge, in.Suspects))
+	sums, err := postdata.Sum(ctx, dir, ranges, s.checksumConfig(j, in.Challenge))
 	return checksumsOf(sums), err
 }
 
 // checksumConfig returns a configuration that yields to the proofs of a job's disk, and counts its progress in labels.
-func (s *Service) checksumConfig(j *job, challenge wire.Hash32, suspects []uint64) postdata.ChecksumConfig {
+func (s *Service) checksumConfig(j *job, challenge wire.Hash32) postdata.ChecksumConfig {
 	return postdata.ChecksumConfig{
-		Challenge: challenge, Suspects: suspects, Scrypt: s.params.Scrypt, Yield: j.chore.Await,
+		Challenge: challenge, Scrypt: s.params.Scrypt, Yield: j.chore.Await,
 		Progress: func(bytes uint64) { j.done.Add(bytes / post.LabelSize) },
 	}
 }

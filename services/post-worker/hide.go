@@ -47,7 +47,8 @@ func (s *Service) hide(ctx context.Context, j *job) (protobuf.Message, error) {
 	}
 	_, err = s.inDir(ctx, j, dir, func(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 		j.chore.Await(ctx)
-		cfg := s.checksumConfig(j, in.Challenge, in.Suspects)
+		cfg := s.checksumConfig(j, in.Challenge)
+		cfg.Suspects = in.Suspects
 		if in.OnlyCompares {
 			return nil, s.compareIn(ctx, j, dir, cfg)
 		}
@@ -84,6 +85,12 @@ func (d *disk) beginHiding(id wire.NodeID) (end func()) {
 		d.mu.Unlock()
 		d.requestScan()
 	}
+}
+
+func (d *disk) isHiding(id wire.NodeID) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.hiding[id] > 0
 }
 
 // compareIn sends the checksums of a directory that cannot be changed.

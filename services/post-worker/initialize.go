@@ -21,7 +21,7 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	dir, err := j.disk.chooseDir(ctx, j.task, in.Dir)
+	dir, err := j.disk.chooseDir(ctx, j.task, &in)
 	if err != nil {
 		return nil, err
 	}
@@ -71,6 +71,11 @@ func (s *Service) initializeIn(
 		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params, ReadForNonce: true,
 		Yield: j.chore.Await, Deletable: j.task.Deletable,
 	}
+	source, closeSource, err := s.openSource(ctx, j.task)
+	if err != nil {
+		return nil, s.classifyInit(ctx, j, &opts, err)
+	}
+	defer closeSource()
 	release, err := s.setEngine(ctx, &opts, in.Rank)
 	if err != nil {
 		return nil, err
@@ -79,8 +84,6 @@ func (s *Service) initializeIn(
 	if j.task.WithoutEngine {
 		opts.Engine = &gapEngine{Engine: opts.Engine, ctx: ctx, job: j, slot: s.gapSlot}
 	}
-	source, closeSource := s.openSource(ctx, j.task)
-	defer closeSource()
 	opts.Engine = withSource(ctx, source, opts.Engine)
 	total, _ := post.NumLabels(opts.NumUnits, s.params.LabelsPerUnit)
 	j.total.Store(total)
@@ -166,6 +169,8 @@ func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options,
 	var mismatch *postdata.MismatchError
 	var altered *postdata.AlteredError
 	switch {
+	case errors.Is(err, postdata.ErrUnreachable): // its cause is about the source, and may be any of the next errors
+		return &retryError{error: err, after: s.cfg.Retry}
 	case errors.As(err, &mismatch), errors.As(err, &altered), errors.Is(err, ErrOtherIdentity),
 		errors.Is(err, postdata.ErrUnconfirmed), errors.Is(err, postdata.ErrConfig),
 		errors.Is(err, postdata.ErrRefused),
@@ -173,8 +178,6 @@ func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options,
 		return fmt.Errorf("initialize %s: %w", o.Dir, err)
 	case errors.Is(err, postdata.ErrLocked):
 		return &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
-	case errors.Is(err, postdata.ErrUnreachable):
-		return &retryError{error: err, after: s.cfg.Retry}
 	}
 	var errno syscall.Errno
 	isDiskError := errors.Is(err, postdata.ErrDiskFull) || errors.As(err, &errno)

@@ -18,8 +18,8 @@ import (
 var errPlace = errors.New("the data cannot be placed there")
 
 // chooseDir returns the directory for an identity's data: where it was found, or else the requested or the default one.
-func (d *disk) chooseDir(ctx context.Context, task *contract.Task, requested string) (postdata.Dir, error) {
-	if task.SourceDir != "" && task.Dir == "" { // the queue has found no copy here that a move can complete
+func (d *disk) chooseDir(ctx context.Context, task *contract.Task, in *contract.PostInitInput) (postdata.Dir, error) {
+	if in.IsMove && task.Dir == "" { // the queue has found no copy here that a move can complete
 		return d.unusedDir(ctx, task.Node)
 	}
 	current, err := d.dirOf(ctx, task.Node, task.Dir)
@@ -29,6 +29,7 @@ func (d *disk) chooseDir(ctx context.Context, task *contract.Task, requested str
 	if err != nil {
 		return current, &retryError{error: err, after: time.Minute}
 	}
+	requested := in.Dir
 	anywhereOnDisk := requested == "" || filepath.Clean(requested) == d.Path
 	if anywhereOnDisk || filepath.Clean(requested) == current.String() {
 		return current, nil

@@ -8,9 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 func TestDelete_RefusalDeletesNothing(t *testing.T) {
@@ -54,7 +56,7 @@ func TestMove_AvoidsTheFileOfAnImport(t *testing.T) {
 	w, old := start(t, t.TempDir(), nil), t.TempDir()
 	require.NoError(t, postdata.Point(w.dir, node(1), old))
 	move := initTask(1, 1, 2)
-	move.SourceDisk, move.SourceDir = "drained", old
+	move.Input = protobuf.MustMarshal(&contract.PostInitInput{Commitment: wire.ATXID{1}, Units: 2, IsMove: true})
 	w.mustEnd(t, move, contract.TaskDone)
 	require.FileExists(t, filepath.Join(w.dir, node(1).String()+"-2", postdata.FileName(0)))
 }

@@ -86,6 +86,16 @@ func (s *Service) checkWritable(ctx context.Context, j *job) error {
 		return fmt.Errorf("%s: %w; to allow changes, write a random UUID to the file %q there",
 			d.Path, errReadOnly, secretFile)
 	}
+	return s.checkMounted(ctx, j)
+}
+
+// checkMounted returns a retryError if the disk for which a task was accepted is no longer mounted. Other errors of
+// that task then say nothing about its data.
+func (s *Service) checkMounted(ctx context.Context, j *job) error {
+	d := j.disk
+	if j.secret == d.at.Surrogate() { // nothing on such a disk identifies it
+		return nil
+	}
 	if now, err := d.ownSecret(ctx); err != nil || now != j.secret {
 		err = flawAt(d.Path, cmp.Or(err, errDiskChanged))
 		return &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}

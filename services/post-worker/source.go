@@ -1,9 +1,12 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 
 	"golang.org/x/time/rate"
 
@@ -12,24 +15,30 @@ import (
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/transfer"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 var errOtherData = errors.New("it has other data than the node knows")
 
-// openSource returns the copy from which a task may read labels, on this worker or on another one; nil if there is
-// none.
-func (s *Service) openSource(ctx context.Context, task *contract.Task) (_ postdata.Supplier, release func()) {
+// openSource returns the copy from which a task may read labels, on this worker or on another one; nil if the task
+// names none.
+func (s *Service) openSource(ctx context.Context, task *contract.Task) (_ postdata.Supplier, release func(), _ error) {
+	if task.SourceDisk == "" {
+		return nil, func() {}, nil
+	}
 	wanted := transfer.Copy{Disk: task.SourceDisk, Dir: task.SourceDir, Node: task.Node}
 	if own := s.findCopy(ctx, wanted); own != nil {
 		own.disk.limitCopies(task.SourceRate)
-		return own, func() {}
+		return own, func() {}, nil
 	}
 	if task.SourceWorker == nil {
-		return nil, func() {}
+		return nil, nil, unreachable(flawAt(task.SourceDir, errNoSuchCopy))
 	}
 	remote := transfer.NewReader(s.key, task.SourceWorker, wanted)
-	return remote, remote.Close
+	return remote, remote.Close, nil
 }
+
+func unreachable(cause error) error { return fmt.Errorf("%w: %w", postdata.ErrUnreachable, cause) }
 
 // findCopy returns a copy on one of the worker's disks; nil if it lacks that disk.
 func (s *Service) findCopy(ctx context.Context, wanted transfer.Copy) *ownCopy {
@@ -43,7 +52,9 @@ func (s *Service) findCopy(ctx context.Context, wanted transfer.Copy) *ownCopy {
 			continue
 		}
 		if dir, err := d.dirOf(ctx, wanted.Node, wanted.Dir); err == nil {
-			return &ownCopy{disk: d, dir: dir, device: d.deviceOf(ctx, dir), scheduler: s.deps.Scheduler}
+			return &ownCopy{
+				disk: d, dir: dir, node: wanted.Node, device: d.deviceOf(ctx, dir), scheduler: s.deps.Scheduler,
+			}
 		}
 	}
 	return nil
@@ -53,6 +64,7 @@ func (s *Service) findCopy(ctx context.Context, wanted transfer.Copy) *ownCopy {
 type ownCopy struct {
 	disk      *disk
 	dir       postdata.Dir
+	node      wire.NodeID
 	device    string
 	scheduler *postdata.Scheduler
 }
@@ -63,16 +75,19 @@ func (c *ownCopy) Metadata(ctx context.Context) (*post.Metadata, error) {
 		_, m, _, err := c.disk.readData(c.dir)
 		return m, err
 	})
-	return m, c.classify(ctx, err)
+	if err != nil {
+		return nil, unreachable(flawAt(c.dir.String(), err))
+	}
+	return m, nil
 }
 
 // ReadLabels implements postdata.Supplier.
 func (c *ownCopy) ReadLabels(ctx context.Context, k, offset uint64, part []byte) error {
-	if !c.scheduler.MaySupply(c.device) {
+	if !c.scheduler.MaySupply(c.device) || c.disk.isHiding(c.node) {
 		return postdata.ErrBusy
 	}
 	if err := c.disk.awaitCopyRate(ctx, len(part)); err != nil {
-		return fmt.Errorf("%w: %w", postdata.ErrUnreachable, err)
+		return unreachable(err)
 	}
 	_, err := diskwatch.Run(ctx, c.dir.String(), c.disk.timeout, func(ctx context.Context) (contract.None, error) {
 		return contract.None{}, postdata.Local{Dir: c.dir}.ReadLabels(ctx, k, offset, part)
@@ -80,13 +95,20 @@ func (c *ownCopy) ReadLabels(ctx context.Context, k, offset uint64, part []byte)
 	return c.classify(ctx, err)
 }
 
-// classify marks the errors that say nothing about the labels, and names the directory in the others.
+// classify returns ErrUnreachable for a failed read, unless there is evidence that the copy lacks these labels. The
+// reader would compute them.
 func (c *ownCopy) classify(ctx context.Context, err error) error {
-	wasInterrupted := err != nil && ctx.Err() != nil
-	if wasInterrupted || errors.Is(err, diskwatch.ErrHung) {
-		return fmt.Errorf("%w: %w", postdata.ErrUnreachable, err)
+	err = flawAt(c.dir.String(), err)
+	if err == nil || errors.Is(err, postdata.ErrBadSectors) {
+		return err
 	}
-	return flawAt(c.dir.String(), err)
+	isMissing := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF)
+	if !isMissing {
+		return unreachable(err)
+	}
+	// All files are missing on a disk that is not mounted, and so is the metadata.
+	_, metadataErr := c.Metadata(ctx)
+	return cmp.Or(metadataErr, err)
 }
 
 // limitCopies sets how many bytes all copies together may read from the disk in a second; 0 is no limit.

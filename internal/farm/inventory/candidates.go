@@ -56,7 +56,8 @@ func (p *Plan) qualities(current *Copy) []preference {
 func (p *Plan) provingPreferences(current *Copy) []preference {
 	return append(p.qualities(current),
 		// The identity leaves its disk for a drain or a move, but not for a copy that only its worker vouches for.
-		prefer(func(c *Copy) bool { return !c.Leaving && p.isCredible(c) }),
+		// Once it has left, it does not go back while its new copy waits for a sample, as after a repair.
+		prefer(func(c *Copy) bool { return !c.Leaving && (c == current || p.isCredible(c)) }),
 
 		// A proof or a sample has succeeded on the copy.
 		prefer(func(c *Copy) bool { return c.Preferred }),

@@ -101,7 +101,7 @@ func (p *Plan) awaitRival() {
 func (p *Plan) adviceOn(rival *Copy) string {
 	switch {
 	case !rival.Reachable:
-		return `bring that disk back, or give it up with "smeshery disk forget"`
+		return bringBackAdvice
 	case rival.Invalid:
 		return "make them readable: " + rival.Flaw
 	case rival.Complete && !rival.Unprovable && !p.hasFailedTrial(rival):

@@ -37,10 +37,14 @@ type Plan struct {
 
 	// Work is the task that should be open; the zero value if there is nothing to do.
 	Work read.Work
+	// Suspects are those of the source, if Work is a repair that compares two copies.
+	Suspects []uint64
 	// Trials are the copies that should make a trial proof, at most one on each worker.
 	Trials []read.Location
 	// ByCopying is set if no labels must be computed: the worker can copy them, or a move has its new copy already.
 	ByCopying bool
+	// AwaitsSource is set if no worker may take the work of a move, because it would compute labels unconfirmed.
+	AwaitsSource bool
 	// Change tells operators how the data changes, or what the change waits for.
 	Change string
 
@@ -87,11 +91,13 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 		p.chooseCopy()
 		p.chooseWork()
 		p.chooseTrials()
+		p.explainFallback()
 		p.MoveEnded = p.hasMoveEnded()
 	}
 	for _, c := range p.Copies {
 		c.Need, c.NeededBecause = p.needOf(c)
 	}
+	p.chooseComparison()
 	p.chooseVerification()
 	return p
 }

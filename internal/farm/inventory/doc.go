@@ -22,6 +22,7 @@
 //     choose the trial proofs (trust.go).
 //  3. Say for each copy why it is needed. A copy that is not needed is spare (spare.go).
 //  4. Choose at most one unused copy to take out of reach, so that the used copy is verified without it (spare.go).
+//     Copies whose checksums have differed are compared first (compare.go).
 //
 // Plan.Tasks then returns what the queue must submit, update or cancel. Farm.Removal says whether a drained disk can
 // go.
@@ -34,7 +35,9 @@
 //   - A copy that was verified or has proved goes before a copy that was not, unless it is too small.
 //   - A worker's word takes no identity from another worker, and delays no work (ADR 0037). Only an identity that
 //     did not begin here waits for a claimed rival.
-//   - Labels are not computed if a replica can supply them. Lost labels are computed only on an operator's request.
+//   - Labels are not computed if a replica can supply them. Lost labels are computed only on an operator's request, so a
+//     move waits for its source (source.go).
+//   - Every state has a next step: the node does it, or names it in Change, NeededBecause or Removal.Obstacle.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
 //   - A copy is spare only if the used copy was verified while it was out of reach, and neither has changed since.
 //

@@ -26,10 +26,12 @@ func TestSequences_LoseNoLabel(t *testing.T) {
 	needs.Time(t)
 	events := make(it.Events)
 	for seed := range *sequences {
-		m := &model{stamps: make(map[int64]int), written: make(map[string]int)}
-		m.liar = newLiar(t, seed, events)
-		m.Restore()
-		it.Run(t, m, seed, events)
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			m := &model{stamps: make(map[int64]int), written: make(map[string]int)}
+			m.liar = newLiar(t, seed, events)
+			m.Restore()
+			it.Run(t, m, seed, events)
+		})
 	}
 	t.Log(events)
 	for _, event := range []string{
@@ -37,6 +39,9 @@ func TestSequences_LoseNoLabel(t *testing.T) {
 		"withheld trial", "delete after move",
 	} {
 		require.Greater(t, events[event], int(*sequences/4), event)
+	}
+	for _, event := range []string{"lose source", "flip bit", "lose new worker", "confirm computing"} {
+		require.Greater(t, events[event], int(*sequences/20), event)
 	}
 }
 
@@ -91,12 +96,23 @@ func (m *model) Restore() {
 func (m *model) Drain(r contract.DrainRequest) {
 	m.drains[r.Disks[0]] = !r.Cancel && r.Disks[0] != liarsDisk
 	m.confirm(r.Deletions)
+	for i := range m.datasets {
+		h := &m.datasets[i]
+		h.MayCompute = h.MayCompute || r.MayCompute && h.Disk == r.Disks[0]
+		if h.MovedTo == r.Disks[0] && !r.Cancel {
+			h.MovedTo = ""
+		}
+	}
 }
 
 func (m *model) Move(r contract.MoveRequest) {
-	m.of(r.Nodes[0]).MoveTo = r.Destination
 	m.confirm(r.Deletions)
+	h := m.of(r.Nodes[0])
+	h.MoveTo, h.MovedTo = r.Destination, ""
+	h.MayCompute = h.MayCompute || r.MayCompute
 }
+
+func (m *model) FlipBit(f it.Folder, file int) { m.at(dirOf(&f)).Files[file] = it.Wrong }
 
 func (m *model) Prune(r contract.PruneRequest) { m.confirm(r.Deletions) }
 
@@ -112,7 +128,7 @@ func (m *model) confirm(deletions []contract.Deletion) {
 func (m *model) Initialize(id wire.NodeID) {
 	h := m.of(id)
 	if d := read.DiskAt(m.farm.Disks, h.Location); !d.Available() || d.Seen != m.farm.Now {
-		h.Location = read.Location{}
+		h.Location, h.MovedTo = read.Location{}, ""
 	}
 	m.ids++
 	h.Reinitialize = true
@@ -214,12 +230,17 @@ func forgetVerifications(h *read.Dataset, changed *read.Copy) {
 	}
 }
 
-// verify does the whole verification that the plan asks for, and reports whether there was one. It trusts the plan: it
-// compares no labels.
+// verify does the whole verification that the plan asks for, and reports whether there was one.
 func (m *model) verify(h *read.Dataset) bool {
 	p := m.farm.Decide(h)
 	if p.Verifying == nil || p.Disk == liarsDisk || p.Verifying.Disk == liarsDisk {
 		return false
+	}
+	if p.Hides() {
+		p.Verifying.Suspects = m.differences(p.Verifying, p.Used)
+	}
+	if len(p.Verifying.Suspects) > 0 {
+		return true
 	}
 	unused := *p.Verifying.Copy
 	if unused.Deletable == 0 || !p.Hides() {
@@ -231,13 +252,44 @@ func (m *model) verify(h *read.Dataset) bool {
 	return true
 }
 
+// differences returns the files whose checksums differ.
+func (m *model) differences(unused, used *inventory.Copy) (files []uint64) {
+	for k, file := range m.at(unused.Dir).Files {
+		isLeftOut := file == it.Absent || file == it.Wrong && slices.Contains(unused.Wrong, uint64(k))
+		if !isLeftOut && file != m.at(used.Dir).Files[k] {
+			files = append(files, uint64(k))
+		}
+	}
+	return files
+}
+
+// compare does a repair whose source has suspect files, and reports whether the task is one.
+func (m *model) compare(h *read.Dataset, t *read.CopyTask) bool {
+	i := slices.IndexFunc(h.Copies, func(c read.Copy) bool { return t.Source.Covers(c.Location) && c.Suspects != nil })
+	if i < 0 || t.Kind != contract.PostRepair {
+		return false
+	}
+	source, target := &h.Copies[i], m.at(t.Target.Dir)
+	for _, k := range source.Suspects {
+		if m.at(source.Dir).Files[k] == it.Wrong {
+			source.Verified, source.Failure, source.Wrong = nil, "wrong", append(source.Wrong, k)
+		} else if target.Files[k] == it.Wrong {
+			target.Files[k] = it.Good
+			m.written[t.Target.Dir]++
+		}
+	}
+	source.Suspects = nil
+	m.put(t.Target, target)
+	return true
+}
+
 func (m *model) decide(h *read.Dataset) {
 	p := m.farm.Decide(h)
 	tasks := p.Tasks(0)
 	m.liar.check(&m.farm, p)
 	h.Choice = p.Choice
 	if p.MoveEnded {
-		h.MoveTo = ""
+		h.MoveTo, h.MovedTo = "", h.Disk
 	}
 	if p.ConfirmationSpent {
 		h.Options.Shrink = false
@@ -348,6 +400,10 @@ func (m *model) work(h *read.Dataset) bool {
 		return false
 	}
 	t := &h.Tasks[i]
+	if m.compare(h, t) {
+		h.Tasks = slices.Delete(h.Tasks, i, i+1)
+		return true
+	}
 	if m.at(t.Target.Dir) == nil {
 		m.ids++
 		f := it.Folder{Disk: it.DiskOf(t.Target.Place), Name: fmt.Sprint("new", m.ids), Node: h.Node, Units: t.Units}
@@ -369,7 +425,15 @@ func (m *model) work(h *read.Dataset) bool {
 }
 
 func (m *model) take(h *read.Dataset, t *read.CopyTask) bool {
-	if t.Kind == contract.PostInit && (t.Units == 0 || h.UnavailableReason != "" && !m.drains[h.Disk]) {
+	mayRun := h.UnavailableReason == ""
+	if m.drains[h.Disk] || h.Disk != "" && h.MoveTo != "" {
+		mayRun = t.Source.Disk != "" || h.MayCompute
+	}
+	if t.Kind == contract.PostInit && (t.Units == 0 || !mayRun) {
+		return false
+	}
+	if source := m.at(t.Source.Dir); source != nil && !m.Reachable(source.Disk) {
+		t.Running = false
 		return false
 	}
 	if t.Target.Disk == "" {

@@ -25,9 +25,36 @@ type route struct {
 // markLeaving marks the copies on which the identity must not stay. Another partition of a drained disk is no way off
 // that disk.
 func (p *Plan) markLeaving() {
+	mustReturn := slices.ContainsFunc(p.Copies, p.canReturnTo)
 	for _, c := range p.Copies {
+		wasLeft := mustReturn && c.Disk != p.Observed.MovedTo
 		isBesideDrainedHome := p.Home != nil && p.Home.DrainTakes(c.On)
-		c.Leaving = c.On.MustBeLeft(p.Observed.MoveTo) || isBesideDrainedHome
+		c.Leaving = c.On.MustBeLeft(p.Observed.MoveTo) || isBesideDrainedHome || wasLeft
+	}
+}
+
+// canReturnTo reports whether a copy is on the disk on which the last move has ended, and is fit for use. While there
+// is none, the identity may stay on an old copy, and no labels are copied for the sake of that move.
+func (p *Plan) canReturnTo(c *Copy) bool {
+	if p.Observed.MovedTo == "" || c.Disk != p.Observed.MovedTo {
+		return false
+	}
+	hasAllLabels := c.isHealthy() && c.Commitment == p.Commitment && c.Units >= p.Units
+	isUsable := c.Reachable && !c.On.Draining
+	return hasAllLabels && isUsable && !p.hasFailedTrial(c)
+}
+
+// explainFallback tells operators about an identity that is not on the disk to which they have moved it.
+func (p *Plan) explainFallback() {
+	movedTo := read.DiskAt(p.farm.Disks, read.Location{Disk: p.Observed.MovedTo})
+	hasFallenBack := movedTo != nil && movedTo.Name != p.Disk && !movedTo.Draining
+	if !hasFallenBack || p.Change != "" {
+		return
+	}
+	p.Change = "it was moved to " + movedTo.Place.String() + ", and returns when its copy there can prove; " +
+		`to stay here, run "smeshery identity move --cancel"`
+	if p.farm.isReachable(movedTo) && !slices.ContainsFunc(p.Copies, p.canReturnTo) {
+		p.Change += "; to restore that copy, repeat the command that has moved it"
 	}
 }
 
@@ -53,19 +80,25 @@ func (p *Plan) planMove() {
 	mustCompute := route.source == nil || !route.source.Complete
 	if mustCompute && !p.identityBelongsHere() { // it is retired, or has never worked on this node
 		p.Change = "it does not work on this node, so its labels are not computed on another disk"
+		if p.Observed.MoveTo != "" {
+			p.Change += `; end its move with "smeshery identity move --cancel"`
+		}
 		return
 	}
 
 	p.Work = route.work
-	p.Work.Source = p.sourceLocation(route)
-	p.ByCopying = route.source != nil
+	p.chooseSupply(route.source)
 	// A new task would need the commitment. Without it, the work only keeps an open initialization going.
 	p.submitsNoNewTask = !p.hasCommitment()
 	switch {
+	case p.AwaitsSource:
+		p.Change = "its move waits for its labels on " + p.Home.Place.String() + ", and continues when they are " +
+			"back; if they are lost, " + p.moveCommand() + " computes them again"
 	case p.Work.Target.Disk != "":
 		p.Change = "moving to " + p.Work.Target.Place
 	case p.Observed.MoveTo != "" && !p.farm.HasWritableDiskAt(p.Observed.MoveTo):
-		p.Change = "no disk at " + p.Observed.MoveTo + ` can be written now; see "smeshery identity move --help"`
+		p.Change = "no disk at " + p.Observed.MoveTo + " can be written now; " +
+			`add one, or run "smeshery identity move --cancel"`
 	case len(p.failedTrials()) > 0:
 		p.Change = "its copy on " + p.failedTrials()[0].Place + " has failed to prove in time, so it waits for " +
 			"a disk of another worker; to try that copy again, repeat the command"
@@ -134,29 +167,6 @@ func (p *Plan) bestRoute() route {
 		newReplica.work.Target = task.Target
 	}
 	return newReplica
-}
-
-// bestSource returns the best copy whose labels can be copied; nil if there is none.
-func (p *Plan) bestSource() *Copy {
-	isUsed := func(c *Copy) bool { return c == p.Used && !c.Invalid }
-	canSupply := func(c *Copy) bool {
-		hasTheLabels := isUsed(c) || p.isFullReplica(c) && !p.hasFailedTrial(c)
-		return hasTheLabels && c.On.Expected(p.farm.Now)
-	}
-	return p.best(canSupply, prefer((*Copy).isVerified), prefer(isUsed))
-}
-
-// sourceLocation returns where the worker of a move looks for labels before it computes them.
-func (p *Plan) sourceLocation(r route) read.Location {
-	sourceVerified := r.source != nil && r.source.isVerified()
-	switch {
-	case r.work.Kind == contract.PostRepair && !sourceVerified:
-		return read.Location{} // an unverified source may have the same damage
-	case r.source == nil:
-		return asSource(p.Location) // the queue recognizes a move by its source, also if no worker can read that
-	default:
-		return asSource(r.source.Location)
-	}
 }
 
 // Destination returns the disk that has the new copy of a move, or has begun to receive it; nil if there is none yet.

@@ -22,6 +22,12 @@ type Removal struct {
 // notEmpty is the least Removal.Left of a disk that must stay, also if the reason has no size in bytes.
 const notEmpty = 1
 
+// The advice for a copy that the node does not take off its disk.
+const (
+	bringBackAdvice = `bring that disk back, or give it up with "smeshery disk forget"`
+	byHandAdvice    = "to empty the disk anyway, move that directory to another disk by hand"
+)
+
 // Removal returns what keeps one of the farm's disks from being removed. plans must have all identities with data on
 // that disk.
 func (f *Farm) Removal(disk *read.Disk, plans []*Plan) Removal {
@@ -122,18 +128,37 @@ func (p *Plan) bytesLeftOn(disk *read.Disk) uint64 {
 func worstObstacle(disk *read.Disk, plans []*Plan) string {
 	var used, other string
 	for _, p := range plans {
+		if p.AwaitsSource && p.Home == disk {
+			used = p.Dir + ": " + p.Change
+		}
 		if p.isMoving() {
 			continue
 		}
 		for _, c := range p.neededCopiesOn(disk) {
 			if c == p.Used {
-				used = fmt.Sprintf("%s is the only good copy of its identity: %s", c.Dir, p.Change)
+				used = fmt.Sprintf("%s is the only good copy of its identity: %s%s", c.Dir, p.Change, p.wayOff(c))
 			} else if other == "" && c.Need != AwaitsVerification {
-				other = fmt.Sprintf("%s is still needed: %s", c.Dir, c.NeededBecause)
+				other = fmt.Sprintf("%s is still needed: %s%s", c.Dir, c.NeededBecause, p.wayOff(c))
 			}
 		}
 	}
 	return cmp.Or(used, other)
+}
+
+// wayOff returns the end of a sentence, with advice for a copy that no verification is going to make spare. It is empty
+// for other copies, and for files that the used copy may lead to.
+func (p *Plan) wayOff(c *Copy) string {
+	isReplaceable := p.Complete && p.Used != nil && c != p.Used
+	if isReplaceable {
+		hasOtherLabels := c.Invalid || c.Commitment != p.Commitment || c.Extent > p.farm.bytes(p.Units)
+		if !hasOtherLabels || mayBeSameFiles(c, p.Used) {
+			return ""
+		}
+	}
+	if !c.Reachable {
+		return "; " + bringBackAdvice
+	}
+	return "; " + byHandAdvice
 }
 
 func (p *Plan) neededCopiesOn(disk *read.Disk) (needed []*Copy) {

@@ -76,10 +76,12 @@ func (p *Plan) needOfRedundant(c *Copy) (_ Need, because string) {
 		return AwaitsVerification, because
 	case c.SpareFor == used.ID:
 		return Spare, ""
-	case p.isUnmounted(c) && p.doubtAboutUnmounted(c) != "":
-		return Unverifiable, p.doubtAboutUnmounted(c)
+	case len(c.Suspects) > 0:
+		return p.needOfDiffering(c)
+	case p.isUnmounted(c) && p.doubtAboutUnmounted() != "":
+		return Unverifiable, p.doubtAboutUnmounted()
 	case c.Obstacle != "":
-		return Unverifiable, c.Obstacle
+		return Unverifiable, c.Obstacle + "; once that is resolved, repeat the command"
 	case c.ComparedWith == used.ID && !c.CanBeHidden() && !p.isUnmounted(c):
 		return Unverifiable, unmountAdvice
 	case c.Reachable, p.isUnmounted(c):
@@ -87,7 +89,8 @@ func (p *Plan) needOfRedundant(c *Copy) (_ Need, because string) {
 	case !c.On.Available():
 		return Unverifiable, unmountAdvice
 	default:
-		return Unverifiable, "no running worker has its disk, so the copy in use cannot be verified without it"
+		return Unverifiable, "no running worker has its disk, so the copy in use cannot be verified without it; " +
+			bringBackAdvice
 	}
 }
 
@@ -122,15 +125,12 @@ func (p *Plan) isUnmounted(c *Copy) bool {
 }
 
 // doubtAboutUnmounted returns why no verification could show that an unmounted copy is spare; empty if one can.
-func (p *Plan) doubtAboutUnmounted(c *Copy) string {
-	switch {
-	case len(p.Used.Borrowed) > 0:
-		return "the copy in use has files on a mount or an overlay, which may still lead to this disk"
-	case len(c.Suspects) > 0:
-		return "some of its files differed from the copy in use; mount its disk, so that they are compared again"
-	default:
+func (p *Plan) doubtAboutUnmounted() string {
+	if len(p.Used.Borrowed) == 0 {
 		return ""
 	}
+	return "the copy in use has files on a mount or an overlay, which may still lead to this disk; " +
+		`move its identity to one disk with "smeshery identity move"`
 }
 
 // Hides reports whether the verification without p.Verifying has a PostHide, which reads the files of that copy.
@@ -167,9 +167,12 @@ func (p *Plan) needsVerification(c *Copy) bool {
 	if !c.IsRedundant() || c.Bytes == 0 || !p.Used.isVerified() || p.Used.Due {
 		return false
 	}
+	if len(c.Suspects) > 0 { // the checksums would differ again
+		return false
+	}
 	isToBeDeleted := c.Deletable >= c.Bytes && c.CanBeHidden()
 	awaitsComparison := c.Reachable && c.ComparedWith != p.Used.ID
-	canBeVerified := c.CanBeHidden() || awaitsComparison || p.isUnmounted(c) && p.doubtAboutUnmounted(c) == ""
+	canBeVerified := c.CanBeHidden() || awaitsComparison || p.isUnmounted(c) && p.doubtAboutUnmounted() == ""
 	isToBeRemoved := c.On.Draining && c.SpareFor != p.Used.ID && canBeVerified
 	return isToBeDeleted || isToBeRemoved
 }

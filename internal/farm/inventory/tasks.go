@@ -98,18 +98,18 @@ func (p *Plan) isLeftToFinish(task *read.CopyTask) bool {
 	})
 }
 
-// canReuseTask reports whether an open task can become the plan's work. Only an initialization can change its target.
+// canReuseTask reports whether an open task can become the plan's work. Only an initialization can change its copies.
 func (p *Plan) canReuseTask(task *read.CopyTask) bool {
 	if task.Kind != p.Work.Kind || task.Units != p.Work.Units {
 		return false
 	}
-	return task.Kind == contract.PostInit || task.Target == p.Work.Target
+	return task.Kind == contract.PostInit || task.Work == p.Work
 }
 
 // needsRestart reports whether the worker of a reused task would do the wrong thing if it continued.
 func (p *Plan) needsRestart(task *read.CopyTask) bool {
 	otherTarget := !task.Target.Covers(p.Work.Target)
 	otherConfirmation := task.Deletable != p.Work.Deletable
-	betterSource := p.ByCopying && task.Source != p.Work.Source
-	return otherTarget || otherConfirmation || betterSource
+	otherSupply := (p.ByCopying || p.AwaitsSource) && task.Source != p.Work.Source
+	return otherTarget || otherConfirmation || otherSupply
 }

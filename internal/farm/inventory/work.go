@@ -3,16 +3,19 @@ package inventory
 import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // chooseWork sets the one task that the data needs most, if it needs any.
 func (p *Plan) chooseWork() {
+	p.MayCompute = false // the confirmation lasts only while a move needs it
 	// A disk whose worker is gone will never be scanned, so its data moves without the scan.
 	homeAbandoned := p.isLeavingHome() && !p.farm.isReachable(p.Home)
 	switch {
 	case p.awaitsScan && !homeAbandoned:
 		// Nothing is known before the scan, so an open initialization continues unchanged.
 		p.Work = p.OpenInit().Work
+		p.MayCompute = p.Observed.MayCompute
 		p.submitsNoNewTask = true
 	case p.AwaitsRival:
 		// It is not known yet which labels are worth any work.
@@ -26,11 +29,25 @@ func (p *Plan) chooseWork() {
 		// The identity submits this initialization itself. The plan only directs it to the chosen copy.
 		p.Work = read.Work{Kind: contract.PostInit, Units: p.OpenInit().Units, Target: p.Location}
 		p.submitsNoNewTask = true
+		p.adviseOnUnfinished()
 	case len(p.Used.Wrong) > 0:
 		p.Work = read.Work{Kind: contract.PostRepair, Target: p.Location}
 		p.copyFromReplica((*Copy).isVerified)
 	case p.isActive():
 		p.planResize()
+	}
+}
+
+// wasComplete reports whether the identity had all its labels once. After the loss of the database, only its proofs
+// show that.
+func (p *Plan) wasComplete() bool { return p.Finished || !wire.IsZero(p.Observed.Bound) }
+
+// adviseOnUnfinished names the next step for an unfinished copy that the identity does not complete by itself.
+func (p *Plan) adviseOnUnfinished() {
+	isBeingInitialized := p.Reinitialize || p.OpenInit().Kind != 0
+	if p.Used != nil && p.wasComplete() && !isBeingInitialized {
+		p.Change = "its copy on " + p.Place + " is unfinished; " +
+			`unless it has another, run "smeshery identity initialize"`
 	}
 }
 
@@ -46,6 +63,10 @@ func (p *Plan) canReinitializeInPlace() bool {
 func (p *Plan) planReinitialization() {
 	p.Work = read.Work{Kind: contract.PostInit, Units: max(p.OpenInit().Units, p.Units), Target: p.Location}
 	p.submitsNoNewTask = !p.isActive() || !p.hasRightCommitment(p.Used)
+	if p.Used.Invalid && p.OpenInit().Kind == 0 {
+		p.Change = "its initialization could not use the files in " + p.Dir + "; rename that directory, " +
+			`and run "smeshery identity initialize" again`
+	}
 }
 
 // identityBelongsHere reports whether the identity works on this node, or may do so again.

@@ -32,7 +32,7 @@ type Checksums struct {
 type ChecksumConfig struct {
 	// Challenge is the key of the checksums.
 	Challenge [32]byte
-	// Suspects has the indices of labels. A file with one of them is checked, at one label in each sector.
+	// Suspects has the indices of labels that were reported as wrong. Sum ignores them.
 	Suspects []uint64
 	Scrypt   post.Scrypt
 	// Yield is as in CopyConfig.
@@ -124,10 +124,7 @@ func (s *summer) sum(ctx context.Context, offset, length uint64) (Range, error) 
 	return Range{Offset: offset, Length: length, Checksum: s.hash.Sum(nil)[:checksumSize]}, nil
 }
 
-// SmallFile is the number of labels up to which all labels of a damaged file are checked, and not one in each sector.
-const SmallFile = 1 << 16
-
-// checkIfSuspect returns a DamageError if a file has a suspect label, and any label that is wrong.
+// checkIfSuspect returns a DamageError if a file has a suspect label that is really wrong.
 func (s *summer) checkIfSuspect(ctx context.Context, file labelFile) error {
 	first := file.number * s.fileSize / post.LabelSize
 	labels := file.size / post.LabelSize
@@ -140,14 +137,6 @@ func (s *summer) checkIfSuspect(ctx context.Context, file labelFile) error {
 	if len(positions) == 0 {
 		return nil
 	}
-	step := uint64(SectorLabels)
-	if labels <= SmallFile {
-		step = 1
-	}
-	for position := uint64(0); position < labels; position += step {
-		positions = append(positions, position)
-	}
-
 	labeler, err := post.NewLabeler(s.cfg.Scrypt)
 	if err != nil {
 		return err
@@ -164,7 +153,7 @@ func (s *summer) checkIfSuspect(ctx context.Context, file labelFile) error {
 var ErrBeyondData = errors.New("postdata: the range is not within the data")
 
 // Sum reads all labels of complete data from its disk, and returns the checksums of some ranges. These must be in
-// ascending order. It opens each file anew. The error is a DamageError if labels are wrong or unreadable.
+// ascending order. It opens each file anew. The error is a DamageError if labels are unreadable.
 func Sum(ctx context.Context, dir Dir, ranges []Range, cfg ChecksumConfig) (sums Checksums, _ error) {
 	f, err := dir.open()
 	if err != nil {
@@ -182,11 +171,6 @@ func Sum(ctx context.Context, dir Dir, ranges []Range, cfg ChecksumConfig) (sums
 	sums.Files = identify(files)
 
 	reader := newSummer(f, meta, layout, FileName, &cfg)
-	for _, file := range files {
-		if err := reader.checkIfSuspect(ctx, file); err != nil {
-			return sums, err
-		}
-	}
 	sums.Ranges, err = reader.sumAll(ctx, ranges, layout.Labels*post.LabelSize)
 	return sums, err
 }

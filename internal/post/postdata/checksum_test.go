@@ -80,13 +80,8 @@ func TestSum_ShowsOneWrongBit(t *testing.T) {
 	require.Equal(t, expected.Ranges[:2], sums.Ranges[:2])
 	require.NotEqual(t, expected.Ranges[2], sums.Ranges[2])
 
-	first := expected.Ranges[2].Offset / post.LabelSize
-	_, err = Sum(t.Context(), used.Dir, expected.Ranges, quietSum(first))
-	var damage *DamageError
-	require.ErrorAs(t, err, &damage)
-	require.Equal(t, first+100/post.LabelSize, damage.Index)
-
-	vouched := hideAndSum(t, used.Dir, quietSum(0, first))
+	wrong := (expected.Ranges[2].Offset + 100) / post.LabelSize
+	vouched := hideAndSum(t, used.Dir, quietSum(0, wrong))
 	require.Equal(t, []Range{expected.Ranges[0], expected.Ranges[1], expected.Ranges[3]}, vouched.Ranges)
 }
 

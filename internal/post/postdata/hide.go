@@ -64,7 +64,7 @@ func (h *Hidden) hide() (err error) {
 func (h *Hidden) Metadata() *post.Metadata { return h.meta }
 
 // Sum returns the checksums of all labels that the directory can vouch for. It leaves out the parts that cannot be
-// read. It also leaves out a file with one of the suspect labels, if it finds a wrong label in that file.
+// read. It also leaves out a file with one of the suspect labels, if that label is wrong.
 func (h *Hidden) Sum(ctx context.Context, cfg ChecksumConfig) (Checksums, error) {
 	return newSummer(h.folder, h.meta, h.layout, hiddenName, &cfg).sumAllReadable(ctx)
 }

@@ -17,7 +17,7 @@ var (
 	ErrBadSectors = errors.New("postdata: unreadable sectors")
 	// ErrBusy means that the disk has a proof or a verification to make. The read is repeated later.
 	ErrBusy = errors.New("postdata: the disk is busy with more urgent work")
-	// ErrUnreachable means that the copy may be fine, but its disk hangs or its worker does not answer.
+	// ErrUnreachable means that the copy may be fine, but its disk is away or its worker does not answer.
 	ErrUnreachable = errors.New("postdata: the source cannot be reached")
 )
 

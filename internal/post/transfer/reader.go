@@ -152,7 +152,12 @@ func (r *Reader) readPart(ctx context.Context, k, offset uint64, part []byte) er
 	}
 	fileSize := r.layout.InFile(k) * post.LabelSize
 	restOfFile := min(fileSize-min(fileSize, offset), streamSize)
-	if err := r.openStream(ctx, labelRange{k, offset, max(restOfFile, uint64(len(part)))}); err != nil {
+	length := uint64(len(part))
+	err := r.openStream(ctx, labelRange{k, offset, max(restOfFile, length)})
+	if errors.Is(err, errMissing) && restOfFile > length { // an unfinished file may still have this part
+		err = r.openStream(ctx, labelRange{k, offset, length})
+	}
+	if err != nil {
 		return err
 	}
 	if err := r.receive(ctx, part); err != nil {

@@ -191,7 +191,22 @@ func (d *farmDisks) write(f it.Folder, rot bool) {
 		if info, err := os.Stat(path); err == nil && rot {
 			changed = info.ModTime()
 		}
-		require.NoError(d.t, errors.Join(os.WriteFile(path+".new", content, 0o600),
-			os.Chtimes(path+".new", changed, changed), os.Rename(path+".new", path)))
+		d.replace(path, content, changed)
 	}
+}
+
+// FlipBit replaces the file at once, because a scan could otherwise see its time change.
+func (d *farmDisks) FlipBit(f it.Folder, file int) {
+	dir := filepath.Join(d.disks[f.Disk].Dir, f.Name)
+	path := filepath.Join(dir, postdata.FileName(uint64(file)))
+	info, err := os.Stat(path)
+	require.NoError(d.t, err)
+	content := labelFile(dir, file)
+	content[len(content)/3] ^= 1
+	d.replace(path, content, info.ModTime())
+}
+
+func (d *farmDisks) replace(path string, content []byte, changed time.Time) {
+	require.NoError(d.t, errors.Join(os.WriteFile(path+".new", content, 0o600),
+		os.Chtimes(path+".new", changed, changed), os.Rename(path+".new", path)))
 }

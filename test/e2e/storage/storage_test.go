@@ -101,6 +101,9 @@ func TestStorage(t *testing.T) {
 		{"shared_file_system", shareFileSystem},
 		{"not_mounted", addUnmountedDisk},
 		{"equal_names", joinWithEqualNames},
+		{"source_unmounted", unmountSource},
+		{"wrong_bits", flipBits},
+		{"new_worker_killed", killNewWorker},
 	}
 	for i, scenario := range scenarios {
 		t.Run(scenario.name, func(t *testing.T) {

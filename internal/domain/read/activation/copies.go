@@ -94,6 +94,8 @@ type Choice struct {
 	Labels
 	// Finished: it was complete once. Reinitialize: an operator has requested that what is missing is computed.
 	Finished, Reinitialize bool
+	// MayCompute: an operator has confirmed that a move computes the labels which no disk can supply.
+	MayCompute bool
 	// UnavailableReason is why data that was begun cannot be used.
 	UnavailableReason string
 	// FullUnits is the largest size that was proved or initialized since the last shrink.
@@ -149,7 +151,9 @@ type Dataset struct {
 	// PlacedOn is the worker that was given the data to initialize, and has not proved it yet; empty if there is none.
 	PlacedOn string
 	// MoveTo is the placement to which an operator has the data moved; empty if there is none.
-	MoveTo       string
+	MoveTo string
+	// MovedTo is the name of the disk on which the last move has ended; empty after any later request.
+	MovedTo      string
 	Verification Verification
 }
 
@@ -186,6 +190,7 @@ func (d *Dataset) columns() store.Columns {
 		"bound": &d.Bound, "atx_units": &d.ATXUnits, "step": &d.Step, "signing": &d.Signing, "proving": &d.Proving,
 		"requested_units": &d.Options.Units, "shrink": &d.Options.Shrink, "deletable": &d.Options.Deletable,
 		"proof_open": &d.ProofOpen, "next_proof": &d.NextProof, "move_to": &d.MoveTo, "placed_on": &d.PlacedOn,
+		"may_compute": &d.MayCompute, "moved_to": &d.MovedTo,
 		"unused_copy": &d.Verification.Unused, "used_copy": &d.Verification.Used,
 		"hides": &d.Verification.Hides, "has_hidden": &d.Verification.HasHidden,
 		"stage_task": &d.Verification.StageTask, "began_here": &d.BeganHere,

@@ -133,12 +133,11 @@ func (d *Disk) Available() bool { return d != nil && d.Mounted && d.Status.Error
 // Writable reports whether labels may be written to the disk. d may be nil.
 func (d *Disk) Writable() bool { return d.Available() && !d.Status.ReadOnly && !d.Draining }
 
-// Absence is how long a move waits for a worker that is not running. A restart must not turn a copy into days of
-// computing.
-const Absence = time.Hour
+// absence is how long a move waits for a worker that is not running, before it chooses another disk for its new copy.
+const absence = time.Hour
 
 // Expected reports whether the disk is available, and its worker runs or is waited for.
-func (d *Disk) Expected(now time.Time) bool { return d.Available() && now.Sub(d.Seen) < Absence }
+func (d *Disk) Expected(now time.Time) bool { return d.Available() && now.Sub(d.Seen) < absence }
 
 // SharesDevice reports whether two disks are lost together when a drive dies or is pulled.
 func (d *Disk) SharesDevice(other *Disk) bool {

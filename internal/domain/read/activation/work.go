@@ -25,7 +25,9 @@ type Task struct {
 	MoveTo     string
 	Reserved   uint32
 	IsRecovery bool
-	MovingTo   string
+	// HasSource is set if it copies labels. A move without a source waits, unless it MayCompute.
+	HasSource, MayCompute bool
+	MovingTo              string
 	// Done, Total and PerSecond are in a unit of the kind; 0 is unknown.
 	Done, Total uint64
 	PerSecond   float64

@@ -204,8 +204,11 @@ func (s *sequence) followAdvice() {
 
 // followAdviceFor does what the plan of one identity suggests or allows.
 func (s *sequence) followAdviceFor(p *inventory.Plan, before []Folder) {
-	if strings.Contains(p.UnavailableReason, "identity initialize") {
+	if strings.Contains(p.Change, "computes them again") && s.IntN(2) == 0 {
+		s.confirmComputing(p)
+	} else if strings.Contains(p.UnavailableReason+p.Change, "identity initialize") && !mustRename(p) {
 		s.note("initialize", p.Observed.Node)
+		s.mayCompute[p.Observed.Node] = true
 		s.Initialize(p.Observed.Node)
 	}
 	if strings.Contains(p.Change, "identity units") {
@@ -226,6 +229,24 @@ func (s *sequence) followAdviceFor(p *inventory.Plan, before []Folder) {
 			s.Drain(contract.DrainRequest{Disks: []string{c.Disk}})
 		}
 	}
+}
+
+// confirmComputing repeats the request for a move, and answers its question.
+func (s *sequence) confirmComputing(p *inventory.Plan) {
+	id := p.Observed.Node
+	s.note("confirm computing", id)
+	if !strings.Contains(p.Change, "disk drain") {
+		s.mayCompute[id] = true
+		s.Move(contract.MoveRequest{Nodes: []wire.NodeID{id}, Destination: p.Observed.MoveTo, MayCompute: true})
+		return
+	}
+	_, plans := s.plans()
+	for _, other := range plans {
+		if other.Disk == p.Disk {
+			s.mayCompute[other.Observed.Node] = true
+		}
+	}
+	s.Drain(contract.DrainRequest{Disks: []string{p.Disk}, MayCompute: true})
 }
 
 // prune confirms the deletion of a copy. The node deletes it later, if it is spare.

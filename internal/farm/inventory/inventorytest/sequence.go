@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // plenty is more tasks and files than a farm can need.
@@ -34,16 +35,19 @@ type sequence struct {
 	confirmed map[string]contract.IdentityOptions
 	// pruned has the directories whose deletion was confirmed.
 	pruned map[string]bool
-	names  int
+	// mayCompute has the identities for which the operator has confirmed that lost labels are computed.
+	mayCompute map[wire.NodeID]bool
+	names      int
 }
 
 // Run runs the sequence of a seed on a world without data.
 func Run(tb testing.TB, w World, seed uint64, events Events) {
 	s := &sequence{
 		World: w, Rand: rand.New(rand.NewPCG(seed, 19)), tb: tb, events: events,
-		log:       []string{fmt.Sprint("seed ", seed)},
-		confirmed: make(map[string]contract.IdentityOptions),
-		pruned:    make(map[string]bool),
+		log:        []string{fmt.Sprint("seed ", seed)},
+		confirmed:  make(map[string]contract.IdentityOptions),
+		pruned:     make(map[string]bool),
+		mayCompute: make(map[wire.NodeID]bool),
 	}
 	for disk := range Disks {
 		s.hardware.Secret[disk] = s.uniqueName()
@@ -61,7 +65,7 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 	actions := []func(){
 		s.copy, s.copy, s.clone, s.corrupt, s.corrupt, s.unplug, s.unplug, s.fill, s.kill, s.mend,
 		s.resize, s.resize, s.resize, s.setDefault, s.drain, s.drain, s.drain, s.move, s.move,
-		s.restore, s.export,
+		s.restore, s.export, s.loseSource, s.flipBit, s.loseNewWorker,
 	}
 	for range 20 {
 		actions[s.IntN(len(actions))]()
@@ -76,9 +80,8 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 	}
 	s.mend()
 	s.settle()
-	s.followAdvice()
+	s.finishAllWork()
 	s.settle()
-	s.checkIdle()
 }
 
 func (s *sequence) uniqueName() string {
@@ -110,7 +113,7 @@ func (s *sequence) plans() (*inventory.Farm, []*inventory.Plan) {
 // find returns the directory at a location, or the zero value.
 func find(all []Folder, at activation.Location) Folder {
 	for _, f := range all {
-		if f.Disk == DiskOf(at.Place) && f.Name == path.Base(at.Dir) {
+		if Place(f.Disk).String() == at.Place && f.Name == path.Base(at.Dir) {
 			return f
 		}
 	}
@@ -151,6 +154,7 @@ func (s *sequence) run(tasks, files int) {
 	for _, c := range computed {
 		s.events["computed file"]++
 		s.checkComputed(c, plans, before, after)
+		s.checkConfirmed(c, before)
 	}
 }
 
@@ -191,6 +195,14 @@ func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before,
 	}
 }
 
+// checkConfirmed fails if a worker has computed the data of an identity anew, and the operator has not confirmed that.
+func (s *sequence) checkConfirmed(made Computed, before []Folder) {
+	isAtHand := func(f Folder) bool { return f.Node == made.Node && s.hardware.Reachable(f.Disk) }
+	if !slices.ContainsFunc(before, isAtHand) && !s.mayCompute[made.Node] {
+		s.fail("%+v was computed without a confirmation", made)
+	}
+}
+
 // settle lets the node finish its work. Then each identity with a good copy must prove.
 func (s *sequence) settle() {
 	s.run(plenty, plenty)
@@ -206,19 +218,6 @@ func (s *sequence) settle() {
 		s.events["proof"]++
 		if !proved {
 			s.fail("%s has a good copy, and does not prove", id)
-		}
-	}
-}
-
-// checkIdle requires that all work ends on a sound farm.
-func (s *sequence) checkIdle() {
-	s.run(plenty, plenty)
-	farm, plans := s.plans()
-	for _, p := range plans {
-		isReal := func(at activation.Location) bool { return DiskOf(at.Place) < Disks }
-		hasWorkLeft := p.Complete && (p.Work.Kind != 0 || slices.ContainsFunc(p.Trials, isReal))
-		if hasWorkLeft && farm.HasWritableDiskAt(p.Observed.MoveTo) {
-			s.fail("the work of %s does not end", p.Observed.Node)
 		}
 	}
 }

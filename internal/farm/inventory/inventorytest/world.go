@@ -97,6 +97,8 @@ type World interface {
 	Folders() []Folder
 	// Write creates or changes a directory. With rot, the times of its files stay, and a day passes.
 	Write(f Folder, rot bool)
+	// FlipBit makes a good file wrong, so that no scan and no sample notices it before the next rot.
+	FlipBit(f Folder, file int)
 	Delete(f Folder)
 	Set(h Hardware)
 	// Run returns when the node knows what is on the reachable disks, and has done what it can with at most some tasks

@@ -60,6 +60,7 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 		if out, deleted, err = s.previewDrain(ctx, r, snapshot, disks, options); err != nil {
 			return nil, err
 		}
+		options.MayCompute = out.Initialized > 0
 		options.Deletions = deleted.copies
 		description = "Drain " + subject + describeRoute(r.Destination, r.Rate) + deleted.auditSuffix()
 	}
@@ -104,7 +105,7 @@ func disksToDrain(snapshot *monitor.Snapshot, r *pb.DrainDiskRequest) (_ []*acti
 		}
 		return disks, fmt.Sprintf("storage worker %q", r.Worker), nil
 	}
-	choices := []monitor.DiskChoice{monitor.AwaitsDrain, monitor.IsMounted}
+	choices := []monitor.DiskChoice{monitor.AwaitsDrain, monitor.IsMissed, monitor.IsMounted}
 	if r.Cancel {
 		choices = []monitor.DiskChoice{monitor.IsDraining}
 	}
@@ -183,6 +184,7 @@ func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest
 		change.Effects = append(change.Effects,
 			fmt.Sprintf("%d identities are there already, or get their first data there.", staying))
 	}
+	move.MayCompute = moves.Initialized > 0
 	change.Effects = append(change.Effects, deleted.effects...)
 	description := "Move " + selection + describeRoute(r.Destination, r.Rate) + deleted.auditSuffix()
 	return s.apply(ctx, change, r.DryRun, description, send(s, contract.MoveData(), move))

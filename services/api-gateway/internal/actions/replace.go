@@ -48,6 +48,7 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 	}
 
 	change := &pb.Change{Effects: moves.Effects(), NeedsConfirmation: moves.NeedsConfirmation()}
+	options.MayCompute = moves.Initialized > 0
 	addDoubt(change, &preview)
 	description := fmt.Sprintf("Replace disk %.512q, moving its identities", old.Place) +
 		describeRoute(options.Destination, r.Rate)

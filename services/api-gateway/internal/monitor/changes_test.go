@@ -145,6 +145,7 @@ func TestChanges_Drain(t *testing.T) {
 	f.disks[0].Draining, f.disks[0].DrainUnits = true, 12
 	task := f.change(4)
 	task.MovingTo, task.Done = "b", f.labels(1)
+	task.HasSource = true
 	f.datasets[0].Tasks = []activation.CopyTask{{
 		Work:    activation.Work{Kind: contract.PostInit, Units: 4, Target: f.disks[1].Location()},
 		Running: true, Done: task.Done,
@@ -155,6 +156,10 @@ func TestChanges_Drain(t *testing.T) {
 	require.Zero(t, v.Work(0).LabelsToInitialize, "a copy needs no GPU")
 
 	f.disks[0].Status.Error, f.details[0].DataComplete = "dead", false
+	task.HasSource = false
+	require.Zero(t, newFarmView(f).Work(0).LabelsToInitialize, "nor does a copy that waits for its source")
+	require.Contains(t, newFarmView(f).Work(0).Disks[0].DrainObstacle, "smeshery disk drain rack1:a")
+	task.MayCompute = true
 	require.Equal(t, f.labels(3), newFarmView(f).Work(0).LabelsToInitialize)
 	require.EqualValues(t, 1, planned().Initialized)
 	f.datasets[0].Signing = signing.Exported

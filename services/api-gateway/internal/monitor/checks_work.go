@@ -23,6 +23,7 @@ func (v *FarmView) checkTasks(all findings) {
 		task := &v.rows.tasks[i]
 		found := finding{identity: v.Identity(task.Node), subject: task.Kind.String()}
 		switch {
+		case v.waitsForItsSource(task): // its disk or its data has a problem, which is the cause
 		case v.keepsFailing(task):
 			found.note = "its task " + task.Kind.String() + " fails: " + task.Error
 			found.class = task.ErrorClass

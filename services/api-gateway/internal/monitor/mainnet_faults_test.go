@@ -152,6 +152,7 @@ var mainnetFaults = []struct {
 		f.disks[1].Status.Free = 1 << 50
 		move := f.addTask(contract.PostInit, f.steps[0].Node, midRound, false)
 		move.MoveTo, move.MovingTo = "rack1", "disk1"
+		move.HasSource = true
 		fails(move)
 	}},
 	{problems.TaskFailed, midRound, soon, incident(activation.IncidentTask)},

@@ -77,6 +77,10 @@ func (v *FarmView) PlanDrain(
 		source.KeepsDevice = options.KeepDevice
 		sources = append(sources, source)
 	}
+	datasets = slices.Clone(datasets)
+	for i := range datasets {
+		datasets[i].MayCompute = true // the dry run shows what happens after a confirmation
+	}
 	plans := slicesx.Map(datasets, farm.Decide)
 	leaving := slices.DeleteFunc(slices.Clone(plans), func(p *inventory.Plan) bool {
 		return !slices.Contains(sources, p.Home)

@@ -43,7 +43,7 @@ func (v *FarmView) simulatePlacement() {
 	anyWorkerUp := slices.ContainsFunc(rows.disks, func(d activation.Disk) bool { return rows.isWorkerUp(d.Seen) })
 	v.unwritten = make(map[*activation.Disk][]*activation.Task)
 	for _, task := range v.initsInPlacementOrder() {
-		if v.waitsForItsDisk(task) {
+		if v.waitsForItsDisk(task) || v.waitsForItsSource(task) {
 			continue
 		}
 		target := v.targetOf(task)
@@ -115,6 +115,11 @@ func (v *FarmView) waitsForItsDisk(task *activation.Task) bool {
 	return !v.disks[task.Disk].isUsable() || v.Identity(task.Node).GetStorage().GetError() != ""
 }
 
+// waitsForItsSource reports whether a move cannot run until its labels are back, or an operator has them computed.
+func (v *FarmView) waitsForItsSource(task *activation.Task) bool {
+	return v.isMove(task) && !task.HasSource && !task.MayCompute
+}
+
 // targetOf returns the planned disk to which a PostInit writes; nil if no disk has free space.
 func (v *FarmView) targetOf(task *activation.Task) *activation.Disk {
 	return v.demandOf(task).Target(v.plannedDisks, v.plannedDisks, v.rows.unitBytes(), v.rows.now)
@@ -160,7 +165,7 @@ func (v *FarmView) labelsToCompute(task *activation.Task, target *activation.Dis
 		return saturatingSub(total, task.Done)
 	case !v.isMove(task): // a growth, which keeps the existing labels
 		return saturatingSub(total, max(task.Done, v.rows.labels(identity.Units)))
-	case v.disks[task.Disk].row.Expected(v.rows.now): // a move that copies the files
+	case task.HasSource: // a move that copies the files
 		return 0
 	default: // a move that computes the labels again
 		return saturatingSub(total, task.Done)

@@ -119,6 +119,8 @@ SELECT t.id, t.kind, t.state, t.dir, t.done, t.total, t.error, t.error_class,
 	coalesce(greatest(s.units, s.growing), 0) AS reserved,
 	s.reinitialize IS TRUE AND s.commitment IS NOT NULL AS is_recovery,
 	coalesce(s.move_to, '') AS move_to,
+	t.source_disk <> '' AS has_source,
+	s.may_compute IS TRUE AS may_compute,
 	CASE WHEN t.state = 'running' AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at)
 		ELSE 0

@@ -545,6 +545,8 @@ CREATE TABLE post_data (
 	default_units      bigint NOT NULL DEFAULT 0,
 	move_to            text NOT NULL DEFAULT '',
 	move_rate          bigint NOT NULL DEFAULT 0,
+	may_compute        boolean NOT NULL DEFAULT false,
+	moved_to           text NOT NULL DEFAULT '',
 	placed_on          text NOT NULL DEFAULT '',
 	CHECK (NOT complete OR (disk IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
 );
@@ -557,6 +559,8 @@ COMMENT ON COLUMN post_data.full_units IS 'The largest size that was proved or i
 COMMENT ON COLUMN post_data.default_units IS 'The size that the settings of its holder request; 0 is none.';
 COMMENT ON COLUMN post_data.reported_reason IS 'The last unavailable_reason that operators were notified of.';
 COMMENT ON COLUMN post_data.move_to IS 'The placement to which an operator has the data moved; empty once it is there.';
+COMMENT ON COLUMN post_data.may_compute IS 'An operator has confirmed that its move computes the labels that no disk can supply.';
+COMMENT ON COLUMN post_data.moved_to IS 'The disk on which its last move has ended, and to which it returns after an outage.';
 COMMENT ON COLUMN post_data.move_rate IS 'The most bytes that the move reads from a disk in a second; 0 is no limit.';
 COMMENT ON COLUMN post_data.placed_on IS 'The storage worker that was given the data to initialize, and owes a proof of it; empty is none.';
 CREATE INDEX post_data_by_disk ON post_data (disk);

@@ -194,7 +194,18 @@ func (r *reconciliation) storeScannedDisk(ctx context.Context, announced *contra
 	if err := update.send(ctx, r); err != nil {
 		return err
 	}
+	if err := r.inheritDrain(ctx, announced); err != nil {
+		return err
+	}
 	return r.storeCapacity(ctx, announced)
+}
+
+// inheritDrain continues the drain of a disk that was named by its place, and has got a secret since.
+func (r *reconciliation) inheritDrain(ctx context.Context, announced *contract.AnnounceRequest) error {
+	surrogate := contract.DiskName(contract.ParsePlace(announced.Place).Surrogate())
+	return store.Exec(ctx, r, statement("inherit_drain"), pgx.StrictNamedArgs{
+		"disk": announced.Disk, "place": announced.Place, "surrogate": surrogate,
+	})
 }
 
 func (r *reconciliation) storeCapacity(ctx context.Context, announced *contract.AnnounceRequest) error {

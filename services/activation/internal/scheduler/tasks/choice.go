@@ -79,6 +79,7 @@ func queueChoice(batch *pgx.Batch, plan *inventory.Plan, labelsPerUnit uint64) {
 		"complete":           plan.Complete,
 		"finished":           plan.Finished,
 		"reinitialize":       plan.Reinitialize,
+		"may_compute":        plan.MayCompute,
 		"unavailable_reason": plan.UnavailableReason,
 	})
 }

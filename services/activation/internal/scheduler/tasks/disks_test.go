@@ -242,7 +242,7 @@ func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {
 	repair := q.takeAll(t, contract.PostRepair, 1, "w:a")[0]
 	require.Equal(t, failed.Result, repair.Input)
 	q.clock.Advance(time.Second) // the repair must end after the sample
-	require.NoError(t, q.Finish(t.Context(), done(repair, new(data(1)))))
+	require.NoError(t, q.Finish(t.Context(), done(repair, &contract.PostRepairResult{Repaired: 1})))
 	require.Zero(t, incidents())
 }
 

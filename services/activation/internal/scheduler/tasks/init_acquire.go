@@ -200,6 +200,7 @@ func (i *initialization) inputForWorker(task *contract.Task) ([]byte, error) {
 	}
 	switch {
 	case i.isLeaving:
+		input.IsMove = true
 		input.Dir = "" // a requested directory is on the disk that the data leaves
 	case input.Dir == "" && i.disk.Has(task.Dir):
 		input.Dir = task.Dir // the worker cannot find the directory by itself if its metadata is lost

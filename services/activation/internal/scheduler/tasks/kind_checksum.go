@@ -99,18 +99,13 @@ func firstLabelsOfDifferences(hidden, used []contract.LabelRange) (indices []uin
 	return indices
 }
 
-// storeDifferences has the verification repeated at once, with both workers looking for wrong labels in the files that
-// differ. It fails if they have done that already, and neither has found any.
+// storeDifferences ends the verification without a failure. The next plan has the files compared that differ.
 func (r *reconciliation) storeDifferences(ctx context.Context, v *verification, suspects []uint64) error {
-	var failure string
-	if len(v.Suspects) > 0 {
-		failure = fmt.Sprintf("%d of its files differ from the copy in use, and it is not known which is right",
-			len(suspects))
-	}
 	if err := store.Exec(ctx, r, statement("store_suspects"), v.UnusedCopy, suspects); err != nil {
 		return err
 	}
-	return r.abandonVerification(ctx, v.NodeID, failure)
+	const noFailure = ""
+	return r.abandonVerification(ctx, v.NodeID, noFailure)
 }
 
 // storeFailedRead stores the damage that a full read has met, so that the used copy is repaired first. Any other

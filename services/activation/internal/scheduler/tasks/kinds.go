@@ -91,7 +91,7 @@ func specOf(kind contract.TaskKind) kindSpec {
 	case contract.PostRepair:
 		return kindSpec{
 			fillFromPlan:   (*reconciliation).fillRepair,
-			verify:         (*Queue).verifyIdentity,
+			verify:         decoded((*Queue).verifyRepair),
 			onComplete:     (*completion).storeRepair,
 			wakesOnNewPlan: true,
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -30,7 +29,6 @@ func (q *Queue) describeSources(ctx context.Context, worker *requester, tasks []
 		}
 		from, found, err := store.Query[source](ctx, q.db, statement("source_of_task"), pgx.StrictNamedArgs{
 			"node_id": task.Node, "disk": task.SourceDisk, "dir": task.SourceDir,
-			"absence_ms": read.Absence.Milliseconds(),
 		}).Find()
 		if err != nil {
 			return fmt.Errorf("source of task: %w", err)

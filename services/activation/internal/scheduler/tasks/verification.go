@@ -3,7 +3,6 @@ package tasks
 import (
 	"context"
 	"crypto/rand"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -48,7 +47,6 @@ type verification struct {
 	read.Location
 	ProvedLast bool
 	// These are of the unused copy.
-	Suspects         []uint64
 	Deletable, Bytes uint64
 }
 
@@ -93,11 +91,10 @@ func (r *reconciliation) beginVerification(ctx context.Context, plan *inventory.
 	unused := plan.Verifying
 	v := &verification{
 		NodeID: plan.Observed.Node, Challenge: freshChallenge(), Location: plan.Used.Location,
-		Suspects: unused.Suspects,
 	}
 	if plan.Hides() {
 		input := &contract.PostHideInput{
-			Challenge: v.Challenge, Suspects: slices.Concat(unused.Wrong, unused.Suspects),
+			Challenge: v.Challenge, Suspects: unused.Wrong,
 			OnlyCompares: plan.OnlyCompares(),
 		}
 		hide, err := r.submitFor(ctx, v.NodeID, contract.PostHide, unused.Location, input)
@@ -131,7 +128,7 @@ func (r *reconciliation) submitFor(
 
 // beginReading asks the used copy for the checksums of some ranges. Its worker must not learn the expected ones.
 func (r *reconciliation) beginReading(ctx context.Context, v *verification, hidden []contract.LabelRange) error {
-	input := &contract.PostChecksumInput{Challenge: v.Challenge, Suspects: v.Suspects}
+	input := &contract.PostChecksumInput{Challenge: v.Challenge}
 	for _, labels := range hidden {
 		input.Ranges = append(input.Ranges, contract.LabelRange{Offset: labels.Offset, Length: labels.Length})
 	}

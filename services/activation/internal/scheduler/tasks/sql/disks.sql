@@ -159,6 +159,19 @@ SET spare_for = NULL, compared_with = NULL,
 WHERE EXISTS (SELECT FROM begun)
 	AND node_id = ANY ($2::bytea[])
 
+-- name: inherit_drain
+-- Two names are of one disk if they have the very same files. A successor in the same bay has at most copies of them.
+UPDATE drains
+SET disk = @disk
+WHERE disk = @surrogate
+	AND NOT EXISTS (SELECT FROM drains WHERE disk = @disk)
+	AND EXISTS (
+		SELECT FROM copies AS former
+		JOIN copies AS found USING (node_id, place, dir, stamp, origin)
+		WHERE former.disk = @surrogate
+			AND found.disk = @disk
+			AND place = @place)
+
 -- name: set_drain_options
 UPDATE drains
 SET destination = @destination, rate = @rate, keep_device = @keep_device

@@ -47,9 +47,9 @@ WITH candidates AS (
 		AND t.deadline > clock.clock_timestamp()
 		AND (t.state = 'waiting' OR t.state = 'running'
 			AND t.heartbeat < clock.clock_timestamp() - @timeout_ms::bigint * interval '1 millisecond')
-		-- Data that leaves its disk only moves. Other data must be new or on the worker's disks, and must not be missing
-		-- or damaged: an operator's request to initialize it again clears the reason.
-		AND CASE WHEN move.is_leaving THEN t.source_disk <> ''
+		-- Data that leaves its disk needs a source, or the confirmation to compute. Other data must be new or on the
+		-- worker's disks, and must not be missing or damaged: a request to initialize it again clears the reason.
+		AND CASE WHEN move.is_leaving THEN t.source_disk <> '' OR data.may_compute
 			ELSE (data.disk IS NULL OR coalesce(t.target_disk, data.disk) = ANY (@disks::text[]))
 				AND coalesce(data.unavailable_reason, '') = '' END
 		-- Complete data waits for its open proof. A move waits only for a proof that really runs, because the proof may

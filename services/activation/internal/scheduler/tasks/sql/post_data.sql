@@ -16,7 +16,7 @@ WITH copy AS (
 	UPDATE post_data
 	SET disk = NULL, place = '', dir = '', commitment = NULL, nonce = NULL, units = 0, growing = 0, full_units = 0,
 		complete = false, finished = false, reinitialize = true, unavailable_reason = '', proved_by = NULL,
-		placed_on = ''
+		placed_on = '', moved_to = ''
 	WHERE node_id = @node_id
 ), first_challenge AS (
 	DELETE FROM challenges WHERE node_id = @node_id AND previous IS NULL RETURNING node_id
@@ -87,7 +87,7 @@ RETURNING commitment, units
 -- name: leave_unreachable_disk
 -- If no running worker can use the disk of the data, any disk may get the new labels.
 UPDATE post_data AS data
-SET disk = NULL
+SET disk = NULL, moved_to = ''
 WHERE node_id = $1
 	AND NOT EXISTS (
 		SELECT FROM disks AS d

@@ -15,15 +15,18 @@ UPDATE post_data
 SET disk = nullif(@disk, ''), place = @place, dir = @dir,
 	commitment = nullif(@commitment::bytea, decode(repeat('00', 32), 'hex')), nonce = @nonce,
 	units = @units, growing = @growing, full_units = @full_units, labels_per_unit = @labels_per_unit,
-	complete = @complete, finished = @finished, reinitialize = @reinitialize, unavailable_reason = @unavailable_reason
+	complete = @complete, finished = @finished, reinitialize = @reinitialize, may_compute = @may_compute,
+	unavailable_reason = @unavailable_reason
 WHERE node_id = @node_id
 
 -- name: mark_used_copy
--- A copy to which the identity turns is no longer to be deleted, unless a drain makes it leave again. A proof still
--- counts after a move within a worker, and after its disk was carried to another worker.
+-- A copy to which the identity turns is no longer to be deleted, unless a drain or a move makes it leave again.
+-- A proof still counts after a move within a worker, and after its disk was carried to another worker.
 UPDATE copies AS c
 SET used = (id = @copy_id),
-	deletable = CASE WHEN id = @copy_id AND c.disk NOT IN (SELECT disk FROM drains) THEN 0 ELSE deletable END,
+	deletable = CASE WHEN id <> @copy_id OR c.disk IN (SELECT disk FROM drains) THEN deletable
+		WHEN (SELECT moved_to FROM post_data WHERE node_id = @node_id) NOT IN ('', c.disk) THEN deletable
+		ELSE 0 END,
 	has_proved = EXISTS (
 		SELECT FROM copies AS proved
 		WHERE proved.node_id = c.node_id

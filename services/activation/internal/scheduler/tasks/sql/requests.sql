@@ -20,13 +20,32 @@ ON CONFLICT DO NOTHING
 
 -- name: set_move
 UPDATE post_data
-SET move_to = $2, move_rate = $3
+SET move_to = $2, move_rate = $3, moved_to = ''
 WHERE node_id = ANY ($1::bytea[])
 
+-- name: confirm_computing
+-- The next plan withdraws the confirmation from each identity whose labels can be copied.
+UPDATE post_data
+SET may_compute = true
+WHERE node_id = ANY ($1::bytea[])
+
+-- name: confirm_computing_of_disk
+UPDATE post_data
+SET may_compute = true
+WHERE node_id = ANY ($2::bytea[])
+	AND disk = $1
+
+-- name: forget_moves_to_disk
+-- A drain is a later request than the moves that have ended on its disk.
+UPDATE post_data
+SET moved_to = ''
+WHERE node_id = ANY ($2::bytea[])
+	AND moved_to = $1
+
 -- name: end_move
--- The identity prefers its new copy, so that it does not move back.
+-- The identity prefers its new copy, and returns to it if it has to use the old one for a while.
 WITH ended AS (
-	UPDATE post_data SET move_to = '', move_rate = 0 WHERE node_id = $1
+	UPDATE post_data SET move_to = '', move_rate = 0, moved_to = disk WHERE node_id = $1
 )
 UPDATE copies
 SET preferred = used

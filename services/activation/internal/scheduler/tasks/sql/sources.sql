@@ -1,5 +1,5 @@
 -- name: source_of_task
--- The copy that a task names as its source, unless its disk is dead or its worker has not run for too long.
+-- The copy that a task names as its source. A disk that was carried to another worker has two places.
 SELECT d.place, coalesce(w.report->'label_server', '{}') AS server,
 	coalesce(nullif(data.move_rate, 0), drain.rate, 0) AS rate
 FROM copies AS c
@@ -8,10 +8,7 @@ JOIN disks AS d ON (d.name, d.place) = (c.disk, c.place)
 LEFT JOIN workers AS w ON w.name = d.worker
 LEFT JOIN drains AS drain ON drain.disk = d.name
 WHERE (c.node_id, c.disk, c.dir) = (@node_id, @disk, @dir)
-	AND d.present
-	AND coalesce(d.status->>'error', '') = ''
-	AND greatest(d.seen, w.seen) > clock.clock_timestamp() - @absence_ms::bigint * interval '1 millisecond'
-ORDER BY greatest(d.seen, w.seen) DESC
+ORDER BY d.present DESC, greatest(d.seen, w.seen) DESC
 LIMIT 1
 
 -- name: permit_copy

@@ -11,7 +11,7 @@ SELECT v.node_id, v.unused_copy, v.used_copy, v.stage::text, v.challenge, v.need
 	coalesce(v.stage_task, 0) AS stage_task,
 	coalesce(v.hide_attempt, 0) AS hide_attempt,
 	used.disk, used.place, used.dir, used.preferred AND used.has_proved AS proved_last,
-	unused.suspects, unused.deletable, unused.bytes
+	unused.deletable, unused.bytes
 FROM verifications AS v
 JOIN copies AS used ON used.id = v.used_copy
 JOIN copies AS unused ON unused.id = v.unused_copy
@@ -57,12 +57,26 @@ WHERE node_id = $1
 -- name: store_suspects
 UPDATE copies SET suspects = $2::bigint[] WHERE id = $1
 
+-- name: source_compared
+-- The worker of the source computes the wrong labels again before it leaves their files out of a verification.
+UPDATE copies AS c
+SET suspects = '{}',
+	wrong = (@wrong::bigint[] || c.wrong)[:(@max_wrong::integer)],
+	failure = coalesce(nullif(@failure, ''), c.failure),
+	verified_at = CASE WHEN @failure = '' THEN c.verified_at END,
+	obstacle = @obstacle,
+	obstacle_at = CASE WHEN @obstacle <> '' THEN clock.clock_timestamp() END
+FROM tasks AS t
+WHERE t.id = @task_id
+	AND (c.node_id, c.disk, c.dir) = (t.node_id, t.source_disk, t.source_dir)
+	AND c.suspects <> '{}'
+
 -- name: mark_spare
 WITH passed AS (
 	DELETE FROM verifications WHERE node_id = $1 RETURNING unused_copy, used_copy
 )
 UPDATE copies
-SET spare_for = passed.used_copy, suspects = '{}'
+SET spare_for = passed.used_copy
 FROM passed
 WHERE id = passed.unused_copy
 
@@ -71,7 +85,7 @@ WITH passed AS (
 	DELETE FROM verifications WHERE node_id = $1 RETURNING unused_copy, used_copy
 )
 UPDATE copies
-SET compared_with = passed.used_copy, suspects = '{}'
+SET compared_with = passed.used_copy
 FROM passed
 WHERE id = passed.unused_copy
 

@@ -1,0 +1,62 @@
+package inventory
+
+import (
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// A move without a source waits, however long. Nobody can tell a dead disk from one that returns in a minute, so only
+// an operator decides that its labels are computed again (ADR 0118).
+
+// bestSource returns the best copy whose labels can be copied; nil if there is none.
+func (p *Plan) bestSource() *Copy {
+	isUsed := func(c *Copy) bool { return c == p.Used && !c.Invalid }
+	canSupply := func(c *Copy) bool {
+		hasTheLabels := isUsed(c) || p.isFullReplica(c) && !p.hasFailedTrial(c)
+		return hasTheLabels && p.isReadable(c)
+	}
+	isComplete := func(c *Copy) bool { return c.Complete }
+	return p.best(canSupply, prefer(isComplete), prefer((*Copy).isVerified), prefer(isUsed))
+}
+
+// isReadable reports whether a task can read a copy. A task that does so shows it, even if the node hears nothing from
+// the worker of that copy.
+func (p *Plan) isReadable(c *Copy) bool {
+	task := p.OpenInit()
+	isBeingRead := task.Running && task.Source == asSource(c.Location)
+	return c.Reachable || isBeingRead && c.On.Available()
+}
+
+// chooseSupply decides whether the work of a move copies, computes or waits. source may be nil.
+func (p *Plan) chooseSupply(source *Copy) {
+	isRepair := p.Work.Kind == contract.PostRepair
+	hasLostLabels := source == nil || p.wasComplete() && !source.Complete
+	if hasLostLabels && !isRepair {
+		p.MayCompute = p.Observed.MayCompute || p.Reinitialize || !p.hasBegun()
+		p.AwaitsSource = !p.MayCompute
+	}
+	if source == nil || p.AwaitsSource {
+		return
+	}
+	p.ByCopying = true
+	mayHaveSameDamage := isRepair && !source.isVerified()
+	if !mayHaveSameDamage {
+		p.Work.Source = asSource(source.Location)
+	}
+}
+
+// moveCommand returns the command that requests the move again, in quotes.
+func (p *Plan) moveCommand() string {
+	if !p.Home.Draining {
+		return fmt.Sprintf(`"smeshery identity move %s %s"`, p.Observed.Node, p.Observed.MoveTo)
+	}
+	command := "smeshery disk drain " + p.Home.Place.String()
+	if p.Home.DrainTo != "" {
+		command += " --to " + p.Home.DrainTo
+	}
+	if p.Home.KeepsDevice {
+		command += " --keep-device"
+	}
+	return `"` + command + `"`
+}

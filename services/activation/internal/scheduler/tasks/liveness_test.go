@@ -1,0 +1,108 @@
+package tasks
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func (q *testQueue) confirmComputing(t *testing.T) {
+	drain := contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}, MayCompute: true}
+	require.NoError(t, q.Drain(t.Context(), drain))
+}
+
+func TestDrain_WaitsForItsSource(t *testing.T) {
+	for name, lose := range map[string]func(*testQueue){
+		"disk":   func(q *testQueue) { q.mount(t, "w:a", contract.DiskStatus{Error: "dead"}) },
+		"files":  func(q *testQueue) { q.mount(t, "w:a", contract.DiskStatus{}) },
+		"worker": func(q *testQueue) { q.advance(t, 2*time.Hour, "v") },
+	} {
+		q := draining(t, 0)
+		q.confirmComputing(t) // this says nothing about labels that are lost later
+		require.Len(t, q.changes(t, 1, "v:c"), 1, name)
+		lose(q)
+		require.Empty(t, q.changes(t, 1, "v:c"), name)
+		require.Contains(t, q.plan(t).Change, `"smeshery disk drain w:a"`, name)
+
+		q.confirmComputing(t)
+		require.Empty(t, q.changes(t, 1, "v:c")[0].SourceDisk, name)
+		q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+		require.Equal(t, contract.DiskName("w:a"), q.changes(t, 1, "v:c")[0].SourceDisk, name)
+	}
+}
+
+func TestMove_OutlastsAnOutageOfItsWorker(t *testing.T) {
+	q := withCopies(t, data(1), data(1))
+	require.NoError(t, q.Move(t.Context(), contract.MoveRequest{Nodes: []wire.NodeID{node(1)}, Destination: "v"}))
+	q.passTrial(t, "v:b", data(1))
+	require.Empty(t, q.plan(t).Observed.MoveTo)
+
+	q.advance(t, time.Minute, "w")
+	require.Len(t, q.plan(t).Trials, 1)
+	q.passTrial(t, "w:a", data(1))
+	require.Equal(t, "w:a", q.plan(t).Place)
+	require.Contains(t, q.plan(t).Change, "it was moved to v:b")
+
+	q.mount(t, "v:b", contract.DiskStatus{}, data(1))
+	q.passTrial(t, "v:b", data(1))
+	require.Equal(t, "v:b", q.plan(t).Place)
+}
+
+// compareCopies returns a deletion whose checksums have differed, after the repair that follows.
+func compareCopies(t *testing.T, result *contract.PostRepairResult) *pruning {
+	p := confirmPruning(t, "w:c")
+	p.hideCopy()
+	p.readUsedCopy(checksums(usedFile, 8))
+	require.Equal(t, contract.PutBack, p.nextStep(nil))
+	require.Nil(t, p.plan(t).Verifying)
+	repair := p.takeAll(t, contract.PostRepair, 1, "w:a", "w:c")[0]
+	require.Equal(t, contract.DiskName("w:c"), repair.SourceDisk)
+	require.NoError(t, p.Finish(t.Context(), done(repair, result)))
+	return p
+}
+
+func TestVerification_ContinuesAfterADifference(t *testing.T) {
+	t.Run("the used copy was wrong", func(t *testing.T) {
+		p := compareCopies(t, &contract.PostRepairResult{Repaired: 1})
+		p.sample(t, "w:a")
+		p.hideCopy()
+		p.readUsedCopy(checksums(usedFile, 7))
+		require.Equal(t, contract.DeleteHidden, p.nextStep(nil))
+	})
+	t.Run("the unused copy is wrong", func(t *testing.T) {
+		p := compareCopies(t, &contract.PostRepairResult{WrongInSource: []uint64{5}})
+		var input contract.PostHideInput
+		require.NoError(t, protobuf.Unmarshal(p.takeAll(t, contract.PostHide, 1, "w:c")[0].Input, &input))
+		require.Equal(t, []uint64{5}, input.Suspects)
+	})
+	t.Run("a read was wrong", func(t *testing.T) {
+		p := compareCopies(t, new(contract.PostRepairResult))
+		require.Nil(t, p.plan(t).Verifying)
+		p.advance(t, 2*time.Hour, "w")
+		require.NotNil(t, p.plan(t).Verifying)
+	})
+}
+
+func TestDrain_OutlastsTheFirstSecretOfItsDisk(t *testing.T) {
+	const sameFiles, copiedFiles = 1, 2
+	surrogate := contract.ParsePlace("w:a").Surrogate()
+	for _, origin := range []uint64{sameFiles, copiedFiles} {
+		q, found := queue(t, Config{}), withFiles()
+		q.smeshes(t, 1, 0, false)
+		found.Files.Origin = sameFiles
+		_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+			Worker: worker("w"), Disk: surrogate, Place: "w:a", Copies: copiesOf(found),
+		})
+		require.NoError(t, err)
+		require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disks: []string{contract.DiskName(surrogate)}}))
+		found.Files.Origin = origin
+		q.mount(t, "w:a", contract.DiskStatus{}, found)
+		require.Equal(t, contract.DiskName("w:a"), q.plan(t).Disk)
+		require.Equal(t, origin == sameFiles, q.plan(t).Home.Draining)
+	}
+}
