@@ -35,8 +35,8 @@
 //   - A copy that was verified or has proved goes before a copy that was not, unless it is too small.
 //   - A worker's word takes no identity from another worker, and delays no work (ADR 0037). Only an identity that
 //     did not begin here waits for a claimed rival.
-//   - Labels are not computed if a replica can supply them. Lost labels are computed only on an operator's request, so a
-//     move waits for its source (source.go).
+//   - Labels are not computed if a replica can supply them. Lost labels are computed only on an operator's request, so
+//     a move waits for its source (source.go).
 //   - Every state has a next step: the node does it, or names it in Change, NeededBecause or Removal.Obstacle.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
 //   - A copy is spare only if the used copy was verified while it was out of reach, and neither has changed since.
