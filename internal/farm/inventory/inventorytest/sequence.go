@@ -186,13 +186,23 @@ func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before,
 		for _, c := range p.Copies {
 			f := find(before, c.Location)
 			hasTheLabels := f.Node == made.Node && f.good() && f.Units >= size
-			isBelieved := c.HasProved || c.On.Place.Worker == contract.ParsePlace(p.Place).Worker
+			isOnHome := c.On.Place.Worker == contract.ParsePlace(p.Place).Worker
+			isBelieved := c.HasProved || isOnHome && !isContested(p, made.Worker)
 			knownGood := c.Verified != nil && c.Reachable && isBelieved
 			if hasTheLabels && knownGood {
 				s.fail("%+v was computed, although %v is verified", made, f)
 			}
 		}
 	}
+}
+
+// isContested reports whether another worker makes a trial proof. If it wins, the unproved copies of the home become
+// claims, for which no growth waits (ADR 0037).
+func isContested(p *inventory.Plan, worker int) bool {
+	return slices.ContainsFunc(p.Trials, func(at activation.Location) bool {
+		disk := DiskOf(at.Place)
+		return disk < Disks && WorkerOf(disk) == worker && worker != WorkerOf(DiskOf(p.Place))
+	})
 }
 
 // checkConfirmed fails if a worker has computed the data of an identity anew, and the operator has not confirmed that.
