@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -21,7 +22,7 @@ func withUser(err error) error {
 }
 
 // withOwner is withUser for an error within a directory. It also adds the owner and the mode of the file, or of the
-// directory if that hides the file.
+// directory if that hides the file, or has refused to remove it.
 func withOwner(dir postdata.Dir, err error) error {
 	denied, hasPath := errors.AsType[*fs.PathError](err)
 	if !hasPath || !errors.Is(err, fs.ErrPermission) {
@@ -30,7 +31,7 @@ func withOwner(dir postdata.Dir, err error) error {
 	defer diskwatch.Call(dir.String())()
 	name := filepath.Base(denied.Path)
 	info, statErr := os.Lstat(filepath.Join(dir.String(), name))
-	if statErr != nil {
+	if statErr != nil || !strings.HasPrefix(denied.Op, "open") {
 		name = "the directory"
 		info, statErr = os.Stat(dir.String())
 	}
