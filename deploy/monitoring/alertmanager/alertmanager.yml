@@ -10,7 +10,7 @@ route:
       routes:
         - matchers:
             - alertname="ProcessProblem"
-            - problem=~"LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LogLinesDropped|LeaseFlapping|LeaseRenewalFailing|BallotsWaiting|BallotsRefused|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|NextBeaconMissing|SigningRecordsRepaired|SigningWithoutLease|PoetFailing|PostDataSizeDiffers|GPUWorkerUnreachable|TaskRequeued|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|DiskLow|ApiErrors|ApiSlow"
+            - problem=~"PoetStopped|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|BeaconAtRisk|BeaconMissing|RecordsRepaired|PoetFailing|PostDataSizeDiffers|GPUWorkerUnavailable|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|DatabaseDown|LongTransaction|DatabaseErrors"
           group_wait: 2m0s
 receivers:
   - name: smeshery
@@ -52,6 +52,14 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
+      - alertname="NodeProblem"
+      - cause=~".+"
+    target_matchers:
+      - part_of="smeshery"
+      - alertname="ProcessProblem"
+    equal: [network, network_service, problem]
+  - source_matchers:
+      - part_of="smeshery"
       - problem="ServiceStarting"
     target_matchers:
       - part_of="smeshery"
@@ -59,51 +67,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="ServiceStarting"
+      - problem="ServiceDown"
     target_matchers:
       - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ServiceStarting"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="NoLeaseHeld"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="NoLeaseHeld"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="NoLeaseHeld"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|BootstrapDocumentOverdue|CallsFailing|ApiErrors"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="GossipUnavailable"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="GossipUnavailable"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="GossipUnavailable"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"SyncFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|BeaconMissing|NextBeaconMissing|EvidenceMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+      - cause="ServiceDown"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -111,14 +78,6 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - cause="PoetStopped"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoetStopped"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PoetWorkStalled|PoetProofMissing"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -136,49 +95,6 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="LayerWorkFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|DutyFailed|HareOutputLost|BeaconMissing"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayerWorkFailing"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|DutyFailed|HareOutputLost|BeaconMissing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="SyncFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="SyncFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="SyncFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NotSynced|CatchingUp"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="SyncFailing"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NotSynced|CatchingUp"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
       - problem="ProcessUnable"
     target_matchers:
       - part_of="smeshery"
@@ -186,66 +102,17 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="ProcessUnable"
+      - problem="Overloaded"
     target_matchers:
       - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
+      - cause="Overloaded"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="LeaseFlapping"
+      - problem="NodeIsolated"
     target_matchers:
       - part_of="smeshery"
-      - cause="LeaseFlapping"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LeaseFlapping"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"DutyFailed|EligibilitiesLost|ProposalInvalid|SigningWithoutLease|TaskRequeued"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LeaseRenewalFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="LeaseRenewalFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LeaseRenewalFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LeaseFlapping"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LeaseRenewalFailing"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LeaseFlapping"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="NoPeers"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="NoPeers"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="NoPeers"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"SyncFailing|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|BeaconMissing|NextBeaconMissing|EvidenceMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue|GossipBacklog|VoteExpired"
+      - cause="NodeIsolated"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -256,14 +123,6 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="NotSynced"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
       - problem="CatchingUp"
     target_matchers:
       - part_of="smeshery"
@@ -271,201 +130,24 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="CatchingUp"
+      - problem="LayersBehind"
     target_matchers:
       - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
-      - severity="warning"
+      - cause="LayersBehind"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="CatchingUp"
-      - severity="critical"
+      - problem="ConsensusFailing"
     target_matchers:
       - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
+      - cause="ConsensusFailing"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="NetworkSilent"
+      - problem="VotesRefused"
     target_matchers:
       - part_of="smeshery"
-      - cause="NetworkSilent"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="NetworkSilent"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|BeaconMissing|NextBeaconMissing|EvidenceMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ClockBehindHistory"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="ClockBehindHistory"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ClockBehindHistory"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NotSynced|CatchingUp|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|BootstrapDocumentOverdue"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayerNotProcessed"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="LayerNotProcessed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayerNotProcessed"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|TortoiseStalled|EligibilitiesLost|HareFailed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayerNotApplied"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="LayerNotApplied"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayerNotApplied"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayerNotApplied"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="StateBehind"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="StateBehind"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="StateBehind"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LayerNotApplied|NoBlocks|LayersEmpty|TortoiseStalled|EligibilitiesLost|HareFailed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="NoBlocks"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="NoBlocks"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="NoBlocks"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LayersEmpty|TortoiseStalled|EligibilitiesLost|HareFailed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayersEmpty"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="LayersEmpty"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayersEmpty"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost|HareFailed"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayersEmpty"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost|HareFailed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="BallotsWaiting"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="BallotsWaiting"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="BallotsWaiting"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NoBlocks|LayersEmpty|TortoiseStalled|EligibilitiesLost|HareFailed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="BallotsRefused"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="BallotsRefused"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="BallotsRefused"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"StateReverted|TortoiseStalled|EligibilitiesLost|ProposalsRefused"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayersMissed"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="LayersMissed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayersMissed"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LayersMissed"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
+      - cause="VotesRefused"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -476,141 +158,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="DutyFailed"
+      - problem="BeaconAtRisk"
     target_matchers:
       - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost|ProposalInvalid"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="DutyFailed"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost|ProposalInvalid"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ProposalsLate"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="ProposalsLate"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ProposalsLate"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ProposalsRefused"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ProposalsLate"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ProposalsRefused"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ProposalInvalid"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="ProposalInvalid"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ProposalInvalid"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ProposalsRefused"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="ProposalsRefused"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ProposalsRefused"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="HareFailed"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="HareFailed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="HareFailed"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="HareFailed"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="HareOutputLost"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="HareOutputLost"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="HareOutputLost"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="BootstrapServerFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="BootstrapServerFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="BootstrapServerFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"BeaconMissing|NextBeaconMissing"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="BootstrapServerFailing"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"BeaconMissing|NextBeaconMissing"
+      - cause="BeaconAtRisk"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -618,14 +169,6 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - cause="BeaconMissing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="BeaconMissing"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -692,24 +235,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="IdentityStuck"
+      - problem="ATXAtRisk"
     target_matchers:
       - part_of="smeshery"
-      - cause="IdentityStuck"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="RegistrationMissing"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="RegistrationMissing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ATXNotPublished"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="ATXNotPublished"
+      - cause="ATXAtRisk"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -717,13 +246,6 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - cause="ATXMissed"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ATXMissedEarlier"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="ATXMissedEarlier"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -762,20 +284,6 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="DataDiskFull"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="DataDiskFull"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="CopyFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="CopyFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
       - problem="DiskUnavailable"
     target_matchers:
       - part_of="smeshery"
@@ -787,6 +295,13 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - cause="WorkerRefused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="WorkerLoginRefused"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="WorkerLoginRefused"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -825,31 +340,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="GPUWorkersMissing"
+      - problem="GPUWorkerUnavailable"
     target_matchers:
       - part_of="smeshery"
-      - cause="GPUWorkersMissing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="GPUWorkerUnreachable"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="GPUWorkerUnreachable"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="GPUWorkerDropped"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="GPUWorkerDropped"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="GPUWorkerWrongLabels"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="GPUWorkerWrongLabels"
+      - cause="GPUWorkerUnavailable"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -860,72 +354,17 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="TaskResultInvalid"
+      - problem="WorkerResultInvalid"
     target_matchers:
       - part_of="smeshery"
-      - cause="TaskResultInvalid"
+      - cause="WorkerResultInvalid"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="PostServiceProofsFailing"
+      - problem="PostServiceFailing"
     target_matchers:
       - part_of="smeshery"
-      - cause="PostServiceProofsFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoetWorkStalled"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="PoetWorkStalled"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoetWorkStalled"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PoetProofMissing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoetRequestsFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="PoetRequestsFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoetRequestsFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"PoetFailing"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoetRequestsFailing"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"PoetFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoetProofMissing"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="PoetProofMissing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoetProofMissing"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NoBlocks|LayersEmpty|BallotsWaiting|TortoiseStalled|DutyFailed|EligibilitiesLost|ProposalInvalid|HareFailed|BeaconMissing|NextBeaconMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing"
+      - cause="PostServiceFailing"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -936,76 +375,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="NATSDown"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
       - problem="NATSDeniesAccess"
     target_matchers:
       - part_of="smeshery"
       - cause="NATSDeniesAccess"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="NATSDeniesAccess"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|ApiErrors"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="QueueOld"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="QueueOld"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="QueueOld"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"QueueDropping|QueueRefusing|CallsFailing"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="QueueOld"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"QueueDropping|QueueRefusing|CallsFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="CallsFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="CallsFailing"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="CallsFailing"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ApiErrors"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="CallsFailing"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ApiErrors"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -1016,29 +389,6 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="HandlerPanicked"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"CallsFailing|ApiErrors"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="GossipBacklog"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="GossipBacklog"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="GossipBacklog"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"EligibilitiesLost|ProposalsRefused|HareFailed|VoteExpired"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
       - problem="ClockWrong"
     target_matchers:
       - part_of="smeshery"
@@ -1046,36 +396,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="ClockWrong"
+      - problem="MessagesStuck"
     target_matchers:
       - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"NotSynced|CatchingUp|NetworkSilent|ClockBehindHistory|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|BallotsRefused|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|BeaconMissing|NextBeaconMissing|EvidenceMissing|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|DiskTooSlow|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetProofMissing|BootstrapDocumentOverdue|VoteExpired"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="VoteExpired"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="VoteExpired"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="VoteExpired"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"HareFailed"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="VoteExpired"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"HareFailed"
+      - cause="MessagesStuck"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -1086,11 +410,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="DatabaseDown"
+      - problem="DatabaseLocked"
     target_matchers:
       - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|PoolExhausted|DatabaseErrors|ApiErrors|ApiSlow"
+      - cause="DatabaseLocked"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -1101,51 +424,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="DatabaseLoginRefused"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|ApiErrors|ApiSlow"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
       - problem="DatabaseConnectionsExhausted"
     target_matchers:
       - part_of="smeshery"
       - cause="DatabaseConnectionsExhausted"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="DatabaseConnectionsExhausted"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|ApiErrors|ApiSlow"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoolExhausted"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="PoolExhausted"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoolExhausted"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LeaseRenewalFailing|ProposalsLate|QueueOld|ApiSlow"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="PoolExhausted"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"LeaseRenewalFailing|ProposalsLate|QueueOld|ApiSlow"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -1156,46 +438,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="LongTransaction"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"PoolExhausted"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="LongTransaction"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"PoolExhausted"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
       - problem="DatabaseErrors"
     target_matchers:
       - part_of="smeshery"
       - cause="DatabaseErrors"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="DatabaseErrors"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"PoetRequestsFailing"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="DatabaseErrors"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"PoetRequestsFailing"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -1206,14 +452,6 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="DiskReadOnly"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LogLinesDropped|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|ApiErrors|ApiSlow"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
       - problem="DiskFull"
     target_matchers:
       - part_of="smeshery"
@@ -1221,49 +459,17 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="DiskFull"
+      - problem="NATSDown"
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|NoLeaseHeld|GossipUnavailable|PoetStopped|IdentityWithoutLease|LayerWorkFailing|SyncFailing|WorkFailing|ProcessUnable|LogLinesDropped|LeaseFlapping|LeaseRenewalFailing|NoPeers|NotSynced|CatchingUp|NetworkSilent|LayerNotProcessed|LayerNotApplied|StateBehind|NoBlocks|LayersEmpty|BallotsWaiting|StateReverted|TortoiseStalled|LayersMissed|DutyFailed|EligibilitiesLost|ProposalsLate|ProposalInvalid|ProposalsRefused|HareFailed|HareOutputLost|BeaconMissing|NextBeaconMissing|EvidenceMissing|SigningRecordsRepaired|SigningWithoutLease|StepFailing|IdentityStuck|RegistrationMissing|ATXNotPublished|ATXMissed|ATXMissedEarlier|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|CopyFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskRequeued|TaskFailed|TaskExpired|PoetWorkStalled|PoetRequestsFailing|PoetProofMissing|BootstrapDocumentOverdue|BootstrapRequestsFailing|QueueDropping|QueueRefusing|QueueOld|CallsFailing|GossipBacklog|VoteExpired|OutboxOld|DatabaseDown|PoolExhausted|DatabaseErrors|DiskLow|ApiErrors|ApiSlow"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="ApiPanicked"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="ApiPanicked"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="ApiPanicked"
+      - problem="DatabaseDown"
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ApiErrors"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="CertificateExpired"
-    target_matchers:
-      - part_of="smeshery"
-      - cause="CertificateExpired"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="CertificateExpired"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"GPUWorkerUnreachable"
-      - severity="warning"
-    equal: [network, network_service]
-  - source_matchers:
-      - part_of="smeshery"
-      - problem="CertificateExpired"
-      - severity="critical"
-    target_matchers:
-      - part_of="smeshery"
-      - alertname="ProcessProblem"
-      - problem=~"GPUWorkerUnreachable"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|DatabaseErrors"
     equal: [network, network_service]

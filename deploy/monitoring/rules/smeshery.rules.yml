@@ -14,130 +14,82 @@ groups:
           summary: '{{ $labels.problem }}{{ with $labels.component }} in {{ . }}{{ end }}{{ with $labels.subject }}: {{ . }}{{ end }}'
           description: |-
             {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run meanwhile.
-            {{- else if eq $labels.problem "NoLeaseHeld" }}No process holds the lease of the service. Without activation nothing is signed, without state no layer is applied, and without consensus there are no proposals and votes. Each layer costs all rewards.
-            {{- else if eq $labels.problem "GossipUnavailable" }}Nothing is published or received, so each layer costs all rewards.
-            {{- else if eq $labels.problem "PoetStopped" }}The node ran a PoET recently, and no process runs it now. Its members get no proof for the current round, and cannot register for the next one. Those without another PoET lose an epoch.
+            {{- else if eq $labels.problem "ServiceDown" }}No process holds the lease of the service, or gossip does not reply. Without activation nothing is signed, without state no layer is applied, without consensus there are no votes, and without gossip nothing is published. Each layer costs all rewards.
+            {{- else if eq $labels.problem "PoetStopped" }}No process runs the PoET that this node ran recently, or its round does not advance. Each lost minute costs ticks of all members. Without its proof, those that have no other PoET lose an epoch.
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
-            {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus or state retries a part of its work without success. Layers may be lost meanwhile.
-            {{- else if eq $labels.problem "SyncFailing" }}Gossip retries a part of its work without success, so the node may fall behind the network.
+            {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus, state or gossip retries a part of its work without success. Layers may be lost.
             {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
             {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
-            {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node works on, because logging never waits.
-            {{- else if eq $labels.problem "LeaseFlapping" }}Leases expire because renewals are late, so other processes acquire them. Each change interrupts the duties for at least a layer. Terms and the guard prevent equivocation.
-            {{- else if eq $labels.problem "LeaseRenewalFailing" }}Renewals fail. After the trust window the holder stops signing and writing.
-            {{- else if eq $labels.problem "NoPeers" }}It receives nothing from the network, and its proposals and ATXs reach no other node.
+            {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
+            {{- else if eq $labels.problem "RequestsFailing" }}Requests between the services, to Postgres, or of clients end with errors. The few seconds of a failover do not count.
+            {{- else if eq $labels.problem "NodeIsolated" }}The node has no peers, or less than a quarter of the weight of the other identities has voted in the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on signing, but makes no blocks alone.
             {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and does not gain on it, so it neither proposes nor votes.
             {{- else if eq $labels.problem "CatchingUp" }}It fetches and processes what it has missed. Until it is synced, its identities neither propose nor vote.
-            {{- else if eq $labels.problem "NetworkSilent" }}Less than a quarter of the weight of the other identities has voted in the last two layers. Either the node's peers are cut off from the network too, or the network has stopped. The node goes on signing, but makes no blocks alone.
-            {{- else if eq $labels.problem "ClockBehindHistory" }}The clock is behind now, or was ahead earlier. The node is not synced.
-            {{- else if eq $labels.problem "LayerNotProcessed" }}Votes of recent layers are not tallied. After a few more layers the node's ballots become useless.
-            {{- else if eq $labels.problem "LayerNotApplied" }}Blocks are not executed. Proposals are built on an old state and without a mesh hash.
-            {{- else if eq $labels.problem "StateBehind" }}No layers are applied. Clients see old balances, and rewards are not credited.
-            {{- else if eq $labels.problem "NoBlocks" }}The network makes no blocks, or this node does not receive them. No transactions are executed, and no rewards are paid. `/readyz` stays 200, since another process could not help.
-            {{- else if eq $labels.problem "LayersEmpty" }}Hare repeatedly fails or agrees on no proposal, or its blocks are voted down. No identity is rewarded for these layers.
-            {{- else if eq $labels.problem "BallotsWaiting" }}The tortoise has ballots of an epoch whose beacon it does not know. Until then, this node cannot vote, and its identities cannot propose.
-            {{- else if eq $labels.problem "BallotsRefused" }}This node does not count ballots that others build on, so its state may differ from theirs. The rule is the reason why it refused the first ballot.
+            {{- else if eq $labels.problem "LayersBehind" }}Votes are not tallied, layers are not applied, or they have no blocks. Clients see old balances, and no rewards are credited.
+            {{- else if eq $labels.problem "ConsensusFailing" }}Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity is rewarded for an empty layer.
+            {{- else if eq $labels.problem "VotesRefused" }}This node and the network disagree on which ballots or proposals are valid. Its state may differ from the network's, and refused proposals earn nothing.
             {{- else if eq $labels.problem "StateReverted" }}The network decided differently about applied blocks than this node. A single time is normal after a partition; repeatedly it is an ongoing partition, or a difference in a rule.
-            {{- else if eq $labels.problem "StateLostLayers" }}Another client than consensus reverted state, or its tables were restored from an older backup. Consensus detected it and had the layers applied again, with the same blocks.
-            {{- else if eq $labels.problem "TortoiseStalled" }}Votes do not reach the tortoise's threshold: much of the weight does not vote, or this node does not receive the ballots.
-            {{- else if eq $labels.problem "LayersMissed" }}Duties of a layer took longer than the layer, or the clock jumped. All identities lost the rewards of the skipped layers.
             {{- else if eq $labels.problem "DutyFailed" }}A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, `lease` is a layer that was skipped because the lease was outside its trust window.
             {{- else if eq $labels.problem "EligibilitiesLost" }}The identities could propose in a layer, and got no reward for it.
-            {{- else if eq $labels.problem "ProposalsLate" }}Proposals that are published after hare's preround are in no block; their identities get no reward for the layer.
-            {{- else if eq $labels.problem "ProposalInvalid" }}They were not published, since peers would reject them as well; their rewards are lost.
-            {{- else if eq $labels.problem "ProposalsRefused" }}Hare agreed on the proposals of others, so the identities of this node earn nothing. The protocol does not tell a node by which rule its peers refuse a proposal.
-            {{- else if eq $labels.problem "HareFailed" }}Hare did not terminate on this node. If it did on others, the block comes with its certificate or is decided by the tortoise; otherwise the layer is empty.
-            {{- else if eq $labels.problem "HareOutputLost" }}Hare terminated, but this node could not generate the block, so its identities cannot certify it.
-            {{- else if eq $labels.problem "WeakProofsAccepted" }}Their PoST proofs repeat a label, or name one beyond their data. Such a proof needs only a small part of the data, but the rules of this network give it the full weight and the full rewards.
             {{- else if eq $labels.problem "NetworkAttacked" }}The identity exploits a flaw of the protocol, to empty layers, to earn more than its share, or to fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.
-            {{- else if eq $labels.problem "BootstrapServerFailing" }}The server is unreachable, or its documents are invalid. A network without the beacon protocol needs it for each epoch, and any other network needs it after an outage.
+            {{- else if eq $labels.problem "BeaconAtRisk" }}The beacon of an epoch comes from the beacon protocol or from the bootstrap server, and one of them has failed. Mainnet has only the server. An epoch without a beacon has no rewards.
             {{- else if eq $labels.problem "BeaconMissing" }}Without the beacon no identity can propose or vote, so the rest of the epoch is lost.
-            {{- else if eq $labels.problem "NextBeaconMissing" }}The beacon protocol of this epoch has not completed. In a network without that protocol, such as mainnet, the bootstrap document of the next epoch has not arrived.
             {{- else if eq $labels.problem "GuardRefusal" }}A second, different signature was requested for a slot. Signing it would have been equivocation, for which the network cancels the identity. The cause is a bug or a restored database.
             {{- else if eq $labels.problem "SigningHalted" }}`other_signer`: the network has a signature that this node has no record of. `copied`: keys and database were both copied, moved or restored. `suspected_clone`: another node signs for some identity of this node, and may have all its keys. Two nodes with one key cancel the identity for ever.
             {{- else if eq $labels.problem "EvidenceMissing" }}The records of these identities may lack an ATX, and a second one would cancel them. Only a peer with recent ballots of other nodes can show that the network has no such ATX. No peer of this node has any, or all such peers have pruned an epoch that the node has synced without them.
             {{- else if eq $labels.problem "ChainBroken" }}The identity has signed an ATX that neither this node nor its peers have, usually because a checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the identity, so it publishes none. `smeshery identity resume` does not change that.
             {{- else if eq $labels.problem "IdentityMalicious" }}The network has a proof that the identity signed twice, and ignores it for ever.
-            {{- else if eq $labels.problem "SigningRecordsRepaired" }}Postgres or the file beside the keys lacked signatures. That follows a restore, a failover that lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.
+            {{- else if eq $labels.problem "RecordsRepaired" }}Postgres or the file beside the keys had lost records, as after a restore, a failover that lost commits, or a crash while signing. The node had another copy, so nothing was signed twice.
             {{- else if eq $labels.problem "KeyMissing" }}These identities have weight in this epoch, but they sign nothing and earn nothing.
             {{- else if eq $labels.problem "IdleKeyMissing" }}These identities build no ATXs, so they earn nothing in the coming epochs.
             {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and cannot back them up.
             {{- else if eq $labels.problem "KeyNotBackedUp" }}PoST data is worthless without its key. A backup counts for three intervals after the node has written it and read it back. A test network without a destination for backups does not have this problem.
-            {{- else if eq $labels.problem "SigningWithoutLease" }}This happens once after a change of leases. If it continues, the caller uses outdated rows.
             {{- else if eq $labels.problem "SmeshingStopped" }}The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the coming epochs.
-            {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX failed, and is retried.
-            {{- else if eq $labels.problem "IdentityStuck" }}An identity that works passes all its steps in each epoch. These have stayed in one step without an error, so they publish no ATX.
-            {{- else if eq $labels.problem "RegistrationMissing" }}Without a registration before the round begins, the identity has no ATX for the following epoch, and no rewards.
-            {{- else if eq $labels.problem "ATXNotPublished" }}A quarter of its cycle gap has passed and it does not advance, or the gap has closed. An ATX after the gap costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.
+            {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX fails and is retried, or has lasted for a whole epoch.
+            {{- else if eq $labels.problem "ATXAtRisk" }}An identity is not registered shortly before its round, or does not advance in its cycle gap. A missed round, or an ATX after the gap, costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.
             {{- else if eq $labels.problem "ATXMissed" }}These identities have no ATX for the epoch, so they do not participate in it. They retry for the next one.
-            {{- else if eq $labels.problem "ATXMissedEarlier" }}These identities missed the deadline of their ATX more than an hour ago, so they do not participate in that epoch.
             {{- else if eq $labels.problem "PoetFailing" }}The PoET has not accepted their registrations, or has not returned a valid proof for them. Another PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.
             {{- else if eq $labels.problem "PoetMismatch" }}With another phase shift, no identity registers with this PoET. With another cycle gap they do, but its proof comes at another time than the node expects, so that its forecasts are wrong.
             {{- else if eq $labels.problem "ScheduleUnknown" }}Their schedule was renamed or removed. They finish their pending ATXs, and the node chooses a schedule for them as for `auto`.
             {{- else if eq $labels.problem "WrongCommitment" }}An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs of data with another commitment, so it is useless to complete or to keep such data.
             {{- else if eq $labels.problem "PostDataSizeDiffers" }}Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, or than an unfinished growth has written. No setting deletes labels, so the identities smesh with the data that they have. Or their data is missing or damaged, and they use a smaller copy.
             {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that waits for its turn is no problem.
-            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. The identity does not advance meanwhile.
-            {{- else if eq $labels.problem "DataDiskFull" }}Other files have taken the free space that the node had reserved. The labels that were written are kept.
-            {{- else if eq $labels.problem "CopyFailing" }}The worker with the new disk retries the copy without success. The identities keep proving with the old data.
-            {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. The identities on that disk can neither initialize nor prove. Those on other disks continue.
-            {{- else if eq $labels.problem "DriveFailing" }}The drive expects to die soon. While it can be read, its labels are copied in hours. Later they take days to compute.
+            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, and an identity that is moved keeps proving with its old data.
+            {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
-            {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is not available: a disk is not mounted, a directory was moved, a file is truncated or belongs to other data. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
+            {{- else if eq $labels.problem "WorkerLoginRefused" }}The worker runs and reaches the node, but it gets no work.
+            {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
             {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
-            {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but makes no progress: its disk or device hangs.
+            {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but reports neither progress nor an error.
             {{- else if eq $labels.problem "WorkerLost" }}The worker was killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
-            {{- else if eq $labels.problem "GPUWorkersMissing" }}A storage worker with `--gpu-workers` is connected to no GPU worker. It waits, because its own cores would need months.
-            {{- else if eq $labels.problem "GPUWorkerUnreachable" }}An address of `--gpu-workers` is not used. The other GPU workers compute all labels.
-            {{- else if eq $labels.problem "GPUWorkerDropped" }}The GPU worker reported an error, disconnected, or did not deliver its labels in time. The other GPU workers compute them.
-            {{- else if eq $labels.problem "GPUWorkerWrongLabels" }}The GPU worker is faulty or compromised. The range was not stored, and the worker is not used for an hour. Samples limit its earlier wrong labels to about 8 MiB, which proofs skip.
-            {{- else if eq $labels.problem "TaskRequeued" }}The heartbeats of a worker timed out, so its task was requeued. Late results are discarded.
-            {{- else if eq $labels.problem "TaskFailed" }}No attempt can succeed, for example because the data is damaged.
-            {{- else if eq $labels.problem "TaskResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the task.
-            {{- else if eq $labels.problem "TaskExpired" }}The deadline passed before a worker completed the task.
-            {{- else if eq $labels.problem "PostServiceProofsFailing" }}A post-service disconnected while it was proving, or its proof is invalid.
-            {{- else if eq $labels.problem "PostServiceUnproven" }}Any client of the plain post listener can connect for an identity. This one does not have its data, or is too slow.
-            {{- else if eq $labels.problem "PostServiceUnknown" }}Their data earns no rewards, since ATXs require the key.
-            {{- else if eq $labels.problem "CertifierFailing" }}Identities get no certificate. They register at the PoETs with a proof of work instead, which takes longer.
-            {{- else if eq $labels.problem "CertifierOverloaded" }}More proofs arrive than the certifier verifies. Nodes retry, and then register with a proof of work.
+            {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data waits, because cores would need months.
+            {{- else if eq $labels.problem "TaskFailed" }}A task has ended without a result: no attempt can succeed, its worker was lost, or its deadline has passed.
+            {{- else if eq $labels.problem "WorkerResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the work. Samples limit the earlier wrong labels of a GPU worker to about 8 MiB, which proofs skip.
+            {{- else if eq $labels.problem "PostServiceFailing" }}A post-service has disconnected while it was proving, is too slow, or has returned an invalid proof. Any client of the plain post listener can connect for an identity.
             {{- else if eq $labels.problem "CertifierRejectsAll" }}Either the certifier has the PoST parameters of another network, so that no identity gets a certificate, or a client sends invalid proofs.
-            {{- else if eq $labels.problem "PoetWorkStalled" }}Sequential work has stopped. Every lost minute costs ticks of all members.
-            {{- else if eq $labels.problem "PoetRequestsFailing" }}Members cannot register or fetch proofs.
             {{- else if eq $labels.problem "PoetFlooded" }}Very many keys without an ATX have registered for the open round. Each bit doubles the work for the next such key. Identities with an ATX or a certificate register as usual.
-            {{- else if eq $labels.problem "PoetProofMissing" }}The round has ended. Its members need the proof to begin theirs, and lose an epoch if they do not finish within the gap.
             {{- else if eq $labels.problem "BootstrapDocumentOverdue" }}The network may need this document for its next or its current epoch. Without a beacon the epoch has no ballots and no rewards.
-            {{- else if eq $labels.problem "BootstrapFallbackPublished" }}This node had no result of the beacon protocol, or the network made no block for a whole epoch. Nodes that cannot reach the bootstrap server may lose the epoch.
-            {{- else if eq $labels.problem "BootstrapRequestsFailing" }}Nodes cannot download the active set or the checkpoint.
             {{- else if eq $labels.problem "NATSDown" }}Services cannot call each other: nothing is signed, applied or published. The status lacks the problems that other processes find.
-            {{- else if eq $labels.problem "NATSDeniesAccess" }}The accounts of the NATS server are those of another release. The services then cannot call each other, and the identities may earn nothing.
-            {{- else if eq $labels.problem "QueueDropping" }}Gossip messages arrived faster than they were validated, so the oldest were dropped. Required objects are fetched later by sync.
-            {{- else if eq $labels.problem "QueueRefusing" }}A queue that must not drop messages is full, so callers must retry.
-            {{- else if eq $labels.problem "QueueOld" }}A handler hangs or is too slow.
-            {{- else if eq $labels.problem "CallsFailing" }}There are no responders for the subject, or its owner fails.
+            {{- else if eq $labels.problem "NATSDeniesAccess" }}The accounts of the NATS server lack a permission that this release needs. The services then cannot call each other, and the identities may earn nothing.
             {{- else if eq $labels.problem "HandlerPanicked" }}A bug. The request failed with `internal`; the process keeps running.
-            {{- else if eq $labels.problem "GossipBacklog" }}Messages of this node are not published: proposals and votes are lost, ATXs are delayed.
             {{- else if eq $labels.problem "ClockWrong" }}Proposals and votes are too early or too late for other nodes. With more than 10 s, the node is not synced: it processes no layer and deletes nothing. If three or more peers answer, it stops after four and a half hours of that.
-            {{- else if eq $labels.problem "VoteExpired" }}Gossip received them after their round: the layer or the beacon was decided without them.
-            {{- else if eq $labels.problem "OutboxOld" }}Committed messages are not published: the stream is unavailable, or rejects a row.
+            {{- else if eq $labels.problem "MessagesStuck" }}Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, and all others are delayed.
             {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored and, after the trust window of the leases, nothing is signed.
+            {{- else if eq $labels.problem "DatabaseLocked" }}Postgres runs, but the services that need this table or row wait until the lock is released.
+            {{- else if eq $labels.problem "StatusIncomplete" }}The status has older values of this part, or none, so it may lack problems.
             {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
             {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
-            {{- else if eq $labels.problem "PoolExhausted" }}Queries wait for connections, so duties are slow.
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
-            {{- else if eq $labels.problem "DatabaseErrors" }}`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: shut down or cancelled; `58` and `XX`: corruption.
+            {{- else if eq $labels.problem "DatabaseErrors" }}`53`: out of memory, disk space or connections; `58`: errors of files; `XX`: internal errors.
             {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
             {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
             {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB: writes will fail within the hour.
-            {{- else if eq $labels.problem "ApiErrors" }}Clients of the API get internal errors.
-            {{- else if eq $labels.problem "ApiSlow" }}Clients wait for more than five seconds. Smeshing is not affected.
             {{- else if eq $labels.problem "WebhookFailing" }}Problems or heartbeats do not reach you. The gateway retries until they do.
-            {{- else if eq $labels.problem "ApiPanicked" }}A bug. The call failed; the process keeps running.
-            {{- else if eq $labels.problem "CertificateExpiring" }}In less than four weeks, all new connections that need this certificate will be refused.
-            {{- else if eq $labels.problem "CertificateExpired" }}New connections that need this certificate are refused. Existing connections continue.
+            {{- else if eq $labels.problem "CertificateExpiring" }}From its expiry on, new connections that need this certificate are refused. Existing connections continue.
             {{- else }}These rules are from another release than the node. Its status explains the problem.{{ end }}
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#{{ $labels.problem | toLower }}
       - alert: ProcessProblem
@@ -151,130 +103,82 @@ groups:
           summary: '{{ $labels.problem }}{{ with $labels.component }} in {{ . }}{{ end }}{{ with $labels.subject }}: {{ . }}{{ end }}'
           description: |-
             {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run meanwhile.
-            {{- else if eq $labels.problem "NoLeaseHeld" }}No process holds the lease of the service. Without activation nothing is signed, without state no layer is applied, and without consensus there are no proposals and votes. Each layer costs all rewards.
-            {{- else if eq $labels.problem "GossipUnavailable" }}Nothing is published or received, so each layer costs all rewards.
-            {{- else if eq $labels.problem "PoetStopped" }}The node ran a PoET recently, and no process runs it now. Its members get no proof for the current round, and cannot register for the next one. Those without another PoET lose an epoch.
+            {{- else if eq $labels.problem "ServiceDown" }}No process holds the lease of the service, or gossip does not reply. Without activation nothing is signed, without state no layer is applied, without consensus there are no votes, and without gossip nothing is published. Each layer costs all rewards.
+            {{- else if eq $labels.problem "PoetStopped" }}No process runs the PoET that this node ran recently, or its round does not advance. Each lost minute costs ticks of all members. Without its proof, those that have no other PoET lose an epoch.
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
-            {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus or state retries a part of its work without success. Layers may be lost meanwhile.
-            {{- else if eq $labels.problem "SyncFailing" }}Gossip retries a part of its work without success, so the node may fall behind the network.
+            {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus, state or gossip retries a part of its work without success. Layers may be lost.
             {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
             {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
-            {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node works on, because logging never waits.
-            {{- else if eq $labels.problem "LeaseFlapping" }}Leases expire because renewals are late, so other processes acquire them. Each change interrupts the duties for at least a layer. Terms and the guard prevent equivocation.
-            {{- else if eq $labels.problem "LeaseRenewalFailing" }}Renewals fail. After the trust window the holder stops signing and writing.
-            {{- else if eq $labels.problem "NoPeers" }}It receives nothing from the network, and its proposals and ATXs reach no other node.
+            {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
+            {{- else if eq $labels.problem "RequestsFailing" }}Requests between the services, to Postgres, or of clients end with errors. The few seconds of a failover do not count.
+            {{- else if eq $labels.problem "NodeIsolated" }}The node has no peers, or less than a quarter of the weight of the other identities has voted in the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on signing, but makes no blocks alone.
             {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and does not gain on it, so it neither proposes nor votes.
             {{- else if eq $labels.problem "CatchingUp" }}It fetches and processes what it has missed. Until it is synced, its identities neither propose nor vote.
-            {{- else if eq $labels.problem "NetworkSilent" }}Less than a quarter of the weight of the other identities has voted in the last two layers. Either the node's peers are cut off from the network too, or the network has stopped. The node goes on signing, but makes no blocks alone.
-            {{- else if eq $labels.problem "ClockBehindHistory" }}The clock is behind now, or was ahead earlier. The node is not synced.
-            {{- else if eq $labels.problem "LayerNotProcessed" }}Votes of recent layers are not tallied. After a few more layers the node's ballots become useless.
-            {{- else if eq $labels.problem "LayerNotApplied" }}Blocks are not executed. Proposals are built on an old state and without a mesh hash.
-            {{- else if eq $labels.problem "StateBehind" }}No layers are applied. Clients see old balances, and rewards are not credited.
-            {{- else if eq $labels.problem "NoBlocks" }}The network makes no blocks, or this node does not receive them. No transactions are executed, and no rewards are paid. `/readyz` stays 200, since another process could not help.
-            {{- else if eq $labels.problem "LayersEmpty" }}Hare repeatedly fails or agrees on no proposal, or its blocks are voted down. No identity is rewarded for these layers.
-            {{- else if eq $labels.problem "BallotsWaiting" }}The tortoise has ballots of an epoch whose beacon it does not know. Until then, this node cannot vote, and its identities cannot propose.
-            {{- else if eq $labels.problem "BallotsRefused" }}This node does not count ballots that others build on, so its state may differ from theirs. The rule is the reason why it refused the first ballot.
+            {{- else if eq $labels.problem "LayersBehind" }}Votes are not tallied, layers are not applied, or they have no blocks. Clients see old balances, and no rewards are credited.
+            {{- else if eq $labels.problem "ConsensusFailing" }}Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity is rewarded for an empty layer.
+            {{- else if eq $labels.problem "VotesRefused" }}This node and the network disagree on which ballots or proposals are valid. Its state may differ from the network's, and refused proposals earn nothing.
             {{- else if eq $labels.problem "StateReverted" }}The network decided differently about applied blocks than this node. A single time is normal after a partition; repeatedly it is an ongoing partition, or a difference in a rule.
-            {{- else if eq $labels.problem "StateLostLayers" }}Another client than consensus reverted state, or its tables were restored from an older backup. Consensus detected it and had the layers applied again, with the same blocks.
-            {{- else if eq $labels.problem "TortoiseStalled" }}Votes do not reach the tortoise's threshold: much of the weight does not vote, or this node does not receive the ballots.
-            {{- else if eq $labels.problem "LayersMissed" }}Duties of a layer took longer than the layer, or the clock jumped. All identities lost the rewards of the skipped layers.
             {{- else if eq $labels.problem "DutyFailed" }}A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, `lease` is a layer that was skipped because the lease was outside its trust window.
             {{- else if eq $labels.problem "EligibilitiesLost" }}The identities could propose in a layer, and got no reward for it.
-            {{- else if eq $labels.problem "ProposalsLate" }}Proposals that are published after hare's preround are in no block; their identities get no reward for the layer.
-            {{- else if eq $labels.problem "ProposalInvalid" }}They were not published, since peers would reject them as well; their rewards are lost.
-            {{- else if eq $labels.problem "ProposalsRefused" }}Hare agreed on the proposals of others, so the identities of this node earn nothing. The protocol does not tell a node by which rule its peers refuse a proposal.
-            {{- else if eq $labels.problem "HareFailed" }}Hare did not terminate on this node. If it did on others, the block comes with its certificate or is decided by the tortoise; otherwise the layer is empty.
-            {{- else if eq $labels.problem "HareOutputLost" }}Hare terminated, but this node could not generate the block, so its identities cannot certify it.
-            {{- else if eq $labels.problem "WeakProofsAccepted" }}Their PoST proofs repeat a label, or name one beyond their data. Such a proof needs only a small part of the data, but the rules of this network give it the full weight and the full rewards.
             {{- else if eq $labels.problem "NetworkAttacked" }}The identity exploits a flaw of the protocol, to empty layers, to earn more than its share, or to fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.
-            {{- else if eq $labels.problem "BootstrapServerFailing" }}The server is unreachable, or its documents are invalid. A network without the beacon protocol needs it for each epoch, and any other network needs it after an outage.
+            {{- else if eq $labels.problem "BeaconAtRisk" }}The beacon of an epoch comes from the beacon protocol or from the bootstrap server, and one of them has failed. Mainnet has only the server. An epoch without a beacon has no rewards.
             {{- else if eq $labels.problem "BeaconMissing" }}Without the beacon no identity can propose or vote, so the rest of the epoch is lost.
-            {{- else if eq $labels.problem "NextBeaconMissing" }}The beacon protocol of this epoch has not completed. In a network without that protocol, such as mainnet, the bootstrap document of the next epoch has not arrived.
             {{- else if eq $labels.problem "GuardRefusal" }}A second, different signature was requested for a slot. Signing it would have been equivocation, for which the network cancels the identity. The cause is a bug or a restored database.
             {{- else if eq $labels.problem "SigningHalted" }}`other_signer`: the network has a signature that this node has no record of. `copied`: keys and database were both copied, moved or restored. `suspected_clone`: another node signs for some identity of this node, and may have all its keys. Two nodes with one key cancel the identity for ever.
             {{- else if eq $labels.problem "EvidenceMissing" }}The records of these identities may lack an ATX, and a second one would cancel them. Only a peer with recent ballots of other nodes can show that the network has no such ATX. No peer of this node has any, or all such peers have pruned an epoch that the node has synced without them.
             {{- else if eq $labels.problem "ChainBroken" }}The identity has signed an ATX that neither this node nor its peers have, usually because a checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the identity, so it publishes none. `smeshery identity resume` does not change that.
             {{- else if eq $labels.problem "IdentityMalicious" }}The network has a proof that the identity signed twice, and ignores it for ever.
-            {{- else if eq $labels.problem "SigningRecordsRepaired" }}Postgres or the file beside the keys lacked signatures. That follows a restore, a failover that lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.
+            {{- else if eq $labels.problem "RecordsRepaired" }}Postgres or the file beside the keys had lost records, as after a restore, a failover that lost commits, or a crash while signing. The node had another copy, so nothing was signed twice.
             {{- else if eq $labels.problem "KeyMissing" }}These identities have weight in this epoch, but they sign nothing and earn nothing.
             {{- else if eq $labels.problem "IdleKeyMissing" }}These identities build no ATXs, so they earn nothing in the coming epochs.
             {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and cannot back them up.
             {{- else if eq $labels.problem "KeyNotBackedUp" }}PoST data is worthless without its key. A backup counts for three intervals after the node has written it and read it back. A test network without a destination for backups does not have this problem.
-            {{- else if eq $labels.problem "SigningWithoutLease" }}This happens once after a change of leases. If it continues, the caller uses outdated rows.
             {{- else if eq $labels.problem "SmeshingStopped" }}The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the coming epochs.
-            {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX failed, and is retried.
-            {{- else if eq $labels.problem "IdentityStuck" }}An identity that works passes all its steps in each epoch. These have stayed in one step without an error, so they publish no ATX.
-            {{- else if eq $labels.problem "RegistrationMissing" }}Without a registration before the round begins, the identity has no ATX for the following epoch, and no rewards.
-            {{- else if eq $labels.problem "ATXNotPublished" }}A quarter of its cycle gap has passed and it does not advance, or the gap has closed. An ATX after the gap costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.
+            {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX fails and is retried, or has lasted for a whole epoch.
+            {{- else if eq $labels.problem "ATXAtRisk" }}An identity is not registered shortly before its round, or does not advance in its cycle gap. A missed round, or an ATX after the gap, costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.
             {{- else if eq $labels.problem "ATXMissed" }}These identities have no ATX for the epoch, so they do not participate in it. They retry for the next one.
-            {{- else if eq $labels.problem "ATXMissedEarlier" }}These identities missed the deadline of their ATX more than an hour ago, so they do not participate in that epoch.
             {{- else if eq $labels.problem "PoetFailing" }}The PoET has not accepted their registrations, or has not returned a valid proof for them. Another PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.
             {{- else if eq $labels.problem "PoetMismatch" }}With another phase shift, no identity registers with this PoET. With another cycle gap they do, but its proof comes at another time than the node expects, so that its forecasts are wrong.
             {{- else if eq $labels.problem "ScheduleUnknown" }}Their schedule was renamed or removed. They finish their pending ATXs, and the node chooses a schedule for them as for `auto`.
             {{- else if eq $labels.problem "WrongCommitment" }}An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs of data with another commitment, so it is useless to complete or to keep such data.
             {{- else if eq $labels.problem "PostDataSizeDiffers" }}Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, or than an unfinished growth has written. No setting deletes labels, so the identities smesh with the data that they have. Or their data is missing or damaged, and they use a smaller copy.
             {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that waits for its turn is no problem.
-            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. The identity does not advance meanwhile.
-            {{- else if eq $labels.problem "DataDiskFull" }}Other files have taken the free space that the node had reserved. The labels that were written are kept.
-            {{- else if eq $labels.problem "CopyFailing" }}The worker with the new disk retries the copy without success. The identities keep proving with the old data.
-            {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. The identities on that disk can neither initialize nor prove. Those on other disks continue.
-            {{- else if eq $labels.problem "DriveFailing" }}The drive expects to die soon. While it can be read, its labels are copied in hours. Later they take days to compute.
+            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, and an identity that is moved keeps proving with its old data.
+            {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
-            {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is not available: a disk is not mounted, a directory was moved, a file is truncated or belongs to other data. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
+            {{- else if eq $labels.problem "WorkerLoginRefused" }}The worker runs and reaches the node, but it gets no work.
+            {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
             {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
-            {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but makes no progress: its disk or device hangs.
+            {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but reports neither progress nor an error.
             {{- else if eq $labels.problem "WorkerLost" }}The worker was killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
-            {{- else if eq $labels.problem "GPUWorkersMissing" }}A storage worker with `--gpu-workers` is connected to no GPU worker. It waits, because its own cores would need months.
-            {{- else if eq $labels.problem "GPUWorkerUnreachable" }}An address of `--gpu-workers` is not used. The other GPU workers compute all labels.
-            {{- else if eq $labels.problem "GPUWorkerDropped" }}The GPU worker reported an error, disconnected, or did not deliver its labels in time. The other GPU workers compute them.
-            {{- else if eq $labels.problem "GPUWorkerWrongLabels" }}The GPU worker is faulty or compromised. The range was not stored, and the worker is not used for an hour. Samples limit its earlier wrong labels to about 8 MiB, which proofs skip.
-            {{- else if eq $labels.problem "TaskRequeued" }}The heartbeats of a worker timed out, so its task was requeued. Late results are discarded.
-            {{- else if eq $labels.problem "TaskFailed" }}No attempt can succeed, for example because the data is damaged.
-            {{- else if eq $labels.problem "TaskResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the task.
-            {{- else if eq $labels.problem "TaskExpired" }}The deadline passed before a worker completed the task.
-            {{- else if eq $labels.problem "PostServiceProofsFailing" }}A post-service disconnected while it was proving, or its proof is invalid.
-            {{- else if eq $labels.problem "PostServiceUnproven" }}Any client of the plain post listener can connect for an identity. This one does not have its data, or is too slow.
-            {{- else if eq $labels.problem "PostServiceUnknown" }}Their data earns no rewards, since ATXs require the key.
-            {{- else if eq $labels.problem "CertifierFailing" }}Identities get no certificate. They register at the PoETs with a proof of work instead, which takes longer.
-            {{- else if eq $labels.problem "CertifierOverloaded" }}More proofs arrive than the certifier verifies. Nodes retry, and then register with a proof of work.
+            {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data waits, because cores would need months.
+            {{- else if eq $labels.problem "TaskFailed" }}A task has ended without a result: no attempt can succeed, its worker was lost, or its deadline has passed.
+            {{- else if eq $labels.problem "WorkerResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the work. Samples limit the earlier wrong labels of a GPU worker to about 8 MiB, which proofs skip.
+            {{- else if eq $labels.problem "PostServiceFailing" }}A post-service has disconnected while it was proving, is too slow, or has returned an invalid proof. Any client of the plain post listener can connect for an identity.
             {{- else if eq $labels.problem "CertifierRejectsAll" }}Either the certifier has the PoST parameters of another network, so that no identity gets a certificate, or a client sends invalid proofs.
-            {{- else if eq $labels.problem "PoetWorkStalled" }}Sequential work has stopped. Every lost minute costs ticks of all members.
-            {{- else if eq $labels.problem "PoetRequestsFailing" }}Members cannot register or fetch proofs.
             {{- else if eq $labels.problem "PoetFlooded" }}Very many keys without an ATX have registered for the open round. Each bit doubles the work for the next such key. Identities with an ATX or a certificate register as usual.
-            {{- else if eq $labels.problem "PoetProofMissing" }}The round has ended. Its members need the proof to begin theirs, and lose an epoch if they do not finish within the gap.
             {{- else if eq $labels.problem "BootstrapDocumentOverdue" }}The network may need this document for its next or its current epoch. Without a beacon the epoch has no ballots and no rewards.
-            {{- else if eq $labels.problem "BootstrapFallbackPublished" }}This node had no result of the beacon protocol, or the network made no block for a whole epoch. Nodes that cannot reach the bootstrap server may lose the epoch.
-            {{- else if eq $labels.problem "BootstrapRequestsFailing" }}Nodes cannot download the active set or the checkpoint.
             {{- else if eq $labels.problem "NATSDown" }}Services cannot call each other: nothing is signed, applied or published. The status lacks the problems that other processes find.
-            {{- else if eq $labels.problem "NATSDeniesAccess" }}The accounts of the NATS server are those of another release. The services then cannot call each other, and the identities may earn nothing.
-            {{- else if eq $labels.problem "QueueDropping" }}Gossip messages arrived faster than they were validated, so the oldest were dropped. Required objects are fetched later by sync.
-            {{- else if eq $labels.problem "QueueRefusing" }}A queue that must not drop messages is full, so callers must retry.
-            {{- else if eq $labels.problem "QueueOld" }}A handler hangs or is too slow.
-            {{- else if eq $labels.problem "CallsFailing" }}There are no responders for the subject, or its owner fails.
+            {{- else if eq $labels.problem "NATSDeniesAccess" }}The accounts of the NATS server lack a permission that this release needs. The services then cannot call each other, and the identities may earn nothing.
             {{- else if eq $labels.problem "HandlerPanicked" }}A bug. The request failed with `internal`; the process keeps running.
-            {{- else if eq $labels.problem "GossipBacklog" }}Messages of this node are not published: proposals and votes are lost, ATXs are delayed.
             {{- else if eq $labels.problem "ClockWrong" }}Proposals and votes are too early or too late for other nodes. With more than 10 s, the node is not synced: it processes no layer and deletes nothing. If three or more peers answer, it stops after four and a half hours of that.
-            {{- else if eq $labels.problem "VoteExpired" }}Gossip received them after their round: the layer or the beacon was decided without them.
-            {{- else if eq $labels.problem "OutboxOld" }}Committed messages are not published: the stream is unavailable, or rejects a row.
+            {{- else if eq $labels.problem "MessagesStuck" }}Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, and all others are delayed.
             {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored and, after the trust window of the leases, nothing is signed.
+            {{- else if eq $labels.problem "DatabaseLocked" }}Postgres runs, but the services that need this table or row wait until the lock is released.
+            {{- else if eq $labels.problem "StatusIncomplete" }}The status has older values of this part, or none, so it may lack problems.
             {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
             {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
-            {{- else if eq $labels.problem "PoolExhausted" }}Queries wait for connections, so duties are slow.
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
-            {{- else if eq $labels.problem "DatabaseErrors" }}`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: shut down or cancelled; `58` and `XX`: corruption.
+            {{- else if eq $labels.problem "DatabaseErrors" }}`53`: out of memory, disk space or connections; `58`: errors of files; `XX`: internal errors.
             {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
             {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
             {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB: writes will fail within the hour.
-            {{- else if eq $labels.problem "ApiErrors" }}Clients of the API get internal errors.
-            {{- else if eq $labels.problem "ApiSlow" }}Clients wait for more than five seconds. Smeshing is not affected.
             {{- else if eq $labels.problem "WebhookFailing" }}Problems or heartbeats do not reach you. The gateway retries until they do.
-            {{- else if eq $labels.problem "ApiPanicked" }}A bug. The call failed; the process keeps running.
-            {{- else if eq $labels.problem "CertificateExpiring" }}In less than four weeks, all new connections that need this certificate will be refused.
-            {{- else if eq $labels.problem "CertificateExpired" }}New connections that need this certificate are refused. Existing connections continue.
+            {{- else if eq $labels.problem "CertificateExpiring" }}From its expiry on, new connections that need this certificate are refused. Existing connections continue.
             {{- else }}These rules are from another release than the node. Its status explains the problem.{{ end }}
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#{{ $labels.problem | toLower }}
       - alert: NothingScraped
