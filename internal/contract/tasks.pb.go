@@ -95,6 +95,8 @@ type AcquireRequest struct {
 	Copying []string `json:"copying,omitzero"`
 	// Proving are the public names of its disks that are busy with long proofs.
 	Proving []string `json:"proving,omitzero"`
+	// Checking are the public names of its disks whose devices have an operator's check. They still get samples.
+	Checking []string `json:"checking,omitzero"`
 }
 
 // MaxDisks limits AcquireRequest.Disks.
@@ -110,6 +112,7 @@ func (m *AcquireRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "without_engine"}, &m.WithoutEngine, protobuf.Bool)
 	protobuf.Repeated(c, protobuf.Field{Number: 7, Name: "copying", MaxCount: 1024}, &m.Copying, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 8, Name: "proving", MaxCount: 256}, &m.Proving, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 9, Name: "checking", MaxCount: 256}, &m.Checking, protobuf.String)
 }
 
 // Task is assigned to a worker until it is finished or the worker is lost.

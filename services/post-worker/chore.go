@@ -65,13 +65,16 @@ func (p pausingSource) ReadLabels(ctx context.Context, k, offset uint64, part []
 	return err
 }
 
-// beginCopy returns the source of a copy together with the chore that writes it, which the caller must release.
-func (s *Service) beginCopy(j *job, source postdata.Supplier) pausingSource {
+// beginCopy returns the source of a copy together with the chore that writes it, which the caller must release. The end
+// of ctx releases it too, because a job that hangs on its disk is abandoned.
+func (s *Service) beginCopy(ctx context.Context, j *job, source postdata.Supplier) pausingSource {
 	kind := postdata.Copying
 	if j.task.SourceRate > 0 {
 		kind = postdata.Light
 	}
-	return pausingSource{Supplier: source, job: j, target: s.deps.Scheduler.NewChore(j.device, kind)}
+	target := s.deps.Scheduler.NewChore(j.device, kind)
+	context.AfterFunc(ctx, target.Release)
+	return pausingSource{Supplier: source, job: j, target: target}
 }
 
 // gapEngine computes what the source of a copy turns out to lack. Such a copy has no slot of Config.Inits. So all

@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,7 +59,7 @@ func (s *Service) hide(ctx context.Context, j *job) (protobuf.Message, error) {
 	case errors.Is(err, postdata.ErrLocked), errors.Is(err, errNoVerdict):
 		return nil, &retryError{error: err, after: s.cfg.Retry}
 	case err != nil:
-		return nil, fmt.Errorf("hide %s: %w", dir, err)
+		return nil, cmp.Or(s.checkMounted(ctx, j), fmt.Errorf("hide %s: %w", dir, err))
 	}
 	return result, nil
 }

@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -10,7 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
@@ -109,6 +112,22 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	w.give(initTask(3, 1, 2))
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
+}
+
+// A failure would withdraw the operator's confirmation to delete the copy.
+func TestHide_IsRetriedIfItsDiskIsUnmounted(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "post")
+	w := start(t, dir, nil)
+	w.mustEnd(t, initTask(1, 1, 2), contract.TaskDone)
+	_, err := bus.Serve(t.Context(), w.owner, contract.ReportHidden(), bus.Queue{Length: 1},
+		func(context.Context, contract.HiddenRequest) (contract.HiddenReply, error) {
+			w.queue.lost.Store(1)
+			return contract.HiddenReply{Step: contract.StayHidden}, os.Rename(dir, dir+".unmounted")
+		})
+	require.NoError(t, err)
+	input := protobuf.MustMarshal(new(contract.PostHideInput))
+	hide := contract.Task{ID: 2, Attempt: 1, Kind: contract.PostHide, Node: node(1), Input: input}
+	require.Contains(t, w.mustEnd(t, hide, contract.TaskRetry).Text, dir)
 }
 
 // The queue must not forget labels that the worker cannot see at the moment.

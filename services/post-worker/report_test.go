@@ -34,7 +34,7 @@ func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
 			return contract.ReportReply{}, nil
 		})
 	require.NoError(t, err)
-	free, full := &lane{kind: contract.PostCheck, maxJobs: 1}, &lane{kind: contract.PostInit}
+	free, full := &lane{kind: contract.PostCheck, maxJobs: 1, perDevice: 1}, &lane{kind: contract.PostInit}
 	full.idle.Store(true)
 	group, ctx := actor.NewGroup(t.Context())
 	defer group.Stop()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
 // longProof is the age of a proof from which an initialization on its disk leaves the engine to another disk.
@@ -28,6 +29,8 @@ func (s *Service) offerOf(l *lane, jobs []*job) offer {
 	case l.kind == contract.PostInit:
 		o.request.Proving = s.running.disksProvingFor(longProof)
 		o.describeInits(jobs, s.cfg.Inits)
+	case l.kind == contract.PostCheck:
+		o.describeChecks(jobs, l.perDevice)
 	case l.perDevice > 0:
 		o.omitFullDevices(jobs, l.perDevice)
 	default:
@@ -47,6 +50,27 @@ func (o *offer) omitFullDevices(jobs []*job, perDevice int) {
 	all := o.disks
 	o.disks = slices.DeleteFunc(slices.Clone(all), func(d *disk) bool { return held[d.device()] >= perDevice })
 	o.isPartial = len(o.disks) < len(all)
+}
+
+// describeChecks counts only samples as the jobs of a device. Moves wait for samples, while an operator's check can
+// take days, and goes after all copies.
+func (o *offer) describeChecks(jobs []*job, perDevice int) {
+	var samples []*job
+	checked := make(map[string]bool)
+	for _, j := range jobs {
+		if choreKindOf(j.task) != postdata.Checking {
+			samples = append(samples, j)
+		} else if j.disk != nil {
+			checked[j.disk.device()] = true
+		}
+	}
+	o.omitFullDevices(samples, perDevice)
+	for _, d := range o.disks {
+		if checked[d.device()] {
+			o.request.Checking = append(o.request.Checking, contract.DiskName(d.offeredSecret()))
+			o.isPartial = true
+		}
+	}
 }
 
 // describeInits says what the initializations occupy. All disks stay in the offer, because data may have to wait for a

@@ -4,12 +4,14 @@ import (
 	"context"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/semaphore"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -54,7 +56,7 @@ func workerWithDevices(devices ...string) *Service {
 func TestOffer_HasTheDisksOfFreeDevices(t *testing.T) {
 	s := workerWithDevices("sda", "sda", "sdb")
 	disks := s.disks.list()
-	onFirst := &job{mount: mount{disk: disks[0]}}
+	onFirst := &job{mount: mount{disk: disks[0]}, task: new(contract.Task)}
 	var kinds []contract.TaskKind
 	for _, l := range s.lanes() {
 		if l.perDevice > 0 {
@@ -82,17 +84,37 @@ func TestOffer_ACopyThatWaitsFreesItsDisks(t *testing.T) {
 	require.True(t, request(&job{task: new(contract.Task)}).WithoutEngine)
 	require.Equal(t, []string{"from", "to"}, request().Copying)
 
-	source := s.beginCopy(copying, busySource{})
+	source := s.beginCopy(t.Context(), copying, busySource{})
 	source.target.Await(t.Context())
 	require.ErrorIs(t, source.ReadLabels(t.Context(), 0, 0, nil), postdata.ErrBusy)
 	require.Equal(t, []string{"from"}, request().Copying)
-	s.beginCopy(copying, nil).target.Await(t.Context()) // the turn is free
+	s.beginCopy(t.Context(), copying, nil).target.Await(t.Context()) // the turn is free
 
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	_, err := (&gapEngine{ctx: ended, job: copying, slot: semaphore.NewWeighted(1)}).Labels(post.LabelJob{}, nil)
 	require.ErrorIs(t, err, context.Canceled)
 	require.Empty(t, request().Copying)
+}
+
+func TestCopy_ThatIsAbandonedLeavesItsTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // it fails if the second copy blocks
+		s, copying := workerWithDevices("sda"), &job{task: new(contract.Task)}
+		hanging, abandon := context.WithCancel(t.Context())
+		s.beginCopy(hanging, copying, nil).target.Await(hanging)
+		abandon()
+		s.beginCopy(t.Context(), copying, nil).target.Await(t.Context())
+	})
+}
+
+func TestOffer_AnOperatorsCheckLeavesItsDeviceToSamples(t *testing.T) {
+	s := workerWithDevices("sda", "sda", "sdb")
+	disks := s.disks.list()
+	input := protobuf.MustMarshal(&contract.PostCheckInput{PerMillion: 10})
+	check := &job{mount: mount{disk: disks[0]}, task: &contract.Task{Kind: contract.PostCheck, Input: input}}
+	free := s.offerOf(&lane{kind: contract.PostCheck, maxJobs: maxChores, perDevice: 1}, []*job{check})
+	require.Equal(t, disks, free.disks)
+	require.Len(t, free.request.Checking, 2)
 }
 
 func TestHide_OnManyDisksMakesFewRequests(t *testing.T) {

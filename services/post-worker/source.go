@@ -165,7 +165,7 @@ func (s *Service) copyLabels(ctx context.Context, j *job, source postdata.Suppli
 		logSkipped(err)
 		return nil
 	}
-	copying := s.beginCopy(j, source)
+	copying := s.beginCopy(ctx, j, source)
 	defer copying.target.Release()
 	err = postdata.Copy(ctx, copying, m, opts.Dir, postdata.CopyConfig{
 		Scrypt: s.params.Scrypt, Progress: j.done.Store, Skipped: logSkipped, Yield: copying.target.Await,

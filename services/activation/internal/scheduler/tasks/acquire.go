@@ -29,8 +29,8 @@ type requester struct {
 	// placePrefix begins the places of its disks. It tells a disk from a clone on another worker. Empty is any place.
 	placePrefix string
 	// These are as in contract.AcquireRequest.
-	withoutEngine    bool
-	copying, proving []string
+	withoutEngine              bool
+	copying, proving, checking []string
 	// withoutNewLabels leaves out the initializations of the lowest priority.
 	withoutNewLabels bool
 }
@@ -39,6 +39,7 @@ func newRequester(r *contract.AcquireRequest) *requester {
 	worker := &requester{
 		name: r.Worker.Name(), kinds: r.Kinds, limit: int(min(r.Max, maxAcquired)),
 		withoutEngine: r.WithoutEngine, copying: r.Copying, proving: r.Proving,
+		checking: slicesx.Map(r.Checking, func(name *string) string { return sanitize(*name) }),
 	}
 	worker.disks = []string{} // nil would be NULL, which read.Disks takes for all disks
 	for _, secret := range r.Disks {
@@ -70,7 +71,6 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 }
 
 func (q *Queue) assign(ctx context.Context, worker *requester) ([]contract.Task, error) {
-
 	tasks, err := q.takeMostUrgent(ctx, worker)
 	if err != nil {
 		return nil, err
@@ -137,6 +137,7 @@ func (q *Queue) takeInTurnOf(ctx context.Context, worker *requester, server stri
 		"worker":       worker.name,
 		"kinds":        kindNames(worker.kinds...),
 		"disks":        worker.disks,
+		"checking":     worker.checking,
 		"place_prefix": worker.placePrefix,
 		"limit":        worker.limit,
 		"timeout_ms":   q.cfg.WorkerTimeout.Milliseconds(),

@@ -27,6 +27,8 @@ WITH chosen AS (
 		-- The worker has the task's copy.
 		AND (t.kind = 'K2Pow'
 			OR copy.disk = ANY (@disks::text[]) AND (copy.place = '' OR starts_with(copy.place, @place_prefix)))
+		-- A device has one check of an operator at a time. Samples have a key.
+		AND NOT (t.kind = 'PostCheck' AND t.key = '' AND copy.disk = ANY (coalesce(@checking::text[], '{}')))
 		-- A proof needs complete data. A post-service that has proved before gets the first half of the time.
 		-- Neither holds for a trial proof, which has a copy of its own.
 		AND CASE WHEN t.kind <> 'PostProve' OR t.target_disk IS NOT NULL THEN true ELSE data.complete AND NOT EXISTS (
