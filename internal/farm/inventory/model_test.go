@@ -255,7 +255,7 @@ func (m *model) verify(h *read.Dataset) bool {
 // differences returns the files whose checksums differ.
 func (m *model) differences(unused, used *inventory.Copy) (files []uint64) {
 	for k, file := range m.at(unused.Dir).Files {
-		isLeftOut := file == it.Absent || file == it.Wrong && slices.Contains(unused.Wrong, uint64(k))
+		isLeftOut := file == it.Absent || file == it.Wrong && slices.Contains(unused.LeftOut, uint64(k))
 		if !isLeftOut && file != m.at(used.Dir).Files[k] {
 			files = append(files, uint64(k))
 		}
@@ -272,7 +272,7 @@ func (m *model) compare(h *read.Dataset, t *read.CopyTask) bool {
 	source, target := &h.Copies[i], m.at(t.Target.Dir)
 	for _, k := range source.Suspects {
 		if m.at(source.Dir).Files[k] == it.Wrong {
-			source.Verified, source.Failure, source.Wrong = nil, "wrong", append(source.Wrong, k)
+			source.LeftOut = append(source.LeftOut, k)
 		} else if target.Files[k] == it.Wrong {
 			target.Files[k] = it.Good
 			m.written[t.Target.Dir]++

@@ -71,6 +71,8 @@ type Copy struct {
 	ComparedWith int64
 	// Suspects has the index of a label for each file whose checksum has differed in such a verification.
 	Suspects []uint64
+	// LeftOut has the index of a wrong label for each of those files that was then compared byte by byte.
+	LeftOut []uint64
 	// Obstacle is why the last such verification has failed, at ObstacleAt.
 	Obstacle   string
 	ObstacleAt *time.Time
@@ -205,7 +207,8 @@ func (c *Copy) columns() store.Columns {
 		"verified_at": &c.Verified, "due": &c.Due, "failure": &c.Failure, "wrong": &c.Wrong,
 		"unprovable": &c.Unprovable, "preferred": &c.Preferred, "used": &c.Used, "has_proved": &c.HasProved,
 		"borrowed": &c.Borrowed, "deletable": &c.Deletable, "spare_for": &c.SpareFor, "suspects": &c.Suspects,
-		"compared_with": &c.ComparedWith, "obstacle": &c.Obstacle, "obstacle_at": &c.ObstacleAt,
+		"left_out": &c.LeftOut, "compared_with": &c.ComparedWith,
+		"obstacle": &c.Obstacle, "obstacle_at": &c.ObstacleAt,
 	})
 }
 

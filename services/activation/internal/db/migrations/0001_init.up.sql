@@ -646,6 +646,8 @@ CREATE TABLE copies (
 	spare_for     bigint REFERENCES copies ON DELETE SET NULL,
 	compared_with bigint,
 	suspects      bigint[] NOT NULL DEFAULT '{}',
+	left_out      bigint[] NOT NULL DEFAULT '{}',
+	comparisons   integer NOT NULL DEFAULT 0,
 	obstacle      text NOT NULL DEFAULT '',
 	obstacle_at   timestamptz,
 	has_proved    boolean NOT NULL DEFAULT false,
@@ -667,6 +669,8 @@ COMMENT ON COLUMN copies.deletable IS 'The bytes of it whose deletion an operato
 COMMENT ON COLUMN copies.spare_for IS 'The copy that was verified while this one was out of reach. NULL if either has changed since.';
 COMMENT ON COLUMN copies.compared_with IS 'Like spare_for, for a read-only copy: the checksums have matched, but its files were not hidden.';
 COMMENT ON COLUMN copies.suspects IS 'The index of a label for each file whose checksum has differed from that of the used copy.';
+COMMENT ON COLUMN copies.left_out IS 'The index of a wrong label for each file that was compared with the used copy byte by byte. Verifications leave such a file out.';
+COMMENT ON COLUMN copies.comparisons IS 'How often its suspect files were compared byte by byte.';
 COMMENT ON COLUMN copies.obstacle IS 'Why the last verification without it has failed, at obstacle_at.';
 CREATE INDEX copies_by_disk ON copies (disk, sampled_at);
 CREATE INDEX copies_unused ON copies (disk, place) WHERE NOT used;

@@ -43,22 +43,46 @@ func (c *completion) storeRepair(ctx context.Context) error {
 	return store.Exec(ctx, c.tx, statement("copy_repaired"), c.task.copyArgs())
 }
 
-// storeComparison lets the verification without the source begin again. That waits for a while if neither copy had a
-// wrong label, because both would otherwise be read without end.
+// comparedCopy is the source of a repair that has compared two copies.
+type comparedCopy struct {
+	ID          int64
+	Comparisons int
+}
+
+// storeComparison lets the verification without the source begin again.
 func (c *completion) storeComparison(ctx context.Context, result *contract.PostRepairResult) error {
-	var failure, obstacle string
-	switch {
-	case len(result.WrongInSource) > 0:
-		failure = "a comparison with the copy in use has found wrong labels"
-	case result.Repaired == 0:
-		obstacle = "its checksums differed from the copy in use, but a second read found no wrong label"
-	}
-	err := store.Exec(ctx, c.tx, statement("source_compared"), pgx.StrictNamedArgs{
-		"task_id": c.task.id, "failure": failure, "obstacle": obstacle, "max_wrong": contract.MaxRepairs,
+	sources, err := store.Query[comparedCopy](ctx, c.tx, statement("source_compared"), pgx.StrictNamedArgs{
+		"task_id": c.task.id, "max_wrong": contract.MaxRepairs,
 		"wrong": slicesx.Map(result.WrongInSource, func(index *uint64) int64 { return boundedCount(*index) }),
-	})
-	if err != nil || result.Repaired == 0 {
+	}).All()
+	if err != nil {
 		return err
 	}
+	for _, source := range sources { // a disk that was carried to another worker has two places
+		obstacle := source.obstacleAfter(result)
+		if obstacle == "" {
+			continue
+		}
+		if err := store.Exec(ctx, c.tx, statement("delay_verification"), source.ID, obstacle); err != nil {
+			return err
+		}
+	}
+	if result.Repaired == 0 {
+		return nil
+	}
 	return store.Exec(ctx, c.tx, statement("copy_doubted"), c.task.copyArgs())
+}
+
+// obstacleAfter returns why the next verification has to wait; empty if it need not. Both copies would be read without
+// end if a disk returned other bytes each time, or if the worker of the used copy lied.
+func (c comparedCopy) obstacleAfter(result *contract.PostRepairResult) string {
+	const maxQuickComparisons = 2
+	switch {
+	case result.Repaired == 0 && len(result.WrongInSource) == 0:
+		return "its checksums differed from the copy in use, but a second read found no wrong label"
+	case c.Comparisons > maxQuickComparisons:
+		return fmt.Sprintf("its checksums have differed from the copy in use %d times; check both disks", c.Comparisons)
+	default:
+		return ""
+	}
 }

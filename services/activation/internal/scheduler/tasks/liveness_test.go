@@ -56,6 +56,13 @@ func TestMove_OutlastsAnOutageOfItsWorker(t *testing.T) {
 // compareCopies returns a deletion whose checksums have differed, after the repair that follows.
 func compareCopies(t *testing.T, result *contract.PostRepairResult) *pruning {
 	p := confirmPruning(t, "w:c")
+	p.differ(result)
+	return p
+}
+
+// differ lets the checksums of a verification differ, and ends the repair that follows.
+func (p *pruning) differ(result *contract.PostRepairResult) {
+	t := p.t
 	p.hideCopy()
 	p.readUsedCopy(checksums(usedFile, 8))
 	require.Equal(t, contract.PutBack, p.nextStep(nil))
@@ -63,7 +70,22 @@ func compareCopies(t *testing.T, result *contract.PostRepairResult) *pruning {
 	repair := p.takeAll(t, contract.PostRepair, 1, "w:a", "w:c")[0]
 	require.Equal(t, contract.DiskName("w:c"), repair.SourceDisk)
 	require.NoError(t, p.Finish(t.Context(), done(repair, result)))
-	return p
+}
+
+// leftOut returns the labels whose files the next verification does not read.
+func (p *pruning) leftOut() []uint64 {
+	var input contract.PostHideInput
+	require.NoError(p.t, protobuf.Unmarshal(p.takeAll(p.t, contract.PostHide, 1, "w:c")[0].Input, &input))
+	return input.Suspects
+}
+
+func TestVerification_ReadsAFileWithAKnownWrongLabel(t *testing.T) {
+	p := &pruning{testQueue: withCopies(t, withFiles()), t: t}
+	p.mount(t, "w:c", contract.DiskStatus{}, withFiles())
+	p.exec(t, "UPDATE copies SET sampled_at = clock.now(), verified_at = clock.now()")
+	p.exec(t, "UPDATE copies SET wrong = '{5}', failure = 'altered', verified_at = NULL WHERE NOT used")
+	p.confirm()
+	require.Empty(t, p.leftOut(), "the other labels of that file may be the only right ones")
 }
 
 func TestVerification_ContinuesAfterADifference(t *testing.T) {
@@ -76,9 +98,19 @@ func TestVerification_ContinuesAfterADifference(t *testing.T) {
 	})
 	t.Run("the unused copy is wrong", func(t *testing.T) {
 		p := compareCopies(t, &contract.PostRepairResult{WrongInSource: []uint64{5}})
-		var input contract.PostHideInput
-		require.NoError(t, protobuf.Unmarshal(p.takeAll(t, contract.PostHide, 1, "w:c")[0].Input, &input))
-		require.Equal(t, []uint64{5}, input.Suspects)
+		require.Equal(t, []uint64{5}, p.leftOut())
+		require.Empty(t, p.unused().Failure, "that is only the word of the used copy's worker")
+	})
+	t.Run("they keep differing", func(t *testing.T) {
+		result := &contract.PostRepairResult{WrongInSource: []uint64{5}}
+		p := compareCopies(t, result)
+		for range 2 {
+			p.advance(t, 2*time.Hour, "w") // no repair is submitted just after the last one
+			p.plan(t)
+			p.differ(result)
+		}
+		require.Nil(t, p.plan(t).Verifying)
+		require.Contains(t, p.unused().NeededBecause, "differed from the copy in use 3 times")
 	})
 	t.Run("a read was wrong", func(t *testing.T) {
 		p := compareCopies(t, new(contract.PostRepairResult))
@@ -105,4 +137,18 @@ func TestDrain_OutlastsTheFirstSecretOfItsDisk(t *testing.T) {
 		require.Equal(t, contract.DiskName("w:a"), q.plan(t).Disk)
 		require.Equal(t, origin == sameFiles, q.plan(t).Home.Draining)
 	}
+}
+
+func TestSample_DoesNotWaitForTheChecksOfAnOperator(t *testing.T) {
+	q := withCopies(t, data(1))
+	require.NoError(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}))
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1), data(2))
+	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
+		Worker: worker("w"), Place: "w", Disks: []string{"w:a"}, Checking: []string{contract.DiskName("w:a")},
+		Kinds: []contract.TaskKind{contract.PostCheck}, Max: 1,
+	})
+	require.NoError(t, err)
+	require.Len(t, tasks, 1)
+	require.Equal(t, sampleInput, tasks[0].Input)
+	require.Equal(t, node(1), q.takeAll(t, contract.PostCheck, 1, "w:a")[0].Node)
 }

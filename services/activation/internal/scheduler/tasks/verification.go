@@ -94,7 +94,7 @@ func (r *reconciliation) beginVerification(ctx context.Context, plan *inventory.
 	}
 	if plan.Hides() {
 		input := &contract.PostHideInput{
-			Challenge: v.Challenge, Suspects: unused.Wrong,
+			Challenge: v.Challenge, Suspects: unused.LeftOut,
 			OnlyCompares: plan.OnlyCompares(),
 		}
 		hide, err := r.submitFor(ctx, v.NodeID, contract.PostHide, unused.Location, input)

@@ -61,15 +61,16 @@ UPDATE copies SET suspects = $2::bigint[] WHERE id = $1
 -- The worker of the source computes the wrong labels again before it leaves their files out of a verification.
 UPDATE copies AS c
 SET suspects = '{}',
-	wrong = (@wrong::bigint[] || c.wrong)[:(@max_wrong::integer)],
-	failure = coalesce(nullif(@failure, ''), c.failure),
-	verified_at = CASE WHEN @failure = '' THEN c.verified_at END,
-	obstacle = @obstacle,
-	obstacle_at = CASE WHEN @obstacle <> '' THEN clock.clock_timestamp() END
+	left_out = (@wrong::bigint[] || c.left_out)[:(@max_wrong::integer)],
+	comparisons = c.comparisons + 1
 FROM tasks AS t
 WHERE t.id = @task_id
 	AND (c.node_id, c.disk, c.dir) = (t.node_id, t.source_disk, t.source_dir)
 	AND c.suspects <> '{}'
+RETURNING c.id, c.comparisons
+
+-- name: delay_verification
+UPDATE copies SET obstacle = $2, obstacle_at = clock.clock_timestamp() WHERE id = $1
 
 -- name: mark_spare
 WITH passed AS (
