@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
 // A move without a source waits, however long. Nobody can tell a dead disk from one that returns in a minute, so only
@@ -48,15 +49,23 @@ func (p *Plan) chooseSupply(source *Copy) {
 
 // moveCommand returns the command that requests the move again, in quotes.
 func (p *Plan) moveCommand() string {
-	if !p.Home.Draining {
-		return fmt.Sprintf(`"smeshery identity move %s %s"`, p.Observed.Node, p.Observed.MoveTo)
+	command := fmt.Sprintf("smeshery identity move %s %s", p.Observed.Node, p.Observed.MoveTo)
+	if p.Home.Draining {
+		command = drainCommand(p.Home)
 	}
-	command := "smeshery disk drain " + p.Home.Place.String()
-	if p.Home.DrainTo != "" {
-		command += " --to " + p.Home.DrainTo
-	}
-	if p.Home.KeepsDevice {
-		command += " --keep-device"
+	if p.Used != nil && p.Used.Deletable > 0 { // each request replaces the confirmations
+		command += " --delete"
 	}
 	return `"` + command + `"`
+}
+
+func drainCommand(disk *read.Disk) string {
+	command := "smeshery disk drain " + disk.Place.String()
+	if disk.DrainTo != "" {
+		command += " --to " + disk.DrainTo
+	}
+	if disk.KeepsDevice {
+		command += " --keep-device"
+	}
+	return command
 }

@@ -98,11 +98,28 @@ func planOldCopies(
 	r moveRequest, snapshot *monitor.Snapshot, datasets []activation.Dataset, old monitor.CopyChoice,
 ) (*deletions, error) {
 	if !r.GetDelete() {
-		return &deletions{effects: []string{keepsOldCopies}}, nil
+		return &deletions{effects: []string{describeKeeping(datasets)}}, nil
 	}
 	found, kept := snapshot.PlanPrune(datasets, old)
 	deleted := describeDeletions(found, kept, "old")
 	return deleted, deleted.checkConfirmed(r)
+}
+
+// describeKeeping says what a move without a confirmation deletes. It withdraws only the confirmations of used copies.
+func describeKeeping(datasets []activation.Dataset) string {
+	confirmed := 0
+	for i := range datasets {
+		for _, c := range datasets[i].Copies {
+			if c.Deletable > 0 && !c.Used {
+				confirmed++
+			}
+		}
+	}
+	if confirmed == 0 {
+		return keepsOldCopies
+	}
+	return fmt.Sprintf("%d unused copies of these identities are still deleted, as was confirmed earlier. "+
+		`To keep them, run "smeshery disk prune --cancel". No other copy is deleted.`, confirmed)
 }
 
 func (s *Server) planPrune(

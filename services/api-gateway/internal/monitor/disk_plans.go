@@ -33,9 +33,13 @@ func UnusedCopiesOn(disks []*activation.Disk) CopyChoice {
 	return func(p *inventory.Plan, c *inventory.Copy) bool { return c != p.Used && slices.Contains(disks, c.On) }
 }
 
-// CopiesLeftFor selects the used copies that a move to a destination leaves behind.
+// CopiesLeftFor selects the used copies that a move to a destination leaves behind. A repeated move also selects the
+// copies that it has left, and whose failed verification has withdrawn their confirmation.
 func CopiesLeftFor(destination string) CopyChoice {
-	return func(p *inventory.Plan, c *inventory.Copy) bool { return c == p.Used && c.On.MustBeLeft(destination) }
+	return func(p *inventory.Plan, c *inventory.Copy) bool {
+		hasFailed := c.Obstacle != ""
+		return (c == p.Used || hasFailed) && c.On.MustBeLeft(destination)
+	}
 }
 
 // PlanPrune is the dry run of deleting some copies, the used ones after a move. kept has the reason for each of them
