@@ -27,19 +27,26 @@ var overloaded = &Problem{
 			slowAPICalls),
 		symptom("The certifier refused {count} requests because too many were waiting",
 			rises(certified("429"), 0, 15*time.Minute)),
-		symptom("A process has dropped {count} lines of its log",
-			rises(metric("process_log_lines_dropped_total"), 0, 10*time.Minute)),
 	),
-	Latency: mainnetLayer,
-	CanCause: []string{
-		"RequestsFailing", "DutyFailed", "VotesRefused", "LayersBehind", "ConsensusFailing", "EligibilitiesLost",
-	},
+	Latency:  mainnetLayer,
+	CanCause: []string{"RequestsFailing", "DutyFailed", "LayersBehind", "ConsensusFailing", "EligibilitiesLost"},
 	Meaning: "Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, " +
 		"skipped layers and lost leases cost rewards. Dropped gossip is fetched later.",
 	Diagnosis: "CPU, memory and disks of the machine and of Postgres; dashboards Bus and Database; for a queue, " +
-		"`/debug/pprof/goroutine?debug=2` with `--pprof-server`; for the log, the program that reads it.",
+		"`/debug/pprof/goroutine?debug=2` with `--pprof-server`.",
 	Resolution: "Find out what the work waits for: the cores, the memory, a disk or Postgres. The node has " +
 		"seen only the delay. A single peak, or a process that was paused, needs no action.",
+}
+
+// logLinesDropped is no sign of an overloaded machine, and so it explains no other problem.
+var logLinesDropped = &Problem{
+	Name: "LogLinesDropped", Severity: Warning, Window: 10 * time.Minute,
+	Check:   rises(metric("process_log_lines_dropped_total"), 0, 10*time.Minute),
+	Summary: "A process has dropped {count} lines of its log",
+	Meaning: "The reader of the log, or the disk with the log file, is too slow. The node continues, because " +
+		"logging never waits.",
+	Diagnosis:  "The log driver of the container, or the program that reads the output; `dmesg` for the disk.",
+	Resolution: "Check the reader of the log, or use a higher `--log-level`. The dropped lines are lost.",
 }
 
 func exhaustedPools(m Metrics) Values {

@@ -30,6 +30,7 @@ var servicesProblems = []*Problem{
 		Advice: adviseOnUnableProcess,
 	},
 	overloaded,
+	logLinesDropped,
 	requestsFailing,
 }
 

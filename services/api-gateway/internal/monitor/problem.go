@@ -21,6 +21,8 @@ type problem struct {
 	advice string
 	// examples has the classes of the errors in detail.
 	examples []example
+	// otherSymptoms are the summaries of further reports of the problem, with which detail ends.
+	otherSymptoms []string
 	// affected is the number of identities, disks or processes that have the problem; 0 counts as 1.
 	affected int
 

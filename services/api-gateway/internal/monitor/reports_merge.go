@@ -33,10 +33,15 @@ func (v *FarmView) addReported(own []problem, reported []reportedProblem, ownRep
 		case i < 0:
 			all = append(all, merged)
 		case merged.due && !merged.ofWorker && merged.Subject != all[i].Subject: // it is another symptom
-			all[i].detail = strings.TrimPrefix(all[i].detail+". "+merged.String(), ". ")
+			all[i].otherSymptoms = append([]string{merged.String()}, merged.otherSymptoms...)
 		}
 	}
 	addErrors(all, reported)
+	for i := range all {
+		for _, symptom := range all[i].otherSymptoms {
+			all[i].detail = strings.TrimPrefix(all[i].detail+". "+symptom, ". ")
+		}
+	}
 	return all
 }
 
@@ -92,11 +97,26 @@ func (v *FarmView) mergeReports(all []reportedProblem, ownReplica string) proble
 			merged.affected++
 		}
 	}
-	if merged.affected > 1 && merged.detail != "" {
-		merged.detail += fmt.Sprintf(" (and %d more)", merged.affected-1)
+	merged.otherSymptoms = otherSymptoms(all)
+	if unnamed := merged.affected - 1 - len(merged.otherSymptoms); unnamed > 0 && merged.detail != "" {
+		merged.detail += fmt.Sprintf(" (and %d more)", unnamed)
 	}
 	v.addScopes(&merged, all)
 	return merged
+}
+
+// otherSymptoms returns the summaries of a few due reports that say something else than the first report. So a
+// certificate that expires soon does not hide one that has expired.
+func otherSymptoms(all []reportedProblem) (summaries []string) {
+	const maxOthers = 3
+	named := map[string]bool{all[0].Subject: true}
+	for _, r := range all {
+		if r.due && !named[r.Subject] && len(summaries) < maxOthers {
+			named[r.Subject] = true
+			summaries = append(summaries, r.String())
+		}
+	}
+	return summaries
 }
 
 // addScopes says whom a reported problem concerns. Metrics name no identities, so those that could suffer count.

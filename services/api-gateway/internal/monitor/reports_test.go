@@ -47,6 +47,17 @@ func TestReports_OfTheOwnProcessShowOnlyTheError(t *testing.T) {
 	require.Equal(t, "no stream", shown(&r, time.Now())[0].detail)
 }
 
+func TestReports_OfOneProblemShowEachSymptom(t *testing.T) {
+	var r reports
+	report := reportOf("gateway", "CertificateExpiring", "CertificateExpiring")
+	report.Findings[0].Subject = "a.pem expires in {duration}"
+	report.Findings[1].Subject = "b.pem has expired"
+	r.add(time.Now(), contract.StateService, report)
+	found := shown(&r, time.Now())[0]
+	require.Equal(t, "a.pem expires in 20s", found.String())
+	require.Equal(t, "b.pem has expired", found.detail)
+}
+
 func TestReports_AreBoundedForEachService(t *testing.T) {
 	var r reports
 	now := time.Now()
