@@ -21,12 +21,9 @@ func (d *Disk) DrivesText() string {
 	return strings.Join(texts, "; ")
 }
 
-// DiskReplaced is the Disk.Error of a disk whose successor is listed under the same name.
-const DiskReplaced = "another disk is mounted in its place"
-
 // DrainedText describes a disk whose drain is complete. It must not make anyone pull the successor of that disk.
 func (d *Disk) DrainedText() string {
-	if d.Error == DiskReplaced {
+	if d.Replaced {
 		return "replaced: nothing is left to do"
 	}
 	return "drained: it can be removed"

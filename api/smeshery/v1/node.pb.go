@@ -4264,6 +4264,10 @@ type Disk struct {
 	Filling *Progress `protobuf:"bytes,23,opt,name=filling,proto3" json:"filling,omitempty"`
 	// Of its identities, in the current epoch.
 	Income *Income `protobuf:"bytes,24,opt,name=income,proto3" json:"income,omitempty"`
+	// It is not mounted, and its successor is listed under the same name.
+	Replaced bool `protobuf:"varint,25,opt,name=replaced,proto3" json:"replaced,omitempty"`
+	// How many of its identities cannot use their data.
+	Unusable uint32 `protobuf:"varint,26,opt,name=unusable,proto3" json:"unusable,omitempty"`
 	// The time of its last rehearsal or proof.
 	Measured *timestamppb.Timestamp `protobuf:"bytes,30,opt,name=measured,proto3" json:"measured,omitempty"`
 	// The cores with which its storage worker proves, the RandomX hashes of one in a second, and those that k2pow workers
@@ -4460,6 +4464,20 @@ func (x *Disk) GetIncome() *Income {
 		return x.Income
 	}
 	return nil
+}
+
+func (x *Disk) GetReplaced() bool {
+	if x != nil {
+		return x.Replaced
+	}
+	return false
+}
+
+func (x *Disk) GetUnusable() uint32 {
+	if x != nil {
+		return x.Unusable
+	}
+	return 0
 }
 
 func (x *Disk) GetMeasured() *timestamppb.Timestamp {
@@ -5813,7 +5831,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x9b\a\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xd3\a\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -5839,7 +5857,9 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x0fdrain_verifying\x18\x15 \x01(\rR\x0edrainVerifying\x12*\n" +
 	"\x06drives\x18\x16 \x03(\v2\x12.smeshery.v1.DriveR\x06drives\x12/\n" +
 	"\afilling\x18\x17 \x01(\v2\x15.smeshery.v1.ProgressR\afilling\x12+\n" +
-	"\x06income\x18\x18 \x01(\v2\x13.smeshery.v1.IncomeR\x06income\x126\n" +
+	"\x06income\x18\x18 \x01(\v2\x13.smeshery.v1.IncomeR\x06income\x12\x1a\n" +
+	"\breplaced\x18\x19 \x01(\bR\breplaced\x12\x1a\n" +
+	"\bunusable\x18\x1a \x01(\rR\bunusable\x126\n" +
 	"\bmeasured\x18\x1e \x01(\v2\x1a.google.protobuf.TimestampR\bmeasured\x12\x14\n" +
 	"\x05cores\x18\x1f \x01(\rR\x05cores\x12*\n" +
 	"\x11hashes_per_second\x18  \x01(\x01R\x0fhashesPerSecond\x127\n" +

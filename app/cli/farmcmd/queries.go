@@ -3,6 +3,7 @@ package farmcmd
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -20,7 +21,7 @@ import (
 type workQuery struct {
 	name, summary string
 	// part returns the fields that the command is about, which are all that its JSON has.
-	part func(*pb.Work) *pb.Work
+	part func(*pb.Work) (*pb.Work, error)
 	show func(*terminal.Table, *pb.Work)
 	// isPaged is set if the node returns only a page of the rows.
 	isPaged bool
@@ -34,7 +35,7 @@ func (q workQuery) command(ui *terminal.UI) *cobra.Command {
 			if err != nil {
 				return nil, err
 			}
-			return q.part(all), nil
+			return q.part(all)
 		}, q.show)
 	if q.isPaged {
 		c.Flags().Uint32Var(&request.Offset, "offset", 0, "`number` of rows to skip")
@@ -55,20 +56,25 @@ func (f *diskFilter) addFlags(c *cobra.Command) *cobra.Command {
 	return c
 }
 
-func (f *diskFilter) apply(all []*pb.Disk) []*pb.Disk {
-	return slices.DeleteFunc(all, func(d *pb.Disk) bool {
+// apply fails for a placement without any disk, which would look like a machine that needs no attention.
+func (f *diskFilter) apply(all []*pb.Disk) ([]*pb.Disk, error) {
+	placed := slices.DeleteFunc(all, func(d *pb.Disk) bool {
 		place := contract.Place{Worker: cmp.Or(d.StorageWorker, contract.SoleProcess), Disk: d.Name}
-		matchesState := !f.attention || render.NeedsAttention(d)
-		return !matchesState || !place.Matches(f.placement)
+		return !place.Matches(f.placement)
 	})
+	if len(placed) == 0 && f.placement != "" {
+		return nil, fmt.Errorf(`--placement %q matches no disk; see "smeshery disk list"`, f.placement)
+	}
+	return slices.DeleteFunc(placed, func(d *pb.Disk) bool { return f.attention && !render.NeedsAttention(d) }), nil
 }
 
 func diskList(ui *terminal.UI) *cobra.Command {
 	var filter diskFilter
 	return filter.addFlags(workQuery{
 		name: "list", summary: "list the disks of storage workers", show: render.Disks,
-		part: func(all *pb.Work) *pb.Work {
-			return &pb.Work{Disks: filter.apply(all.Disks), LabelsToInitialize: all.LabelsToInitialize}
+		part: func(all *pb.Work) (*pb.Work, error) {
+			disks, err := filter.apply(all.Disks)
+			return &pb.Work{Disks: disks, LabelsToInitialize: all.LabelsToInitialize}, err
 		},
 	}.command(ui))
 }
@@ -76,7 +82,9 @@ func diskList(ui *terminal.UI) *cobra.Command {
 func diskCopies(ui *terminal.UI) *cobra.Command {
 	return workQuery{
 		name: "copies", summary: "list duplicate, keyless and invalid PoST data", show: render.Copies, isPaged: true,
-		part: func(all *pb.Work) *pb.Work { return &pb.Work{Copies: all.Copies, TotalCopies: all.TotalCopies} },
+		part: func(all *pb.Work) (*pb.Work, error) {
+			return &pb.Work{Copies: all.Copies, TotalCopies: all.TotalCopies}, nil
+		},
 	}.command(ui)
 }
 
@@ -84,14 +92,17 @@ func diskForecast(ui *terminal.UI) *cobra.Command {
 	var filter diskFilter
 	return filter.addFlags(workQuery{
 		name: "forecast", summary: "show each disk's margin to the end of its cycle gaps", show: render.Forecast,
-		part: func(all *pb.Work) *pb.Work { return &pb.Work{Disks: filter.apply(all.Disks)} },
+		part: func(all *pb.Work) (*pb.Work, error) {
+			disks, err := filter.apply(all.Disks)
+			return &pb.Work{Disks: disks}, err
+		},
 	}.command(ui))
 }
 
 func workerTasks(ui *terminal.UI) *cobra.Command {
 	return workQuery{
 		name: "tasks", summary: "list the PoST tasks that run, wait or have ended", show: render.Work, isPaged: true,
-		part: func(all *pb.Work) *pb.Work { return all },
+		part: func(all *pb.Work) (*pb.Work, error) { return all, nil },
 	}.command(ui)
 }
 

@@ -107,6 +107,9 @@ func diskNotes(d *pb.Disk) string {
 	if fault := cmp.Or(d.Error, d.Warning); fault != "" {
 		notes = append(notes, fault)
 	}
+	if d.Unusable > 0 && d.Error == "" {
+		notes = append(notes, fmt.Sprintf(`%d of its identities cannot use their data, see "smeshery status"`, d.Unusable))
+	}
 	if isTooSlow(d) {
 		notes = append(notes, `too slow for its proofs, see "smeshery disk forecast"`)
 	}
@@ -125,7 +128,7 @@ func isTooSlow(d *pb.Disk) bool {
 
 // NeedsAttention reports whether a disk has a fault, is too slow, or is drained.
 func NeedsAttention(d *pb.Disk) bool {
-	hasFault := d.Error != "" || d.Warning != "" || d.ReadOnly
+	hasFault := d.Error != "" || d.Warning != "" || d.ReadOnly || d.Unusable > 0
 	return hasFault || isTooSlow(d) || d.Drain != nil
 }
 

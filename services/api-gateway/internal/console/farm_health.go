@@ -51,7 +51,7 @@ func healthOfDisk(disk *monitor.Disk) health {
 		return healthOfAvailableDisk(disk, isDrained)
 	case disk.Identities > 0:
 		return notAvailable
-	case isDrained && disk.Error == pb.DiskReplaced: // "drained" could make somebody pull its successor
+	case isDrained && disk.Replaced: // "drained" could make somebody pull its successor
 		return replaced
 	case isDrained:
 		return drained
@@ -62,7 +62,7 @@ func healthOfDisk(disk *monitor.Disk) health {
 
 func healthOfAvailableDisk(disk *monitor.Disk, isDrained bool) health {
 	switch {
-	case slices.ContainsFunc(disk.Residents, func(i *pb.Identity) bool { return i.Storage.GetError() != "" }):
+	case disk.Unusable > 0:
 		return dataUnusable
 	case disk.Late > 0, slices.ContainsFunc(disk.Gaps, func(gap *pb.GapForecast) bool { return gap.Late > 0 }):
 		return proofsLate

@@ -25,13 +25,12 @@ func soundMachine(name string) *monitor.Machine {
 }
 
 func TestMachineRow_HasTheWorstHealth(t *testing.T) {
-	damaged := []*pb.Identity{{Storage: &pb.Storage{Error: "a file is missing"}}}
 	for expected, change := range map[health]func(*monitor.Machine){
 		inTime:       func(m *monitor.Machine) { m.Disks[1].Identities = 0 },
 		silent:       func(m *monitor.Machine) { m.Storage.Running = false },
 		notAvailable: func(m *monitor.Machine) { m.Disks[1].Error = "input/output error" },
 		outOfService: func(m *monitor.Machine) { m.Disks[1].Disk = &pb.Disk{Error: "input/output error"} },
-		dataUnusable: func(m *monitor.Machine) { m.Disks[1].Residents = damaged },
+		dataUnusable: func(m *monitor.Machine) { m.Disks[1].Unusable = 1 },
 		proofsLate:   func(m *monitor.Machine) { m.Disks[1].Late = 1 },
 		mayNotFit:    func(m *monitor.Machine) { m.Disks[1].Gaps[0].Margin = durationpb.New(-time.Minute) },
 		hasWarning:   func(m *monitor.Machine) { m.Disks[1].Copies = []*pb.Copy{{State: "damaged"}} },

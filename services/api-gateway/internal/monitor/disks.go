@@ -73,8 +73,9 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 	switch {
 	case !row.Mounted && reported.Error == "":
 		disk.Error = "no disk is mounted in its place"
-		if r.successorOf(row) != nil {
-			disk.Error = pb.DiskReplaced
+		disk.Replaced = r.successorOf(row) != nil
+		if disk.Replaced {
+			disk.Error = "another disk is mounted in its place"
 		}
 	case !r.isWorkerUp(row.Seen):
 		disk.Error = "its storage worker has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"

@@ -81,7 +81,7 @@ func (v *FarmView) addToMachine(machine *Machine, disk *Disk, row *activation.Di
 	}
 	v.addDueProofs(sums, row)
 	sums.Disks++
-	if disk.Error != "" && disk.Error != pb.DiskReplaced {
+	if disk.Error != "" && !disk.Replaced {
 		sums.UnavailableDisks++
 	}
 	sums.Identities += disk.Identities
@@ -126,8 +126,13 @@ func (v *FarmView) addResidents(disks map[diskKey]*Disk) {
 		homes[v.Identity(details.Node).GetId()] = disks[v.diskWithData(details)]
 	}
 	for _, identity := range v.identities {
-		if home := homes[identity.Id]; home != nil {
-			home.Residents = append(home.Residents, identity)
+		home := homes[identity.Id]
+		if home == nil {
+			continue
+		}
+		home.Residents = append(home.Residents, identity)
+		if identity.Storage.GetError() != "" {
+			home.Unusable++
 		}
 	}
 	for _, task := range v.queue {
