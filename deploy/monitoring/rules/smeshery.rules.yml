@@ -21,6 +21,7 @@ groups:
             {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
             {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
             {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
+            {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node continues, because logging never waits.
             {{- else if eq $labels.problem "RequestsFailing" }}Requests between the services, to Postgres, or of clients end with errors. The few seconds of a failover do not count.
             {{- else if eq $labels.problem "NodeIsolated" }}The node has no peers, or less than a quarter of the weight of the other identities has voted in the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on signing, but makes no blocks alone.
             {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and does not gain on it, so it neither proposes nor votes.
@@ -110,6 +111,7 @@ groups:
             {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
             {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
             {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
+            {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node continues, because logging never waits.
             {{- else if eq $labels.problem "RequestsFailing" }}Requests between the services, to Postgres, or of clients end with errors. The few seconds of a failover do not count.
             {{- else if eq $labels.problem "NodeIsolated" }}The node has no peers, or less than a quarter of the weight of the other identities has voted in the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on signing, but makes no blocks alone.
             {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and does not gain on it, so it neither proposes nor votes.
