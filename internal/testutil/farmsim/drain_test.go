@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -55,6 +57,11 @@ type identity struct {
 	home atomic.Pointer[Disk]
 	// nextGap is in the past while the proof for an ATX is open.
 	nextGap atomic.Pointer[time.Time]
+}
+
+// simulate runs a test of a drain in virtual time, in which all its waits take place.
+func simulate(t *testing.T, disks, perDisk int, test func(*testing.T, *drain)) {
+	synctest.Test(t, func(t *testing.T) { test(t, newDrain(disks, perDisk)) })
 }
 
 func newDrain(disks, perDisk int) *drain {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -58,8 +57,7 @@ func TestDrain_EmptiesAServer(t *testing.T) {
 			if c.disks > 12 {
 				needs.Time(t)
 			}
-			synctest.Test(t, func(t *testing.T) {
-				d := newDrain(c.disks, c.perDisk)
+			simulate(t, c.disks, c.perDisk, func(t *testing.T, d *drain) {
 				took := d.run(t.Context(), c.firstGap, gaps[c.perDisk]).Hours()
 				announced := d.dryRun(forecast.Move{Copies: true, Proves: true, Compares: true}).Hours()
 				rsync := d.rsync().Hours()
@@ -74,8 +72,8 @@ func TestDrain_EmptiesAServer(t *testing.T) {
 }
 
 func TestPrune_TakesOnePassOfADisk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		d, began := newDrain(12, 16), time.Now()
+	simulate(t, 12, 16, func(t *testing.T, d *drain) {
+		began := time.Now()
 		var comparisons sync.WaitGroup
 		for i, from := range d.sources {
 			for _, id := range from.identities {
