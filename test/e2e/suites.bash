@@ -108,6 +108,11 @@ suite_proving() { ## killed workers, slow disks and remote post-services
 	go_test ./test/e2e/proving
 }
 
+suite_emptying() { ## empty a server with throttled disks, and compare the time with rsync and with the dry run
+	scripts/setup e2fsprogs iproute2 rsync
+	go_test_verbose -parallel 2 -exec 'unshare --net --mount' ./test/e2e/emptying
+}
+
 suite_console() { ## the web console in Chromium
 	install_tools chromium fonts-inter fonts-dejavu-core
 	go_test ./test/e2e/console

@@ -1,0 +1,191 @@
+package emptying
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/test/e2e/harness"
+)
+
+const (
+	disksPerServer      = 4
+	identitiesPerDisk   = 16
+	identitiesPerServer = disksPerServer * identitiesPerDisk
+	fileBytes           = 1 << 20
+	identityBytes       = 4 * fileBytes
+	serverBytes         = identitiesPerServer * identityBytes
+)
+
+// The real hardware, in bytes a second.
+const (
+	hardDiskRate   = 200e6
+	tenGigabitRate = 1.25e9
+)
+
+// The first registration leaves time to fill the disks. The gap is twice as long as one pass over the slowest disk.
+var settings = map[string]any{
+	"main": map[string]any{"layer-duration": "30s", "layers-per-epoch": 16, "tick-size": 1},
+	"poet": map[string]any{"phase-shift": "300s", "cycle-gap": "150s", "grace-period": "60s"},
+	"post": map[string]any{"post-labels-per-unit": identityBytes / post.LabelSize, "post-min-numunits": 1},
+	"smeshing": map[string]any{"smeshing-opts": map[string]any{
+		"smeshing-opts-numunits": 1, "smeshing-opts-scrypt": map[string]any{"n": 2},
+	}},
+}
+
+// site is a full server, an empty server, and the link between them. Other sites share its node.
+type site struct {
+	*testing.T
+	harness.Waiter
+	node          *harness.Node
+	api           pb.NodeServiceClient
+	cli           harness.CLI
+	from, to      *server
+	rsyncListener string
+}
+
+func TestEmptying(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
+	needs.Programs(t, "ip", "tc", "rsync")
+	harness.Program(t)
+	prepareNetwork(t)
+	node := harness.NewStandalone(t,
+		"--config", harness.ConfigFile(t, settings), "--worker-listener", porttest.Reserve(t))
+	node.Start()
+	for _, realDisks := range []int{12, 60} {
+		t.Run(fmt.Sprintf("as_%d_disks", realDisks), func(t *testing.T) {
+			t.Parallel()
+			newSite(t, node, realDisks).measure()
+		})
+	}
+}
+
+func newSite(t *testing.T, node *harness.Node, realDisks int) *site {
+	disksPerLink := float64(realDisks) * hardDiskRate / tenGigabitRate
+	diskRate := disksPerLink * linkRate / disksPerServer
+	s := &site{
+		T: t, node: node, api: pb.NewNodeServiceClient(node.Operator()), cli: harness.CLI{T: t, DataDir: node.Dir},
+		from:          newServer(t, fmt.Sprintf("old%d", realDisks), diskRate),
+		to:            newServer(t, fmt.Sprintf("new%d", realDisks), diskRate),
+		rsyncListener: porttest.Reserve(t),
+	}
+	s.Waiter = harness.Waiter{Test: t, Interval: time.Second, Timeout: 15 * time.Minute, Describe: s.describe}
+	throttle(t, realDisks, s.from.copyListener, s.rsyncListener)
+	return s
+}
+
+func (s *site) measure() {
+	s.join(s.from)
+	s.fill()
+	gap := s.awaitRegistrations()
+	rsync := s.timeRsync()
+	s.join(s.to)
+	s.Await("the gap is near", func() bool { return time.Until(gap.Opens.AsTime()) < rsync/2 })
+	require.True(s, time.Now().Before(gap.Opens.AsTime()), "the preparations have lasted until the gap")
+
+	command := []string{"worker", "drain", s.from.name, "--to", s.to.name, "--delete"}
+	announced := s.announcedTime(s.cli.Run(append(command, "--dry-run")...))
+	s.from.evictLabels(s.T)
+	s.from.takePasses()
+	s.to.takePasses()
+	began := time.Now()
+	s.cli.Run(append(command, "--yes")...)
+	var proving time.Duration
+	s.Await("the old server is empty", func() bool {
+		if s.isProofDue(gap) {
+			proving = max(0, time.Since(gap.Opens.AsTime()))
+		}
+		return s.from.countFiles(s.T) == 0
+	})
+	took := time.Since(began)
+	onOld, onNew := s.from.takePasses(), s.to.takePasses()
+
+	s.Logf("result: the drain took %.0f s, rsync %.0f s: %.2f times; the dry run announced %v, plus %.0f s of proofs",
+		took.Seconds(), rsync.Seconds(), took.Seconds()/rsync.Seconds(), announced, proving.Seconds())
+	s.Logf("result: the old disks were read %.1f times; the new disks were written %.1f times, and read %.1f times",
+		onOld.read, onNew.written, onNew.read)
+	assert.LessOrEqual(s, took, 2*rsync)
+	assert.InEpsilon(s, took.Seconds(), (announced + proving).Seconds(), 0.25)
+	assert.Equal(s, serverBytes/fileBytes, s.to.countFiles(s.T))
+	assert.GreaterOrEqual(s, onNew.read, 1.0, "the new copies were not read back from their disks")
+	assert.False(s, s.isProofDue(gap), "a proof is missing")
+	assert.Less(s, proving, gap.Closes.AsTime().Sub(gap.Opens.AsTime()), "a proof was late")
+	s.Await("all ATXs are published", func() bool {
+		return !slices.ContainsFunc(s.identities(), func(i *pb.Identity) bool { return i.LastAtx == nil })
+	})
+}
+
+// join starts the worker of a server, and waits for its disks.
+func (s *site) join(server *server) {
+	server.join(s.T, s.node)
+	s.Await("the disks of "+server.name+" are available", func() bool {
+		work, err := s.api.GetWork(s.Context(), new(pb.GetWorkRequest))
+		require.NoError(s, err)
+		available := slices.DeleteFunc(work.Disks, func(d *pb.Disk) bool {
+			return !strings.HasPrefix(d.Place, server.name+":") || d.Error != ""
+		})
+		return len(available) == disksPerServer
+	})
+}
+
+func (s *site) fill() {
+	for _, disk := range s.from.disks {
+		place := s.from.name + ":" + filepath.Base(disk.Dir)
+		s.cli.Run("disk", "fill", place, "--units", "1", "--count", fmt.Sprint(identitiesPerDisk), "--yes")
+	}
+}
+
+// awaitRegistrations returns the gap in which all identities of the site have to prove.
+func (s *site) awaitRegistrations() *pb.CycleGap {
+	var all []*pb.Identity
+	s.Await("all identities have registered", func() bool {
+		all = s.identities()
+		isUnregistered := func(i *pb.Identity) bool { return i.CycleGap == nil }
+		return len(all) == identitiesPerServer && !slices.ContainsFunc(all, isUnregistered)
+	})
+	for _, identity := range all {
+		require.Equal(s, all[0].CycleGap.Opens.AsTime(), identity.CycleGap.Opens.AsTime())
+	}
+	return all[0].CycleGap
+}
+
+func (s *site) isProofDue(gap *pb.CycleGap) bool {
+	return slices.ContainsFunc(s.identities(), func(i *pb.Identity) bool {
+		return i.CycleGap != nil && i.CycleGap.Opens.AsTime().Equal(gap.Opens.AsTime())
+	})
+}
+
+// identities returns those of this site, which are named after their first disk.
+func (s *site) identities() []*pb.Identity {
+	all, err := s.api.ListIdentities(s.Context(), new(pb.ListIdentitiesRequest))
+	require.NoError(s, err)
+	isOfOtherSite := func(i *pb.Identity) bool { return !strings.HasPrefix(i.Name, s.from.name) }
+	return slices.DeleteFunc(all.Identities, isOfOtherSite)
+}
+
+func (s *site) announcedTime(dryRun string) time.Duration {
+	match := regexp.MustCompile(`takes\s+about\s+([\d.]+)\s+([ms])`).FindStringSubmatch(dryRun)
+	require.NotNil(s, match, "the dry run names no time")
+	announced, err := time.ParseDuration(match[1] + match[2])
+	require.NoError(s, err)
+	return announced
+}
+
+func (s *site) describe() string {
+	for _, subject := range [][]string{{"status"}, {"disk", "list"}, {"disk", "copies"}, {"worker", "tasks"}} {
+		_, _ = s.cli.Try(subject...)
+	}
+	return "the state of the farm is above"
+}
