@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strconv"
@@ -68,7 +69,7 @@ func NewReader(key *Key, server *contract.LabelServer, source Copy) *Reader {
 }
 
 // dialAny tries all addresses at once, and returns the first connection to the right server.
-func dialAny(ctx context.Context, addresses []string, config *tls.Config) (first net.Conn, failures error) {
+func dialAny(ctx context.Context, addresses []string, config *tls.Config) (first net.Conn, _ error) {
 	if len(addresses) == 0 {
 		return nil, errNoAddress
 	}
@@ -76,14 +77,15 @@ func dialAny(ctx context.Context, addresses []string, config *tls.Config) (first
 	defer cancel()
 	var attempts actor.Group
 	var mu sync.Mutex
-	for _, address := range addresses {
+	failures := make([]error, len(addresses))
+	for i, address := range addresses {
 		attempts.Spawn(func() {
 			conn, err := (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", address)
 			mu.Lock()
 			defer mu.Unlock()
 			switch {
 			case err != nil:
-				failures = errors.Join(failures, err)
+				failures[i] = err
 			case first != nil:
 				_ = conn.Close()
 			default:
@@ -94,9 +96,32 @@ func dialAny(ctx context.Context, addresses []string, config *tls.Config) (first
 	}
 	attempts.Join()
 	if first == nil {
-		return nil, failures
+		return nil, joinFailures(addresses, failures)
 	}
 	return first, nil
+}
+
+// joinFailures names the address of each failure. It leaves out loopback beside other addresses, because every server
+// lists that address for the readers on its own machine. Failures of different classes have no class together.
+func joinFailures(addresses []string, failures []error) error {
+	isLoopback := func(address string) bool {
+		parsed, err := netip.ParseAddrPort(address)
+		return err == nil && parsed.Addr().IsLoopback()
+	}
+	hasOtherAddress := slices.ContainsFunc(addresses, func(address string) bool { return !isLoopback(address) })
+	var all []error
+	var classes []errclass.Class
+	for i, address := range addresses {
+		if hasOtherAddress && isLoopback(address) {
+			continue
+		}
+		all = append(all, fmt.Errorf("connect to %s: %w", address, failures[i]))
+		classes = append(classes, errclass.Of(failures[i]))
+	}
+	if len(slices.Compact(classes)) > 1 {
+		return errors.New(errors.Join(all...).Error())
+	}
+	return errors.Join(all...)
 }
 
 // Close ends the connection.
