@@ -118,12 +118,12 @@ func (c *selfCheck) report(found []problems.Finding) {
 	}
 }
 
-// errorLead is by how much an error may precede the finding that it explains. An older one is of another fault.
+// errorLead is by how much an error may precede the fault that it explains. An older one is of another fault.
 const errorLead = time.Minute
 
 // describe adds the real error to a finding, if the log has one.
 func (c *selfCheck) describe(f problems.Finding) contract.ProblemFinding {
-	since := time.Now().Add(-c.tracker.Age(f) - errorLead)
+	since := time.Now().Add(-c.tracker.Age(f) - f.Latency - errorLead)
 	last := c.repeats.LastFailure(f.Service, since, f.HasLog)
 	if service, message, ok := f.FailingOperation(); ok {
 		last = c.repeats.LastFailure(service, since, func(logged string) bool { return logged == message })

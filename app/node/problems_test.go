@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"io"
+	"log/slog"
 	"testing"
 	"time"
 
@@ -15,6 +16,21 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
+
+// The problem begins minutes after its error, which is logged only once.
+func TestSelfCheck_FindsTheErrorOfAFaultThatIsObservedLate(t *testing.T) {
+	n := &Node{
+		cfg: *configure(t, file{"main.data-folder": t.TempDir()}.input(t)),
+		log: telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig()),
+	}
+	record := slog.NewRecord(time.Now().Add(-problems.WorkerWait), slog.LevelWarn, "GPU workers not found; waiting", 0)
+	record.Add("err", "no such host")
+	require.NoError(t, n.logOf(contract.PostWorkerService).Handler().Handle(t.Context(), record))
+	found := problems.Finding{Problem: problems.Named("GPUWorkerUnavailable")}
+	c := newSelfCheck(n, nil)
+	c.tracker.Update(time.Now(), []problems.Finding{found})
+	require.Contains(t, c.describe(found).Error, "no such host")
+}
 
 func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})

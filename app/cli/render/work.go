@@ -108,7 +108,7 @@ func diskNotes(d *pb.Disk) string {
 		notes = append(notes, fault)
 	}
 	if d.Unusable > 0 && d.Error == "" {
-		notes = append(notes, fmt.Sprintf(`%d of its identities cannot use their data, see "smeshery status"`, d.Unusable))
+		notes = append(notes, fmt.Sprintf(`identities with unusable data: %d, see "smeshery status"`, d.Unusable))
 	}
 	if isTooSlow(d) {
 		notes = append(notes, `too slow for its proofs, see "smeshery disk forecast"`)

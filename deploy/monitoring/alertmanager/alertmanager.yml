@@ -417,6 +417,13 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
+      - problem="CommitsWaiting"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="CommitsWaiting"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
       - problem="DatabaseLoginRefused"
     target_matchers:
       - part_of="smeshery"

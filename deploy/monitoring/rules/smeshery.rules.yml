@@ -80,6 +80,7 @@ groups:
             {{- else if eq $labels.problem "MessagesStuck" }}Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, and all others are delayed.
             {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored and, after the trust window of the leases, nothing is signed.
             {{- else if eq $labels.problem "DatabaseLocked" }}Postgres runs, but the services that need this table or row wait until the lock is released.
+            {{- else if eq $labels.problem "CommitsWaiting" }}Postgres replies to queries, but no change ends. So leases expire, and nothing is signed.
             {{- else if eq $labels.problem "StatusIncomplete" }}The status has older values of this part, or none, so it may lack problems.
             {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
             {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
@@ -170,6 +171,7 @@ groups:
             {{- else if eq $labels.problem "MessagesStuck" }}Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, and all others are delayed.
             {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored and, after the trust window of the leases, nothing is signed.
             {{- else if eq $labels.problem "DatabaseLocked" }}Postgres runs, but the services that need this table or row wait until the lock is released.
+            {{- else if eq $labels.problem "CommitsWaiting" }}Postgres replies to queries, but no change ends. So leases expire, and nothing is signed.
             {{- else if eq $labels.problem "StatusIncomplete" }}The status has older values of this part, or none, so it may lack problems.
             {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
             {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.

@@ -14,6 +14,7 @@ var failedQueries = metric("*_database_query_errors_total")
 var databaseProblems = []*Problem{
 	DatabaseDown,
 	DatabaseLocked,
+	CommitsWaiting,
 	StatusIncomplete,
 	DatabaseLoginRefused,
 	{
@@ -127,6 +128,15 @@ var (
 		Meaning:    "Postgres runs, but the services that need this table or row wait until the lock is released.",
 		Diagnosis:  "`smeshery status` has the pid of the session, and `pg_stat_activity` shows what it does.",
 		Resolution: errclass.Lock.Advice(),
+	}
+	CommitsWaiting = &Problem{
+		Name: "CommitsWaiting", For: 15 * time.Second, Severity: Critical,
+		CanCause:  append([]string{"DatabaseLocked"}, DatabaseDown.CanCause...),
+		Summary:   "Commits of Postgres wait for {subject}",
+		Meaning:   "Postgres replies to queries, but no change ends. So leases expire, and nothing is signed.",
+		Diagnosis: "`wait_event` in `pg_stat_activity`; `pg_stat_replication`; `dmesg` on the machine of Postgres.",
+		Resolution: "Bring back what the commits wait for: a standby that `synchronous_standby_names` lists, or a " +
+			"disk that completes writes. The node then continues by itself.",
 	}
 	StatusIncomplete = &Problem{
 		Name: "StatusIncomplete", For: time.Minute, Severity: Warning, Transient: true,

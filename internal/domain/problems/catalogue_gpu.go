@@ -14,6 +14,7 @@ var gpuWorkerUnavailable = &Problem{
 		symptom("A GPU worker was dropped: {subject}",
 			exceeds(droppedGPUWorkers.by("worker", "reason").where("reason", "failed|stalled"), 0)),
 	),
+	Latency:  WorkerWait,
 	CanCause: []string{"TaskStalled"},
 	Logs:     []string{"GPU worker dropped", "GPU workers not found; waiting"},
 	Meaning: "A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data " +

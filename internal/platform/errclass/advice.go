@@ -27,6 +27,8 @@ var advice = map[Class]string{
 		"is frozen (`fsfreeze`) or has lost its drive or its server. A dead mount is detached with `umount -l`.",
 	NotMounted: "Mount the disk at that path again. If the disk is lost for good, `smeshery disk drain` makes " +
 		"its data again on other disks.",
+	NotServed: "The worker does not look at the path of that disk. Compare its `--disk-root` and `--disk` with the " +
+		"mounts of its machine. If the disk has left the machine for good, run `smeshery disk drain`.",
 	NotFound: "That path does not exist. Put back what was moved or deleted, mount its file system, or correct " +
 		"the setting that names it.",
 	WrongFileType: "A part of that path is a file where a directory is expected, or the reverse, or a loop of " +
@@ -42,6 +44,9 @@ var advice = map[Class]string{
 		"computes only the missing labels.",
 	Metadata: "Put back the right `postdata_metadata.json`. If it is lost, `smeshery identity initialize NAME` " +
 		"restores it from the labels, and keeps them.",
+	TaskDeadline: "The task has met no error, but it has waited or worked for too long. Look at how fast that disk " +
+		"reads (`iostat -x`, `dmesg`), and at the cores of its machine. `smeshery disk forecast` has the last " +
+		"measured speeds.",
 
 	Refused: "Nothing listens at that address, or a firewall rejects the connection. Start the server if it is " +
 		"stopped; otherwise check the address and the firewall.",

@@ -15,6 +15,7 @@ const (
 	IO            Class = "io"
 	DiskHung      Class = "disk_hung"
 	NotMounted    Class = "not_mounted"
+	NotServed     Class = "not_served"
 	NotFound      Class = "not_found"
 	WrongFileType Class = "wrong_file_type"
 	OpenFiles     Class = "open_files"
@@ -26,6 +27,7 @@ const (
 const (
 	LabelsMissing Class = "labels_missing"
 	Metadata      Class = "metadata"
+	TaskDeadline  Class = "task_deadline"
 )
 
 // Classes of the errors of connections.

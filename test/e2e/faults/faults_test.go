@@ -85,6 +85,8 @@ var faults = []fault{
 		"DatabaseConnectionsExhausted", "connections in use", "terminate other clients", ""},
 	{"Another client locks a table", withServers, lockTable,
 		"DatabaseLocked", "activation.atxs", "pg_terminate_backend", ""},
+	{"Postgres has lost its synchronous standby", withServers, loseStandby,
+		"CommitsWaiting", "a synchronous standby", "synchronous_standby_names", ""},
 	{"NATS is frozen", withServers, freezeNATS, "NATSDown", "NATS", "is frozen", ""},
 	{"NATS is killed", withServers, killNATS, "NATSDown", "connection refused", "Start a NATS server", ""},
 	{"NATS has the accounts of another release", withServers, outdateAccounts,

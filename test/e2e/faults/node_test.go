@@ -142,6 +142,18 @@ func lockTable(s *site) (repair func()) {
 	return func() { require.NoError(s, conn.Close(s.Context())) }
 }
 
+func loseStandby(s *site) (repair func()) {
+	admin := s.postgres.Admin()
+	awaitStandbys := func(names string) {
+		_, err := admin.Exec(s.Context(), "ALTER SYSTEM SET synchronous_standby_names = "+names)
+		require.NoError(s, err)
+		_, err = admin.Exec(s.Context(), "SELECT pg_reload_conf()")
+		require.NoError(s, err)
+	}
+	awaitStandbys("'lost'")
+	return func() { awaitStandbys("''") }
+}
+
 // breakTable returns a fault for which no problem was written: a table refuses all new rows.
 func breakTable(table string) func(*site) func() {
 	return func(s *site) func() {

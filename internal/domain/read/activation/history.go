@@ -90,6 +90,8 @@ type Incident struct {
 	ErrorClass errclass.Class
 	// Epoch is the one for which an ATX is missing; 0 for other incidents.
 	Epoch wire.EpochID
+	// Disk is the name of the disk of a failed task; empty for other incidents.
+	Disk string
 }
 
 // Incidents reads the incidents of all identities.

@@ -18,7 +18,7 @@ const (
 	tableLockAge = 5 * time.Second
 )
 
-// Lock is a lock of Postgres that holds up services.
+// Lock is a lock of Postgres that holds up services, or a commit that waits.
 type Lock struct {
 	// Table is empty if the lock is on something else.
 	Table string
@@ -29,12 +29,17 @@ type Lock struct {
 	// both only to a role with pg_read_all_stats.
 	Age       time.Duration
 	Statement string
+	// CommitWait is the wait event of a commit that does not end, such as SyncRep; empty for a lock.
+	CommitWait string
 }
+
+// WaitsForStandby reports whether the session's commit waits for a synchronous standby.
+func (l *Lock) WaitsForStandby() bool { return l.CommitWait == "SyncRep" }
 
 func (l *Lock) columns() store.Columns {
 	return store.Columns{
 		"relation": &l.Table, "pid": &l.PID, "usename": &l.User, "application_name": &l.Application,
-		"age": &l.Age, "statement": &l.Statement,
+		"age": &l.Age, "statement": &l.Statement, "commit_wait": &l.CommitWait,
 	}
 }
 

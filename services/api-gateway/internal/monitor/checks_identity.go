@@ -227,6 +227,7 @@ func (v *FarmView) checkIncidents(all findings) {
 			}
 		case activation.IncidentTask:
 			found.subject = fmt.Sprintf("Tasks of kind %s failed", incident.TaskKind)
+			found.note = "its task" + v.onDisk(incident.Disk) + " has failed: " + incident.Text
 			found.class = incident.ErrorClass
 			all.add(problems.TaskFailed, found)
 		case activation.IncidentLease:

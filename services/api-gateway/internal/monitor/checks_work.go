@@ -25,7 +25,7 @@ func (v *FarmView) checkTasks(all findings) {
 		switch {
 		case v.waitsForItsSource(task): // its disk or its data has a problem, which is the cause
 		case v.keepsFailing(task):
-			found.note = "its task " + task.Kind.String() + " fails: " + task.Error
+			found.note = v.nameTask(task) + " fails: " + task.Error
 			found.class = task.ErrorClass
 			all.add(problems.TaskFailing, found)
 		case v.unschedulable[task.ID]:
@@ -39,10 +39,23 @@ func (v *FarmView) checkTasks(all findings) {
 			found.note = "its proof ends after its cycle gap"
 			all.add(problems.ProofsLate, found)
 		case v.rows.isRunning(task) && v.isStalled(task):
-			found.note = "no progress on " + task.Worker
+			found.note = v.nameTask(task) + " makes no progress in " + task.Worker
 			all.add(problems.TaskStalled, found)
 		}
 	}
+}
+
+// nameTask names the kind of an identity's task, and the disk on which it works.
+func (v *FarmView) nameTask(task *activation.Task) string {
+	return "its task " + task.Kind.String() + v.onDisk(cmp.Or(task.MovingTo, task.Disk))
+}
+
+// onDisk returns the words that name a disk after a noun; empty if the disk is not known.
+func (v *FarmView) onDisk(name string) string {
+	if disk := v.disks[name]; disk != nil {
+		return " on " + disk.Place
+	}
+	return ""
 }
 
 // keepsFailing reports whether a task waits for a retry after an error, and not for a worker or for its turn.

@@ -78,7 +78,11 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 			disk.Error = "another disk is mounted in its place"
 		}
 	case !r.isWorkerUp(row.Seen):
-		disk.Error = "its storage worker has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"
+		worker := "its storage worker"
+		if row.WorkerRuns {
+			worker += " runs, but"
+		}
+		disk.Error = worker + " has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"
 		disk.FreeForData = 0
 	}
 	return disk
@@ -92,6 +96,8 @@ func (r *farmRows) errorClassOf(row *activation.Disk) errclass.Class {
 		return errclass.Unknown
 	case isAbsent:
 		return errclass.NotMounted
+	case !r.isWorkerUp(row.Seen) && row.WorkerRuns:
+		return errclass.NotServed
 	case !r.isWorkerUp(row.Seen):
 		return errclass.Silent
 	}

@@ -72,6 +72,9 @@ var mainnetFaults = []struct {
 }{
 	{problems.DatabaseDown, midRound, time.Minute, func(f *farm) { f.health.databaseErr = io.EOF }},
 	{problems.DatabaseLocked, midRound, time.Minute, func(f *farm) { f.health.lock = &health.Lock{PID: 7} }},
+	{problems.CommitsWaiting, midRound, time.Minute, func(f *farm) {
+		f.health.lock = &health.Lock{CommitWait: "SyncRep"}
+	}},
 	{problems.StatusIncomplete, midRound, oneLayer, func(f *farm) { f.health.rowsErr = io.EOF }},
 	{problems.NATSDown, midRound, time.Minute, func(f *farm) { f.health.busErr = io.EOF }},
 	{problems.ServiceDown, midRound, time.Minute, func(f *farm) { f.health.gossipErr = io.EOF }},

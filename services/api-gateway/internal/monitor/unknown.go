@@ -45,6 +45,8 @@ func (m *Monitor) checkReading() []problem {
 	switch farmErr := m.whyFarmIsUnknown(); {
 	case h.databaseErr != nil:
 		return nil
+	case h.lock != nil && h.lock.CommitWait != "":
+		return []problem{commitProblem(h.lock)}
 	case h.lock != nil:
 		return []problem{lockProblem(h.lock)}
 	case h.rowsErr != nil:
@@ -61,6 +63,17 @@ func readProblem(part string, err error) problem {
 	found := errorProblem(problems.StatusIncomplete, contract.APIService, err)
 	found.Subject = part
 	found.needsAction = store.Permanent(err)
+	return found
+}
+
+func commitProblem(commit *health.Lock) problem {
+	detail := fmt.Sprintf("the session with the pid %d (user %q) has the wait event %s",
+		commit.PID, commit.User, commit.CommitWait)
+	found := newProblem(problems.CommitsWaiting, contract.APIService, detail)
+	found.Subject = "the disk with its WAL"
+	if commit.WaitsForStandby() {
+		found.Subject = "a synchronous standby"
+	}
 	return found
 }
 

@@ -3,7 +3,8 @@
 WITH RECURSIVE locks AS (
 	SELECT pid, locktype, relation, mode, granted, now() - waitstart AS waited FROM pg_locks
 ), sessions AS (
-	SELECT pid, usename, application_name, query, now() - xact_start AS age
+	SELECT pid, usename, application_name, query, now() - xact_start AS age,
+		now() - query_start AS query_age, wait_event
 	FROM pg_stat_activity
 	WHERE datname = current_database()
 ), waiting_services AS (
@@ -23,7 +24,7 @@ WITH RECURSIVE locks AS (
 	SELECT waiter, unnest(pg_blocking_pids(pid)) FROM chains
 ), blocking AS (
 	-- Only the end of a chain of waits is its cause.
-	SELECT holder.pid, service.relation, service.statement, service.waited
+	SELECT holder.pid, service.relation, service.statement, service.waited, '' AS commit_wait
 	FROM chains
 	JOIN sessions AS holder USING (pid)
 	JOIN waiting_services AS service ON service.pid = chains.waiter
@@ -31,7 +32,7 @@ WITH RECURSIVE locks AS (
 		AND (holder.usename IS DISTINCT FROM service.usename OR service.waited > @own_wait::interval)
 	UNION ALL
 	-- Statements with a short deadline are rarely seen waiting, so a lock on a whole table counts by itself.
-	SELECT pid, relation, NULL, NULL
+	SELECT pid, relation, NULL, NULL, ''
 	FROM locks
 	JOIN sessions USING (pid)
 	JOIN pg_class AS locked ON locked.oid = relation
@@ -41,14 +42,22 @@ WITH RECURSIVE locks AS (
 		AND age > @table_lock_age::interval
 		AND usename IS NOT NULL -- autovacuum has no user, and gives way
 		AND locked.relnamespace IN (SELECT relnamespace FROM pg_class WHERE relname = 'schema_version')
+	UNION ALL
+	-- A commit waits for a standby, or for the disk. Large statements write to the WAL too, and may take long.
+	SELECT pid, NULL, NULL, query_age, wait_event
+	FROM sessions
+	WHERE query_age > @wait::interval
+		AND (wait_event = 'SyncRep' OR lower(wait_event) IN ('walsync', 'walwrite') AND lower(query) = 'commit')
 )
 SELECT pid,
 	coalesce(relation::regclass::text, '') AS relation,
 	coalesce(usename::text, '') AS usename,
 	coalesce(application_name, '') AS application_name,
 	coalesce(age, '0') AS age,
-	coalesce(statement, '') AS statement
+	coalesce(statement, '') AS statement,
+	commit_wait
 FROM blocking
 JOIN sessions USING (pid)
-ORDER BY age DESC, waited DESC NULLS LAST, blocking.relation
+-- A commit that waits keeps its locks, so it is the cause of other waits.
+ORDER BY commit_wait = '', age DESC, waited DESC NULLS LAST, blocking.relation
 LIMIT 1

@@ -65,7 +65,7 @@ func (q *Queue) Reap(ctx context.Context) error {
 
 func (q *Queue) failLateTasks(ctx context.Context) error {
 	late, err := store.Query[contract.TaskKind](ctx, q.db, statement("select_late")+statement("fail"),
-		pgx.StrictNamedArgs{"error": "not done in time", "error_class": errclass.Unknown}).All()
+		pgx.StrictNamedArgs{"error": "not done in time", "error_class": errclass.TaskDeadline}).All()
 	if err != nil || len(late) == 0 {
 		return err
 	}
