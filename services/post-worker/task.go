@@ -113,9 +113,22 @@ func (s *Service) runAndLog(ctx context.Context, j *job) *contract.FinishRequest
 		log.Info("task interrupted; it resumes after the restart", "took", took)
 	default:
 		log.Warn("task will be retried", "err", err, "delay", time.Duration(end.Delay)*time.Millisecond)
+		end.Text = j.withTarget(end.Text)
 	}
 	return end
 }
+
+// withTarget names the target of a copy before its error. The machines of a farm have the same paths, and the queue
+// forgets a target on which nothing was written.
+func (j *job) withTarget(text string) string {
+	if j.task.SourceDisk == "" || j.disk == nil {
+		return text
+	}
+	return truncate("copying to "+j.disk.nameInCommands()+": "+text, maxErrorText)
+}
+
+// maxErrorText is in bytes.
+const maxErrorText = 1000
 
 func outcome(end *contract.FinishRequest) string {
 	if end == nil {
@@ -155,7 +168,7 @@ func finishRequest(t *contract.Task, result protobuf.Message, err, cause error) 
 	if damage, ok := errors.AsType[*wrongLabelsError](err); ok {
 		end.Result = protobuf.MustMarshal(&contract.PostRepairInput{Wrong: damage.wrong})
 	}
-	end.Text = truncate(err.Error(), 1000)
+	end.Text = truncate(err.Error(), maxErrorText)
 	end.ErrorClass = string(errclass.Of(err))
 	return end
 }

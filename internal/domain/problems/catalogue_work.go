@@ -102,8 +102,8 @@ var (
 		Latency:    mainnetEpoch,
 		CanCause:   []string{"WorkerLost"},
 		Logs:       []string{"worker refused"},
-		Summary:    "The node refuses the certificate of the worker {subject}",
-		Meaning:    "The worker runs and reaches the node, but it gets no work.",
+		Summary:    "The node refuses the worker {subject}",
+		Meaning:    "The node does not accept the worker's certificate, or has no listener for it. So it gets no work.",
 		Diagnosis:  "Activation's log `worker refused` has the reason.",
 		Resolution: errclass.WorkerLogin.Advice(),
 	}

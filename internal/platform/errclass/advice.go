@@ -42,6 +42,8 @@ var advice = map[Class]string{
 
 	LabelsMissing: "If the label files were moved, put them back. Otherwise `smeshery identity initialize NAME` " +
 		"computes only the missing labels.",
+	LabelsWrong: "The files have other labels than were computed. Look at `dmesg` and the drive's controller. The " +
+		"node repairs the labels by itself; if it cannot, `smeshery worker tasks` shows why.",
 	Metadata: "Put back the right `postdata_metadata.json`. If it is lost, `smeshery identity initialize NAME` " +
 		"restores it from the labels, and keeps them.",
 	TaskDeadline: "The task has met no error, but it has waited or worked for too long. Look at how fast that disk " +
@@ -58,8 +60,8 @@ var advice = map[Class]string{
 		"configure another address.",
 	DNS: "The name cannot be resolved. Check its spelling, its DNS record, and the resolver of that machine.",
 	Silent: "The node knows only that the reports have ended. If the worker is stopped, start it. Otherwise " +
-		"check whether it is frozen, and read its log. If its machine is revoked or lost for good, run " +
-		"`smeshery worker drain`.",
+		"read its log, which names a fault of the network or of TLS, and check whether it is frozen. If its " +
+		"machine is lost for good, run `smeshery worker drain`.",
 	Timeout: "There was no reply in time, which does not tell why. Check whether the other side is frozen, " +
 		"overloaded or cut off.",
 	CertificateExpired: "The certificate is not valid at this time. If the clocks of both machines are right, " +
@@ -75,6 +77,10 @@ var advice = map[Class]string{
 	Login: "The server does not accept the login. Correct the credentials, or allow them on the server.",
 	WorkerLogin: "If that machine is to be this worker, and the node's clock is right, run " +
 		"`smeshery worker invite NAME`, and start the worker with the new token. Its data stays.",
+	WorkerRevoked: "If that was a mistake, run `smeshery worker admit NAME` and `smeshery worker invite NAME`, and " +
+		"start the worker with the new token. Otherwise `smeshery worker drain NAME` makes its data again.",
+	NoWorkerListener: "Start each process that runs activation with `--worker-listener`, at the address to which " +
+		"the workers connect.",
 	Privilege: "The server denies this account the operation. Grant the account that right on the server.",
 	Connections: "The server allows no more connections. Close those of other clients, or raise the limit that " +
 		"the error names.",

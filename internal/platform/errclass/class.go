@@ -26,6 +26,7 @@ const (
 // Classes of the errors of PoST data.
 const (
 	LabelsMissing Class = "labels_missing"
+	LabelsWrong   Class = "labels_wrong"
 	Metadata      Class = "metadata"
 	TaskDeadline  Class = "task_deadline"
 )
@@ -46,6 +47,8 @@ const (
 	NotTLS               Class = "not_tls"
 	Login                Class = "login"
 	WorkerLogin          Class = "worker_login"
+	WorkerRevoked        Class = "worker_revoked"
+	NoWorkerListener     Class = "no_worker_listener"
 	Privilege            Class = "privilege"
 	Connections          Class = "connections"
 	RateLimit            Class = "rate_limit"

@@ -83,6 +83,8 @@ func ofDial(err error) Class {
 		return Refused
 	case failed.Net != "unix" && errors.Is(failed, os.ErrPermission): // a local firewall or route forbids it
 		return Unreachable
+	case failed.Net != "unix" && failed.Timeout(): // the kernel accepts connections even for a frozen process
+		return Unreachable
 	}
 	return Unknown
 }

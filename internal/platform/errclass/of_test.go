@@ -58,6 +58,11 @@ func TestOf_FollowsTheTypeThroughWrapping(t *testing.T) {
 	}
 }
 
+func TestOf_TellsASilentNetworkFromASilentServer(t *testing.T) {
+	require.Equal(t, Unreachable, Of(&net.OpError{Op: "dial", Net: "tcp", Err: os.ErrDeadlineExceeded}))
+	require.Equal(t, Timeout, Of(&net.OpError{Op: "read", Net: "tcp", Err: os.ErrDeadlineExceeded}))
+}
+
 func TestAdvice_NoneWithoutAKnownClass(t *testing.T) {
 	require.Empty(t, Of(nil).Advice())
 	require.Empty(t, Of(&pgconn.PgError{Code: "P0001"}).Advice())

@@ -24,7 +24,7 @@ var (
 	ErrUnconfirmed    = errors.New("postdata: the deletion of these labels is not confirmed")
 	ErrCanceled       = errors.New("postdata: canceled")
 	// ErrInvalidProof is about labels on disk: proofs are verified before they are returned.
-	ErrInvalidProof = errors.New(
+	ErrInvalidProof = errclass.New(errclass.LabelsWrong,
 		"postdata: the proof does not verify: labels on disk are wrong, or made with another scrypt cost")
 	ErrNoProof = errors.New("postdata: no nonce of the challenge makes a proof")
 )
@@ -64,7 +64,7 @@ func (e *AlteredError) ErrorClass() errclass.Class {
 	if e.Missing || e.WholeFile {
 		return errclass.LabelsMissing
 	}
-	return errclass.Unknown
+	return errclass.LabelsWrong
 }
 
 // diskError wraps an error of a full disk in ErrDiskFull.

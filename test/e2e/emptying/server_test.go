@@ -35,7 +35,8 @@ func newServer(t *testing.T, name string, diskRate float64) *server {
 // join starts the machine's storage worker.
 func (s *server) join(t *testing.T, node *harness.Node) {
 	invitation := strings.Fields(harness.Stdout(t, "worker", "invite", s.name, "--data-dir", node.Dir))
-	args := append(invitation[1:], "--disk-root", s.diskRoot, "--copy-listener", s.copyListener,
+	args := invitation[1:] // the first word is the binary
+	args = append(args, "--disk-root", s.diskRoot, "--copy-listener", s.copyListener,
 		"--metrics-listener", "127.0.0.1:0", "--smeshing-opts-maxfilesize", fmt.Sprint(fileBytes))
 	harness.NewNode(t, filepath.Join(t.TempDir(), "worker"), args...).Launch()
 }

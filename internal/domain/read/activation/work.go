@@ -65,3 +65,8 @@ func Workers(ctx context.Context, q store.Querier) ([]Worker, error) {
 		return []any{&w.WorkerReport, &w.Seen}
 	}).All()
 }
+
+// RevokedServers reads the names of the machines that an operator has locked out.
+func RevokedServers(ctx context.Context, q store.Querier) ([]string, error) {
+	return store.Query[string](ctx, q, statement("revoked_servers")).All()
+}

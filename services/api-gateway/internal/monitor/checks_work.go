@@ -47,6 +47,9 @@ func (v *FarmView) checkTasks(all findings) {
 
 // nameTask names the kind of an identity's task, and the disk on which it works.
 func (v *FarmView) nameTask(task *activation.Task) string {
+	if v.isMove(task) && task.MovingTo == "" { // it has written nothing yet, so it has no target
+		return "its move to " + cmp.Or(task.MoveTo, v.disks[task.Disk].row.DrainTo, "another disk")
+	}
 	return "its task " + task.Kind.String() + v.onDisk(cmp.Or(task.MovingTo, task.Disk))
 }
 

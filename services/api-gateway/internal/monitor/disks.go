@@ -3,6 +3,7 @@ package monitor
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -78,14 +79,23 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 			disk.Error = "another disk is mounted in its place"
 		}
 	case !r.isWorkerUp(row.Seen):
-		worker := "its storage worker"
-		if row.WorkerRuns {
-			worker += " runs, but"
-		}
-		disk.Error = worker + " has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"
+		disk.Error, _ = r.whyUnreported(row)
 		disk.FreeForData = 0
 	}
 	return disk
+}
+
+// whyUnreported returns what the node knows about the worker of a disk whose reports have ended.
+func (r *farmRows) whyUnreported(row *activation.Disk) (string, errclass.Class) {
+	unreported := "has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"
+	switch {
+	case slices.Contains(r.revoked, row.Place.Worker):
+		return "its storage worker is revoked, and " + unreported, errclass.WorkerRevoked
+	case row.WorkerRuns:
+		return "its storage worker runs, but " + unreported, errclass.NotServed
+	default:
+		return "its storage worker " + unreported, errclass.Silent
+	}
 }
 
 // errorClassOf returns the class of the error that describeDisk gives a disk.
@@ -96,10 +106,9 @@ func (r *farmRows) errorClassOf(row *activation.Disk) errclass.Class {
 		return errclass.Unknown
 	case isAbsent:
 		return errclass.NotMounted
-	case !r.isWorkerUp(row.Seen) && row.WorkerRuns:
-		return errclass.NotServed
 	case !r.isWorkerUp(row.Seen):
-		return errclass.Silent
+		_, class := r.whyUnreported(row)
+		return class
 	}
 	return errclass.Named(row.Status.ErrorClass)
 }

@@ -2,11 +2,13 @@ package monitor
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
@@ -36,4 +38,15 @@ func TestAdvice_ServiceThatIsDownGetsTheErrorOfItsWork(t *testing.T) {
 		found := newFarmView(healthy()).addReported([]problem{down}, reported, "")
 		require.Equal(t, isBelieved, found[0].advise(problems.Setup{}) == errclass.DatabaseReadOnly.Advice(), sender)
 	}
+}
+
+func TestAdvice_ForAnUnreportedDiskUsesWhatTheNodeKnows(t *testing.T) {
+	rows := &farmRows{now: time.Now(), revoked: []string{"stolen"}}
+	classOf := func(worker string, runs bool) errclass.Class {
+		disk := &activation.Disk{Place: contract.Place{Worker: worker}, Mounted: true, WorkerRuns: runs}
+		return rows.errorClassOf(disk)
+	}
+	require.Equal(t, errclass.Silent, classOf("rack", false))
+	require.Equal(t, errclass.NotServed, classOf("rack", true))
+	require.Equal(t, errclass.WorkerRevoked, classOf("stolen", false))
 }

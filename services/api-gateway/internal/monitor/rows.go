@@ -43,6 +43,8 @@ type farmRows struct {
 	tasks   []activation.Task
 	workers []activation.Worker
 	disks   []activation.Disk
+	// revoked has the revoked servers. It is read only if some disk has no running worker.
+	revoked []string
 	// measured has the speeds of the disks, by name.
 	measured map[string]activation.Measured
 	// datasets has only the data that needs a decision, or whose key is missing.
@@ -103,6 +105,11 @@ func (r *farmRows) readWork(ctx context.Context, q store.Querier) (err error) {
 	})
 	if r.disks, err = activation.Disks(ctx, q, nil); err != nil {
 		return err
+	}
+	if slices.ContainsFunc(r.disks, func(disk activation.Disk) bool { return !disk.WorkerRuns }) {
+		if r.revoked, err = activation.RevokedServers(ctx, q); err != nil {
+			return err
+		}
 	}
 	r.measured, err = activation.Measurements(ctx, q)
 	return err

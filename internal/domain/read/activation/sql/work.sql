@@ -141,5 +141,8 @@ ORDER BY t.ended_at DESC, t.deadline, t.id
 -- name: workers
 SELECT report, seen FROM activation.workers ORDER BY report->>'place', name LIMIT 1000
 
+-- name: revoked_servers
+SELECT name FROM activation.enrollments WHERE (entry->>'revoked')::boolean
+
 -- name: now
 SELECT clock.clock_timestamp()

@@ -26,7 +26,9 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 )
 
-var errOff = bus.Errorf(bus.Conflict, "the node has no --worker-listener; each replica of activation needs one")
+const offText = "the node has no --worker-listener; each replica of activation needs one"
+
+var errOff = bus.Errorf(bus.Conflict, offText)
 
 // Listener is a node's worker listener. Without an address it is off, and has no workers.
 type Listener struct {
@@ -106,6 +108,7 @@ func (l *Listener) noteRefusal(worker string, reason error) {
 // Run serves the workers until ctx ends.
 func (l *Listener) Run(ctx context.Context) error {
 	if l.server == nil {
+		l.reportLockedOut(ctx)
 		return nil
 	}
 	defer l.Close()

@@ -14,3 +14,9 @@ WHERE (stored.entry->'version')::bigint < (excluded.entry->'version')::bigint
 -- name: list
 SELECT coalesce(jsonb_object_agg(name, entry), '{}')
 FROM enrollments
+
+-- name: joined_with_data
+-- The servers with a worker in the role $1, on whose disks identities have their data.
+SELECT DISTINCT split_part(place, ':', 1)
+FROM post_data
+WHERE split_part(place, ':', 1) || '/' || $1::text IN (SELECT name FROM enrollments)
