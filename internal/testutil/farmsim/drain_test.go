@@ -23,6 +23,7 @@ const (
 	epoch  = 14 * 24 * time.Hour
 	// hidingMargin is the time before a proof in which no verification begins.
 	hidingMargin = epoch / 28
+	schedules    = 4
 )
 
 // drain empties one server to another, with the passes of ADR 0117: a copy, a trial proof, and a comparison that reads
@@ -48,8 +49,10 @@ type source struct {
 
 type target struct {
 	*Disk
-	// copies counts the copies that occupy it. The drain's mutex guards both numbers.
+	// copies counts the copies that occupy it, and inGap its identities of each schedule. The drain's mutex guards
+	// all numbers.
 	units, copies int
+	inGap         [schedules]int
 }
 
 type identity struct {
@@ -90,12 +93,12 @@ func (d *drain) run(ctx context.Context, firstGap, gap time.Duration) time.Durat
 	var moves sync.WaitGroup
 	for _, from := range d.sources {
 		for i, id := range from.identities {
-			id.nextGap.Store(new(began.Add(firstGap + time.Duration(i%4)*epoch/4)))
+			id.nextGap.Store(new(began.Add(firstGap + time.Duration(i%schedules)*epoch/schedules)))
 			smeshing.Spawn(func() { d.smesh(ctx, id, gap) })
 		}
 		moves.Go(func() {
-			for _, id := range from.identities {
-				to := d.takeTarget()
+			for i, id := range from.identities {
+				to := d.takeTarget(i % schedules)
 				d.copy(ctx, from, to)
 				moves.Go(func() { d.verify(ctx, id, from, to) })
 			}
@@ -117,12 +120,14 @@ func (d *drain) smesh(ctx context.Context, id *identity, gap time.Duration) {
 	}
 }
 
-// takeTarget waits for a disk that no copy occupies, and prefers the emptiest.
-func (d *drain) takeTarget() (best *target) {
+// takeTarget waits for a disk that no copy occupies, and prefers the emptiest. In place of the forecast that the
+// real placement follows (ADR 0119), a new disk gets no more proofs in a gap than an old disk has had.
+func (d *drain) takeTarget(schedule int) (best *target) {
+	maxInGap := max(1, len(d.sources[0].identities)/schedules)
 	for {
 		d.mu.Lock()
 		for _, to := range d.targets {
-			isFree := to.copies == 0 && to.units < unitsPerDisk
+			isFree := to.copies == 0 && to.units < unitsPerDisk && to.inGap[schedule] < maxInGap
 			if isFree && (best == nil || to.units < best.units) {
 				best = to
 			}
@@ -130,6 +135,7 @@ func (d *drain) takeTarget() (best *target) {
 		if best != nil {
 			best.units += int(d.units)
 			best.copies++
+			best.inGap[schedule]++
 			d.mu.Unlock()
 			return best
 		}
