@@ -175,12 +175,13 @@ func (f *farm) published(epoch wire.EpochID) (_ *wire.ActivationTxV1, effective 
 	return m.V1, effective
 }
 
-// drain returns the place of the data after it has left its disk.
-func (f *farm) drain() (place string) {
+// drain returns the place of the data after it has left its disk. Lost labels need the confirmation to compute them.
+func (f *farm) drain(isLost bool) (place string) {
 	var disk string
 	const selectDisk = "SELECT name, disks.place FROM disks JOIN post_data ON disk = name WHERE node_id = $1"
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))
-	ask(f, f.api, contract.DrainDisk(), contract.DrainRequest{Disks: []string{disk}, KeepDevice: true})
+	request := contract.DrainRequest{Disks: []string{disk}, KeepDevice: true, MayCompute: isLost}
+	ask(f, f.api, contract.DrainDisk(), request)
 	f.await("post_data WHERE node_id = $1 AND disk <> $2 AND complete", disk)
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))
 	return contract.ParsePlace(place).Disk
@@ -239,7 +240,7 @@ func TestFarm_LosesNoEpoch(t *testing.T) {
 			"complete AND tasks.units = $2 AND state IN ('completed', 'cancelled')", units)
 	}
 	resize(4, false)
-	second := f.drain()
+	second := f.drain(false)
 	a, effective := f.published(33)
 	require.Equal(t, []uint32{4, 2}, []uint32{a.NumUnits, effective})
 
@@ -247,7 +248,7 @@ func TestFarm_LosesNoEpoch(t *testing.T) {
 	f.await("post_data, disks WHERE node_id = $1 AND disks.place = $2 AND status->>'error' <> ''", "rack:"+data)
 	require.NoError(t, os.Rename(second, second+".dead"))
 	f.await("post_data WHERE node_id = $1 AND unavailable_reason <> ''")
-	require.NotEqual(t, second, f.drain())
+	require.NotEqual(t, second, f.drain(true))
 	a, effective = f.published(34)
 	require.Equal(t, []uint32{4, 4}, []uint32{a.NumUnits, effective})
 

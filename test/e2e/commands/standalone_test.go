@@ -64,7 +64,10 @@ func TestStandalone_FullOrReadOnlyDisk(t *testing.T) {
 	t.Cleanup(func() { _ = unix.Unmount(disk, unix.MNT_DETACH) })
 	dir := filepath.Join(disk, "net")
 	cli := harness.CLI{T: t, DataDir: dir}
-	require.Contains(t, cli.Refused(standalone(t)...), "not enough disk space for a database in "+dir)
+	firstAttempt := cli.Refused(standalone(t)...)
+	require.Contains(t, firstAttempt, "not enough disk space for a database in "+dir)
+	network, _, _ := strings.Cut(firstAttempt, "\n")
+	require.Contains(t, network, "first start, genesis")
 	key, err := os.ReadFile(filepath.Join(dir, "identities", "local.key"))
 	require.NoError(t, err)
 
@@ -77,7 +80,7 @@ func TestStandalone_FullOrReadOnlyDisk(t *testing.T) {
 	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT, "size=4g"))
 	node := launch(t, dir, standalone(t)...)
 	node.AwaitMatch(`identity local [0-9a-f]{8}: `)
-	require.Contains(t, node.Output(), "resumed, genesis")
+	require.Contains(t, node.Output(), network, "it is the same network, which has never run")
 	node.Interrupt()
 	again, err := os.ReadFile(filepath.Join(dir, "identities", "local.key"))
 	require.NoError(t, err)
