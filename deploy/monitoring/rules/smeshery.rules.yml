@@ -58,7 +58,7 @@ groups:
             {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, and an identity that is moved keeps proving with its old data.
             {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
-            {{- else if eq $labels.problem "WorkerLoginRefused" }}The worker runs and reaches the node, but it gets no work.
+            {{- else if eq $labels.problem "WorkerLoginRefused" }}The node does not accept the worker's certificate, or has no listener for it. So it gets no work.
             {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
             {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
@@ -149,7 +149,7 @@ groups:
             {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, and an identity that is moved keeps proving with its old data.
             {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
-            {{- else if eq $labels.problem "WorkerLoginRefused" }}The worker runs and reaches the node, but it gets no work.
+            {{- else if eq $labels.problem "WorkerLoginRefused" }}The node does not accept the worker's certificate, or has no listener for it. So it gets no work.
             {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
             {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
