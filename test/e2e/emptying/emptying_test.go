@@ -23,7 +23,7 @@ const (
 	disksPerServer      = 4
 	identitiesPerDisk   = 16
 	identitiesPerServer = disksPerServer * identitiesPerDisk
-	fileBytes           = 1 << 20
+	fileBytes           = 256 << 10
 	identityBytes       = 4 * fileBytes
 	serverBytes         = identitiesPerServer * identityBytes
 )
@@ -38,7 +38,10 @@ const (
 var settings = map[string]any{
 	"main": map[string]any{"layer-duration": "30s", "layers-per-epoch": 16, "tick-size": 1},
 	"poet": map[string]any{"phase-shift": "300s", "cycle-gap": "150s", "grace-period": "60s"},
-	"post": map[string]any{"post-labels-per-unit": identityBytes / post.LabelSize, "post-min-numunits": 1},
+	"post": map[string]any{
+		"post-labels-per-unit": identityBytes / post.LabelSize, "post-min-numunits": 1,
+		"post-k1": 26, "post-k2": 30, // a proof with 16 nonces reads most labels, as mainnet's do with 288
+	},
 	"smeshing": map[string]any{"smeshing-opts": map[string]any{
 		"smeshing-opts-numunits": 1, "smeshing-opts-scrypt": map[string]any{"n": 2},
 	}},

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	linkMegabits = 16
+	linkMegabits = 4
 	// linkRate is in bytes a second.
 	linkRate = linkMegabits * 1e6 / 8
 )
@@ -34,7 +34,7 @@ func prepareNetwork(t *testing.T) {
 // throttle lets all that some listeners send share one link. number tells the links apart.
 func throttle(t *testing.T, number int, listeners ...string) {
 	class := "1:" + strconv.Itoa(number)
-	harness.Shell(t, `tc class add dev lo parent 1: classid "$1" htb rate "$2"mbit burst 64k cburst 64k quantum 1500`,
+	harness.Shell(t, `tc class add dev lo parent 1: classid "$1" htb rate "$2"mbit burst 16k cburst 16k quantum 1500`,
 		class, strconv.Itoa(linkMegabits))
 	for _, listener := range listeners {
 		harness.Shell(t, `tc filter add dev lo parent 1: protocol ip prio 1 u32 match ip sport "$2" 0xffff flowid "$1"`,
