@@ -22,6 +22,8 @@ type Throttled struct {
 	Dir string
 	// BytesRead and BytesWritten count what has reached the device.
 	BytesRead, BytesWritten atomic.Int64
+	// WritesAreFree lets a test prepare the disk quickly.
+	WritesAreFree atomic.Bool
 
 	bytesPerSecond float64
 	busyUntil      time.Time
@@ -54,6 +56,9 @@ func runScript(tb testing.TB, script string, args ...string) {
 }
 
 func (d *Throttled) admit(a access) unix.Errno {
+	if a.isWrite && d.WritesAreFree.Load() {
+		return 0
+	}
 	bytes := a.to - a.from
 	if a.isWrite {
 		d.BytesWritten.Add(int64(bytes))

@@ -91,8 +91,10 @@ func newSite(t *testing.T, node *harness.Node, realDisks int) *site {
 
 func (s *site) measure() {
 	s.join(s.from)
+	s.from.setFreeWrites(true)
 	s.fill()
 	gap := s.awaitRegistrations()
+	s.from.setFreeWrites(false)
 	rsync := s.timeRsync()
 	s.join(s.to)
 	s.Await("the gap is near", func() bool { return time.Until(gap.Opens.AsTime()) < rsync/2 })
@@ -143,10 +145,14 @@ func (s *site) join(server *server) {
 	})
 }
 
+// fill lets the disks take turns, so that one gets labels while the others make their initial proofs.
 func (s *site) fill() {
-	for _, disk := range s.from.disks {
-		place := s.from.name + ":" + filepath.Base(disk.Dir)
-		s.cli.Run("disk", "fill", place, "--units", "1", "--count", fmt.Sprint(identitiesPerDisk), "--yes")
+	for range identitiesPerDisk {
+		for _, disk := range s.from.disks {
+			place := s.from.name + ":" + filepath.Base(disk.Dir)
+			harness.Stdout(s.T, "disk", "fill", place, "--units", "1", "--count", "1", "--yes",
+				"--data-dir", s.node.Dir)
+		}
 	}
 }
 

@@ -41,6 +41,12 @@ func (s *server) join(t *testing.T, node *harness.Node) {
 	harness.NewNode(t, filepath.Join(t.TempDir(), "worker"), args...).Launch()
 }
 
+func (s *server) setFreeWrites(areFree bool) {
+	for _, disk := range s.disks {
+		disk.WritesAreFree.Store(areFree)
+	}
+}
+
 // countFiles returns the number of label files on all disks, also of hidden ones.
 func (s *server) countFiles(t *testing.T) int {
 	found, err := filepath.Glob(filepath.Join(s.diskRoot, "*", "*", "postdata_*.bin*"))
