@@ -55,7 +55,8 @@ func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool)
 		s.setError(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
 	case d.isDiscovered(): // this lasts only while identities wait for another disk there
 		s.setError(fmt.Errorf(`%s has an empty file system; if findmnt shows the disk beneath it, unmount it; `+
-			`to use it as a new disk for the identities that were there, run "smeshery disk replace %s"`, d.Path, d.nameInCommands()))
+			`to use it as a new disk for the identities that were there, run "smeshery disk replace %s"`,
+			d.Path, d.nameInCommands()))
 	default:
 		s.setError(fmt.Errorf("%s: %w", d.Path, errNotMounted))
 	}
