@@ -110,7 +110,7 @@ suite_proving() { ## killed workers, slow disks and remote post-services
 
 suite_emptying() { ## empty a server with throttled disks, and compare the time with rsync and with the dry run
 	scripts/setup e2fsprogs iproute2 rsync
-	go_test_verbose -parallel 2 -exec 'unshare --net --mount' ./test/e2e/emptying
+	go_test_verbose -exec 'unshare --net --mount' ./test/e2e/emptying
 }
 
 suite_console() { ## the web console in Chromium

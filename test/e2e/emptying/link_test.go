@@ -31,9 +31,9 @@ func prepareNetwork(t *testing.T) {
 		echo "$1" >/sys/class/net/eth0/speed`, strconv.Itoa(linkMegabits))
 }
 
-// throttle lets all that some listeners send share one link. number tells the links apart.
-func throttle(t *testing.T, number int, listeners ...string) {
-	class := "1:" + strconv.Itoa(number)
+// throttle lets all that some listeners send share one link.
+func throttle(t *testing.T, listeners ...string) {
+	const class = "1:1"
 	harness.Shell(t, `tc class add dev lo parent 1: classid "$1" htb rate "$2"mbit burst 16k cburst 16k quantum 1500`,
 		class, strconv.Itoa(linkMegabits))
 	for _, listener := range listeners {
