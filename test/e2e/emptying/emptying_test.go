@@ -2,7 +2,6 @@ package emptying
 
 import (
 	"flag"
-	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
