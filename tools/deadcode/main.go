@@ -26,7 +26,8 @@ var exemptions = []string{
 	// Other programs import the API.
 	`api/.*`,
 	// The console's templates call these.
-	`services/api-gateway/internal/console\.frame\.(With|Verdict|Page|IsUnavailable|OutageTone|CountedEpoch)`,
+	`services/api-gateway/internal/console\.frame\.(With|Verdict|Page|IsUnavailable)`,
+	`services/api-gateway/internal/console\.frame\.(UnknownFarm|OutageTone|CountedEpoch)`,
 	`services/api-gateway/internal/console\.(identitiesView\.(Position|RowCount)|workView\.LateProofs)`,
 	// The generator of the reference lists the commands.
 	`app/cli\.Commands`,
