@@ -28,7 +28,7 @@ func newConnector(url string) *connector { return &connector{url: url, sockets: 
 
 // Connect opens one connection with the role of the login.
 func Connect(ctx context.Context, url string) (*pgx.Conn, error) {
-	return newConnector(url).connect(ctx, nil)
+	return newConnector(url).connect(ctx, new(session))
 }
 
 // CheckLogin returns why a role could not log in after a restart, with only the files as they are now. Open connections
@@ -73,8 +73,8 @@ func (c *connector) beforeConnect(ctx context.Context, cfg *pgx.ConnConfig) erro
 	return nil
 }
 
-// connect opens a connection outside of a pool. Without settings, it has the role of the login.
-func (c *connector) connect(ctx context.Context, settings map[string]string) (*pgx.Conn, error) {
+// connect opens a connection outside of a pool. In a session without settings, it has the role of the login.
+func (c *connector) connect(ctx context.Context, session *session) (*pgx.Conn, error) {
 	cfg, err := c.config(ctx, lastPassword(c.url))
 	if err != nil {
 		return nil, err
@@ -83,7 +83,6 @@ func (c *connector) connect(ctx context.Context, settings map[string]string) (*p
 	if err != nil {
 		return nil, err
 	}
-	session := &session{settings: settings}
 	if err := session.start(ctx, conn); err != nil {
 		return nil, errors.Join(err, conn.Close(ctx))
 	}

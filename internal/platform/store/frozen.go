@@ -23,7 +23,7 @@ func (db *DB) TerminateFrozen(ctx context.Context, silence time.Duration, log *s
 
 // terminateFrozen uses one connection for as long as the pool would, so that no session outlives a rotation for good.
 func (db *DB) terminateFrozen(ctx context.Context, silence time.Duration, log *slog.Logger) error {
-	conn, err := db.connector.connect(ctx, nil) // only the login, and not its role, may end its sessions
+	conn, err := db.connector.connect(ctx, new(session)) // only the login, and not its role, may end its sessions
 	if err != nil {
 		return err
 	}

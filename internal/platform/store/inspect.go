@@ -21,7 +21,7 @@ func (db *DB) Inspect(ctx context.Context, read func(Querier) error) error {
 	if waiting.Err() == nil {
 		return err
 	}
-	separate, err := db.connector.connect(ctx, db.settings)
+	separate, err := db.connector.connect(ctx, db.session)
 	if err != nil {
 		return err
 	}

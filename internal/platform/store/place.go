@@ -14,7 +14,7 @@ func (db *DB) ExecEvenIfReplaced(ctx context.Context, sql string, args ...any) e
 	if err := Exec(ctx, db, sql, args...); !errors.Is(err, ErrReplaced) {
 		return err
 	}
-	conn, err := db.connector.connect(ctx, db.settings)
+	conn, err := db.connector.connect(ctx, &session{settings: db.session.settings})
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ type DB struct {
 	*pgxpool.Pool
 	schema    string
 	connector *connector
-	settings  map[string]string
+	session   *session
 }
 
 // Open opens a pool and checks that it can connect with its role. The error is ErrSuperuser if
@@ -86,7 +86,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		pool.Close()
 		return nil, fmt.Errorf("open database: %w", err)
 	}
-	db := &DB{pool, cfg.Schema, connector, session.settings}
+	db := &DB{pool, cfg.Schema, connector, session}
 	if measured != nil {
 		measured.pool = db
 		measured.schema = cfg.Schema

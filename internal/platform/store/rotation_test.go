@@ -138,3 +138,19 @@ func TestExecEvenIfReplaced_OpensTheDatabaseToNoOtherStatement(t *testing.T) {
 	require.NoError(t, db.ExecEvenIfReplaced(t.Context(), "DELETE FROM thing"))
 	require.ErrorIs(t, db.Ping(t.Context()), store.ErrReplaced)
 }
+
+func TestInspect_AdmitsItsSeparateConnection(t *testing.T) {
+	t.Parallel()
+	var refusal error
+	db := openPool(t, store.Config{
+		URL: storetest.Services(t, storetest.URL(t, alpha)), Schema: alpha.Name, MaxConns: 1,
+		Admit: func(context.Context, store.Querier) error { return refusal },
+	})
+	only, err := db.Acquire(t.Context())
+	require.NoError(t, err)
+	defer only.Release()
+	inspect := func() error { return db.Inspect(t.Context(), func(store.Querier) error { return nil }) }
+	require.NoError(t, inspect())
+	refusal = store.ErrReplaced
+	require.ErrorIs(t, inspect(), store.ErrReplaced)
+}
