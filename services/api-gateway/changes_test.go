@@ -89,6 +89,20 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 		require.NoError(t, err)
 		require.EqualValues(t, 1<<40, drain.Load().Deletions[0].Bytes)
 	})
+	t.Run("a source that has vanished since the dry run is not computed", func(t *testing.T) {
+		db := storetest.Open(t, g.URL, "activation")
+		_, err := db.Exec(ctx, `UPDATE disks SET seen = now();
+			INSERT INTO disks (name, place, capacity, status) VALUES ('e', 'rack2:d1', 1::bigint << 50,
+				'{"listed": true, "size": 1125899906842624, "free": 1125899906842624}')`)
+		require.NoError(t, err)
+		plan, err := client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "rack1:d1", DryRun: true})
+		require.NoError(t, err)
+		require.EqualValues(t, 1, plan.Copied, plan.Effects)
+		_, err = db.Exec(ctx, "UPDATE disks SET seen = now(), present = name <> 'd'")
+		require.NoError(t, err)
+		_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "rack1:d1", Initializable: plan.Initialized})
+		require.Equal(t, codes.FailedPrecondition, status.Code(err), err)
+	})
 	t.Run("only the changes are audited", func(t *testing.T) {
 		g.audit.mu.Lock()
 		defer g.audit.mu.Unlock()

@@ -1149,7 +1149,9 @@ type DrainDiskRequest struct {
 	// Has the old copies deleted, each after the new one was verified without it.
 	Delete bool `protobuf:"varint,8,opt,name=delete,proto3" json:"delete,omitempty"`
 	// As in PruneDataRequest.
-	Deletable     uint64 `protobuf:"varint,9,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	Deletable uint64 `protobuf:"varint,9,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	// The most identities whose labels may be computed, because no disk can supply them. A dry run returns that number.
+	Initializable uint32 `protobuf:"varint,10,opt,name=initializable,proto3" json:"initializable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1243,6 +1245,13 @@ func (x *DrainDiskRequest) GetDelete() bool {
 func (x *DrainDiskRequest) GetDeletable() uint64 {
 	if x != nil {
 		return x.Deletable
+	}
+	return 0
+}
+
+func (x *DrainDiskRequest) GetInitializable() uint32 {
+	if x != nil {
+		return x.Initializable
 	}
 	return 0
 }
@@ -1365,7 +1374,9 @@ type Change struct {
 	// The command line of InviteWorker. It has a secret, which is shown only this once.
 	Command string `protobuf:"bytes,5,opt,name=command,proto3" json:"command,omitempty"`
 	// The token in that command line.
-	Token         string `protobuf:"bytes,6,opt,name=token,proto3" json:"token,omitempty"`
+	Token string `protobuf:"bytes,6,opt,name=token,proto3" json:"token,omitempty"`
+	// The identities whose labels a move computes.
+	Initialized   uint32 `protobuf:"varint,7,opt,name=initialized,proto3" json:"initialized,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1442,6 +1453,13 @@ func (x *Change) GetToken() string {
 	return ""
 }
 
+func (x *Change) GetInitialized() uint32 {
+	if x != nil {
+		return x.Initialized
+	}
+	return 0
+}
+
 type MoveIdentitiesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Names, ids, or patterns of names such as rack7-*.
@@ -1453,6 +1471,7 @@ type MoveIdentitiesRequest struct {
 	// As in DrainDiskRequest.
 	Delete        bool   `protobuf:"varint,5,opt,name=delete,proto3" json:"delete,omitempty"`
 	Deletable     uint64 `protobuf:"varint,6,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	Initializable uint32 `protobuf:"varint,7,opt,name=initializable,proto3" json:"initializable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1525,6 +1544,13 @@ func (x *MoveIdentitiesRequest) GetDelete() bool {
 func (x *MoveIdentitiesRequest) GetDeletable() uint64 {
 	if x != nil {
 		return x.Deletable
+	}
+	return 0
+}
+
+func (x *MoveIdentitiesRequest) GetInitializable() uint32 {
+	if x != nil {
+		return x.Initializable
 	}
 	return 0
 }
@@ -1685,6 +1711,7 @@ type ReplaceDiskRequest struct {
 	Destination   string `protobuf:"bytes,2,opt,name=destination,proto3" json:"destination,omitempty"`
 	Rate          uint64 `protobuf:"varint,3,opt,name=rate,proto3" json:"rate,omitempty"`
 	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	Initializable uint32 `protobuf:"varint,5,opt,name=initializable,proto3" json:"initializable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1745,6 +1772,13 @@ func (x *ReplaceDiskRequest) GetDryRun() bool {
 		return x.DryRun
 	}
 	return false
+}
+
+func (x *ReplaceDiskRequest) GetInitializable() uint32 {
+	if x != nil {
+		return x.Initializable
+	}
+	return 0
 }
 
 type PruneDataRequest struct {
@@ -2870,7 +2904,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12\x1a\n" +
 	"\blocation\x18\x05 \x01(\tR\blocation\x12&\n" +
 	"\x0fafter_first_atx\x18\x06 \x01(\bR\rafterFirstAtx\x12\x1c\n" +
-	"\tdeletable\x18\a \x01(\x04R\tdeletable\"\xfc\x01\n" +
+	"\tdeletable\x18\a \x01(\x04R\tdeletable\"\xa2\x02\n" +
 	"\x10DrainDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x16\n" +
 	"\x06cancel\x18\x02 \x01(\bR\x06cancel\x12\x17\n" +
@@ -2881,7 +2915,9 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vkeep_device\x18\a \x01(\bR\n" +
 	"keepDevice\x12\x16\n" +
 	"\x06delete\x18\b \x01(\bR\x06delete\x12\x1c\n" +
-	"\tdeletable\x18\t \x01(\x04R\tdeletable\"\xa2\x02\n" +
+	"\tdeletable\x18\t \x01(\x04R\tdeletable\x12$\n" +
+	"\rinitializable\x18\n" +
+	" \x01(\rR\rinitializable\"\xa2\x02\n" +
 	"\x11DrainDiskResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x16\n" +
 	"\x06copied\x18\x02 \x01(\rR\x06copied\x12 \n" +
@@ -2890,14 +2926,15 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\bobstacle\x18\x05 \x01(\tR\bobstacle\x12\x18\n" +
 	"\aeffects\x18\x06 \x03(\tR\aeffects\x12-\n" +
 	"\x12needs_confirmation\x18\a \x01(\bR\x11needsConfirmation\x12\x1c\n" +
-	"\tdeletable\x18\b \x01(\x04R\tdeletable\"\xcc\x01\n" +
+	"\tdeletable\x18\b \x01(\x04R\tdeletable\"\xee\x01\n" +
 	"\x06Change\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
 	"\aeffects\x18\x02 \x03(\tR\aeffects\x12-\n" +
 	"\x12needs_confirmation\x18\x03 \x01(\bR\x11needsConfirmation\x12\x1c\n" +
 	"\tdeletable\x18\x04 \x01(\x04R\tdeletable\x12\x18\n" +
 	"\acommand\x18\x05 \x01(\tR\acommand\x12\x14\n" +
-	"\x05token\x18\x06 \x01(\tR\x05token\"\xbc\x01\n" +
+	"\x05token\x18\x06 \x01(\tR\x05token\x12 \n" +
+	"\vinitialized\x18\a \x01(\rR\vinitialized\"\xe2\x01\n" +
 	"\x15MoveIdentitiesRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
@@ -2906,7 +2943,8 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x04rate\x18\x03 \x01(\x04R\x04rate\x12\x17\n" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\x16\n" +
 	"\x06delete\x18\x05 \x01(\bR\x06delete\x12\x1c\n" +
-	"\tdeletable\x18\x06 \x01(\x04R\tdeletable\"=\n" +
+	"\tdeletable\x18\x06 \x01(\x04R\tdeletable\x12$\n" +
+	"\rinitializable\x18\a \x01(\rR\rinitializable\"=\n" +
 	"\x0eAddDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x17\n" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\xba\x01\n" +
@@ -2917,12 +2955,13 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x06prefix\x18\x04 \x01(\tR\x06prefix\x12\x1a\n" +
 	"\bcoinbase\x18\x05 \x01(\tR\bcoinbase\x12\x1a\n" +
 	"\bschedule\x18\x06 \x01(\tR\bschedule\x12\x17\n" +
-	"\adry_run\x18\a \x01(\bR\x06dryRun\"w\n" +
+	"\adry_run\x18\a \x01(\bR\x06dryRun\"\x9d\x01\n" +
 	"\x12ReplaceDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12 \n" +
 	"\vdestination\x18\x02 \x01(\tR\vdestination\x12\x12\n" +
 	"\x04rate\x18\x03 \x01(\x04R\x04rate\x12\x17\n" +
-	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\x95\x01\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12$\n" +
+	"\rinitializable\x18\x05 \x01(\rR\rinitializable\"\x95\x01\n" +
 	"\x10PruneDataRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x1e\n" +
 	"\n" +

@@ -66,7 +66,9 @@ Labels are copied if any disk can supply them. Otherwise they are computed, and 
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
 			r.Disk = args[0]
 			r.DryRun = dryRun
-			return c.ReplaceDisk(ctx, r)
+			reply, err := c.ReplaceDisk(ctx, r)
+			r.Initializable = reply.GetInitialized() // the real request confirms what the dry run has shown
+			return reply, err
 		})
 }
 

@@ -45,6 +45,7 @@ func withDrain(ui *terminal.UI, c *cobra.Command, setName func(*pb.DrainDiskRequ
 			r.DryRun = dryRun
 			reply, err := c.DrainDisk(ctx, r)
 			r.Deletable = reply.GetDeletable() // the real request confirms what the dry run has shown
+			r.Initializable = reply.GetInitialized()
 			return reply, err
 		})
 }

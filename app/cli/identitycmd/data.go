@@ -78,6 +78,7 @@ loses no epoch. "smeshery identity list" shows the progress. Nothing is deleted 
 			r.DryRun = dryRun
 			reply, err := c.MoveIdentities(ctx, r)
 			r.Deletable = reply.GetDeletable() // the real request confirms what the dry run has shown
+			r.Initializable = reply.GetInitialized()
 			return reply, err
 		})
 }

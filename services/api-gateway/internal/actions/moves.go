@@ -40,6 +40,21 @@ func describeRoute(destination string, rate uint64) (text string) {
 	return text
 }
 
+// computation is a request that may lead to computing labels.
+type computation interface {
+	GetDryRun() bool
+	GetInitializable() uint32
+}
+
+// checkComputationConfirmed refuses to compute more than the dry run has shown. A source may have vanished since.
+func checkComputationConfirmed(r computation, moves *monitor.Moves) error {
+	if !r.GetDryRun() && moves.Initialized > r.GetInitializable() {
+		return refused("no disk can now supply the labels of %d identities, and computing them was not confirmed; "+
+			"repeat the command, or confirm it with that number as initializable", moves.Initialized)
+	}
+	return nil
+}
+
 // DrainDisk implements ActionService.
 func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.DrainDiskResponse, error) {
 	snapshot, err := s.Monitor.Complete(ctx)
@@ -86,6 +101,9 @@ func (s *Server) previewDrain(
 	}
 	moves, err := snapshot.PlanDrain(disks, options, datasets)
 	if err != nil {
+		return nil, nil, err
+	}
+	if err := checkComputationConfirmed(r, moves); err != nil {
 		return nil, nil, err
 	}
 	return &pb.DrainDiskResponse{
@@ -173,11 +191,11 @@ func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest
 	}
 	move.Deletions = deleted.copies
 	moves, staying := snapshot.PlanMove(datasets, &move)
-	if err := checkAllFit(moves, r.Destination); err != nil {
+	if err := cmp.Or(checkAllFit(moves, r.Destination), checkComputationConfirmed(r, moves)); err != nil {
 		return nil, err
 	}
 	change := &pb.Change{
-		Effects: moves.Effects(), Deletable: deleted.bytes,
+		Effects: moves.Effects(), Deletable: deleted.bytes, Initialized: moves.Initialized,
 		NeedsConfirmation: moves.NeedsConfirmation() || deleted.bytes > 0,
 	}
 	if staying > 0 {

@@ -46,8 +46,13 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 	if err = cmp.Or(err, checkAllFit(moves, options.Destination)); err != nil {
 		return nil, err
 	}
+	if err := checkComputationConfirmed(r, moves); err != nil {
+		return nil, err
+	}
 
-	change := &pb.Change{Effects: moves.Effects(), NeedsConfirmation: moves.NeedsConfirmation()}
+	change := &pb.Change{
+		Effects: moves.Effects(), NeedsConfirmation: moves.NeedsConfirmation(), Initialized: moves.Initialized,
+	}
 	options.MayCompute = moves.Initialized > 0
 	addDoubt(change, &preview)
 	description := fmt.Sprintf("Replace disk %.512q, moving its identities", old.Place) +

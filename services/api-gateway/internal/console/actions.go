@@ -75,8 +75,8 @@ func (c *Console) actionPage(result *pb.Change, failure error) page {
 			view.Previewed = f.entries()
 		}
 		for i := range f.Fields {
-			if f.Fields[i].IsConfirmation {
-				f.Fields[i].Value = fmt.Sprint(view.Result.GetDeletable())
+			if f.Fields[i].IsConfirmation() {
+				f.Fields[i].Value = fmt.Sprint(f.Fields[i].confirms(view.Result))
 				view.AwaitsPreview = f.Risky && view.Result == nil
 			}
 		}

@@ -34,16 +34,19 @@ type form struct {
 type field struct {
 	Name, Label, Help, Value string
 	Optional                 bool
-	// IsConfirmation marks a hidden field that the preview fills in. Until then, a risky form has only its preview.
-	IsConfirmation bool
-	Choices        []string
+	Choices                  []string
+	// confirms is set for a hidden field that the preview fills in. Until then, a risky form has only its preview.
+	confirms func(*pb.Change) uint64
 }
+
+// IsConfirmation reports whether the field is hidden, and repeats a number of the preview.
+func (f field) IsConfirmation() bool { return f.confirms != nil }
 
 // entries returns all that the user has entered, as one text.
 func (f form) entries() string {
 	entered := make(url.Values)
 	for _, field := range f.Fields {
-		if !field.IsConfirmation {
+		if !field.IsConfirmation() {
 			entered.Set(field.Name, field.Value)
 		}
 	}

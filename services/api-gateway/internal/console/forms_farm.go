@@ -20,7 +20,11 @@ var (
 		Help: "The most that is read from each disk in a second, such as 100MB.",
 	}
 	deleteField    = question("delete", "Delete the old copies")
-	deletableField = field{Name: "deletable", IsConfirmation: true}
+	deletableField = field{Name: "deletable", confirms: (*pb.Change).GetDeletable}
+
+	initializableField = field{
+		Name: "initializable", confirms: func(preview *pb.Change) uint64 { return uint64(preview.GetInitialized()) },
+	}
 )
 
 // question returns a field for yes or no. It names the flag with the same meaning, because errors refer to that flag.
@@ -34,6 +38,10 @@ func question(flag, label string) field {
 func (r *request) isYes(name string) bool { return r.text(name) == answerYes }
 
 func (r *request) deletable() uint64 { return r.numberUpTo(deletableField.Name, math.MaxInt64) }
+
+func (r *request) initializable() uint32 {
+	return uint32(r.numberUpTo(initializableField.Name, math.MaxUint32))
+}
 
 func (r *request) rate() uint64 {
 	text := r.text(rateField.Name)
@@ -110,7 +118,7 @@ func (c *Console) moveForms() []form {
 		Fields: []field{
 			{Name: "identity", Label: "Identities", Help: "Names, ids or patterns such as rack7-*."},
 			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Empty ends their moves.", Optional: true},
-			rateField, deleteField, deletableField,
+			rateField, deleteField, deletableField, initializableField,
 		},
 		do: submitChange(c.Actions.MoveIdentities, func(r *request, in *pb.MoveIdentitiesRequest) {
 			in.Identities = strings.Fields(r.text("identity"))
@@ -118,6 +126,7 @@ func (c *Console) moveForms() []form {
 			in.Rate = r.rate()
 			in.Delete = r.isYes(deleteField.Name)
 			in.Deletable = r.deletable()
+			in.Initializable = r.initializable()
 			in.DryRun = r.dryRun
 		}),
 	}, {
@@ -127,7 +136,7 @@ func (c *Console) moveForms() []form {
 			{Name: "disk", Label: "Disk", Help: diskField.Help, Optional: true},
 			{Name: "worker", Label: "Or a storage worker", Help: "All its disks are drained.", Optional: true},
 			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Empty is any disk.", Optional: true},
-			rateField, deleteField, deletableField,
+			rateField, deleteField, deletableField, initializableField,
 			question("keep-device", "The physical device stays"),
 			question("cancel", "End the drain instead"),
 		},
@@ -141,6 +150,7 @@ func (c *Console) moveForms() []form {
 			in.Rate = r.rate()
 			in.Delete = r.isYes(deleteField.Name)
 			in.Deletable = r.deletable()
+			in.Initializable = r.initializable()
 			in.KeepDevice = r.isYes("keep-device")
 			in.Cancel = r.isYes("cancel")
 			in.DryRun = r.dryRun
@@ -151,12 +161,13 @@ func (c *Console) moveForms() []form {
 		Fields: []field{
 			diskField,
 			{Name: "to", Label: "With", Help: "Empty is the new disk that is mounted in its place.", Optional: true},
-			rateField,
+			rateField, initializableField,
 		},
 		do: submitChange(c.Actions.ReplaceDisk, func(r *request, in *pb.ReplaceDiskRequest) {
 			in.Disk = r.text("disk")
 			in.Destination = r.text("to")
 			in.Rate = r.rate()
+			in.Initializable = r.initializable()
 			in.DryRun = r.dryRun
 		}),
 	}}
@@ -169,7 +180,7 @@ func (c *Console) drain(ctx context.Context, in *pb.DrainDiskRequest) (*pb.Chang
 		return nil, err
 	}
 	return &pb.Change{
-		Action: reply.Action, Effects: reply.Effects,
+		Action: reply.Action, Effects: reply.Effects, Initialized: reply.Initialized,
 		NeedsConfirmation: reply.NeedsConfirmation, Deletable: reply.Deletable,
 	}, nil
 }
