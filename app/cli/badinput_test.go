@@ -88,6 +88,19 @@ func TestStandalone_RefusesPortsInUse(t *testing.T) {
 	}
 }
 
+func TestStatus_ShowsWhyTheNodeHasExited(t *testing.T) {
+	dir := t.TempDir()
+	status := func() string { return commandsOf(t, "-d", dir)(exitError, "status") }
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "network.json"), []byte("half a file"), 0o600))
+	require.NotContains(t, status(), "exited")
+
+	require.Contains(t, refused(t, "--data-dir", dir), "network.json")
+	require.Regexp(t, `its last process has exited at .*network\.json`, status())
+
+	require.Contains(t, refused(t, "--data-dir", dir, "--config", "absent.json"), "absent.json")
+	require.Contains(t, status(), "absent.json")
+}
+
 func TestStandalone_RefusesForeignDirectoryAndExposedKey(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "genesis.json"), []byte("{}"), 0o600))

@@ -195,10 +195,17 @@ func DialSocket(ctx context.Context, set *pflag.FlagSet, dir *string) (*grpc.Cli
 		return nil, fmt.Errorf("%w; run the command as the node's user", err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w in %s; start it, wait until it has started, or name another with --data-dir "+
-			"or --api", ErrNoNode, *dir)
+		return nil, noNodeIn(*dir)
 	}
 	return conn, nil
+}
+
+func noNodeIn(dir string) error {
+	if failure := datadir.LastFailure(dir); failure != "" {
+		return fmt.Errorf("%w in %s; its last process has exited %s", ErrNoNode, dir, failure)
+	}
+	return fmt.Errorf("%w in %s; start it, wait until it has started, or name another with --data-dir or --api",
+		ErrNoNode, dir)
 }
 
 // Print prints a reply as JSON, or as the table that show writes. A status fails the command unless all is well.

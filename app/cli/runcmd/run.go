@@ -32,9 +32,11 @@ func New(ui *terminal.UI) *cobra.Command {
 	text := fmt.Sprintf(runText, strings.Join(node.Services(), ", "))
 	var c *cobra.Command
 	c = nodeconfig.Command(ui, "run", "run a node, or a worker or server for it", text, network.MainnetName,
-		nodeconfig.ResolveFrom(config.Input{}),
+		recordingResolver(config.Input{}),
 		func(ctx context.Context, cfg *config.Config) error {
-			return runServices(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()), nil)
+			return recordingFailure(cfg.Main.DataFolder, func() error {
+				return runServices(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()), nil)
+			})
 		})
 	nodeconfig.Show(c.Flags(), network.MainnetName, "smeshing-start", "coinbase", "identities", "disk",
 		"smeshing-opts-numunits", "bootnodes", "target", "nats", "database")

@@ -39,9 +39,11 @@ func Standalone(ui *terminal.UI) *cobra.Command {
 	in := config.Input{Preset: network.StandaloneName, Standalone: true}
 	var c *cobra.Command
 	c = nodeconfig.Command(ui, "standalone", "run a whole network in one process", standaloneText, in.Preset,
-		nodeconfig.ResolveFrom(in),
+		recordingResolver(in),
 		func(ctx context.Context, cfg *config.Config) error {
-			return prepareStandalone(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()))
+			return recordingFailure(cfg.Main.DataFolder, func() error {
+				return prepareStandalone(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()))
+			})
 		})
 	nodeconfig.Show(c.Flags(), in.Preset, "identities", "coinbase", "layer-duration", "layers-per-epoch")
 	return c

@@ -79,7 +79,11 @@ func (w *postWorker) run(ctx context.Context, addresses string, flagsOfRole ...s
 	if lastValue(w.flags, "gpu-workers") != "" {
 		return command.Usagef("--gpu-workers is a flag of the node, which tells its workers")
 	}
-	dir := cmp.Or(lastValue(w.flags, "data-dir", "data-folder"), os.Getenv("SMESHERY_MAIN_DATA_FOLDER"), w.defaultDir)
+	dir := cmp.Or(dataDirIn(w.flags), os.Getenv("SMESHERY_MAIN_DATA_FOLDER"), w.defaultDir)
+	return recordingFailure(dir, func() error { return w.runIn(ctx, dir, addresses, flagsOfRole) })
+}
+
+func (w *postWorker) runIn(ctx context.Context, dir, addresses string, flagsOfRole []string) error {
 	log := w.ui.Logger(slog.LevelInfo)
 	member, err := w.join.logIn(ctx, addresses, dir, log)
 	if err != nil {
