@@ -35,7 +35,7 @@ to do     Mount its disk. If the file is lost for good, run
           `+"`smeshery identity initialize a.key`"+`, which computes only the missing
           labels.
 cost      It costs 12 SMH in each epoch.
-causes    - A proof has failed
+leads to  - A proof has failed
           - An ATX is missed
 
 notice  The node syncs

@@ -38,7 +38,7 @@ func Problem(w io.Writer, p *pb.Problem) {
 	optionalRow(w, "", cmp.Or(p.Detail, p.Meaning))
 	optionalRow(w, "to do", p.Resolution)
 	optionalRow(w, "cost", p.Cost)
-	label := "causes"
+	label := "leads to"
 	for _, consequence := range p.Consequences {
 		terminal.Row(w, label, "- "+consequence.Summary)
 		label = ""
