@@ -47,6 +47,8 @@ type finding struct {
 	duration *time.Duration
 	// lostIn is the layer or the epoch of a loss.
 	lostIn uint32
+	// keepsEarning is set if the identity loses no income by this finding, however long it lasts.
+	keepsEarning bool
 }
 
 // findings has the findings of all identities, by cause.

@@ -22,6 +22,7 @@ func (v *FarmView) checkTasks(all findings) {
 	for i := range v.rows.tasks {
 		task := &v.rows.tasks[i]
 		found := finding{identity: v.Identity(task.Node), subject: task.Kind.String()}
+		found.keepsEarning = v.isMove(task) && v.disks[task.Disk].isUsable() // it proves with its old data
 		switch {
 		case v.waitsForItsSource(task): // its disk or its data has a problem, which is the cause
 		case v.keepsFailing(task):

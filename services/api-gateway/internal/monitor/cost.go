@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/dustin/go-humanize/english"
@@ -21,9 +22,10 @@ type cost struct {
 
 func (v *FarmView) costOf(all []problem, epoch uint32) (c cost) {
 	var current, next uint64
+	concernsAll := slices.ContainsFunc(all, func(p problem) bool { return !p.Partial })
+	endangered := endangeredBy(all)
 	for _, identity := range v.identities {
-		concerns := func(p problem) bool { return !p.Partial || p.explainsFor[identity.Id] }
-		if !slices.ContainsFunc(all, concerns) {
+		if !concernsAll && !endangered[identity.Id] {
 			continue
 		}
 		c.identities++
@@ -40,6 +42,22 @@ func (v *FarmView) costOf(all []problem, epoch uint32) (c cost) {
 	// The share that one identity loses goes to the others. So the better epoch of each would add up to too much.
 	c.atStake = max(current, next)
 	return c
+}
+
+// endangeredBy returns the identities that may lose income by some problems that are Partial.
+func endangeredBy(all []problem) scope {
+	endangered := make(scope)
+	for i := range all {
+		if len(all[i].findings) == 0 {
+			maps.Copy(endangered, all[i].explainsFor)
+		}
+		for _, found := range all[i].findings {
+			if !found.keepsEarning {
+				endangered[found.identity.Id] = true
+			}
+		}
+	}
+	return endangered
 }
 
 // String returns sentences on the cost; empty if nothing is at stake.

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
@@ -31,4 +32,21 @@ func TestCost_NeverExceedsWhatAnEpochPays(t *testing.T) {
 		require.LessOrEqual(t, c.atStake, max(current.total.WithoutLosses(), next.total.WithoutLosses()))
 		require.LessOrEqual(t, max(c.lostNow, c.lostLater), c.atStake)
 	})
+}
+
+func TestCost_NoneForAMoveThatFails(t *testing.T) {
+	failing := func(kind contract.TaskKind, moveTo string) scope {
+		s := newStory()
+		s.lasting(func(f *farm) {
+			f.disks[1].Status.Free = 1 << 50
+			task := f.addTask(kind, f.steps[0].Node, midRound, false)
+			task.MoveTo = moveTo
+			task.HasSource = moveTo != ""
+			fails(task)
+		})
+		require.Equal(t, []string{"TaskFailing"}, namesOf(s.status.Problems))
+		return endangeredBy(s.farm.problems)
+	}
+	require.Empty(t, failing(contract.PostInit, "rack1"))
+	require.NotEmpty(t, failing(contract.PostProve, ""))
 }
