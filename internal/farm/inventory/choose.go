@@ -116,7 +116,8 @@ func (p *Plan) whyUnavailable() string {
 	case !p.Home.Available():
 		return p.Home.Status.Error
 	case p.Used == nil:
-		return fmt.Sprintf("its PoST data is missing on its disk (%s)%s", p.Home.Place, remedy)
+		return fmt.Sprintf("its PoST data is missing on its disk (%s), which is mounted; its directory is gone, or "+
+			`has other data now: put the data back, or run "smeshery identity initialize"`, p.Home.Place)
 	case p.Used.Invalid && p.Used.Flaw != "": // the labels may all be there, so the class of the flaw has the advice
 		return p.Used.Flaw
 	case p.Used.Invalid, p.Finished:
