@@ -66,9 +66,8 @@ spec:
             description: WorkerPoolSpec has one kind of workers, or both.
             properties:
               gpu:
-                description: |-
-                  GPU workers, for all storage workers of the release. Unless a pool has them, storage workers compute labels
-                  on their own cores.
+                description: GPU workers, for all storage workers of the release.
+                  Unless a pool has them, new data waits.
                 properties:
                   image:
                     description: A build of smeshery-opencl with the driver. The default

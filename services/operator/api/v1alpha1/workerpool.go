@@ -36,8 +36,7 @@ type WorkerPool struct {
 // +kubebuilder:validation:XValidation:rule="has(self.gpu) || has(self.k2pow)",message="gpu or k2pow is required"
 type WorkerPoolSpec struct {
 	Release Release `json:"release"`
-	// GPU workers, for all storage workers of the release. Unless a pool has them, storage workers compute labels
-	// on their own cores.
+	// GPU workers, for all storage workers of the release. Unless a pool has them, new data waits.
 	GPU *GPUWorkers `json:"gpu,omitempty"`
 	// Workers that help the storage workers in each cycle gap.
 	K2Pow *K2PowWorkers `json:"k2pow,omitempty"`
