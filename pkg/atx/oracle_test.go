@@ -18,13 +18,13 @@ import (
 // ordered lists. For any combination of broken rules, both implementations must report
 // the same rule, after the same verifications.
 
-// broke is a rule and whether it is broken. Rules after a broken one are not evaluated.
-type broke struct {
+// ruleCheck is a rule and whether it is broken. Rules after a broken one are not evaluated.
+type ruleCheck struct {
 	rule Rule
 	is   func() bool
 }
 
-func firstOf(list []broke) Rule {
+func firstOf(list []ruleCheck) Rule {
 	for _, b := range list {
 		if b.is() {
 			return b.rule
@@ -149,7 +149,7 @@ func (o *oracle) v1(a *wire.ActivationTxV1) Rule {
 	declared, hasUnits, _ := o.state.Units(a.PrevATXID, id)
 	proof, hasPoet := o.state.poets[ref]
 	o.row = Row{EffectiveUnits: 0, VRFNonce: nonce}
-	return firstOf([]broke{
+	return firstOf([]ruleCheck{
 		{RuleNoNIPost, func() bool { return a.NIPost == nil }},
 		{RulePublishEpoch, func() bool { return a.PublishEpoch > oracleEpoch+1 }},
 		{RuleEmptyPositioning, func() bool { return a.PositioningATXID == wire.ATXID{} }},

@@ -41,7 +41,7 @@ func (o *oracle) v2(a *wire.ActivationTxV2) Rule {
 	}
 	wed, _ := o.stored(wedding)
 	o.row = Row{VRFNonce: a.VRFNonce}
-	return firstOf(slices.Concat([]broke{
+	return firstOf(slices.Concat([]ruleCheck{
 		{RuleEmptyPositioning, func() bool { return a.PositioningATX == wire.ATXID{} }},
 		{RuleNoSelfMarriage, func() bool {
 			return len(a.Marriages) > 0 && !slices.ContainsFunc(a.Marriages, func(c wire.MarriageCertificate) bool {
@@ -61,7 +61,7 @@ func (o *oracle) v2(a *wire.ActivationTxV2) Rule {
 		{RuleInitialPost, func() bool {
 			return initial && o.badPost(id, a.Initial.CommitmentATX, wire.Hash32{}, declared, &a.Initial.Post, true)
 		}},
-	}, o.previousV2(a), []broke{
+	}, o.previousV2(a), []ruleCheck{
 		{RuleMergedMarriages, func() bool { return merged && len(a.Marriages) > 0 }},
 		{RuleMarriageIndexTwice, func() bool {
 			return merged && len(slices.Compact(slices.Sorted(slices.Values(indices)))) < len(indices)
@@ -75,30 +75,30 @@ func (o *oracle) v2(a *wire.ActivationTxV2) Rule {
 				})
 		}},
 		{RulePositioningEpoch, func() bool { return o.young(a.PositioningATX, a.PublishEpoch) }},
-	}, o.spousesV2(a), []broke{
+	}, o.spousesV2(a), []ruleCheck{
 		{RuleCommitmentEpoch, func() bool { return initial && o.young(a.Initial.CommitmentATX, a.PublishEpoch) }},
 		{RulePreviousEpoch, func() bool {
 			return slices.ContainsFunc(a.PreviousATXs, func(id wire.ATXID) bool { return o.young(id, a.PublishEpoch) })
 		}},
 		{RuleMarriageATX, func() bool { return merged && *a.MarriageATX != wedding }},
 		{RuleMarriageRecent, func() bool { return merged && wed.PublishEpoch+2 > a.PublishEpoch }},
-	}, o.postsV2(a, set), []broke{
+	}, o.postsV2(a, set), []ruleCheck{
 		{RuleSignerNotIncluded, func() bool { return !initial && !slices.Contains(indices, 0) }},
 		{RuleVRFNonce, func() bool { return !initial && o.badNonce(id, gold, declared, oracleLabels, a.VRFNonce) }},
 	}))
 }
 
 // previousV2 checks the previous ATXs in order.
-func (o *oracle) previousV2(a *wire.ActivationTxV2) (list []broke) {
+func (o *oracle) previousV2(a *wire.ActivationTxV2) (list []ruleCheck) {
 	for _, id := range a.PreviousATXs {
 		list = append(list,
-			broke{RulePreviousEmpty, func() bool { return id == wire.ATXID{} }},
-			broke{RulePreviousGolden, func() bool { return id == gold }})
+			ruleCheck{RulePreviousEmpty, func() bool { return id == wire.ATXID{} }},
+			ruleCheck{RulePreviousGolden, func() bool { return id == gold }})
 	}
 	return list
 }
 
-func (o *oracle) spousesV2(a *wire.ActivationTxV2) (list []broke) {
+func (o *oracle) spousesV2(a *wire.ActivationTxV2) (list []ruleCheck) {
 	var before []wire.NodeID
 	for _, c := range a.Marriages {
 		id := alice.NodeID()
@@ -108,18 +108,18 @@ func (o *oracle) spousesV2(a *wire.ActivationTxV2) (list []broke) {
 		others := slices.Clone(before)
 		before = append(before, id)
 		list = append(list,
-			broke{RuleReferenceGolden, func() bool { return c.ReferenceAtx == gold }},
-			broke{RuleMarriageSignature, func() bool {
+			ruleCheck{RuleReferenceGolden, func() bool { return c.ReferenceAtx == gold }},
+			ruleCheck{RuleMarriageSignature, func() bool {
 				return !o.Verifier.Verify(signing.Marriage, id, a.SmesherID[:], c.Signature)
 			}},
-			broke{RuleMarriageTwice, func() bool { return slices.Contains(others, id) }})
+			ruleCheck{RuleMarriageTwice, func() bool { return slices.Contains(others, id) }})
 	}
 	return list
 }
 
 // postsV2 implements spec 04 §10.16–19 and 21.
-func (o *oracle) postsV2(a *wire.ActivationTxV2, set []wire.NodeID) (list []broke) {
-	var members, weights, proofs []broke
+func (o *oracle) postsV2(a *wire.ActivationTxV2, set []wire.NodeID) (list []ruleCheck) {
+	var members, weights, proofs []ruleCheck
 	for i := range a.NiPosts {
 		n := &a.NiPosts[i]
 		var units uint32
@@ -128,12 +128,12 @@ func (o *oracle) postsV2(a *wire.ActivationTxV2, set []wire.NodeID) (list []brok
 			p := &n.Posts[j]
 			var owner wire.NodeID
 			list = append(list,
-				broke{RuleMarriageIndex, func() bool { return p.MarriageIndex >= uint32(len(set)) }},
-				broke{RulePrevIndex, func() bool {
+				ruleCheck{RuleMarriageIndex, func() bool { return p.MarriageIndex >= uint32(len(set)) }},
+				ruleCheck{RulePrevIndex, func() bool {
 					owner = set[p.MarriageIndex]
 					return a.Initial == nil && p.PrevATXIndex >= uint32(len(a.PreviousATXs))
 				}},
-				broke{RulePreviousWithoutID, func() bool {
+				ruleCheck{RulePreviousWithoutID, func() bool {
 					effective := p.NumUnits
 					if a.Initial == nil {
 						declared, ok, _ := o.state.Units(a.PreviousATXs[p.PrevATXIndex], owner)
@@ -145,7 +145,7 @@ func (o *oracle) postsV2(a *wire.ActivationTxV2, set []wire.NodeID) (list []brok
 					units += effective
 					return false
 				}})
-			proofs = append(proofs, broke{RulePost, func() bool {
+			proofs = append(proofs, ruleCheck{RulePost, func() bool {
 				commitment := gold
 				if a.Initial != nil {
 					commitment = a.Initial.CommitmentATX
@@ -155,12 +155,12 @@ func (o *oracle) postsV2(a *wire.ActivationTxV2, set []wire.NodeID) (list []brok
 				return o.badPost(owner, commitment, wire.Hash32(n.Challenge), p.NumUnits, &p.Post, false)
 			}})
 		}
-		members = append(members, broke{RuleMembership, func() bool {
+		members = append(members, ruleCheck{RuleMembership, func() bool {
 			indices, leaves := membersV2(a, n)
 			ok, err := merkletest.Verify(merkletest.Blake3, indices, leaves, n.Membership.Nodes, proof.Statement[:])
 			return err != nil || !ok
 		}})
-		weights = append(weights, broke{RuleWeight, func() bool { return o.weigh(units, proof.Leaves) }})
+		weights = append(weights, ruleCheck{RuleWeight, func() bool { return o.weigh(units, proof.Leaves) }})
 	}
 	return slices.Concat(list, members, weights, proofs)
 }

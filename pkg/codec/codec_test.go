@@ -211,11 +211,11 @@ func TestCoder_RetainsFirstError(t *testing.T) {
 	c := &Coder{reading: true, buf: make([]byte, 100), depth: MaxNested}
 	c.Fail(first)
 	c.Fail(ErrEOF)
-	e := drawnOnce
+	e := withoutLists
 	e.Serialize(c)
 	require.ErrorIs(t, c.Err(), first)
 	require.Zero(t, c.off)
-	require.Equal(t, drawnOnce, e)
+	require.Equal(t, withoutLists, e)
 
 	w := &Coder{depth: MaxNested}
 	w.Fail(first)
@@ -224,8 +224,8 @@ func TestCoder_RetainsFirstError(t *testing.T) {
 	require.Empty(t, w.buf)
 }
 
-// drawnOnce has no lists, because failed decoding may clear them.
-var drawnOnce = everything{Plain8: 1, Plain64: 2, C16: 3, C64: 4, Flag: true}
+// withoutLists has no lists, because failed decoding may clear them.
+var withoutLists = everything{Plain8: 1, Plain64: 2, C16: 3, C64: 4, Flag: true}
 
 func TestAppend_PreservesPrefix(t *testing.T) {
 	before := []byte("before")

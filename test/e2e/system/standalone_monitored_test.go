@@ -1,7 +1,6 @@
 package system
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"testing"
@@ -97,19 +96,11 @@ func monitored(t *testing.T, prometheus string) {
 
 func waitForSeries(t *testing.T, prometheus, expr string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	defer cancel()
-	poll := time.NewTicker(500 * time.Millisecond)
-	defer poll.Stop()
-	for {
-		n, err := monitoringtest.Series(ctx, prometheus, expr)
-		if err == nil && n > 0 {
-			return
-		}
-		select {
-		case <-ctx.Done():
-			require.Fail(t, "the network does not get there", "%s: %v", expr, err)
-		case <-poll.C:
-		}
-	}
+	var series int
+	var err error
+	exists := harness.Within(3*time.Minute, 500*time.Millisecond, func() bool {
+		series, err = monitoringtest.Series(t.Context(), prometheus, expr)
+		return err == nil && series > 0
+	})
+	require.True(t, exists, "the network does not get to %s: %v", expr, err)
 }

@@ -67,7 +67,7 @@ func TestLimits_DisksOfOneWorker(t *testing.T) {
 	require.ErrorIs(t, err, bus.Conflict)
 }
 
-func TestRoom_BelongsToTheFileSystem(t *testing.T) {
+func TestFreeSpace_BelongsToTheFileSystem(t *testing.T) {
 	q := queue(t, Config{})
 	shared := contract.DiskStatus{FreeForData: 3 * unit, FileSystem: "one"}
 	q.advance(t, 0, "w", "v")
