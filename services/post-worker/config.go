@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -113,6 +114,8 @@ type Service struct {
 	gpus      gpuWorkers
 	running   *running
 	delegates delegates
+	// reportErr is the result of the last report; nil before the first one.
+	reportErr atomic.Pointer[error]
 	// One copy and one repair at a time may use an engine beside the initializations.
 	gapSlot, repairSlot *semaphore.Weighted
 }
@@ -141,7 +144,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		s.pow = s.localPow
 	}
 	var err error
-	if s.key, err = transfer.NewKey(); err != nil {
+	if s.key, err = transfer.NewKey(cfg.Place); err != nil {
 		return nil, fmt.Errorf("post-worker: %w", err)
 	}
 	s.metrics = newMetrics(deps.Registry)

@@ -42,7 +42,9 @@ func (s *Service) report(ctx context.Context, lanes []*lane, server func() contr
 		})
 		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 		request := contract.ReportRequest{Worker: s.worker, Report: r, Results: requests.unsentResults()}
-		if reply, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request); err != nil {
+		reply, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request)
+		s.reportErr.Store(&err)
+		if err != nil {
 			s.deps.Log.Debug("worker report failed", "err", err)
 		} else {
 			requests.setOpen(reply.Requests)
@@ -51,6 +53,18 @@ func (s *Service) report(ctx context.Context, lanes []*lane, server func() contr
 		cancel()
 		_ = requests.reportNow.Sleep(ctx, actor.OnBeat(time.Now(), contract.WorkerReportInterval))
 	}
+}
+
+// whyUnreported returns why the node gets no reports; nil if it does. The error of the connection comes first,
+// because a report often ends with its timeout before it has that error.
+func (s *Service) whyUnreported() error {
+	if err := s.deps.Bus.Ready(); err != nil {
+		return err
+	}
+	if last := s.reportErr.Load(); last != nil {
+		return *last
+	}
+	return nil
 }
 
 // refusal returns why the queue refuses one of the disks; empty if it refuses none.

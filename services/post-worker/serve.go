@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
+	"net"
+	"strconv"
 	"sync"
 	"time"
 
@@ -31,7 +34,7 @@ func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (func() cont
 	if s.cfg.CopyListener == "" || !s.cfg.mayHaveDisks() {
 		return func() contract.LabelServer { return contract.LabelServer{Key: s.key.Fingerprint} }, nil
 	}
-	server, err := transfer.Listen(ctx, s.cfg.CopyListener, s.key, s.openForReader, s.deps.Log)
+	server, err := s.listenForCopies(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("--copy-listener: %w", err)
 	}
@@ -44,6 +47,29 @@ func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (func() cont
 		addresses = addresses[:min(len(addresses), contract.MaxLabelAddresses)]
 		return contract.LabelServer{Key: s.key.Fingerprint, Addresses: addresses}
 	}, nil
+}
+
+// listenForCopies prefers the same port at each start if any port will do. The node can then probe a worker that
+// cannot tell it a new address.
+func (s *Service) listenForCopies(ctx context.Context) (*transfer.Server, error) {
+	cfg := transfer.ServerConfig{
+		Address: s.cfg.CopyListener, Key: s.key, Open: s.openForReader, Failure: s.whyUnreported, Log: s.deps.Log,
+	}
+	if host, port, _ := net.SplitHostPort(cfg.Address); port == "0" {
+		preferred := cfg
+		preferred.Address = net.JoinHostPort(host, s.cfg.preferredPort())
+		if server, err := transfer.Listen(ctx, preferred); err == nil {
+			return server, nil
+		}
+	}
+	return transfer.Listen(ctx, cfg)
+}
+
+// preferredPort differs among the workers of a machine. It is above the ports that Linux gives to connections.
+func (c *Config) preferredPort() string {
+	const first, count = 61000, 4000
+	hash := crc32.ChecksumIEEE([]byte(c.Place + c.StateDir))
+	return strconv.Itoa(first + int(hash%count))
 }
 
 // openForReader implements transfer.Opener.

@@ -298,10 +298,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="WorkerLoginRefused"
+      - problem="WorkerCertificateRefused"
     target_matchers:
       - part_of="smeshery"
-      - cause="WorkerLoginRefused"
+      - cause="WorkerCertificateRefused"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"

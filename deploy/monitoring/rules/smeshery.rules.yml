@@ -58,14 +58,14 @@ groups:
             {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, and an identity that is moved keeps proving with its old data.
             {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
-            {{- else if eq $labels.problem "WorkerLoginRefused" }}The node does not accept the worker's certificate, or has no listener for it. So it gets no work.
+            {{- else if eq $labels.problem "WorkerCertificateRefused" }}The node does not accept the worker's certificate, or has no listener for it. So it gets no work.
             {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
             {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but reports neither progress nor an error.
-            {{- else if eq $labels.problem "WorkerLost" }}The worker was killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
+            {{- else if eq $labels.problem "WorkerLost" }}The worker was stopped or killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
             {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data waits, because cores would need months.
             {{- else if eq $labels.problem "TaskFailed" }}A task has ended without a result: no attempt can succeed, its worker was lost, or its deadline has passed.
             {{- else if eq $labels.problem "WorkerResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the work. Samples limit the earlier wrong labels of a GPU worker to about 8 MiB, which proofs skip.
@@ -149,14 +149,14 @@ groups:
             {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, and an identity that is moved keeps proving with its old data.
             {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. The identities on that disk can neither initialize nor prove. Those on other disks continue.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
-            {{- else if eq $labels.problem "WorkerLoginRefused" }}The node does not accept the worker's certificate, or has no listener for it. So it gets no work.
+            {{- else if eq $labels.problem "WorkerCertificateRefused" }}The node does not accept the worker's certificate, or has no listener for it. So it gets no work.
             {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
             {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but reports neither progress nor an error.
-            {{- else if eq $labels.problem "WorkerLost" }}The worker was killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
+            {{- else if eq $labels.problem "WorkerLost" }}The worker was stopped or killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
             {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data waits, because cores would need months.
             {{- else if eq $labels.problem "TaskFailed" }}A task has ended without a result: no attempt can succeed, its worker was lost, or its deadline has passed.
             {{- else if eq $labels.problem "WorkerResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the work. Samples limit the earlier wrong labels of a GPU worker to about 8 MiB, which proofs skip.

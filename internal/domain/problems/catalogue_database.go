@@ -114,6 +114,7 @@ var (
 			"DatabaseErrors", "Overloaded", "RequestsFailing", "ProcessUnable", "ServiceStarting", "WorkerLost",
 		},
 		Logs:       []string{"postgres disconnected; services wait for it"},
+		AnyLog:     true,
 		Summary:    "Postgres cannot be reached",
 		Refines:    errclass.Refused,
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",

@@ -18,7 +18,7 @@ var workProblems = []*Problem{
 	TaskFailing,
 	DiskUnavailable,
 	WorkerRefused,
-	WorkerLoginRefused,
+	WorkerCertificateRefused,
 	PostDataUnavailable,
 	PostDataWithoutKey,
 	NoSpaceForData,
@@ -95,8 +95,8 @@ var (
 		Resolution: "If two machines have the same name, stop the second one, and give it its own with `smeshery " +
 			"worker invite`. If a worker has too many disks, remove old ones with `smeshery disk forget`.",
 	}
-	WorkerLoginRefused = &Problem{
-		Name: "WorkerLoginRefused", For: 40 * time.Second, Severity: Warning, Partial: true,
+	WorkerCertificateRefused = &Problem{
+		Name: "WorkerCertificateRefused", For: 40 * time.Second, Severity: Warning, Partial: true,
 		Check: rises(metric("activation_worker_refusals_total").by("worker"), 0, 30*time.Second),
 		// A certificate can expire while its worker is off.
 		Latency:    mainnetEpoch,
@@ -105,7 +105,7 @@ var (
 		Summary:    "The node refuses the worker {subject}",
 		Meaning:    "The node does not accept the worker's certificate, or has no listener for it. So it gets no work.",
 		Diagnosis:  "Activation's log `worker refused` has the reason.",
-		Resolution: errclass.WorkerLogin.Advice(),
+		Resolution: errclass.WorkerCertificate.Advice(),
 	}
 	PostDataWithoutKey = &Problem{
 		Name: "PostDataWithoutKey", For: 10 * time.Minute, Severity: Warning,
@@ -162,9 +162,10 @@ var (
 		Name: "WorkerLost", For: 10 * time.Second, Severity: Warning, Partial: true, Transient: true,
 		CanCause: []string{"DiskUnavailable"},
 		Summary:  "A worker has stopped reporting",
-		Meaning: "The worker was killed, hangs, or has lost its connection. Identities on its disks can " +
+		Meaning: "The worker was stopped or killed, hangs, or has lost its connection. Identities on its disks can " +
 			"neither initialize nor prove.",
-		Diagnosis:  "Whether the process is running; its logs; its connection to NATS.",
+		Diagnosis: "Outside Kubernetes, `smeshery status` shows what the node finds at the worker's " +
+			"`--copy-listener`. The worker's log has its errors.",
 		Resolution: errclass.Silent.Advice(),
 		Advice:     adviseOnMissingWorker,
 	}

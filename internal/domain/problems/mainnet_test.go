@@ -185,7 +185,7 @@ func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
 					*h.SampleCount++
 				}
 			}
-			if name == "RequestsFailing" || name == "WorkerLoginRefused" {
+			if name == "RequestsFailing" || name == "WorkerCertificateRefused" {
 				countAgain(families)
 			}
 		}

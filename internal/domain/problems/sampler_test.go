@@ -88,7 +88,7 @@ const (
 var checks = [][4]string{
 	{`state_lease_changes_total{event="acquired"} 9; state_lease_changes_total{event="lost"} %s`, "2", "3",
 		"Overloaded: state lost leases 3 times in 15 minutes"},
-	{`activation_worker_refusals_total{worker="a"} %s`, "0", "1", "WorkerLoginRefused"},
+	{`activation_worker_refusals_total{worker="a"} %s`, "0", "1", "WorkerCertificateRefused"},
 	{`process_log_lines_dropped_total %s`, "0", "2", "LogLinesDropped: A process has dropped 2 lines of its log"},
 	{`process_disk_read_only{directory="data"} %s`, "0", "1", "DiskReadOnly: The data directory cannot be written"},
 	{`process_failing_seconds{component="state",operation="a"} %s`, "0", "40", "LayerWorkFailing"},

@@ -27,6 +27,8 @@ var advice = map[Class]string{
 		"is frozen (`fsfreeze`) or has lost its drive or its server. A dead mount is detached with `umount -l`.",
 	NotMounted: "Mount the disk at that path again. If the disk is lost for good, `smeshery disk drain` makes " +
 		"its data again on other disks.",
+	DeadMount: "The file system is still mounted, but its drive, its server or its daemon is gone. Bring that back; " +
+		"`dmesg` on its machine may say more. Then detach the mount with `umount -l`, and mount it again.",
 	NotServed: "The worker does not look at the path of that disk. Compare its `--disk-root` and `--disk` with the " +
 		"mounts of its machine. If the disk has left the machine for good, run `smeshery disk drain`.",
 	NotFound: "That path does not exist. Put back what was moved or deleted, mount its file system, or correct " +
@@ -59,9 +61,8 @@ var advice = map[Class]string{
 	AddressInUse: "Another socket has that address; `ss -lnp` names its process. Stop that process, or " +
 		"configure another address.",
 	DNS: "The name cannot be resolved. Check its spelling, its DNS record, and the resolver of that machine.",
-	Silent: "The node knows only that the reports have ended. If the worker is stopped, start it. Otherwise " +
-		"read its log, which names a fault of the network or of TLS, and check whether it is frozen. If its " +
-		"machine is lost for good, run `smeshery worker drain`.",
+	Silent: "If the worker is stopped, start it. Otherwise read its log, which names a fault of the network or of " +
+		"TLS, and check whether it is frozen. If its machine is lost for good, run `smeshery worker drain`.",
 	Timeout: "There was no reply in time, which does not tell why. Check whether the other side is frozen, " +
 		"overloaded or cut off.",
 	CertificateExpired: "The certificate is not valid at this time. If the clocks of both machines are right, " +
@@ -75,8 +76,16 @@ var advice = map[Class]string{
 	NotTLS: "The other side does not speak TLS. Check the address, and whether both sides are configured for " +
 		"TLS.",
 	Login: "The server does not accept the login. Correct the credentials, or allow them on the server.",
-	WorkerLogin: "If that machine is to be this worker, and the node's clock is right, run " +
+	WorkerCertificate: "If that machine is to be this worker, and the node's clock is right, run " +
 		"`smeshery worker invite NAME`, and start the worker with the new token. Its data stays.",
+	WorkerDown: "A machine replies at the worker's address, but no worker does. If the worker is stopped, start it; " +
+		"`smeshery status` with its `--data-dir` shows the error with which it has exited. If it runs, look for a " +
+		"firewall, or for another machine with that address.",
+	WorkerUnreachable: "The node cannot connect to the worker's machine either. Check that the machine is up, and " +
+		"its link, its address and the firewalls on the way. If it is lost for good, run `smeshery worker drain`.",
+	OtherNode: "Another node replies at that address, or something on the way ends TLS. Check the address, and let " +
+		"proxies pass the connection unchanged. If the node has lost its directory `workers`, restore that, or " +
+		"run `smeshery worker invite NAME`, and start the worker with the new token.",
 	WorkerRevoked: "If that was a mistake, run `smeshery worker admit NAME` and `smeshery worker invite NAME`, and " +
 		"start the worker with the new token. Otherwise `smeshery worker drain NAME` makes its data again.",
 	NoWorkerListener: "Start each process that runs activation with `--worker-listener`, at the address to which " +

@@ -16,7 +16,8 @@ import (
 // Of returns the class of an error. A timeout comes last, because a call that is retried until its deadline also has
 // the error of its last attempt.
 func Of(err error) Class {
-	return cmp.Or(declared(err), ofPostgres(err), ofNATS(err), ofTLS(err), ofDial(err), ofErrno(err), ofTimeout(err))
+	return cmp.Or(declared(err), ofPostgres(err), ofNATS(err), ofTLS(err), ofDial(err), ofFile(err), ofErrno(err),
+		ofTimeout(err))
 }
 
 // Classified is an error that declares its class.
@@ -87,6 +88,26 @@ func ofDial(err error) Class {
 		return Unreachable
 	}
 	return Unknown
+}
+
+// errCorrupted is Linux's EUCLEAN, with which ext4 and XFS report damage in their own structures.
+const errCorrupted = syscall.Errno(117)
+
+var fileErrnos = map[syscall.Errno]Class{
+	errCorrupted:     IO,
+	syscall.ESTALE:   DeadMount,
+	syscall.ENOTCONN: DeadMount, // the daemon of FUSE has ended
+	syscall.ENODEV:   DeadMount,
+}
+
+// ofFile knows the errors that have a clear meaning only for a file.
+func ofFile(err error) Class {
+	failed, ok := errors.AsType[*os.PathError](err)
+	if !ok {
+		return Unknown
+	}
+	errno, _ := errors.AsType[syscall.Errno](failed)
+	return fileErrnos[errno]
 }
 
 var errnos = map[syscall.Errno]Class{

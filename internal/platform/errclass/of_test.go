@@ -44,6 +44,8 @@ func TestOf_FollowsTheTypeThroughWrapping(t *testing.T) {
 		Unreachable:          &net.OpError{Op: "dial", Net: "tcp", Err: syscall.EACCES},
 		Permission:           &net.OpError{Op: "dial", Net: "unix", Err: syscall.EACCES},
 		DNS:                  &net.OpError{Op: "dial", Err: &net.DNSError{IsTimeout: true}},
+		IO:                   &os.PathError{Op: "stat", Err: errCorrupted},
+		DeadMount:            &os.PathError{Op: "open", Err: syscall.ENOTCONN},
 		Lock:                 &pgconn.PgError{Code: "55P03"},
 		Login:                nats.ErrAuthorization,
 		StreamMissing:        jetstream.ErrStreamNotFound,
@@ -65,6 +67,7 @@ func TestOf_TellsASilentNetworkFromASilentServer(t *testing.T) {
 
 func TestAdvice_NoneWithoutAKnownClass(t *testing.T) {
 	require.Empty(t, Of(nil).Advice())
+	require.Empty(t, Of(&net.OpError{Op: "write", Err: syscall.ENOTCONN}).Advice())
 	require.Empty(t, Of(&pgconn.PgError{Code: "P0001"}).Advice())
 	require.Equal(t, Unknown, Named("made up"))
 }

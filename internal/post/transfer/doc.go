@@ -6,9 +6,13 @@
 //
 //	GET /metadata?disk=&node=&dir=                          the metadata file
 //	GET /labels?disk=&node=&dir=&file=&offset=&length=      a range of a label file
+//	GET /condition                                          why the worker cannot report to its node
 //
 // A reply ends early at the first part that cannot be read. The Reader then asks again from there, and that request
 // gets the reason as its status. So each error has an exact offset, and a broken connection loses one part at most.
+//
+// The node asks for the condition when a worker has stopped reporting (ADR 0123). That request needs no permission,
+// because the worker could not get one.
 //
 // Invariants:
 //   - Only the metadata and the label files of a copy that the node has permitted are served.

@@ -2,6 +2,7 @@ package transfer
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"net/http"
 	"time"
@@ -12,8 +13,9 @@ import (
 )
 
 const (
-	pathMetadata = "/metadata"
-	pathLabels   = "/labels"
+	pathMetadata  = "/metadata"
+	pathLabels    = "/labels"
+	pathCondition = "/condition"
 )
 
 const (
@@ -41,14 +43,28 @@ type Key struct {
 	Fingerprint string
 }
 
-// NewKey generates a key.
-func NewKey() (*Key, error) {
-	own, err := mtls.NewCA("smeshery-storage-worker", time.Now().AddDate(1, 0, 0)) // only the key is compared
+// NewKey generates a key. Its certificate claims the name of a storage worker, by which Probe tells workers apart.
+func NewKey(worker string) (*Key, error) {
+	own, err := mtls.NewCA(worker, time.Now().AddDate(1, 0, 0)) // nobody checks that time
 	if err != nil {
 		return nil, err
 	}
 	certificate := tls.Certificate{Certificate: [][]byte{own.Cert.Raw}, PrivateKey: own.Key}
 	return &Key{certificate: certificate, Fingerprint: mtls.Fingerprint(own.Cert)}, nil
+}
+
+// clientTLS shows the key, and accepts only the server that isExpected accepts.
+func (k *Key) clientTLS(isExpected func(*x509.Certificate) bool) *tls.Config {
+	return &tls.Config{
+		Certificates: []tls.Certificate{k.certificate}, MinVersion: tls.VersionTLS13,
+		InsecureSkipVerify: true, //nolint:gosec // servers have no CA, so VerifyConnection decides
+		VerifyConnection: func(state tls.ConnectionState) error {
+			if !isExpected(state.PeerCertificates[0]) {
+				return errOtherProcess
+			}
+			return nil
+		},
+	}
 }
 
 // errMissing stands for all errors of a copy that lacks the requested labels.

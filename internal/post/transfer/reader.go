@@ -3,6 +3,7 @@ package transfer
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -28,8 +29,8 @@ import (
 const maxText = 64 << 10
 
 var (
-	errOtherKey  = errors.New("another process listens there")
-	errNoAddress = errors.New("it does not run, or has no --copy-listener")
+	errOtherProcess = errors.New("another process listens there")
+	errNoAddress    = errors.New("it does not run, or has no --copy-listener")
 )
 
 // Reader is a postdata.Supplier for a copy on another storage worker. It is safe for concurrent use. The caller must
@@ -51,21 +52,17 @@ type Reader struct {
 
 // NewReader returns a reader that connects when it is used.
 func NewReader(key *Key, server *contract.LabelServer, source Copy) *Reader {
-	config := &tls.Config{
-		Certificates: []tls.Certificate{key.certificate}, MinVersion: tls.VersionTLS13,
-		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection compares the key with the one from the node
-		VerifyConnection: func(state tls.ConnectionState) error {
-			if mtls.Fingerprint(state.PeerCertificates[0]) != server.Key {
-				return errOtherKey
-			}
-			return nil
-		},
-	}
-	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return dialAny(ctx, server.Addresses, config)
-	}
-	transport := &http.Transport{DialTLSContext: dial, DisableCompression: true, ResponseHeaderTimeout: partTimeout}
+	hasKey := func(c *x509.Certificate) bool { return mtls.Fingerprint(c) == server.Key }
+	transport := newTransport(server.Addresses, key.clientTLS(hasKey))
 	return &Reader{server: server, copy: source, transport: transport}
+}
+
+func newTransport(addresses []string, config *tls.Config) *http.Transport {
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return dialAny(ctx, addresses, config) }
+	return &http.Transport{
+		DialTLSContext: dial, DisableCompression: true,
+		ResponseHeaderTimeout: partTimeout, MaxResponseHeaderBytes: maxHeader,
+	}
 }
 
 // dialAny tries all addresses at once, and returns the first connection to the right server.

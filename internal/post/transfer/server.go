@@ -32,6 +32,16 @@ const (
 // Opener returns the copy that the reader with a key requests. It fails unless the node permits that.
 type Opener func(ctx context.Context, readerKey string, requested Copy) (postdata.Supplier, error)
 
+// ServerConfig configures a Server. All fields are required.
+type ServerConfig struct {
+	Address string
+	Key     *Key
+	Open    Opener
+	// Failure returns why the worker cannot report to its node; nil if it can.
+	Failure func() error
+	Log     *slog.Logger
+}
+
 // Server serves the labels of a storage worker.
 type Server struct {
 	listener *connlimit.Listener
@@ -43,22 +53,24 @@ type Server struct {
 type connKey struct{}
 
 // Listen opens the listener. The caller must call Run.
-func Listen(ctx context.Context, address string, key *Key, open Opener, log *slog.Logger) (_ *Server, err error) {
-	s := &Server{open: open, streams: semaphore.NewWeighted(maxStreams)}
+func Listen(ctx context.Context, cfg ServerConfig) (_ *Server, err error) {
+	s := &Server{open: cfg.Open, streams: semaphore.NewWeighted(maxStreams)}
 	limits := connlimit.Limits{Connections: maxConnections, PerAddress: maxConnections / 4, Request: handshakeTimeout}
-	s.listener, err = connlimit.Listen(ctx, address, "copy", limits, connlimit.NewMetrics("smeshery_post_worker", nil))
+	metrics := connlimit.NewMetrics("smeshery_post_worker", nil)
+	s.listener, err = connlimit.Listen(ctx, cfg.Address, "copy", limits, metrics)
 	if err != nil {
 		return nil, err
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+pathMetadata, s.withCopy(serveMetadata))
 	mux.HandleFunc("GET "+pathLabels, s.withCopy(s.serveLabels))
+	mux.HandleFunc("GET "+pathCondition, serveCondition(cfg.Failure))
 	s.http = &http.Server{
 		Handler: mux, Protocols: new(http.Protocols), MaxHeaderBytes: maxHeader,
 		ReadHeaderTimeout: handshakeTimeout, IdleTimeout: time.Minute,
-		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		ErrorLog: slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
 		TLSConfig: &tls.Config{
-			Certificates: []tls.Certificate{key.certificate}, ClientAuth: tls.RequireAnyClientCert,
+			Certificates: []tls.Certificate{cfg.Key.certificate}, ClientAuth: tls.RequireAnyClientCert,
 			MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true, DynamicRecordSizingDisabled: true,
 		},
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context {

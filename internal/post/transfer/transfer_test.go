@@ -36,12 +36,14 @@ type source struct {
 	requests  atomic.Int32
 	// beforeRead may delay a read from the disk, or let it fail.
 	beforeRead atomic.Pointer[readHook]
+	// cutOff is why its worker cannot report.
+	cutOff atomic.Pointer[error]
 }
 
 type readHook func(ctx context.Context, k, offset uint64) error
 
 func newKey(t testing.TB) *Key {
-	key, err := NewKey()
+	key, err := NewKey("rack1")
 	require.NoError(t, err)
 	return key
 }
@@ -60,7 +62,9 @@ func newSource(t testing.TB, files uint32, fileSize uint64) *source {
 
 	key := newKey(t)
 	var err error
-	s.server, err = Listen(t.Context(), "127.0.0.1:0", key, s.open, slog.New(slog.DiscardHandler))
+	s.server, err = Listen(t.Context(), ServerConfig{
+		Address: "127.0.0.1:0", Key: key, Open: s.open, Failure: s.failure, Log: slog.New(slog.DiscardHandler),
+	})
 	require.NoError(t, err)
 	s.described = contract.LabelServer{Worker: "rack1", Key: key.Fingerprint, Addresses: s.server.Addresses()}
 	var running actor.Group

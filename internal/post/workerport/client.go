@@ -15,12 +15,14 @@ import (
 	"sync/atomic"
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
 // ErrOtherNode means that the listener at an address is not of the node that has invited the worker.
-var ErrOtherNode = errors.New("it belongs to another node than the one that has invited this worker")
+var ErrOtherNode = errclass.New(errclass.OtherNode,
+	"its certificate is not from the node that has invited this worker")
 
 // Client connects a worker with its node. It implements bus.Proxy.
 type Client struct{ *connection }
@@ -116,7 +118,7 @@ func clientTLS(own tls.Certificate, caName string) *tls.Config {
 func verifyListener(chain []*x509.Certificate, caName string) error {
 	ca := chain[len(chain)-1]
 	if enrollment.CAName(ca) != caName {
-		return ErrOtherNode
+		return fmt.Errorf("%w, but from the issuer %.80q", ErrOtherNode, ca.Issuer.CommonName)
 	}
 	options := x509.VerifyOptions{DNSName: enrollment.NodeName, Roots: x509.NewCertPool()}
 	options.Roots.AddCert(ca)

@@ -33,7 +33,7 @@ func (s *Server) authenticate(ctx context.Context, cert *x509.Certificate) (enro
 	}
 	if err != nil {
 		if member, ok := s.cfg.Registry.RefusedWorker(cert, err); ok {
-			s.cfg.Refused(member.Name(), errclass.With(errclass.WorkerLogin, err))
+			s.cfg.Refused(member.Name(), errclass.With(errclass.WorkerCertificate, err))
 		}
 		return worker, forbidden(err)
 	}

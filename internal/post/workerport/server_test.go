@@ -395,6 +395,6 @@ func TestRefused_NamesOnlyWorkersThatHaveJoined(t *testing.T) {
 		_, err := c.Settings(t.Context())
 		require.ErrorIs(t, err, bus.Forbidden)
 		class, _ := n.refused.Load(name)
-		require.Equal(t, name == "expired", class == errclass.WorkerLogin, name)
+		require.Equal(t, name == "expired", class == errclass.WorkerCertificate, name)
 	}
 }

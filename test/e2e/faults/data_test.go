@@ -97,6 +97,18 @@ func stopWorker(s *site) (repair func()) {
 	return s.worker.Launch
 }
 
+func mistypeNodeAddress(s *site) (repair func()) {
+	s.addWorker()
+	address := slices.Index(s.worker.Args, s.workerListener)
+	restartWith := func(listener string) {
+		s.worker.Interrupt()
+		s.worker.Args[address] = listener
+		s.worker.Launch()
+	}
+	restartWith(porttest.Reserve(s.T))
+	return func() { restartWith(s.workerListener) }
+}
+
 // replaceCertificate lets another key join with the name of a running worker.
 func replaceCertificate(s *site) (repair func()) {
 	s.addWorker()

@@ -48,12 +48,13 @@ var faults = []fault{
 	{"The settings have fewer units than the data", standalone, requestFewerUnits,
 		"PostDataSizeDiffers", "larger than requested", "Set the size", ""},
 
-	{"A storage worker is killed", withWorkerListener, killWorker, "WorkerLost", "rack", "start it", ""},
-	{"A storage worker is frozen", withWorkerListener, freezeWorker, "WorkerLost", "rack", "is frozen", ""},
-	{"A storage worker is stopped", withWorkerListener, stopWorker,
-		"DiskUnavailable", "its storage worker has not reported it", "start it", ""},
+	{"A storage worker is killed", withWorkerListener, killWorker, "WorkerLost", "refused", "start it", ""},
+	{"A storage worker is frozen", withWorkerListener, freezeWorker, "WorkerLost", "deadline", "is frozen", ""},
+	{"A storage worker is stopped", withWorkerListener, stopWorker, "WorkerLost", "was stopped", "start it", ""},
+	{"A storage worker is restarted with a wrong port of its node", withWorkerListener, mistypeNodeAddress,
+		"WorkerLost", "cannot reach the node", "check the address", ""},
 	{"The certificate of a storage worker is replaced at the node", withWorkerListener, replaceCertificate,
-		"WorkerLoginRefused", "does not list this worker's key", "smeshery worker invite", "WorkerLost"},
+		"WorkerCertificateRefused", "does not list this worker's key", "smeshery worker invite", "WorkerLost"},
 	{"A firewall blocks copies between workers", withWorkerListener, blockCopies,
 		"TaskFailing", "connection refused", "firewall", ""},
 

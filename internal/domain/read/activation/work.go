@@ -61,10 +61,15 @@ type Worker struct {
 
 // Workers reads the post-workers that run or were lost, sorted by place.
 func Workers(ctx context.Context, q store.Querier) ([]Worker, error) {
-	return store.Query[Worker](ctx, q, statement("workers")).Into(func(w *Worker) []any {
-		return []any{&w.WorkerReport, &w.Seen}
-	}).All()
+	return store.Query[Worker](ctx, q, statement("workers")).Into((*Worker).columns).All()
 }
+
+// StoppedWorkers reads the post-workers that were stopped in order, and whose disks no process has reported since.
+func StoppedWorkers(ctx context.Context, q store.Querier) ([]Worker, error) {
+	return store.Query[Worker](ctx, q, statement("stopped_workers")).Into((*Worker).columns).All()
+}
+
+func (w *Worker) columns() []any { return []any{&w.WorkerReport, &w.Seen} }
 
 // RevokedServers reads the names of the machines that an operator has locked out.
 func RevokedServers(ctx context.Context, q store.Querier) ([]string, error) {

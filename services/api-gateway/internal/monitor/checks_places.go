@@ -1,15 +1,14 @@
 package monitor
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 // maxNamedPlaces is how many disks, workers or directories the detail of a problem names.
@@ -21,6 +20,9 @@ type place struct {
 	// worker is the name of its storage worker. disk is set if the problem concerns only that disk of the worker.
 	worker string
 	disk   *activation.Disk
+	// name is set if the place has an error, whose class may be unknown.
+	name  string
+	class errclass.Class
 }
 
 // raiseForPlaces raises one problem for some places, if there are any.
@@ -42,8 +44,8 @@ func (v *FarmView) mergePlaces(cause *problems.Problem, places []place) problem 
 	found.page = "/farm"
 	found.affected = len(places)
 	for _, at := range Window(places, 0, maxNamedPlaces) {
-		if at.disk != nil {
-			found.addExample(placeOf(at.disk), v.rows.errorClassOf(at.disk))
+		if at.name != "" {
+			found.addExample(at.name, at.class)
 		}
 	}
 	found.subjects = make(scope)
@@ -99,7 +101,9 @@ func (v *FarmView) unavailableDisks() (places []place) {
 		row := &v.rows.disks[i]
 		if v.workerReportsError(row) || v.isNeeded(row) {
 			text := strings.TrimSpace(disk.Place + " (" + disk.Error + ") " + disk.DrivesText())
-			places = append(places, place{text: text, worker: row.Place.Worker, disk: row})
+			places = append(places, place{
+				text: text, worker: row.Place.Worker, disk: row, name: placeOf(row), class: v.rows.errorClassOf(row),
+			})
 		}
 	}
 	return places
@@ -116,17 +120,6 @@ func (v *FarmView) isNeeded(row *activation.Disk) bool {
 		return false
 	}
 	return disk.row == row || row.Identities > 0
-}
-
-func (v *FarmView) lostWorkers() (places []place) {
-	for i := range v.rows.workers {
-		if worker := &v.rows.workers[i]; !v.rows.isWorkerUp(worker.Seen) {
-			name := cmp.Or(workerName(worker.Place), worker.Name)
-			text := name + " was last seen at " + worker.Seen.UTC().Format(time.DateTime) + " UTC"
-			places = append(places, place{text: text, worker: worker.Place})
-		}
-	}
-	return places
 }
 
 // refusedWorkers returns the storage workers whose disks the node does not accept, or cannot tell apart.

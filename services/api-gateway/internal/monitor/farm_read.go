@@ -40,6 +40,7 @@ type farmRead struct {
 	policy cachePolicy
 	// health is a copy from the beginning of the read.
 	health nodeHealth
+	probed probeResults
 	began  time.Time
 	// extraTime is what the number of identities adds to the limits.
 	extraTime time.Duration
@@ -68,6 +69,9 @@ func (m *Monitor) newFarmRead(policy cachePolicy, request uint64) *farmRead {
 		extraTime: time.Duration(len(m.farm.identities)) * readTimePerIdentity,
 	}
 	read.farmRequest = request
+	if last := m.probed.Load(); last != nil {
+		read.probed = *last
+	}
 	return read
 }
 
@@ -121,7 +125,9 @@ func (r *farmRead) run(ctx context.Context, n *node.Node) {
 
 // readFarm reads the farm, and then the earnings if they have expired too.
 func (r *farmRead) readFarm(ctx context.Context, n *node.Node) error {
-	rows := &farmRows{network: &n.Network, schedules: n.Schedules, now: n.Now(), standalone: n.Standalone}
+	rows := &farmRows{
+		network: &n.Network, schedules: n.Schedules, now: n.Now(), standalone: n.Standalone, probed: r.probed,
+	}
 	if err := n.Snapshot(ctx, func(q store.Querier) error { return rows.read(ctx, q) }); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/transfer"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -44,6 +45,7 @@ type Monitor struct {
 	reports  reports
 	calendar atx.Calendar
 	current  atomic.Pointer[Snapshot]
+	probed   atomic.Pointer[probeResults]
 	// used is notified by each client of a snapshot.
 	used actor.Signal
 	// urgent starts a refresh at once.
@@ -104,6 +106,14 @@ func (m *Monitor) Run(ctx context.Context) error {
 	m.noteStart()
 	readers, ctx := actor.NewGroup(ctx)
 	defer readers.Stop()
+	// Kubernetes watches its pods itself, and their network policy admits no gateway.
+	if m.process.Setup.Manager != problems.Kubernetes {
+		key, err := transfer.NewKey(contract.APIService)
+		if err != nil {
+			return err
+		}
+		readers.Spawn(func() { m.probeSilentWorkers(ctx, key) })
+	}
 	for policy := whileUsed; ctx.Err() == nil; {
 		earliestNext := time.Now().Add(interval)
 		snapshot := m.refresh(ctx, readers, policy)

@@ -129,7 +129,7 @@ func (v *FarmView) addScopes(merged *problem, all []reportedProblem) {
 	switch {
 	case merged.ofWorker: // only its GPU workers can hold up identities
 		merged.explainsFor = v.identitiesWith(isInitializing)
-	case merged.Problem == problems.WorkerLoginRefused:
+	case merged.Problem == problems.WorkerCertificateRefused:
 		workers := slicesx.Map(all, func(r *reportedProblem) place { return place{worker: r.Subject} })
 		merged.explainsFor = v.dependentOn(workers)
 	case merged.Problem == problems.PoetMismatch:

@@ -43,8 +43,12 @@ type farmRows struct {
 	tasks   []activation.Task
 	workers []activation.Worker
 	disks   []activation.Disk
-	// revoked has the revoked servers. It is read only if some disk has no running worker.
+	// revoked has the revoked servers, and stopped the workers that were stopped in order. They are read only if some
+	// disk has no running worker.
 	revoked []string
+	stopped []activation.Worker
+	// probed is not from the database.
+	probed probeResults
 	// measured has the speeds of the disks, by name.
 	measured map[string]activation.Measured
 	// datasets has only the data that needs a decision, or whose key is missing.
@@ -108,6 +112,9 @@ func (r *farmRows) readWork(ctx context.Context, q store.Querier) (err error) {
 	}
 	if slices.ContainsFunc(r.disks, func(disk activation.Disk) bool { return !disk.WorkerRuns }) {
 		if r.revoked, err = activation.RevokedServers(ctx, q); err != nil {
+			return err
+		}
+		if r.stopped, err = activation.StoppedWorkers(ctx, q); err != nil {
 			return err
 		}
 	}

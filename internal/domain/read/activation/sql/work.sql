@@ -141,6 +141,13 @@ ORDER BY t.ended_at DESC, t.deadline, t.id
 -- name: workers
 SELECT report, seen FROM activation.workers ORDER BY report->>'place', name LIMIT 1000
 
+-- name: stopped_workers
+SELECT DISTINCT ON (worker) stopped, seen
+FROM activation.disks
+WHERE stopped->>'name' = worker
+ORDER BY worker, seen DESC
+LIMIT 1000
+
 -- name: revoked_servers
 SELECT name FROM activation.enrollments WHERE (entry->>'revoked')::boolean
 

@@ -609,6 +609,8 @@ CREATE TABLE disks (
 	rehearsed_at timestamptz NOT NULL DEFAULT '-infinity',
 	rehearsed_by text NOT NULL DEFAULT '',
 	stored       bigint NOT NULL DEFAULT 0,
+	-- The last WorkerReport of the last worker that was stopped while it had the disk.
+	stopped      jsonb,
 	PRIMARY KEY (name, place)
 );
 COMMENT ON TABLE disks IS 'Disks by the places (WORKER:DISK) where workers found them, and whether each is there now.';

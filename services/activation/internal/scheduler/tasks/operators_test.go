@@ -50,6 +50,30 @@ func TestReportWorker_KeepsOnlyLostWorkers(t *testing.T) {
 	require.Equal(t, []string{"lost"}, report(contract.WorkerReport{Name: "restarted", Place: "b", Stopped: true}))
 }
 
+func TestReportWorker_KeepsTheAddressOfAStoppedWorkerUntilItsDisksHaveAnother(t *testing.T) {
+	q := queue(t, Config{})
+	stopped := func() []read.Worker {
+		rows, err := read.StoppedWorkers(t.Context(), q.db)
+		require.NoError(t, err)
+		return rows
+	}
+	_, err := q.db.Exec(t.Context(),
+		"INSERT INTO disks (name, place, worker) VALUES ('1', 'a:d1', $1), ('2', 'a:d2', $1)", worker("old").Name())
+	require.NoError(t, err)
+	require.Empty(t, stopped())
+
+	server := contract.LabelServer{Addresses: []string{"192.0.2.1:61000"}}
+	report := contract.WorkerReport{Place: "a", Stopped: true, LabelServer: server}
+	_, err = q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker("old"), Report: report})
+	require.NoError(t, err)
+	require.Len(t, stopped(), 1)
+	require.Equal(t, server, stopped()[0].LabelServer)
+
+	_, err = q.db.Exec(t.Context(), "UPDATE disks SET worker = 'new'")
+	require.NoError(t, err)
+	require.Empty(t, stopped())
+}
+
 func TestStepHistory_KeepsFailureAfterRetry(t *testing.T) {
 	q, id := queue(t, Config{}), node(1)
 	_, err := q.db.Exec(t.Context(),

@@ -38,7 +38,10 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (rep
 	report.Name = r.Worker.Name()
 	var batch pgx.Batch
 	if report.Stopped {
-		batch.Queue(statement("worker_stopped"), report.Name)
+		last := contract.WorkerReport{
+			Name: report.Name, Place: report.Place, Stopped: true, LabelServer: report.LabelServer,
+		}
+		batch.Queue(statement("worker_stopped"), report.Name, last)
 	} else {
 		batch.Queue(statement("store_worker"), report.Name, report)
 	}

@@ -4,9 +4,9 @@ VALUES ($1, $2)
 ON CONFLICT (name) DO UPDATE SET report = excluded.report, seen = excluded.seen
 
 -- name: worker_stopped
--- Its disks keep the time at which it last ran.
+-- Its disks keep the time at which it last ran, and its last report $2.
 WITH its_disks AS (
-	UPDATE disks SET seen = clock.clock_timestamp() WHERE worker = $1
+	UPDATE disks SET seen = clock.clock_timestamp(), stopped = $2 WHERE worker = $1
 )
 DELETE FROM workers WHERE name = $1
 

@@ -1,0 +1,116 @@
+package monitor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/post/transfer"
+)
+
+const workerProbeInterval = 5 * time.Second
+
+// probeResults has what the last probe of each silent worker has found, by the name of its process (ADR 0123).
+type probeResults map[string]probeResult
+
+type probeResult struct {
+	text  string
+	class errclass.Class
+}
+
+// silentWorkers returns the workers that were lost, and the stopped ones whose disks an identity needs.
+func (v *FarmView) silentWorkers() []activation.Worker {
+	isNotMissed := func(w activation.Worker) bool { return !v.isMissed(&w) }
+	missed := slices.DeleteFunc(slices.Clone(v.rows.stopped), isNotMissed)
+	isUp := func(w activation.Worker) bool { return v.rows.isWorkerUp(w.Seen) }
+	return slices.DeleteFunc(slices.Concat(v.rows.workers, missed), isUp)
+}
+
+// isMissed reports whether a stopped worker has no successor, although an identity needs one of its disks.
+func (v *FarmView) isMissed(stopped *activation.Worker) bool {
+	isSuccessor := func(w activation.Worker) bool { return w.Place == stopped.Place }
+	if slices.ContainsFunc(v.rows.workers, isSuccessor) {
+		return false
+	}
+	for i := range v.rows.disks {
+		if disk := &v.rows.disks[i]; disk.Worker == stopped.Name && v.isNeeded(disk) {
+			return true
+		}
+	}
+	return false
+}
+
+// lostWorkers describes the silent workers with all that the node knows of them.
+func (v *FarmView) lostWorkers() (places []place) {
+	for _, worker := range v.silentWorkers() {
+		name := cmp.Or(workerName(worker.Place), worker.Name)
+		event := " was last seen at "
+		if worker.Stopped {
+			event = " was stopped at "
+		}
+		found := v.rows.probed[worker.Name]
+		if slices.Contains(v.rows.revoked, worker.Place) {
+			found = probeResult{text: "it is revoked", class: errclass.WorkerRevoked}
+		}
+		text := name + event + worker.Seen.UTC().Format(time.DateTime) + " UTC"
+		if found.text != "" {
+			text += " (" + found.text + ")"
+		}
+		places = append(places, place{text: text, worker: worker.Place, name: name, class: found.class})
+	}
+	return places
+}
+
+// probeSilentWorkers probes the workers that the problem WorkerLost names, until ctx ends.
+func (m *Monitor) probeSilentWorkers(ctx context.Context, key *transfer.Key) {
+	for range actor.Every(ctx, workerProbeInterval) {
+		if snapshot := m.current.Load(); snapshot != nil {
+			m.probed.Store(new(probeAll(ctx, key, snapshot.workersToProbe())))
+		}
+	}
+}
+
+func (v *FarmView) workersToProbe() []activation.Worker {
+	named := Window(v.silentWorkers(), 0, maxNamedPlaces)
+	return slices.DeleteFunc(named, func(w activation.Worker) bool {
+		return len(w.LabelServer.Addresses) == 0 || slices.Contains(v.rows.revoked, w.Place)
+	})
+}
+
+func probeAll(ctx context.Context, key *transfer.Key, workers []activation.Worker) probeResults {
+	results := make([]probeResult, len(workers))
+	var probes actor.Group
+	for i := range workers {
+		server := workers[i].LabelServer
+		server.Worker = workers[i].Place
+		probes.Spawn(func() { results[i] = describeProbe(transfer.Probe(ctx, key, &server)) })
+	}
+	probes.Join()
+	byName := make(probeResults, len(workers))
+	for i := range workers {
+		byName[workers[i].Name] = results[i]
+	}
+	return byName
+}
+
+// classesOfProbes translates the errors that tell something about a worker. The other errors get no advice.
+var classesOfProbes = map[errclass.Class]errclass.Class{
+	errclass.Refused:     errclass.WorkerDown,
+	errclass.Unreachable: errclass.WorkerUnreachable,
+	errclass.Timeout:     errclass.Timeout,
+}
+
+func describeProbe(condition transfer.Condition, err error) probeResult {
+	switch {
+	case err != nil:
+		return probeResult{text: "the node's probe fails: " + err.Error(), class: classesOfProbes[errclass.Of(err)]}
+	case condition.Error != "":
+		return probeResult{text: "it runs, but cannot reach the node: " + condition.Error, class: condition.Class}
+	default:
+		return probeResult{text: "it runs, and knows of no fault"}
+	}
+}
