@@ -11,11 +11,12 @@ import (
 // recordingFailure runs the process of a data directory, and leaves its error there for smeshery status.
 func recordingFailure(dir string, run func() error) error {
 	datadir.ForgetFailure(dir)
-	err := run()
-	if err != nil {
+	if err := run(); err != nil {
 		datadir.RecordFailure(dir, time.Now(), err)
+		return err
 	}
-	return err
+	datadir.ForgetFailure(dir) // a second start may have failed meanwhile
+	return nil
 }
 
 // recordingResolver also records the errors of settings, as long as a flag names the data directory.

@@ -23,7 +23,7 @@ func RecordFailure(dir string, now time.Time, failure error) {
 	_ = atomicfile.Replace(filepath.Join(dir, failureFile), []byte(text), 0o600)
 }
 
-// ForgetFailure is for each start, so that no old error is blamed for a process that is stopped or killed.
+// ForgetFailure is for each start and each clean stop, so that no old error is blamed for a later process.
 func ForgetFailure(dir string) {
 	if hasNetwork(dir) {
 		_ = os.Remove(filepath.Join(dir, failureFile)) // usually there is none
