@@ -3,6 +3,7 @@ package monitor
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -107,7 +108,8 @@ var classesOfProbes = map[errclass.Class]errclass.Class{
 func describeProbe(condition transfer.Condition, err error) probeResult {
 	switch {
 	case err != nil:
-		return probeResult{text: "the node's probe fails: " + err.Error(), class: classesOfProbes[errclass.Of(err)]}
+		text := fmt.Sprintf("the node's probe fails: %.500v", err) // it has the addresses that the worker has chosen
+		return probeResult{text: text, class: classesOfProbes[errclass.Of(err)]}
 	case condition.Error != "":
 		return probeResult{text: "it runs, but cannot reach the node: " + condition.Error, class: condition.Class}
 	default:

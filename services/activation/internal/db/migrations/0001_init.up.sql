@@ -610,7 +610,7 @@ CREATE TABLE disks (
 	rehearsed_by text NOT NULL DEFAULT '',
 	stored       bigint NOT NULL DEFAULT 0,
 	-- The last WorkerReport of the last worker that was stopped while it had the disk.
-	stopped      jsonb,
+	stopped      jsonb CHECK (octet_length(stopped::text) < 8192),
 	PRIMARY KEY (name, place)
 );
 COMMENT ON TABLE disks IS 'Disks by the places (WORKER:DISK) where workers found them, and whether each is there now.';
