@@ -21,7 +21,8 @@ func TestCommands_2000DisksStayUsable(t *testing.T) {
 		return cli.InTerminal(append(strings.Fields(line), "--api", api)...)
 	}
 	require.Eventually(t, func() bool { // the gateway reuses the rows of so many identities for some seconds
-		return strings.Contains(run("disk list --placement server100"), "server100:d20")
+		out, _ := cli.Try("disk", "list", "--placement", "server100", "--api", api) // it fails with the old rows
+		return strings.Contains(out, "server100:d20")
 	}, patience, time.Second)
 
 	for line, expected := range map[string]string{
