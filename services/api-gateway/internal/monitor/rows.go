@@ -47,7 +47,7 @@ type farmRows struct {
 	// disk has no running worker.
 	revoked []string
 	stopped []activation.Worker
-	// probed is not from the database.
+	// probed has what the gateway has last found at the addresses of silent workers. It is not from the database.
 	probed probeResults
 	// measured has the speeds of the disks, by name.
 	measured map[string]activation.Measured

@@ -24,11 +24,14 @@ type probeResult struct {
 }
 
 // silentWorkers returns the workers that were lost, and the stopped ones whose disks an identity needs.
-func (v *FarmView) silentWorkers() []activation.Worker {
-	isNotMissed := func(w activation.Worker) bool { return !v.isMissed(&w) }
-	missed := slices.DeleteFunc(slices.Clone(v.rows.stopped), isNotMissed)
-	isUp := func(w activation.Worker) bool { return v.rows.isWorkerUp(w.Seen) }
-	return slices.DeleteFunc(slices.Concat(v.rows.workers, missed), isUp)
+func (v *FarmView) silentWorkers() (silent []activation.Worker) {
+	for _, worker := range slices.Concat(v.rows.workers, v.rows.stopped) {
+		shouldReport := !worker.Stopped || v.isMissed(&worker)
+		if shouldReport && !v.rows.isWorkerUp(worker.Seen) {
+			silent = append(silent, worker)
+		}
+	}
+	return silent
 }
 
 // isMissed reports whether a stopped worker has no successor, although an identity needs one of its disks.
@@ -105,14 +108,16 @@ var classesOfProbes = map[errclass.Class]errclass.Class{
 	errclass.Timeout:     errclass.Timeout,
 }
 
+// describeProbe does not say that the worker runs, because any process can claim its name.
 func describeProbe(condition transfer.Condition, err error) probeResult {
 	switch {
 	case err != nil:
 		text := fmt.Sprintf("the node's probe fails: %.500v", err) // it has the addresses that the worker has chosen
 		return probeResult{text: text, class: classesOfProbes[errclass.Of(err)]}
 	case condition.Error != "":
-		return probeResult{text: "it runs, but cannot reach the node: " + condition.Error, class: condition.Class}
+		text := "a process with its name replies that it cannot reach the node: " + condition.Error
+		return probeResult{text: text, class: condition.Class}
 	default:
-		return probeResult{text: "it runs, and knows of no fault"}
+		return probeResult{text: "a process with its name replies, and knows of no fault"}
 	}
 }
