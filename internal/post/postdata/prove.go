@@ -102,6 +102,7 @@ func newProver(dir Dir, challenge wire.Hash32, cfg ProveConfig) (*prover, error)
 	if err := p.prepare(f); err != nil {
 		return nil, err
 	}
+	p.mayUseCache = p.layout.Labels*post.LabelSize <= maxCached
 	p.load(f)
 	return p, nil
 }

@@ -22,6 +22,8 @@ type prover struct {
 	disks         map[string][]uint64 // numbers of files by device
 	limit         post.Difficulty
 	powDifficulty [32]byte
+	// mayUseCache allows reads through the kernel's cache.
+	mayUseCache bool
 	// unreadable counts the sectors of the pass.
 	unreadable atomic.Int64
 	// changed notifies of work that is not saved.

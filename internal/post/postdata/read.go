@@ -100,7 +100,7 @@ func (s *scan) readFile(ctx context.Context, k uint64) {
 	}
 	defer s.folder.closeFile(f)
 	var from io.ReaderAt = f
-	if s.layout.Labels*post.LabelSize > maxCached {
+	if !s.mayUseCache {
 		from = uncached(f)
 	}
 	reading, ctx := actor.NewGroup(ctx)

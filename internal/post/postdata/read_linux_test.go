@@ -181,3 +181,23 @@ func BenchmarkProveFromDisk(b *testing.B) {
 		})
 	}
 }
+
+func TestRehearse_MeasuresTheDiskAndNotTheCache(t *testing.T) {
+	const bytesPerSecond, size = 500_000, 1 << 20
+	disk := smalldisk.NewThrottled(t, filepath.Join(t.TempDir(), "disk"), 8, bytesPerSecond)
+	disk.WritesAreFree.Store(true)
+	opts := smallOptions(filepath.Join(disk.Dir, "data"))
+	opts.Params.LabelsPerUnit = size / post.LabelSize / uint64(opts.NumUnits)
+	opts.MaxFileSize = size
+	session, err := Open(opts)
+	require.NoError(t, err)
+	require.NoError(t, session.Run(t.Context()))
+	labelsIn(t, opts.Dir.String()) // fills the cache
+	disk.BytesRead.Store(0)
+
+	of := Rehearsal{Dirs: []Dir{opts.Dir}, Reading: 400 * time.Millisecond}
+	rates, err := Rehearse(t.Context(), of, ProveConfig{Params: opts.Params, Scheduler: NewScheduler(2)})
+	require.NoError(t, err)
+	require.Less(t, rates.Read, 1.1*bytesPerSecond)
+	require.Less(t, disk.BytesRead.Load(), int64(2*size), "a slow disk is not read at all places")
+}

@@ -20,6 +20,9 @@ const (
 	minPlaces, maxPlaces = 8, 64
 	// rehearsalNonces are few enough that the cores do not limit a disk.
 	rehearsalNonces = 64
+	// maxOverrun bounds the reading as a multiple of its planned time. Each place takes at least one read, and a failing
+	// disk needs seconds for that.
+	maxOverrun = 3
 )
 
 // errNoRehearsal is returned if there is nothing to measure.
@@ -89,6 +92,8 @@ type rehearsal struct {
 	cfg                        ProveConfig
 	devices                    map[string]uint64
 	reading, scanning, hashing meter
+	// diskSeconds is for how long the disk has been read.
+	diskSeconds float64
 }
 
 // readPlaces divides a duration among places that are spread evenly over the directories.
@@ -102,6 +107,9 @@ func (r *rehearsal) readPlaces(ctx context.Context, dirs []Dir, duration time.Du
 		if err := r.readAt(ctx, dir, fraction, duration/time.Duration(places)); err != nil {
 			return fmt.Errorf("rehearse %s: %w", dir, err)
 		}
+		if r.diskSeconds > maxOverrun*duration.Seconds() {
+			break
+		}
 	}
 	return nil
 }
@@ -112,6 +120,7 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 	if err != nil {
 		return err
 	}
+	p.mayUseCache = false // the cache would answer for a slow disk
 	label := uint64(fraction*float64(p.layout.Labels)) / SectorLabels * SectorLabels
 	first := label / p.layout.LabelsPerFile
 	p.work = provingWork{End: rehearsalNonces, Scanned: make([]uint64, p.layout.Files)}
@@ -131,6 +140,7 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 	var here meter
 	// Times are added, and not rates: proofs spend longer at the slow places.
 	defer func() {
+		r.diskSeconds += here.seconds
 		if size := float64(p.layout.Labels * post.LabelSize); here.amount > 0 {
 			r.reading = meter{r.reading.amount + size, r.reading.seconds + size/here.rate()}
 		}
