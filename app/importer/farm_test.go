@@ -180,7 +180,10 @@ func (f *farm) drain(isLost bool) (place string) {
 	var disk string
 	const selectDisk = "SELECT name, disks.place FROM disks JOIN post_data ON disk = name WHERE node_id = $1"
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))
-	request := contract.DrainRequest{Disks: []string{disk}, KeepDevice: true, MayCompute: isLost}
+	request := contract.DrainRequest{Disks: []string{disk}, KeepDevice: true}
+	if isLost {
+		request.MayCompute = []wire.NodeID{f.id}
+	}
 	ask(f, f.api, contract.DrainDisk(), request)
 	f.await("post_data WHERE node_id = $1 AND disk <> $2 AND complete", disk)
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))

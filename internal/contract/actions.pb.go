@@ -77,8 +77,8 @@ type DrainRequest struct {
 	KeepDevice bool `json:"keep_device,omitzero"`
 	// Deletions are as in PruneRequest, but may name the used copies, whose earlier confirmations they replace.
 	Deletions []Deletion `json:"deletions,omitzero"`
-	// MayCompute confirms that the labels are computed which no disk can supply at this time.
-	MayCompute bool `json:"may_compute,omitzero"`
+	// MayCompute are the identities whose labels may be computed, if no disk can supply them at this time.
+	MayCompute []wire.NodeID `json:"may_compute,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -89,7 +89,7 @@ func (m *DrainRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "keep_device"}, &m.KeepDevice, protobuf.Bool)
 	protobuf.Repeated(c, protobuf.Field{Number: 6, Name: "disks", MaxCount: 1024}, &m.Disks, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 7, Name: "deletions", MaxCount: 131072}, &m.Deletions, protobuf.Nested)
-	protobuf.Single(c, protobuf.Field{Number: 8, Name: "may_compute"}, &m.MayCompute, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "may_compute", MaxCount: 131072}, &m.MayCompute, protobuf.IDs)
 }
 
 // MoveRequest has the PoST data of identities moved.
@@ -101,7 +101,7 @@ type MoveRequest struct {
 	Rate      uint64     `json:"rate,omitzero"`
 	Deletions []Deletion `json:"deletions,omitzero"`
 	// MayCompute is as in DrainRequest.
-	MayCompute bool `json:"may_compute,omitzero"`
+	MayCompute []wire.NodeID `json:"may_compute,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -110,7 +110,7 @@ func (m *MoveRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "destination", MaxLen: 512}, &m.Destination, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "rate"}, &m.Rate, protobuf.Uint)
 	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "deletions", MaxCount: 131072}, &m.Deletions, protobuf.Nested)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "may_compute"}, &m.MayCompute, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "may_compute", MaxCount: 131072}, &m.MayCompute, protobuf.IDs)
 }
 
 // PruneRequest confirms that unused copies are deleted, once the used copies are verified without them.

@@ -105,23 +105,23 @@ func (p *Plan) releaseUnusedHome() {
 // whyUnavailable tells operators why data that should exist cannot be used. It is empty if the data is complete, or if
 // an initialization is going to complete it.
 func (p *Plan) whyUnavailable() string {
-	const remedy = `: mount or restore it, or run "smeshery identity initialize"`
+	const orInitialize = `, or run "smeshery identity initialize"`
 	isFirstInit := !p.Finished && (p.OpenInit().Running || !p.hasBegun())
 	awaitsInit := isFirstInit || p.Reinitialize || !p.hasChosenDisk()
 	switch {
 	case p.Complete, awaitsInit:
 		return ""
 	case p.Home == nil || !p.Home.Mounted:
-		return "its PoST data is on a disk that is not mounted where it was" + remedy
+		return "its PoST data is on a disk that is not mounted where it was: mount or restore it" + orInitialize
 	case !p.Home.Available():
 		return p.Home.Status.Error
 	case p.Used == nil:
 		return fmt.Sprintf("its PoST data is missing on its disk (%s), which is mounted; its directory is gone, or "+
-			`has other data now: put the data back, or run "smeshery identity initialize"`, p.Home.Place)
+			"has other data now: put the data back", p.Home.Place) + orInitialize
 	case p.Used.Invalid && p.Used.Flaw != "": // the labels may all be there, so the class of the flaw has the advice
 		return p.Used.Flaw
 	case p.Used.Invalid, p.Finished:
-		return cmp.Or(p.Used.Flaw, "its PoST data is unfinished") + remedy
+		return cmp.Or(p.Used.Flaw, "its PoST data is unfinished") + ": put the files back" + orInitialize
 	default:
 		return "" // the first initialization was interrupted, and resumes
 	}

@@ -98,7 +98,7 @@ func (m *model) Drain(r contract.DrainRequest) {
 	m.confirm(r.Deletions)
 	for i := range m.datasets {
 		h := &m.datasets[i]
-		h.MayCompute = h.MayCompute || r.MayCompute && h.Disk == r.Disks[0]
+		h.MayCompute = h.MayCompute || slices.Contains(r.MayCompute, h.Node)
 		if h.MovedTo == r.Disks[0] && !r.Cancel {
 			h.MovedTo = ""
 		}
@@ -109,7 +109,7 @@ func (m *model) Move(r contract.MoveRequest) {
 	m.confirm(r.Deletions)
 	h := m.of(r.Nodes[0])
 	h.MoveTo, h.MovedTo = r.Destination, ""
-	h.MayCompute = h.MayCompute || r.MayCompute
+	h.MayCompute = h.MayCompute || slices.Contains(r.MayCompute, h.Node)
 }
 
 func (m *model) FlipBit(f it.Folder, file int) { m.at(dirOf(&f)).Files[file] = it.Wrong }

@@ -237,16 +237,19 @@ func (s *sequence) confirmComputing(p *inventory.Plan) {
 	s.note("confirm computing", id)
 	if !strings.Contains(p.Change, "disk drain") {
 		s.mayCompute[id] = true
-		s.Move(contract.MoveRequest{Nodes: []wire.NodeID{id}, Destination: p.Observed.MoveTo, MayCompute: true})
+		only := []wire.NodeID{id}
+		s.Move(contract.MoveRequest{Nodes: only, Destination: p.Observed.MoveTo, MayCompute: only})
 		return
 	}
+	drain := contract.DrainRequest{Disks: []string{p.Disk}}
 	_, plans := s.plans()
 	for _, other := range plans {
 		if other.Disk == p.Disk {
+			drain.MayCompute = append(drain.MayCompute, other.Observed.Node)
 			s.mayCompute[other.Observed.Node] = true
 		}
 	}
-	s.Drain(contract.DrainRequest{Disks: []string{p.Disk}, MayCompute: true})
+	s.Drain(drain)
 }
 
 // prune confirms the deletion of a copy. The node deletes it later, if it is spare.

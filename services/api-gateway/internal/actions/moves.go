@@ -48,9 +48,9 @@ type computation interface {
 
 // checkComputationConfirmed refuses to compute more than the dry run has shown. A source may have vanished since.
 func checkComputationConfirmed(r computation, moves *monitor.Moves) error {
-	if !r.GetDryRun() && moves.Initialized > r.GetInitializable() {
+	if !r.GetDryRun() && moves.Initialized() > r.GetInitializable() {
 		return refused("no disk can now supply the labels of %d identities, and computing them was not confirmed; "+
-			"repeat the command, or confirm it with that number as initializable", moves.Initialized)
+			"repeat the command, or confirm it with that number as initializable", moves.Initialized())
 	}
 	return nil
 }
@@ -71,11 +71,12 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 	out := &pb.DrainDiskResponse{Effects: []string{"The drain ends. " + stayWhereTheyAre}}
 	description := "Cancel the drain of " + subject
 	if !r.Cancel {
-		var deleted *deletions
-		if out, deleted, err = s.previewDrain(ctx, r, snapshot, disks, options); err != nil {
+		moves, deleted, err := s.previewDrain(ctx, r, snapshot, disks, options)
+		if err != nil {
 			return nil, err
 		}
-		options.MayCompute = out.Initialized > 0
+		out = describeDrain(moves, deleted)
+		options.MayCompute = moves.Computed
 		options.Deletions = deleted.copies
 		description = "Drain " + subject + describeRoute(r.Destination, r.Rate) + deleted.auditSuffix()
 	}
@@ -90,7 +91,7 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 func (s *Server) previewDrain(
 	ctx context.Context, r *pb.DrainDiskRequest, snapshot *monitor.Snapshot, disks []*activation.Disk,
 	options contract.DrainRequest,
-) (*pb.DrainDiskResponse, *deletions, error) {
+) (*monitor.Moves, *deletions, error) {
 	datasets, err := s.Monitor.Datasets(ctx, disks)
 	if err != nil {
 		return nil, nil, err
@@ -103,14 +104,15 @@ func (s *Server) previewDrain(
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := checkComputationConfirmed(r, moves); err != nil {
-		return nil, nil, err
-	}
+	return moves, deleted, checkComputationConfirmed(r, moves)
+}
+
+func describeDrain(moves *monitor.Moves, deleted *deletions) *pb.DrainDiskResponse {
 	return &pb.DrainDiskResponse{
-		Copied: moves.Copied, Initialized: moves.Initialized, WithoutSpace: moves.WithoutSpace,
+		Copied: moves.Copied, Initialized: moves.Initialized(), WithoutSpace: moves.WithoutSpace,
 		Obstacle: moves.Obstacle, Effects: append(moves.Effects(), deleted.effects...),
 		NeedsConfirmation: moves.NeedsConfirmation() || deleted.bytes > 0, Deletable: deleted.bytes,
-	}, deleted, nil
+	}
 }
 
 // disksToDrain returns the disks of a request, and their name for the audit.
@@ -161,7 +163,7 @@ func checkAllFit(moves *monitor.Moves, destination string) error {
 			destination)
 	}
 	return refused("%.512q has free space for only %d of the %d identities",
-		destination, moves.Copied+moves.Initialized, moves.Copied+moves.Initialized+moves.WithoutSpace)
+		destination, moves.Copied+moves.Initialized(), moves.Copied+moves.Initialized()+moves.WithoutSpace)
 }
 
 // MoveIdentities implements ActionService.
@@ -195,14 +197,14 @@ func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest
 		return nil, err
 	}
 	change := &pb.Change{
-		Effects: moves.Effects(), Deletable: deleted.bytes, Initialized: moves.Initialized,
+		Effects: moves.Effects(), Deletable: deleted.bytes, Initialized: moves.Initialized(),
 		NeedsConfirmation: moves.NeedsConfirmation() || deleted.bytes > 0,
 	}
 	if staying > 0 {
 		change.Effects = append(change.Effects,
 			fmt.Sprintf("%d identities are there already, or get their first data there.", staying))
 	}
-	move.MayCompute = moves.Initialized > 0
+	move.MayCompute = moves.Computed
 	change.Effects = append(change.Effects, deleted.effects...)
 	description := "Move " + selection + describeRoute(r.Destination, r.Rate) + deleted.auditSuffix()
 	return s.apply(ctx, change, r.DryRun, description, send(s, contract.MoveData(), move))

@@ -51,9 +51,9 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 	}
 
 	change := &pb.Change{
-		Effects: moves.Effects(), NeedsConfirmation: moves.NeedsConfirmation(), Initialized: moves.Initialized,
+		Effects: moves.Effects(), NeedsConfirmation: moves.NeedsConfirmation(), Initialized: moves.Initialized(),
 	}
-	options.MayCompute = moves.Initialized > 0
+	options.MayCompute = moves.Computed
 	addDoubt(change, &preview)
 	description := fmt.Sprintf("Replace disk %.512q, moving its identities", old.Place) +
 		describeRoute(options.Destination, r.Rate)

@@ -161,7 +161,7 @@ func TestChanges_Drain(t *testing.T) {
 	require.Contains(t, newFarmView(f).Work(0).Disks[0].DrainObstacle, "smeshery disk drain rack1:a")
 	task.MayCompute = true
 	require.Equal(t, f.labels(3), newFarmView(f).Work(0).LabelsToInitialize)
-	require.EqualValues(t, 1, planned().Initialized)
+	require.EqualValues(t, 1, planned().Initialized())
 	f.datasets[0].Signing = signing.Exported
 	require.Contains(t, planned().Obstacle, "/data is the only good copy")
 }

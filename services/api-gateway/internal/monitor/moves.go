@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // sameDeviceHint is for a drain whose data would fit only on other partitions or directories of its own device.
@@ -22,8 +23,10 @@ const sameDeviceHint = "only other disks on the same physical device have free s
 
 // Moves is the dry run of a drain or a move. It counts identities.
 type Moves struct {
-	Copied, Initialized, WithoutSpace uint32
-	// CopiedBytes and ComputedBytes are the labels of the first two groups.
+	Copied, WithoutSpace uint32
+	// Computed are the identities whose labels no disk can supply.
+	Computed []wire.NodeID
+	// CopiedBytes and ComputedBytes are the labels of these groups.
 	CopiedBytes, ComputedBytes uint64
 	// Late has the places of the destinations with which proofs would miss their cycle gap.
 	Late []string
@@ -35,13 +38,16 @@ type Moves struct {
 	Time string
 }
 
+// Initialized returns the number of identities whose labels are computed.
+func (m *Moves) Initialized() uint32 { return uint32(len(m.Computed)) }
+
 // NeedsConfirmation reports whether the moves cost days of computing, or rewards.
-func (m *Moves) NeedsConfirmation() bool { return m.Initialized > 0 || len(m.Late) > 0 }
+func (m *Moves) NeedsConfirmation() bool { return m.Initialized() > 0 || len(m.Late) > 0 }
 
 // Effects describes the moves for people.
 func (m *Moves) Effects() []string {
 	effects := []string{fmt.Sprintf("Identities to copy: %d; to initialize again: %d; without free space: %d.",
-		m.Copied, m.Initialized, m.WithoutSpace)}
+		m.Copied, m.Initialized(), m.WithoutSpace)}
 	if m.CopiedBytes > 0 {
 		effects = append(effects, humanize.IBytes(m.CopiedBytes)+" are copied.")
 	}
@@ -139,7 +145,7 @@ func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, opt
 			}
 			routes = append(routes, routeOf(farm, plan, target, options))
 		default:
-			moves.Initialized++
+			moves.Computed = append(moves.Computed, plan.Observed.Node)
 			moves.ComputedBytes += bytes
 		}
 	}

@@ -259,7 +259,7 @@ func TestDrain_LeavesItsMachineIfItMust(t *testing.T) {
 	} {
 		q := draining(t, unit)
 		prepare(q)
-		q.confirmComputing(t)
+		q.confirmComputing(t, node(1))
 		_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 		require.NoError(t, err)
 		q.submitInit(t, 3, contract.PostInitInput{Units: 1}, q.clock.Now())

@@ -8,11 +8,12 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func (q *testQueue) confirmComputing(t *testing.T) {
-	drain := contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}, MayCompute: true}
+func (q *testQueue) confirmComputing(t *testing.T, ids ...wire.NodeID) {
+	drain := contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}, MayCompute: ids}
 	require.NoError(t, q.Drain(t.Context(), drain))
 }
 
@@ -23,13 +24,15 @@ func TestDrain_WaitsForItsSource(t *testing.T) {
 		"worker": func(q *testQueue) { q.advance(t, 2*time.Hour, "v") },
 	} {
 		q := draining(t, 0)
-		q.confirmComputing(t) // this says nothing about labels that are lost later
+		q.confirmComputing(t, node(1)) // this says nothing about labels that are lost later
 		require.Len(t, q.changes(t, 1, "v:c"), 1, name)
 		lose(q)
 		require.Empty(t, q.changes(t, 1, "v:c"), name)
 		require.Contains(t, q.plan(t).Change, `"smeshery disk drain w:a"`, name)
+		q.confirmComputing(t, node(2))
+		require.Empty(t, q.changes(t, 1, "v:c"), "%s: the confirmation was for another identity", name)
 
-		q.confirmComputing(t)
+		q.confirmComputing(t, node(1))
 		require.Empty(t, q.changes(t, 1, "v:c")[0].SourceDisk, name)
 		q.mount(t, "w:a", contract.DiskStatus{}, data(1))
 		require.Equal(t, contract.DiskName("w:a"), q.changes(t, 1, "v:c")[0].SourceDisk, name)
@@ -151,4 +154,23 @@ func TestSample_DoesNotWaitForTheChecksOfAnOperator(t *testing.T) {
 	require.Len(t, tasks, 1)
 	require.Equal(t, sampleInput, tasks[0].Input)
 	require.Equal(t, node(1), q.takeAll(t, contract.PostCheck, 1, "w:a")[0].Node)
+}
+
+func TestRetry_KeepsItsErrorUntilItAdvances(t *testing.T) {
+	q := queue(t, Config{})
+	q.submit(t, contract.K2Pow, nil)
+	failure := q.takeOne(t, "w", "", contract.K2Pow).end(contract.TaskRetry, "out of memory")
+	failure.ErrorClass = string(errclass.NoMemory)
+	require.NoError(t, q.Finish(t.Context(), failure))
+	q.clock.Advance(maxDelay)
+	retry := q.takeOne(t, "w", "", contract.K2Pow)
+	errorAfter := func(done uint64) (text string) {
+		beat := contract.Heartbeat{ID: retry.ID, Attempt: retry.Attempt, Done: done, Total: 9}
+		_, err := q.Heartbeat(t.Context(), retry.worker.Name(), []contract.Heartbeat{beat})
+		require.NoError(t, err)
+		require.NoError(t, q.db.QueryRow(t.Context(), "SELECT error FROM tasks").Scan(&text))
+		return text
+	}
+	require.Equal(t, "out of memory", errorAfter(0))
+	require.Empty(t, errorAfter(1))
 }

@@ -37,6 +37,7 @@ func (q *Queue) Drain(ctx context.Context, r contract.DrainRequest) error {
 			queueDrain(batch, &r, disk, onDisk[disk])
 		}
 		queueConfirmations(batch, r.Deletions)
+		batch.Queue(statement("confirm_computing"), r.MayCompute, all)
 	})
 }
 
@@ -48,9 +49,6 @@ func queueDrain(batch *pgx.Batch, r *contract.DrainRequest, disk string, ids []w
 	}
 	batch.Queue(statement("begin_drain"), disk, ids)
 	batch.Queue(statement("forget_moves_to_disk"), disk, ids)
-	if r.MayCompute {
-		batch.Queue(statement("confirm_computing_of_disk"), disk, ids)
-	}
 	batch.Queue(statement("set_drain_options"), pgx.StrictNamedArgs{
 		"disk": disk, "destination": sanitize(r.Destination), "rate": boundedCount(r.Rate), "keep_device": r.KeepDevice,
 	})
@@ -65,9 +63,7 @@ func (q *Queue) Move(ctx context.Context, r contract.MoveRequest) error {
 		cancels := r.Destination == ""
 		queueWithdrawals(batch, r.Nodes, allDisks, cancels)
 		queueConfirmations(batch, r.Deletions)
-		if r.MayCompute {
-			batch.Queue(statement("confirm_computing"), r.Nodes)
-		}
+		batch.Queue(statement("confirm_computing"), r.MayCompute, r.Nodes)
 	})
 }
 

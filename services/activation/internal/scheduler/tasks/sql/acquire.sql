@@ -90,6 +90,10 @@ WITH sent AS (
 	UPDATE tasks AS t
 	SET heartbeat = clock.clock_timestamp(), done = a.done, total = a.total,
 		advanced_at = CASE WHEN a.done = t.done THEN t.advanced_at ELSE clock.now() END,
+		-- The error of the last attempt ends with progress, or when this attempt has outlasted the usual timeouts.
+		(error, error_class) = (
+			SELECT CASE WHEN has_ended THEN '' ELSE t.error END, CASE WHEN has_ended THEN '' ELSE t.error_class END
+			FROM (SELECT a.done > t.done OR t.taken_at < clock.now() - interval '1 min' AS has_ended) AS fault),
 		-- The speed is measured from the first progress of an attempt, or of a new pass over the data.
 		measured_at = CASE WHEN t.measured_done = 0 OR a.done < t.done THEN clock.now() ELSE t.measured_at END,
 		measured_done = CASE WHEN t.measured_done = 0 OR a.done < t.done THEN a.done ELSE t.measured_done END

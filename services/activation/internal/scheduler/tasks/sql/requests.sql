@@ -24,16 +24,12 @@ SET move_to = $2, move_rate = $3, moved_to = ''
 WHERE node_id = ANY ($1::bytea[])
 
 -- name: confirm_computing
--- The next plan withdraws the confirmation from each identity whose labels can be copied.
+-- Of the confirmed identities, only those count that the request has locked. Their next plan withdraws the confirmation
+-- if their labels can be copied.
 UPDATE post_data
 SET may_compute = true
 WHERE node_id = ANY ($1::bytea[])
-
--- name: confirm_computing_of_disk
-UPDATE post_data
-SET may_compute = true
-WHERE node_id = ANY ($2::bytea[])
-	AND disk = $1
+	AND node_id = ANY ($2::bytea[])
 
 -- name: forget_moves_to_disk
 -- A drain is a later request than the moves that have ended on its disk.
