@@ -92,8 +92,10 @@ func Duration(d time.Duration) string {
 		return fmt.Sprintf("%.1f days", d.Hours()/24)
 	case abs >= time.Hour:
 		return fmt.Sprintf("%.1f h", d.Hours())
-	case abs >= 2*time.Minute:
+	case abs >= 10*time.Minute:
 		return fmt.Sprintf("%.0f min", d.Minutes())
+	case abs >= 2*time.Minute:
+		return fmt.Sprintf("%.1f min", d.Minutes())
 	}
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }

@@ -18,12 +18,15 @@ const copyFile = "postdata_copy.tmp"
 // ErrCopy means that a disk returned other bytes than were written to it.
 var ErrCopy = errors.New("postdata: the copy differs from its source")
 
+// CopyPart is the number of bytes that a copy reads, sends and writes at a time.
+const CopyPart = 4 << 20
+
 // maxComputed is the number of unreadable parts of a file that a copy computes, on one core.
 const maxComputed = 4
 
 // readBackEvery is the distance between the parts of a file that are read back, beginning with the first. Reading all
 // of them would halve the speed of a hard disk. The old copy is deleted only after all bytes were compared (ADR 0095).
-const readBackEvery = 16 * maxUnsynced
+const readBackEvery = 16 * CopyPart
 
 // CopyConfig configures Copy. All fields are required.
 type CopyConfig struct {
@@ -114,7 +117,7 @@ func (c *copier) file(ctx context.Context, k, size uint64) error {
 	if err != nil {
 		return diskError(err)
 	}
-	w := newWriter(out, c.target.path, min(size, maxUnsynced))
+	w := newWriter(out, c.target.path, min(size, CopyPart))
 	written, unreadable := c.transfer(ctx, k, size, w)
 	err = w.close()
 	// The file leaves the kernel's cache, so that the verification reads what the disk has stored.
@@ -138,9 +141,9 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // transfer passes file k from the source to a writer, and returns the CRC of the parts that will be read back. It ends
 // early if the writer has failed.
 func (c *copier) transfer(ctx context.Context, k, size uint64, w *writer) (crc uint32, _ error) {
-	for at := uint64(0); at < size && ctx.Err() == nil; at += maxUnsynced {
+	for at := uint64(0); at < size && ctx.Err() == nil; at += CopyPart {
 		c.Yield(ctx)
-		part := w.buffer(min(size-at, maxUnsynced))
+		part := w.buffer(min(size-at, CopyPart))
 		if part == nil {
 			break
 		}
@@ -172,7 +175,7 @@ func (c *copier) verifyAndRename(ctx context.Context, name string, size uint64, 
 	stored := crc32.New(castagnoli)
 	reader := partReader{folder: c.target, yield: c.Yield}
 	for at := uint64(0); at < size; at += readBackEvery {
-		if err := reader.read(ctx, copyFile, at, min(size-at, maxUnsynced), stored); err != nil {
+		if err := reader.read(ctx, copyFile, at, min(size-at, CopyPart), stored); err != nil {
 			return err
 		}
 	}

@@ -20,7 +20,7 @@ const (
 
 const (
 	// partSize is what the server reads from its disk at a time.
-	partSize = 4 << 20
+	partSize = postdata.CopyPart
 	// streamSize is the most bytes of one request.
 	streamSize = 1 << 30
 

@@ -19,8 +19,15 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-// With 12, the test fails: docs/benchmarks.md has the figures, and says what bounds them.
-var realDisks = flag.Int("disks", 60, "the number of hard disks behind 10 Gbit/s for which the four disks stand")
+var realDisks = flag.Int("disks", 12, "the number of hard disks behind 10 Gbit/s for which the four disks stand")
+
+// smallParts scales the parts of a copy with the files. A file of a single part would be read, sent and written one
+// after another, and would then be read back as a whole.
+var smallParts = []harness.Patch{{
+	File: "internal/post/postdata/copy.go", Old: "CopyPart = 4 << 20", New: "CopyPart = 16 << 10",
+}}
+
+func TestSmallParts_PatchApplies(t *testing.T) { harness.Overlay(t, smallParts) }
 
 const (
 	disksPerServer      = 4
@@ -66,24 +73,26 @@ func TestEmptying(t *testing.T) {
 	needs.Root(t)
 	needs.Programs(t, "ip", "tc", "rsync")
 	harness.Program(t)
+	worker := harness.BuildPatched(t, smallParts)
 	prepareNetwork(t)
+	disksPerLink := float64(*realDisks) * hardDiskRate / tenGigabitRate
+	diskRate := disksPerLink * linkRate / disksPerServer
+	s := newSite(t, settings)
+	s.from = newServer(t, "old", worker, diskRate)
+	s.to = newServer(t, "new", worker, diskRate)
+	s.rsyncListener = porttest.Reserve(t)
+	throttle(t, s.from.copyListener, s.rsyncListener)
+	s.measure()
+}
+
+// newSite starts a node that has no servers yet.
+func newSite(t *testing.T, settings map[string]any) *site {
 	node := harness.NewStandalone(t,
 		"--config", harness.ConfigFile(t, settings), "--worker-listener", porttest.Reserve(t))
 	node.Start()
-	newSite(t, node).measure()
-}
-
-func newSite(t *testing.T, node *harness.Node) *site {
-	disksPerLink := float64(*realDisks) * hardDiskRate / tenGigabitRate
-	diskRate := disksPerLink * linkRate / disksPerServer
-	s := &site{
-		T: t, node: node, api: pb.NewNodeServiceClient(node.Operator()), cli: harness.CLI{T: t, DataDir: node.Dir},
-		from:          newServer(t, "old", diskRate),
-		to:            newServer(t, "new", diskRate),
-		rsyncListener: porttest.Reserve(t),
-	}
+	s := &site{T: t, node: node, api: pb.NewNodeServiceClient(node.Operator())}
+	s.cli = harness.CLI{T: t, DataDir: node.Dir}
 	s.Waiter = harness.Waiter{Test: t, Interval: time.Second, Timeout: 15 * time.Minute, Describe: s.describe}
-	throttle(t, s.from.copyListener, s.rsyncListener)
 	return s
 }
 
@@ -99,7 +108,7 @@ func (s *site) measure() {
 	require.True(s, time.Now().Before(gap.Opens.AsTime()), "the preparations have lasted until the gap")
 
 	command := []string{"worker", "drain", s.from.name, "--to", s.to.name, "--delete"}
-	announced := s.announcedTime(s.cli.Run(append(command, "--dry-run")...))
+	announced := announcedTime(s.T, s.cli.Run(append(command, "--dry-run")...))
 	s.from.evictLabels(s.T)
 	s.from.takePasses()
 	s.to.takePasses()
@@ -134,9 +143,7 @@ func (s *site) measure() {
 func (s *site) join(server *server) {
 	server.join(s.T, s.node)
 	s.Await("the disks of "+server.name+" are available", func() bool {
-		work, err := s.api.GetWork(s.Context(), new(pb.GetWorkRequest))
-		require.NoError(s, err)
-		available := slices.DeleteFunc(work.Disks, func(d *pb.Disk) bool {
+		available := slices.DeleteFunc(s.work().Disks, func(d *pb.Disk) bool {
 			return !strings.HasPrefix(d.Place, server.name+":") || d.Error != ""
 		})
 		return len(available) == disksPerServer
@@ -182,11 +189,11 @@ func (s *site) identities() []*pb.Identity {
 	return slices.DeleteFunc(all.Identities, isOwn)
 }
 
-func (s *site) announcedTime(dryRun string) time.Duration {
+func announcedTime(t *testing.T, dryRun string) time.Duration {
 	match := regexp.MustCompile(`takes\s+about\s+([\d.]+)\s+([ms])`).FindStringSubmatch(dryRun)
-	require.NotNil(s, match, "the dry run names no time")
+	require.NotNil(t, match, "the dry run names no time")
 	announced, err := time.ParseDuration(match[1] + match[2])
-	require.NoError(s, err)
+	require.NoError(t, err)
 	return announced
 }
 

@@ -3,6 +3,7 @@ package emptying
 import (
 	"net"
 	"strconv"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,9 +17,13 @@ const (
 	linkRate = linkMegabits * 1e6 / 8
 )
 
-// prepareNetwork gives the loopback interface the packets of Ethernet. It also shows the workers a network card with
+var networkSetup sync.Once
+
+func prepareNetwork(t *testing.T) { networkSetup.Do(func() { setUpNetwork(t) }) }
+
+// setUpNetwork gives the loopback interface the packets of Ethernet. It also shows the workers a network card with
 // the speed of the links, from which the dry run takes that speed.
-func prepareNetwork(t *testing.T) {
+func setUpNetwork(t *testing.T) {
 	interfaces, err := net.Interfaces()
 	require.NoError(t, err)
 	for _, found := range interfaces {

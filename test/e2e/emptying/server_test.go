@@ -16,15 +16,16 @@ import (
 // server is a machine with disks.
 type server struct {
 	name         string
+	program      string
 	diskRoot     string
 	copyListener string
 	disks        []*smalldisk.Throttled
 }
 
 // newServer returns a machine whose worker does not run yet. diskRate is in bytes a second.
-func newServer(t *testing.T, name string, diskRate float64) *server {
+func newServer(t *testing.T, name, program string, diskRate float64) *server {
 	const diskMiB = 2 * identitiesPerDisk * identityBytes >> 20
-	s := &server{name: name, diskRoot: t.TempDir(), copyListener: porttest.Reserve(t)}
+	s := &server{name: name, program: program, diskRoot: t.TempDir(), copyListener: porttest.Reserve(t)}
 	for k := range disksPerServer {
 		dir := filepath.Join(s.diskRoot, fmt.Sprintf("d%d", k+1))
 		s.disks = append(s.disks, smalldisk.NewThrottled(t, dir, diskMiB, diskRate))
@@ -38,7 +39,9 @@ func (s *server) join(t *testing.T, node *harness.Node) {
 	args := invitation[1:] // the first word is the binary
 	args = append(args, "--disk-root", s.diskRoot, "--copy-listener", s.copyListener,
 		"--metrics-listener", "127.0.0.1:0", "--smeshing-opts-maxfilesize", fmt.Sprint(fileBytes))
-	harness.NewNode(t, filepath.Join(t.TempDir(), "worker"), args...).Launch()
+	worker := harness.NewNode(t, filepath.Join(t.TempDir(), "worker"), args...)
+	worker.Program = s.program
+	worker.Launch()
 }
 
 func (s *server) setFreeWrites(areFree bool) {
