@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -187,9 +186,7 @@ func unavailable(err error) bool {
 	case "57P01", "57P02", "57P03", "08000", "08003", "08006": // shutting down, starting up, connection lost
 		return true
 	case "":
-		text := err.Error()
-		return strings.Contains(text, "failed to connect") || strings.Contains(text, "unexpected EOF") ||
-			strings.Contains(text, "connection refused") || strings.Contains(text, "conn closed")
+		return errtext.PostgresUnreachable(err)
 	}
 	return false
 }

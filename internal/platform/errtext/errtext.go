@@ -17,6 +17,19 @@ func PoolerRefusedLogin(err error) bool { return contains(err, "authentication f
 // starting and recovering.
 func PostgresShutsDown(err error) bool { return contains(err, "shutting down") }
 
+// PostgresUnreachable reports whether an error quotes a connection to Postgres that has failed or was lost. The reply
+// of another service on the bus has no type for that.
+func PostgresUnreachable(err error) bool {
+	hasFailed := contains(err, "failed to connect") || contains(err, "connection refused")
+	wasLost := contains(err, "unexpected eof") || contains(err, "conn closed")
+	return hasFailed || wasLost
+}
+
+// MalformedRequest reports whether package http has refused to send a request. It has no types for these errors.
+func MalformedRequest(err error) bool {
+	return contains(err, "unsupported protocol scheme") || contains(err, "invalid header")
+}
+
 // DiskFull reports whether an error quotes ENOSPC. Logs of other programs and replies on the bus have no errno.
 func DiskFull(err error) bool { return contains(err, "no space left on device") }
 

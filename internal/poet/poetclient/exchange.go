@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/dialer"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/errtext"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
@@ -80,9 +80,7 @@ func isPermanent(err error) bool {
 	case statusOf(err) != 0:
 		return false // the text of this error is the server's
 	}
-	// Package http has no types for these two errors.
-	text := err.Error()
-	return strings.Contains(text, "unsupported protocol scheme") || strings.Contains(text, "invalid header")
+	return errtext.MalformedRequest(err)
 }
 
 // request is what is sent, with the share that applies to it.
