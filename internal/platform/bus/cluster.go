@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 var errNoLeader = errors.New("no server of nats leads the stream")
@@ -31,6 +33,14 @@ func markIfLeaderless(err error) error {
 	return err
 }
 
+// ErrNoJetStream means that NATS runs, but offers this account no JetStream.
+var ErrNoJetStream = errclass.New(errclass.JetStream, "JetStream is not running")
+
+func lacksJetStream(err error) bool {
+	return errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrJetStreamNotEnabled) ||
+		errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount)
+}
+
 // silence is how long a server may leave a stream's leader without a reply. It is asked each second.
 const silence = 10 * time.Second
 
@@ -43,6 +53,9 @@ func (c *Conn) Replicated(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	stream, err := c.js.Stream(ctx, contract.EventsStream)
+	if lacksJetStream(err) {
+		return fmt.Errorf("%w at %s: %w", ErrNoJetStream, c.nc.ConnectedAddr(), err)
+	}
 	if err != nil {
 		return fmt.Errorf("stream %s: %w", contract.EventsStream, markIfLeaderless(err))
 	}
@@ -74,5 +87,9 @@ func (c *Conn) Ping(ctx context.Context) error {
 	if err := c.nc.FlushWithContext(ctx); err != nil {
 		return fmt.Errorf("ping nats: %w", err)
 	}
-	return nil
+	// The client keeps this error until it reconnects, and lacks subscriptions for as long.
+	if err := c.nc.LastError(); errors.Is(err, nats.ErrMaxSubscriptionsExceeded) {
+		return err
+	}
+	return checkMaxPayload(c.nc) // the server may have been restarted with another limit
 }

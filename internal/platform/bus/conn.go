@@ -106,10 +106,9 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
-	if nc.MaxPayload() < maxPayload {
-		defer nc.Close()
-		return nil, fmt.Errorf("connect to nats: the server's max_payload is %d, expected at least %d",
-			nc.MaxPayload(), maxPayload)
+	if err := checkMaxPayload(nc); err != nil {
+		nc.Close()
+		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
 	c.nc = nc
 	// A lost server acknowledges nothing, and the client stops publishing when it awaits 4,000 messages.
@@ -119,6 +118,14 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 	}
 	c.startRepairs()
 	return c, nil
+}
+
+func checkMaxPayload(nc *nats.Conn) error {
+	if limit := nc.MaxPayload(); limit < maxPayload {
+		return fmt.Errorf("%w: the server's max_payload is %d, expected at least %d",
+			nats.ErrMaxPayload, limit, maxPayload)
+	}
+	return nil
 }
 
 func (c *Conn) startRepairs() {

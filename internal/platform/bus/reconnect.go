@@ -60,9 +60,10 @@ func reconnectDelay(round int) time.Duration {
 }
 
 func (c *Conn) onError(nc *nats.Conn, sub *nats.Subscription, err error) {
-	if errors.Is(err, nats.ErrPermissionViolation) {
+	isOverLimit := errors.Is(err, nats.ErrMaxSubscriptionsExceeded)
+	if isOverLimit || errors.Is(err, nats.ErrPermissionViolation) {
 		c.metrics.denied.Inc()
-		if errtext.SubscriptionDenied(err) {
+		if isOverLimit || errtext.SubscriptionDenied(err) {
 			c.denied.Notify()
 		}
 	}

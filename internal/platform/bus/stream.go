@@ -15,6 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -177,7 +178,7 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 		return nil
 	case err := <-ack.Err():
 		if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) {
-			return &Error{Code: Unavailable, Text: "no stream has the subject"}
+			return &Error{Code: Unavailable, Text: "no stream has the subject", class: errclass.JetStream}
 		}
 		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) || errors.Is(err, nats.ErrDisconnected) {
 			return Errorf(DeadlineExceeded, "%v", err)

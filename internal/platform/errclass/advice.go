@@ -18,6 +18,8 @@ var advice = map[Class]string{
 		"PATH`), and the security policy of the process.",
 	ReadOnly: "The file system is read-only. `dmesg` on its machine shows whether the kernel has found errors; " +
 		"if so, unmount and check it. Then mount it for writing.",
+	NotWritable: "Let the worker write to that disk. Check whether it is mounted read-only (`findmnt`, `dmesg`), the " +
+		"owner and the mode of its directories, and their attributes (`lsattr -d`).",
 	NoSpace: "The file system is out of space, inodes or quota; `df -h` and `df -i` show the first two. Enlarge " +
 		"it, or delete files that are not Smeshery's.",
 	IO: "The disk or its file system has failed to read or write. `dmesg` on its machine says which. Check " +
@@ -54,8 +56,8 @@ var advice = map[Class]string{
 
 	Refused: "Nothing listens at that address, or a firewall rejects the connection. Start the server if it is " +
 		"stopped; otherwise check the address and the firewall.",
-	Unreachable: "Connections to that address do not arrive. Check that its machine is up, and the routes and " +
-		"firewalls on the way.",
+	Unreachable: "Connections to that address do not arrive. Check that the address is right, that its machine " +
+		"is up, and the routes and firewalls on the way.",
 	Reset: "The other side, or something on the way, has closed the connection. Look at the log of the other " +
 		"side.",
 	AddressInUse: "Another socket has that address; `ss -lnp` names its process. Stop that process, or " +
@@ -64,7 +66,9 @@ var advice = map[Class]string{
 	Silent: "If the worker is stopped, start it. Otherwise read its log, which names a fault of the network or of " +
 		"TLS, and check whether it is frozen. If its machine is lost for good, run `smeshery worker drain`.",
 	Timeout: "There was no reply in time, which does not tell why. Check whether the other side is frozen, " +
-		"overloaded or cut off.",
+		"overloaded or cut off, and whether the link to it is slow or loses packets.",
+	PacketsLost: "Small packets arrive, but the network loses larger ones. Compare the MTU of both machines and of " +
+		"the switches between them (`ping -M do -s 1472`), and look for errors of the links and for firewalls.",
 	CertificateExpired: "The certificate is not valid at this time. If the clocks of both machines are right, " +
 		"replace it.",
 	CertificateUntrusted: "The certificate is not from a CA that is trusted for this purpose. Replace it, or " +
@@ -110,13 +114,15 @@ var advice = map[Class]string{
 	DatabaseStopping: "Postgres is stopping or starting, or an administrator has ended the session. The log of " +
 		"Postgres says which.",
 	DatabaseFiles: "Postgres cannot use one of its files, or has found damage in it. Look at the log of " +
-		"Postgres, and at `dmesg` on its machine.",
+		"Postgres, and at `dmesg` on its machine. If data is damaged, see `docs/operations/backups.md`.",
 	Schema: "Postgres lacks the object that the error names. Check that the node uses the right database. If " +
 		"the object was renamed or dropped, undo that, or restore a backup.",
 	StreamFull: "JetStream has reached a limit of its storage. Raise the limit of the NATS server or of the " +
 		"account, or enlarge its volume.",
 	StreamMissing: "NATS has lost a stream or a consumer. The service that owns it creates it again, at the " +
 		"latest when it restarts.",
+	NATSLimit: "Raise that limit on each NATS server, and for the account. The defaults of `max_payload` and " +
+		"`max_subscriptions` are enough.",
 	JetStream: "JetStream does not store messages. Check that it is enabled and that most NATS servers run, and " +
 		"look at their logs.",
 }

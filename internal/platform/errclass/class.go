@@ -11,6 +11,7 @@ const (
 	Permission    Class = "permission"
 	NotPermitted  Class = "not_permitted"
 	ReadOnly      Class = "read_only"
+	NotWritable   Class = "not_writable"
 	NoSpace       Class = "no_space"
 	IO            Class = "io"
 	DiskHung      Class = "disk_hung"
@@ -41,6 +42,7 @@ const (
 	DNS                  Class = "dns"
 	Silent               Class = "silent"
 	Timeout              Class = "timeout"
+	PacketsLost          Class = "packets_lost"
 	CertificateExpired   Class = "certificate_expired"
 	CertificateUntrusted Class = "certificate_untrusted"
 	CertificateName      Class = "certificate_name"
@@ -71,5 +73,6 @@ const (
 	Schema             Class = "schema"
 	StreamFull         Class = "stream_full"
 	StreamMissing      Class = "stream_missing"
+	NATSLimit          Class = "nats_limit"
 	JetStream          Class = "jetstream"
 )

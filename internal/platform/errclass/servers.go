@@ -69,6 +69,7 @@ var jetStreamCodes = map[jetstream.ErrorCode]Class{
 	10047: StreamFull,    // insufficient storage resources
 	10059: StreamMissing, // stream not found
 	10076: JetStream,     // not enabled
+	10077: JetStream,     // storing has failed
 	10118: JetStream,     // stream is offline
 }
 
@@ -82,8 +83,12 @@ func ofNATS(err error) Class {
 		return Login
 	case errors.Is(err, nats.ErrPermissionViolation):
 		return Privilege
-	case errors.Is(err, nats.ErrMaxConnectionsExceeded):
+	case errors.Is(err, nats.ErrMaxConnectionsExceeded), errors.Is(err, nats.ErrMaxAccountConnectionsExceeded):
 		return Connections
+	case errors.Is(err, nats.ErrMaxPayload), errors.Is(err, nats.ErrMaxSubscriptionsExceeded):
+		return NATSLimit
+	case errors.Is(err, jetstream.ErrNoStreamResponse):
+		return JetStream
 	case errors.Is(err, nats.ErrTimeout), errors.Is(err, nats.ErrStaleConnection):
 		return Timeout
 	}

@@ -20,8 +20,8 @@ const (
 	minPlaces, maxPlaces = 8, 64
 	// rehearsalNonces are few enough that the cores do not limit a disk.
 	rehearsalNonces = 64
-	// maxOverrun bounds the reading as a multiple of its planned time. Each place takes at least one read, and a failing
-	// disk needs seconds for that.
+	// maxOverrun bounds the reading as a multiple of its planned time. Each place takes at least one read, and a
+	// failing disk needs seconds for that.
 	maxOverrun = 3
 )
 

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -31,6 +32,7 @@ const maxText = 64 << 10
 var (
 	errOtherProcess = errors.New("another process listens there")
 	errNoAddress    = errors.New("it does not run, or has no --copy-listener")
+	errPacketsLost  = errclass.New(errclass.PacketsLost, "TCP connects, but the packets of the TLS handshake are lost")
 )
 
 // Reader is a postdata.Supplier for a copy on another storage worker. It is safe for concurrent use. The caller must
@@ -77,7 +79,7 @@ func dialAny(ctx context.Context, addresses []string, config *tls.Config) (first
 	failures := make([]error, len(addresses))
 	for i, address := range addresses {
 		attempts.Spawn(func() {
-			conn, err := (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", address)
+			conn, err := dialTLS(ctx, address, config)
 			mu.Lock()
 			defer mu.Unlock()
 			switch {
@@ -96,6 +98,32 @@ func dialAny(ctx context.Context, addresses []string, config *tls.Config) (first
 		return nil, joinFailures(addresses, failures)
 	}
 	return first, nil
+}
+
+// dialTLS tells a network that loses the handshake from a process that does not reply to it. The kernel acknowledges
+// packets even for a frozen process.
+func dialTLS(ctx context.Context, address string, config *tls.Config) (net.Conn, error) {
+	raw, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	conn := tls.Client(raw, config)
+	// HandshakeContext would close the socket, which has the evidence.
+	keep := context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })
+	err = conn.HandshakeContext(context.WithoutCancel(ctx))
+	isInTime := keep()
+	if isInTime && err == nil {
+		return conn, nil
+	}
+	defer raw.Close()
+	switch {
+	case isInTime:
+		return nil, err
+	case hostos.IsRetransmitting(raw):
+		return nil, errPacketsLost
+	default:
+		return nil, fmt.Errorf("TCP connects, but the TLS handshake gets no reply: %w", ctx.Err())
+	}
 }
 
 // joinFailures names the address of each failure. It leaves out loopback beside other addresses, because every server
