@@ -148,7 +148,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		return nil, fmt.Errorf("post-worker: %w", err)
 	}
 	s.metrics = newMetrics(deps.Registry)
-	metric.Register(deps.Registry, gpuMetrics{&s.gpus})
+	metric.Register(deps.Registry, gpuMetrics{&s.gpus}, slowDisks{s.disks.list})
 	return s, nil
 }
 

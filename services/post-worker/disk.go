@@ -65,8 +65,10 @@ type disk struct {
 	// secret is the secret in the last announcement; empty while the disk cannot be used.
 	secret string
 	// lastScan is the last scan that could read the disk; probeErr is the error of the last probe.
-	lastScan        *scan
-	probeErr        error
+	lastScan *scan
+	probeErr error
+	// slowSince is when the first of the slow probes in a row began, also if it has not ended; zero after a quick one.
+	slowSince       time.Time
 	checkedMetadata map[string]string // metadata that matches the labels, by directory
 	// located has the directory in which each identity was last found or placed.
 	located map[wire.NodeID]postdata.Dir

@@ -1,12 +1,15 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -17,12 +20,17 @@ import (
 // probeTries is how many sectors must fail before a disk counts as dead. Single ones are repaired.
 const probeTries = 3
 
+// slowProbe is ten times what a busy hard disk needs for a sector.
+const slowProbe = time.Second
+
 // monitor probes the disk until ctx ends, and has it scanned when it dies, returns or is replaced. A probe costs one
 // seek. It does not wait for scans, which can be rare and slow.
 func (d *disk) monitor(ctx context.Context, interval time.Duration) {
 	hadOutage := false
 	for actor.Sleep(ctx, actor.OnBeat(time.Now(), interval)) == nil {
+		began := time.Now()
 		d.mu.Lock()
+		d.slowSince = cmp.Or(d.slowSince, began)
 		lastScan := d.lastScan
 		wasFailing := d.probeErr != nil
 		d.mu.Unlock()
@@ -37,6 +45,9 @@ func (d *disk) monitor(ctx context.Context, interval time.Duration) {
 
 		d.mu.Lock()
 		d.probeErr = err
+		if isFailing || time.Since(began) < slowProbe {
+			d.slowSince = time.Time{}
+		}
 		d.mu.Unlock()
 		if changed || wasFailing != isFailing {
 			d.rescan(ctx)
@@ -77,4 +88,35 @@ func (d *disk) probe(ctx context.Context, last *scan) (changed bool, err error) 
 		}
 	}
 	return false, fmt.Errorf("%s: the disk cannot be read: %w", d.Path, err)
+}
+
+var diskSlow = prometheus.NewDesc(prefix+"disk_slow_seconds",
+	"For how long each probe of one sector has taken more than a second, by disk.", []string{"disk"}, nil)
+
+// slowDisks has series only for the disks that are slow at present. Their announcements could not tell that, because
+// those wait for a scan.
+type slowDisks struct{ list func() []*disk }
+
+// Describe implements prometheus.Collector.
+func (slowDisks) Describe(out chan<- *prometheus.Desc) { out <- diskSlow }
+
+// Collect implements prometheus.Collector.
+func (m slowDisks) Collect(out chan<- prometheus.Metric) {
+	for _, d := range m.list() {
+		if lasted := d.slowFor(); lasted > slowProbe {
+			const maxSubject = 256 // of a problem
+			name := truncate(d.at.String(), maxSubject)
+			out <- prometheus.MustNewConstMetric(diskSlow, prometheus.GaugeValue, lasted.Seconds(), name)
+		}
+	}
+}
+
+// slowFor is 0 for a disk that has failed, which is reported with its error.
+func (d *disk) slowFor() time.Duration {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.slowSince.IsZero() || d.probeErr != nil {
+		return 0
+	}
+	return time.Since(d.slowSince)
 }

@@ -118,13 +118,17 @@ func (s *Service) runAndLog(ctx context.Context, j *job) *contract.FinishRequest
 	return end
 }
 
-// withTarget names the target of a copy before its error. The machines of a farm have the same paths, and the queue
+// withTarget names the disk of new labels before an error. The machines of a farm have the same paths, and the queue
 // forgets a target on which nothing was written.
 func (j *job) withTarget(text string) string {
-	if j.task.SourceDisk == "" || j.disk == nil {
-		return text
+	switch {
+	case j.disk == nil:
+	case j.task.SourceDisk != "":
+		text = "copying to " + j.disk.nameInCommands() + ": " + text
+	case j.task.Kind == contract.PostInit:
+		text = "writing to " + j.disk.nameInCommands() + ": " + text
 	}
-	return truncate("copying to "+j.disk.nameInCommands()+": "+text, maxErrorText)
+	return truncate(text, maxErrorText)
 }
 
 // maxErrorText is in bytes.

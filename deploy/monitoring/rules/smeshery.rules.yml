@@ -64,6 +64,7 @@ groups:
             {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
+            {{- else if eq $labels.problem "DiskCrawling" }}At that speed its proofs cannot end in time. The forecast may still have the speed that was measured before.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but reports neither progress nor an error.
             {{- else if eq $labels.problem "WorkerLost" }}The worker was stopped or killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
             {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data waits, because cores would need months.
@@ -85,7 +86,7 @@ groups:
             {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
             {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
-            {{- else if eq $labels.problem "DatabaseErrors" }}`53`: out of memory, disk space or connections; `58`: errors of files; `XX`: internal errors.
+            {{- else if eq $labels.problem "DatabaseErrors" }}Postgres runs, but statements fail because of the server: it is read-only, lacks a resource, a table or a privilege, cancels them, or cannot use its files.
             {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
             {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
@@ -155,6 +156,7 @@ groups:
             {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
             {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
             {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
+            {{- else if eq $labels.problem "DiskCrawling" }}At that speed its proofs cannot end in time. The forecast may still have the speed that was measured before.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but reports neither progress nor an error.
             {{- else if eq $labels.problem "WorkerLost" }}The worker was stopped or killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
             {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data waits, because cores would need months.
@@ -176,7 +178,7 @@ groups:
             {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
             {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
-            {{- else if eq $labels.problem "DatabaseErrors" }}`53`: out of memory, disk space or connections; `58`: errors of files; `XX`: internal errors.
+            {{- else if eq $labels.problem "DatabaseErrors" }}Postgres runs, but statements fail because of the server: it is read-only, lacks a resource, a table or a privilege, cancels them, or cannot use its files.
             {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
             {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.

@@ -56,7 +56,7 @@ var busProblems = []*Problem{
 		),
 		Latency:  time.Minute,
 		CanCause: []string{"Overloaded"},
-		Logs:     []string{"publishing the outbox failed; retrying"},
+		Logs:     []string{"publishing the outbox failed; retrying", "outbox messages rejected; they stay"},
 		Meaning: "Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, " +
 			"and all others are delayed.",
 		Diagnosis: "Logs `publishing the outbox failed` and `outbox messages rejected`; NATS and its disk; " +
@@ -70,7 +70,7 @@ var (
 	NATSDown = &Problem{
 		Name: "NATSDown", For: 30 * time.Second, Severity: Critical,
 		CanCause: []string{"ProcessUnable", "ServiceStarting", "WorkerLost"},
-		Summary:  "NATS cannot be reached",
+		Summary:  "The node cannot use NATS",
 		Refines:  errclass.Refused,
 		Meaning: "Services cannot call each other: nothing is signed, applied or published. The status lacks the " +
 			"problems that other processes find.",

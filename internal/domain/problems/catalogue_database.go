@@ -41,17 +41,7 @@ var databaseProblems = []*Problem{
 		Diagnosis:  "`pg_stat_activity` ordered by `xact_start`; backups and checkpoints take long.",
 		Resolution: "Terminate it with `pg_terminate_backend`, unless it is a backup; services retry.",
 	},
-	{
-		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Window: 5 * time.Minute,
-		Check:     rises(failedQueries.by("class").where("class", "53|58|XX"), 0, 5*time.Minute),
-		CanCause:  []string{"RequestsFailing", "WorkerLost"},
-		Summary:   "Postgres has failed queries of {service}, with errors of the class {subject}",
-		AnyLog:    true,
-		Meaning:   "`53`: out of memory, disk space or connections; `58`: errors of files; `XX`: internal errors.",
-		Diagnosis: "The server's log.",
-		Resolution: "Correct what the log of Postgres names. If that is damaged data, first stop the node, and " +
-			"back up its data directory.",
-	},
+	DatabaseErrors,
 	{
 		Name: "StandbyAsynchronous", For: 5 * time.Minute, Severity: Warning,
 		Check:   exceeds(metric("activation_database_asynchronous_standbys"), 0),
@@ -77,30 +67,8 @@ var databaseProblems = []*Problem{
 		Resolution: "Free or add disk space before the disk is full.",
 		Advice:     adviseOnFullDisk,
 	},
-	{
-		Name: "DiskReadOnly", Severity: Critical,
-		Check:    exceeds(metric("process_disk_read_only").by("directory"), 0),
-		CanCause: []string{"DatabaseDown", "Overloaded"},
-		Summary:  "The {subject} directory cannot be written",
-		Meaning: "Its file system is read-only, or the node's user lacks the permission. Linux makes a file " +
-			"system read-only after errors of its disk. Nothing is signed without a record in the data directory.",
-		Diagnosis: "`dmesg` and `findmnt` on that machine; the owner of the directory.",
-		Resolution: "If `findmnt` shows that the file system is read-only, check it and mount it for writing " +
-			"again. Otherwise look at the directory's owner, mode and attributes (`lsattr -d`).",
-	},
-	{
-		Name: "DiskFull", Severity: Critical,
-		Check: func(m Metrics) Values {
-			return m.Value(metric("process_disk_free_bytes").by("directory")).below(minFreeBytes)
-		},
-		CanCause:  []string{"DatabaseDown", "Overloaded"},
-		Summary:   "{bytes} are free on the disk with the {subject} directory",
-		Meaning:   "Less than 1 GiB: writes will fail within the hour.",
-		Diagnosis: "As for DiskLow.",
-		Resolution: "Free disk space now. Nothing needs a restart afterwards, except perhaps an external nats-server " +
-			"(docs/operations/running.md).",
-		Advice: adviseOnFullDisk,
-	},
+	DiskReadOnly,
+	DiskFull,
 }
 
 // Problems that the gateway finds, or refers to.
@@ -110,17 +78,30 @@ var (
 		Check: func(m Metrics) Values {
 			return m.Value(metric("*_database_up")).below(1)
 		},
-		CanCause: []string{
-			"DatabaseErrors", "Overloaded", "RequestsFailing", "ProcessUnable", "ServiceStarting", "WorkerLost",
-		},
+		CanCause:   []string{"DatabaseErrors", "WorkerLost"},
 		Logs:       []string{"postgres disconnected; services wait for it"},
 		AnyLog:     true,
-		Summary:    "Postgres cannot be reached",
+		Summary:    "The node cannot connect to Postgres",
 		Refines:    errclass.Refused,
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",
 		Diagnosis:  "The server's log; its disk (DiskLow); the network.",
 		Resolution: "Restore it. Services reconnect automatically, also to a database that was restored.",
 		Advice:     adviseOnDatabase,
+	}
+	DatabaseErrors = &Problem{
+		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Transient: true, Window: 5 * time.Minute,
+		Check:   rises(failedQueries.where("class", "53|58|XX"), 0, 5*time.Minute),
+		Latency: 2 * time.Minute,
+		CanCause: []string{
+			"Overloaded", "RequestsFailing", "ProcessUnable", "ServiceStarting", "WorkerLost", "StatusIncomplete",
+		},
+		Summary: "Postgres replies to the node with errors",
+		AnyLog:  true,
+		Meaning: "Postgres runs, but statements fail because of the server: it is read-only, lacks a resource, a " +
+			"table or a privilege, cancels them, or cannot use its files.",
+		Diagnosis: "`smeshery status` has the error, and the server's log has all of them.",
+		Resolution: "Correct what the log of Postgres names. If that is damaged data, first stop the node, and " +
+			"back up its data directory.",
 	}
 	DatabaseLocked = &Problem{
 		Name: "DatabaseLocked", For: 15 * time.Second, Severity: Critical,
@@ -156,8 +137,32 @@ var (
 		Meaning: "A process cannot log in with its files, so it could not start again. Unless its former password " +
 			"still works, it stores and signs nothing once its connections have ended, within an hour.",
 		Diagnosis: "The error names the role or the certificate; the server's log; `pg_hba.conf`.",
-		Resolution: "Correct what the error names: the role, `pg_hba.conf`, or the password file or the " +
-			"certificates of `--database`. `smeshery node migrate --passfile` sets the passwords of that file. " +
-			"Changed files need no restart (docs/operations/rotation.md).",
+		Resolution: "The log of Postgres has the exact reason. Check the role and its `VALID UNTIL`, `pg_hba.conf`, " +
+			"and the password file and the certificates of `--database`. If the passwords differ, `smeshery node " +
+			"migrate --passfile` sets those of that file. Changed files need no restart (docs/operations/rotation.md).",
+	}
+	DiskReadOnly = &Problem{
+		Name: "DiskReadOnly", Severity: Critical,
+		Check:    exceeds(metric("process_disk_read_only").by("directory"), 0),
+		CanCause: []string{"DatabaseDown", "Overloaded"},
+		Summary:  "The {subject} directory cannot be written",
+		Meaning: "Its file system is read-only, or the node's user lacks the permission. Linux makes a file " +
+			"system read-only after errors of its disk. Nothing is signed without a record in the data directory.",
+		Diagnosis: "`dmesg` and `findmnt` on that machine; the owner of the directory.",
+		Resolution: "If `findmnt` shows that the file system is read-only, check it and mount it for writing " +
+			"again. Otherwise look at the directory's owner, mode and attributes (`lsattr -d`).",
+	}
+	DiskFull = &Problem{
+		Name: "DiskFull", Severity: Critical,
+		Check: func(m Metrics) Values {
+			return m.Value(metric("process_disk_free_bytes").by("directory")).below(minFreeBytes)
+		},
+		CanCause:  []string{"DatabaseDown", "Overloaded"},
+		Summary:   "{bytes} are free on the disk with the {subject} directory",
+		Meaning:   "Less than 1 GiB: writes will fail within the hour.",
+		Diagnosis: "As for DiskLow.",
+		Resolution: "Free disk space now. Nothing needs a restart afterwards, except perhaps an external nats-server " +
+			"(docs/operations/running.md).",
+		Advice: adviseOnFullDisk,
 	}
 )

@@ -2,17 +2,19 @@ package problems
 
 import "time"
 
+// gpuWait is longer than connecting to a GPU worker takes.
+const gpuWait = 30 * time.Second
+
 var droppedGPUWorkers = metric("post_worker_gpu_worker_dropped")
 
 var gpuWorkerUnavailable = &Problem{
 	Name: "GPUWorkerUnavailable", For: 2 * time.Minute, Severity: Warning, Partial: true,
 	Check: anyOf(
 		symptom("New PoST data has waited {duration} for a GPU worker",
-			exceeds(metric("post_worker_gpu_waiting_seconds"), WorkerWait.Seconds())),
-		symptom("The GPU worker {subject} accepts no connection",
-			exceeds(droppedGPUWorkers.by("worker").where("reason", "unreachable"), 0)),
-		symptom("A GPU worker was dropped: {subject}",
-			exceeds(droppedGPUWorkers.by("worker", "reason").where("reason", "failed|stalled"), 0)),
+			exceeds(metric("post_worker_gpu_waiting_seconds"), gpuWait.Seconds())),
+		// The reason is in the error. As a part of the subject, each change of it would restart the delay.
+		symptom("The GPU worker {subject} was dropped",
+			exceeds(droppedGPUWorkers.by("worker").except("reason", "wrong_labels"), 0)),
 	),
 	Latency:  WorkerWait,
 	CanCause: []string{"TaskStalled"},

@@ -145,6 +145,7 @@ var (
 	}
 	KeyNotBackedUp = &Problem{
 		Name: "KeyNotBackedUp", For: 10 * time.Minute, Severity: Warning, Transient: true,
+		Logs:    []string{"backup failed; retrying"},
 		Summary: "{count} identities have no recent backup",
 		Meaning: "PoST data is worthless without its key. A backup counts for three intervals after the node has " +
 			"written it and read it back. A test network without a destination for backups does not have this problem.",

@@ -24,6 +24,7 @@ var workProblems = []*Problem{
 	NoSpaceForData,
 	ProofsLate,
 	DiskTooSlow,
+	DiskCrawling,
 	TaskStalled,
 	WorkerLost,
 	gpuWorkerUnavailable,
@@ -66,6 +67,7 @@ var (
 	PostDataUnavailable = &Problem{
 		Name: "PostDataUnavailable", For: 2 * time.Minute, Severity: Critical, Partial: true,
 		CanCause: []string{"TaskFailing", "TaskWithoutWorker", "PostDataSizeDiffers"},
+		Logs:     []string{"PoST data is not available", "PoST data cannot be used", "rehearsal failed"},
 		Summary:  "The PoST data of {count} identities cannot be used",
 		Meaning: "Existing data is missing, cannot be read, or does not match its metadata. It is not initialized " +
 			"again automatically. The identities cannot prove, and will lose their next ATX.",
@@ -77,6 +79,7 @@ var (
 	DiskUnavailable = &Problem{
 		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical, Partial: true, Transient: true,
 		CanCause: []string{"PostDataUnavailable", "TaskFailing", "NoSpaceForData", "TaskFailed", "TaskStalled"},
+		Logs:     []string{"disk is not available"},
 		Summary:  "A disk for PoST data is not available",
 		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. " +
 			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
@@ -88,6 +91,7 @@ var (
 	WorkerRefused = &Problem{
 		Name: "WorkerRefused", For: 30 * time.Second, Severity: Warning, Partial: true,
 		CanCause: []string{"DiskUnavailable", "NoSpaceForData"},
+		Logs:     []string{"the node refuses the disk", "the node refuses this process"},
 		Summary:  "The node does not accept the disks of a storage worker",
 		Meaning: "Two machines have the same name, or one has too many disks. Identities on the refused disks cannot " +
 			"prove, and no new data is placed there.",
@@ -120,7 +124,7 @@ var (
 	NoSpaceForData = &Problem{
 		Name: "NoSpaceForData", For: 10 * time.Minute, Severity: Warning, Partial: true,
 		CanCause: []string{"TaskWithoutWorker"},
-		Summary:  "No disk has free space for the PoST data of {count} identities",
+		Summary:  "No disk can take the PoST data of {count} identities",
 		Meaning: "These identities will not be initialized, grow, or leave a drained disk. The free space of a disk " +
 			"allows for the data that is placed on it and for the data that waits before them.",
 		Diagnosis: "`smeshery disk list` has the free space of each disk. The placement in an identity's options may " +
@@ -147,6 +151,18 @@ var (
 			"others, check its cable and its SMART values, and what else reads it.",
 		Resolution: "`smeshery disk forecast` states how many identities to move to which schedule or to another " +
 			"disk, and whether more cores or other nonces are enough. `smeshery identity schedule` moves them.",
+	}
+	DiskCrawling = &Problem{
+		Name: "DiskCrawling", Severity: Warning, Partial: true,
+		Check:    exceeds(metric("post_worker_disk_slow_seconds").by("disk"), 45),
+		Latency:  time.Minute,
+		CanCause: []string{"DiskTooSlow", "TaskStalled", "TaskFailing"},
+		Summary:  "The disk {subject} needs seconds to read one sector",
+		Meaning: "At that speed its proofs cannot end in time. The forecast may still have the speed that was " +
+			"measured before.",
+		Diagnosis: "`iostat -x` and `dmesg` on its machine; the SMART values of the drive.",
+		Resolution: "On its machine, look at `iostat -x` and `dmesg`. They show whether the drive is failing, or " +
+			"another program keeps it busy. If it is idle, check the worker's limits for I/O (`io.max`, `blkio`).",
 	}
 	TaskStalled = &Problem{
 		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning, Partial: true,

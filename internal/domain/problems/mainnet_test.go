@@ -45,6 +45,7 @@ var steady = strings.Join([]string{
 	`activation_tasks_oldest_seconds{kind="PostInit",state="waiting"} 2e7`,
 	`certifier_requests_total{status="200"} 1920`,
 	`consensus_attacks_total{attack="a",smesher="b"} 0`, "poet_newcomer_extra_bits 1", "gossip_bus_denied_total 0",
+	`post_worker_disk_slow_seconds{disk="a:d1"} 8`,
 	"post_worker_gpu_waiting_seconds 0", `post_worker_gpu_worker_dropped{worker="a",reason="failed"} 0`,
 	`poet_request_seconds_count{operation="submit",status="200"} 1920`,
 	`bootstrap_overdue_seconds{document="beacon"} 0`, `bootstrap_published_total{document="beacon",reason="planned"} 1`,

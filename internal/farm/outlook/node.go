@@ -46,8 +46,9 @@ type Identity struct {
 type Device struct {
 	// Name is the name of its first disk.
 	Name string
-	// Rate is in bytes a second.
-	Rate float64
+	// Rate is in bytes a second. It is only assumed unless measured is set.
+	Rate     float64
+	measured bool
 	// CPU describes its storage worker; zero if it was not measured.
 	CPU forecast.CPU
 	// Gaps has the next one of each schedule in which it has proofs, the earliest first.

@@ -47,7 +47,6 @@ type device struct {
 	costs []measurements
 	// baselineRate ignores proofs if there are rehearsals. It and Rate are only assumed unless measured is set.
 	baselineRate float64
-	measured     bool
 }
 
 // servers groups disks by storage worker and physical device, and derives their speeds.

@@ -40,10 +40,14 @@ func Short(devices []*Device, match func(*Gap) bool) (out Shortage) {
 	if worst == nil {
 		return out
 	}
+	rate := humanize.Bytes(uint64(device.Rate))
+	if !device.measured {
+		rate = "an assumed " + rate
+	}
 	return Shortage{Devices: len(short), Advice: worst.Advice.Text(), Detail: fmt.Sprintf(
 		"%s lacks %s for its %s in the gap of schedule %s that closes %s, at %s/s and %d nonces",
 		device.Name, Duration(-worst.Margin), counted(worst.Proofs, "proof", "proofs"), worst.Schedule,
-		worst.Closes.UTC().Format("Jan 2 15:04:05 MST"), humanize.Bytes(uint64(device.Rate)), worst.Nonces)}
+		worst.Closes.UTC().Format("Jan 2 15:04:05 MST"), rate, worst.Nonces)}
 }
 
 // isMoreUrgentThan reports whether the gap closes before another, or at the same time with less margin.

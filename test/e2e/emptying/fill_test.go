@@ -19,7 +19,9 @@ import (
 var costlyLabels = map[string]any{
 	"main": map[string]any{"layer-duration": "30s", "layers-per-epoch": 120, "tick-size": 1},
 	"poet": map[string]any{"phase-shift": "3000s", "cycle-gap": "150s", "grace-period": "60s"},
-	"post": map[string]any{"post-labels-per-unit": identityBytes / post.LabelSize, "post-min-numunits": 1},
+	"post": map[string]any{
+		"post-labels-per-unit": identityBytes / post.LabelSize, "post-min-numunits": 1, "post-max-numunits": 4,
+	},
 	"smeshing": map[string]any{"smeshing-opts": map[string]any{
 		"smeshing-opts-numunits": 1, "smeshing-opts-scrypt": map[string]any{"n": 8192},
 	}},

@@ -2,6 +2,7 @@ package faults
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -106,6 +107,18 @@ func killNATS(s *site) (repair func()) {
 
 // outdateAccounts restarts NATS without the permissions for the subjects of state.
 func outdateAccounts(s *site) (repair func()) {
+	return s.reconfigureNATS(func(config []byte) []byte {
+		return bytes.ReplaceAll(config, []byte(`"state.`), []byte(`"ledger.`))
+	})
+}
+
+func restartNATSWith(setting string) func(*site) func() {
+	return func(s *site) func() {
+		return s.reconfigureNATS(func(config []byte) []byte { return fmt.Appendf(nil, "%s\n%s\n", config, setting) })
+	}
+}
+
+func (s *site) reconfigureNATS(change func(config []byte) []byte) (repair func()) {
 	restartWith := func(config []byte) {
 		s.nats.Stop()
 		require.NoError(s, os.WriteFile(s.nats.File, config, 0o600))
@@ -113,7 +126,7 @@ func outdateAccounts(s *site) (repair func()) {
 	}
 	present, err := os.ReadFile(s.nats.File)
 	require.NoError(s, err)
-	restartWith(bytes.ReplaceAll(present, []byte(`"state.`), []byte(`"ledger.`)))
+	restartWith(change(present))
 	return func() { restartWith(present) }
 }
 
@@ -143,15 +156,23 @@ func lockTable(s *site) (repair func()) {
 }
 
 func loseStandby(s *site) (repair func()) {
+	return s.alterSystem("synchronous_standby_names", "'lost'")
+}
+
+func forbidWrites(s *site) (repair func()) {
+	return s.alterSystem("default_transaction_read_only", "on")
+}
+
+func (s *site) alterSystem(setting, value string) (repair func()) {
 	admin := s.postgres.Admin()
-	awaitStandbys := func(names string) {
-		_, err := admin.Exec(s.Context(), "ALTER SYSTEM SET synchronous_standby_names = "+names)
+	set := func(to string) {
+		_, err := admin.Exec(s.Context(), "ALTER SYSTEM SET "+setting+" = "+to)
 		require.NoError(s, err)
 		_, err = admin.Exec(s.Context(), "SELECT pg_reload_conf()")
 		require.NoError(s, err)
 	}
-	awaitStandbys("'lost'")
-	return func() { awaitStandbys("''") }
+	set(value)
+	return func() { set("DEFAULT") }
 }
 
 // breakTable returns a fault for which no problem was written: a table refuses all new rows.

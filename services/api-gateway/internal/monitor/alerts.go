@@ -97,7 +97,8 @@ func (m *Monitor) describeTree(t *tree, epoch uint32) *pb.Problem {
 		}
 	}
 	slices.SortStableFunc(shown.Consequences, criticalFirst)
-	if shown.Critical || len(t.cause.findings) > 0 {
+	concernsIdentities := slices.ContainsFunc(t.members(), func(p problem) bool { return len(p.findings) > 0 })
+	if shown.Critical || concernsIdentities {
 		shown.Cost = m.farm.costOf(t.members(), epoch).String()
 	}
 	return shown
@@ -122,6 +123,8 @@ func (t *tree) forMetric() (exported []problems.Finding) {
 // findProblems returns the problems that the gateway finds, and the problems that other processes report.
 func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
 	own := m.ownProblems(status)
+	reported := m.reports.unexpired(now)
+	own = append(own, checkDatabaseErrors(own, reported)...)
 	// The subject of the gateway's problems is only an example, so a change of it must not restart the delay.
 	timed := slicesx.Map(own, func(p *problem) problems.Finding {
 		return problems.Finding{Problem: p.Problem, Place: problems.Place{Service: p.Service}}
@@ -130,12 +133,13 @@ func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
 	for i := range own {
 		own[i].due = m.tracker.IsDue(timed[i])
 	}
-	return m.farm.addReported(own, m.reports.unexpired(now), m.process.Replica)
+	return m.farm.addReported(own, reported, m.process.Replica)
 }
 
 // ownProblems returns the results of the gateway's health checks.
 func (m *Monitor) ownProblems(status *pb.Status) []problem {
-	own := slices.Concat(m.health.checkServices(status.Services), m.checkReading(), m.health.checkSmeshing(m.farm))
+	own := slices.Concat(m.health.checkServices(status.Services), m.health.checkJetStream(m.process.Setup),
+		m.checkReading(), m.health.checkSmeshing(m.farm))
 	if !m.health.isStarting(contract.ActivationService) && !m.precedesActivation {
 		own = append(own, m.farmProblems.update(m.farm, m.health.peers.ClockDoubted)...)
 		own = append(own, m.health.checkEvidence(m.farm.rows.details)...)

@@ -146,7 +146,11 @@ func (c *identityCheck) checkRegistration() {
 	overdue := c.step.Message != "" || left < calendar.Poet.GracePeriod/4
 	if roundIsNear && overdue {
 		note := cmp.Or(c.step.Message, "not registered yet")
-		c.raiseDeadline("An identity is not registered with any PoET and its round begins in {duration}", note, left)
+		when := "begins in {duration}"
+		if left <= 0 {
+			when = "has begun"
+		}
+		c.raiseDeadline("An identity is not registered with any PoET and its round "+when, note, left)
 	}
 }
 

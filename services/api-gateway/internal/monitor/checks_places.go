@@ -85,11 +85,21 @@ func (v *FarmView) dependentOn(places []place) scope {
 		}
 	}
 	for _, task := range v.rows.openTasks(contract.PostInit) {
-		if identity := v.Identity(task.Node); identity != nil && task.MovingTo != "" && disks[task.MovingTo] {
+		switch identity := v.Identity(task.Node); {
+		case identity == nil:
+		case task.MovingTo != "" && disks[task.MovingTo]:
 			all[identity.Id] = true
+		case task.Disk == "" && hasFailedElsewhere(task, places):
+			delete(all, identity.Id)
 		}
 	}
 	return all
+}
+
+// hasFailedElsewhere reports whether a task has met an error that none of some places has.
+func hasFailedElsewhere(task *activation.Task, places []place) bool {
+	hasSameError := func(at place) bool { return at.class == task.ErrorClass }
+	return task.ErrorClass.NamesCause() && !slices.ContainsFunc(places, hasSameError)
 }
 
 // unavailableDisks returns the disks whose worker reports an error, and the missing disks that an identity needs.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 // checkTasks adds at most one finding for each task: it fails, lacks free space or a worker, is late, or is stalled.
@@ -30,7 +32,7 @@ func (v *FarmView) checkTasks(all findings) {
 			found.class = task.ErrorClass
 			all.add(problems.TaskFailing, found)
 		case v.unschedulable[task.ID]:
-			found.note = v.whyUnschedulable(task)
+			found.note, found.class = v.whyUnschedulable(task)
 			all.add(problems.NoSpaceForData, found)
 		case v.hasNoWorker(task):
 			found.note = cmp.Or(task.Error, "no worker or post-service takes its task")
@@ -62,27 +64,50 @@ func (v *FarmView) onDisk(name string) string {
 	return ""
 }
 
-// keepsFailing reports whether a task waits for a retry after an error, and not for a worker or for its turn.
+// keepsFailing reports whether a task waits for a retry after an error, and not for a worker or for its turn. It
+// still fails at the start of that retry.
 func (v *FarmView) keepsFailing(task *activation.Task) bool {
+	if v.rows.isRunning(task) {
+		// A proof may wait for its turn for hours, and keeps its last error meanwhile.
+		hasJustBegun := task.Advanced != nil && v.rows.now.Sub(*task.Advanced) < time.Minute
+		return task.Error != "" && hasJustBegun
+	}
 	if task.Error == "" || v.rows.taskState(task) != waiting {
 		return false
 	}
-	hasWorker := v.disks[task.Disk].isUsable()
+	hasLeftItsDisk := task.Disk == "" && task.ErrorClass != errclass.Unknown // it had written nothing there
+	hasWorker := hasLeftItsDisk || v.disks[task.Disk].isUsable()
 	return task.Delayed || hasWorker && v.waitsFor(task) == forWorker
 }
 
-func (v *FarmView) whyUnschedulable(task *activation.Task) string {
+func (v *FarmView) whyUnschedulable(task *activation.Task) (string, errclass.Class) {
 	needsFirstDisk := task.Disk == "" && !task.IsRecovery && task.MoveTo == ""
 	placement := v.Identity(task.Node).GetOptions().GetPlacement()
 	if err := v.CheckPlacement(placement); err != nil && needsFirstDisk {
-		return err.Error()
+		return err.Error(), errclass.Unknown
+	}
+	if disk := v.readOnlyTargetOf(task); disk != nil {
+		note := placeOf(disk) + " has free space for it, but its worker cannot write there"
+		if task.ErrorClass.Origin() == errclass.OfMachine {
+			note += "; the last error was: " + task.Error
+		}
+		return note, errclass.NotWritable
 	}
 	farm := v.rows.farmOf(v.plannedDisks)
 	if fitsOnlyOnOwnDevice(v.demandOf(task), farm) {
-		return sameDeviceHint
+		return sameDeviceHint, errclass.Unknown
 	}
 	hint := systemDiskHint(task.Units, farm)
-	return fmt.Sprintf("no disk that it may use has free space for %d units%s", task.Units, hint)
+	return fmt.Sprintf("no disk that it may use has free space for %d units%s", task.Units, hint), errclass.Unknown
+}
+
+// readOnlyTargetOf returns the disk that an unschedulable task would get if all disks could be written; nil if none.
+func (v *FarmView) readOnlyTargetOf(task *activation.Task) *activation.Disk {
+	disks := slices.Clone(v.plannedDisks)
+	for i := range disks {
+		disks[i].Status.ReadOnly = false
+	}
+	return v.demandOf(task).Target(disks, disks, v.rows.unitBytes(), v.rows.now)
 }
 
 // hasNoWorker reports whether a task has waited too long for a worker.

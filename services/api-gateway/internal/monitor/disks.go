@@ -92,7 +92,7 @@ func (r *farmRows) whyUnreported(row *activation.Disk) (string, errclass.Class) 
 	case slices.Contains(r.revoked, row.Place.Worker):
 		return "its storage worker is revoked, and " + unreported, errclass.WorkerRevoked
 	case row.WorkerRuns:
-		return "its storage worker runs, but " + unreported, errclass.NotServed
+		return "its storage worker runs, but " + unreported + "; it was at " + row.Status.Path, errclass.NotServed
 	default:
 		return "its storage worker " + unreported, errclass.Silent
 	}

@@ -33,6 +33,8 @@ type problem struct {
 	// seenOnDisk is set if a worker has seen the fault itself, which no lost connection explains. workerRuns is set for
 	// a problem of disks or workers that is more than a lost connection.
 	seenOnDisk, workerRuns bool
+	// root is the problem at the top of its tree; nil unless it is a consequence.
+	root *problem
 	// events grows with each event that a problem with a Window and without findings reports.
 	events float64
 
@@ -78,12 +80,13 @@ func (p *problem) isUrgent() bool {
 // explains reports whether another problem can follow from p, for some objects at least.
 func (p *problem) explains(other *problem, standalone bool) bool {
 	switch {
-	case !p.Explains(other.Problem):
+	case !p.Explains(other.Problem), !cmp.Or(p.root, p).fitsErrorsOf(other):
 		return false
 	case other.seenOnDisk:
 		return p.workerRuns
 	case p.Partial:
-		return other.Partial || standalone // in other networks, other identities make the blocks
+		stopsBlocks := standalone && !p.ofWorker // in other networks, other identities make the blocks
+		return other.Partial || stopsBlocks
 	case p.Problem == problems.ServiceDown && other.IsOfPostWork():
 		return p.Service == contract.ActivationService // workers talk to no other service
 	default:
@@ -96,7 +99,7 @@ func (p *problem) describe(setup problems.Setup) *pb.Problem {
 	return &pb.Problem{
 		Alert:      p.Name,
 		Critical:   p.Severity == problems.Critical,
-		Summary:    validUTF8(p.String()),
+		Summary:    plainText(p.String()),
 		Meaning:    p.Meaning,
 		Resolution: validUTF8(cmp.Or(p.advice, p.advise(setup))),
 		Detail:     plainText(p.detail),
@@ -108,9 +111,15 @@ func (p *problem) describe(setup problems.Setup) *pb.Problem {
 // and the name that the worker of a node in one process has only internally.
 var codeWords = regexp.MustCompile(`(postdata|statement \w+): |\b` + contract.SoleProcess + `:`)
 
+// triedTLS is the first of two attempts of pgx, if Postgres has no TLS. The second attempt has the error that matters.
+var triedTLS = regexp.MustCompile(`\t[^\n]*server refused TLS connection\n`)
+
+var oneLine = strings.NewReplacer(":\n\t", ": ", "\n\t", "; ", "\n", "; ")
+
 // plainText prepares an error for a person.
 func plainText(text string) string {
-	return validUTF8(strings.ReplaceAll(codeWords.ReplaceAllString(text, ""), "\n", "; "))
+	text = triedTLS.ReplaceAllString(text, "")
+	return validUTF8(oneLine.Replace(codeWords.ReplaceAllString(text, "")))
 }
 
 // reasonOf returns the error of the network if err has one, without the layers that have passed it on.

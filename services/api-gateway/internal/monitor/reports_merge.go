@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
@@ -101,7 +102,7 @@ func (v *FarmView) mergeReports(all []reportedProblem, ownReplica string) proble
 	if unnamed := merged.affected - 1 - len(merged.otherSymptoms); unnamed > 0 && merged.detail != "" {
 		merged.detail += fmt.Sprintf(" (and %d more)", unnamed)
 	}
-	v.addScopes(&merged, all)
+	v.addScopes(&merged, all, ownReplica)
 	return merged
 }
 
@@ -120,14 +121,16 @@ func otherSymptoms(all []reportedProblem) (summaries []string) {
 }
 
 // addScopes says whom a reported problem concerns. Metrics name no identities, so those that could suffer count.
-func (v *FarmView) addScopes(merged *problem, all []reportedProblem) {
+func (v *FarmView) addScopes(merged *problem, all []reportedProblem, ownReplica string) {
 	poets := make(scope)
 	for _, r := range all {
 		address, _, _ := strings.Cut(r.Subject, ": ")
 		poets[address] = true
 	}
 	switch {
-	case merged.ofWorker: // only its GPU workers can hold up identities
+	case merged.Problem == problems.DiskCrawling:
+		merged.explainsFor = v.dependentOn(v.disksNamedIn(all, ownReplica))
+	case merged.ofWorker: // otherwise only its GPU workers can hold up identities
 		merged.explainsFor = v.identitiesWith(isInitializing)
 	case merged.Problem == problems.WorkerCertificateRefused:
 		workers := slicesx.Map(all, func(r *reportedProblem) place { return place{worker: r.Subject} })
@@ -140,6 +143,22 @@ func (v *FarmView) addScopes(merged *problem, all []reportedProblem) {
 	case merged.Problem == problems.PostServiceFailing:
 		merged.explainsFor = v.identitiesWith(func(s *activation.IdentityStep) bool { return s.Remote })
 	}
+}
+
+// disksNamedIn returns the disks that are the subjects of some reports. A worker speaks only for its own disks.
+func (v *FarmView) disksNamedIn(all []reportedProblem, ownReplica string) (places []place) {
+	named := make(map[contract.Place]bool)
+	for _, r := range all {
+		if at := contract.ParsePlace(r.Subject); cmp.Or(workerName(at.Worker), ownReplica) == r.replica {
+			named[at] = true
+		}
+	}
+	for i := range v.rows.disks {
+		if disk := &v.rows.disks[i]; named[disk.Place] {
+			places = append(places, place{worker: disk.Place.Worker, disk: disk})
+		}
+	}
+	return places
 }
 
 func isInitializing(step *activation.IdentityStep) bool { return step.Step == activation.StepInit }

@@ -105,6 +105,7 @@ func probeAll(ctx context.Context, key *transfer.Key, workers []activation.Worke
 var classesOfProbes = map[errclass.Class]errclass.Class{
 	errclass.Refused:     errclass.WorkerDown,
 	errclass.Unreachable: errclass.WorkerUnreachable,
+	errclass.PacketsLost: errclass.PacketsLost,
 	errclass.Timeout:     errclass.Timeout,
 }
 

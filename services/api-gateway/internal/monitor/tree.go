@@ -16,8 +16,10 @@ type tree struct {
 
 func (t *tree) members() []problem { return append([]problem{t.cause}, t.consequences...) }
 
+// isAllHidden is false for a cause with a known error, which is a notice until it is due.
 func isAllHidden(t tree) bool {
-	return !slices.ContainsFunc(t.members(), func(p problem) bool { return !p.isHidden() })
+	isShown := func(p problem) bool { return !p.isHidden() }
+	return !t.cause.hasKnownError() && !slices.ContainsFunc(t.members(), isShown)
 }
 
 // arrange folds the problems of one look into trees. Those that only outlast their cause are returned apart. They
@@ -49,6 +51,7 @@ func (t *timeline) fold(all []problem, standalone bool, setAside func(*problem) 
 			var explained *problem
 			explained, rest = rest.divide(func(o occurrence) bool { return t.followsFrom(o, causes) })
 			if explained != nil {
+				explained.root = new(trees[k].cause)
 				trees[k].consequences = append(trees[k].consequences, *explained)
 			}
 		}
