@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -80,7 +81,13 @@ func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
 		if isHarmless || failsOtherwise {
 			disconnected = nil
 		}
-		for cause, err := range map[string]error{"nats": disconnected, "disk": n.writable(r), "hung": n.hung(r)} {
+		causes := map[string]error{"nats": disconnected, "disk": nil, "postgres": nil, "hung": n.hung(r)}
+		if err := n.writable(r); store.Code(err) != "" { // the signing records are written to both
+			causes["postgres"] = err
+		} else {
+			causes["disk"] = err
+		}
+		for cause, err := range causes {
 			gauge := unable.WithLabelValues(name, cause)
 			if err != nil && !n.cutOff.Load() {
 				gauge.Set(1)

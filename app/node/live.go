@@ -89,7 +89,7 @@ func live() []module {
 		{name: contract.APIService, build: func(cfg Config, w wiring) (service, error) {
 			return apigateway.New(cfg.api(), apigateway.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Levels: w.levels, Stop: cfg.Stop,
-				Starting: w.starting, Diagnostics: w.diagnostics,
+				Starting: w.starting, DatabaseStartErr: w.databaseStartErr, Diagnostics: w.diagnostics,
 			})
 		}},
 		{name: contract.BootstrapService, schema: bootstrap.Schema(), optional: true, stage: 3,

@@ -42,6 +42,8 @@ type wiring struct {
 	// levels are the log levels of the process; nil if its logger has none.
 	levels   *telemetry.Levels
 	registry prometheus.Registerer
+	// databaseStartErr returns why a private Postgres does not start again.
+	databaseStartErr func() error
 	// starting returns the services of the process that were not ready yet, with the reasons.
 	starting    func() map[string]string
 	diagnostics *diagnostics.Process

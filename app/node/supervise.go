@@ -62,6 +62,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 	deps := wiring{
 		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: registry,
 		pow: n.pow, proofs: n.proofs, starting: n.startingReasons, diagnostics: n.diagnostics,
+		databaseStartErr: n.database.StartErr,
 	}
 	if n.cfg.Observe != nil {
 		deps.registry = n.cfg.Observe(registry)

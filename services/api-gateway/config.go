@@ -79,6 +79,8 @@ type Deps struct {
 	Stop func()
 	// Starting returns the services of this process that were not ready yet, with the reasons; may be nil.
 	Starting func() map[string]string
+	// DatabaseStartErr returns why the Postgres of this process does not start again; may be nil.
+	DatabaseStartErr func() error
 	// Diagnostics are those of this process; if nil, there is no SupportService.
 	Diagnostics *diagnostics.Process
 

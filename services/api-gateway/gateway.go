@@ -82,7 +82,9 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	}
 	s.hub = live.New(live.Deps{DB: deps.DB, Bus: deps.Bus, Users: v1.UserEvents(deps.DB), Log: deps.Log})
 	s.background = append(s.background, s.hub.Run)
-	s.monitor = monitor.New(s.node, monitor.Process{Setup: cfg.Setup, Replica: cfg.Replica, Starting: deps.Starting})
+	s.monitor = monitor.New(s.node, monitor.Process{
+		Setup: cfg.Setup, Replica: cfg.Replica, Starting: deps.Starting, DatabaseStartErr: deps.DatabaseStartErr,
+	})
 	s.monitor.Register(deps.Registry)
 	s.actions.HasOperator = cfg.KubernetesOperator
 	s.actions.Server = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -91,5 +92,6 @@ func (d *disk) compareLabels(dir postdata.Dir, meta *post.Metadata, complete boo
 			return err
 		}
 	}
-	return fmt.Errorf("%s does not belong to the labels: %w", post.MetadataFile, mismatch)
+	err := fmt.Errorf("%s does not belong to the labels: %w", post.MetadataFile, mismatch)
+	return errclass.With(errclass.OtherData, err)
 }

@@ -19,7 +19,7 @@ groups:
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
             {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus, state or gossip retries a part of its work without success. Layers may be lost.
             {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
-            {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
+            {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `postgres`: that server refuses the signing records. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
             {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
             {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node continues, because logging never waits.
             {{- else if eq $labels.problem "RequestsFailing" }}Requests between the services, to Postgres, or of clients end with errors. The few seconds of a failover do not count.
@@ -111,7 +111,7 @@ groups:
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
             {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus, state or gossip retries a part of its work without success. Layers may be lost.
             {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
-            {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
+            {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `postgres`: that server refuses the signing records. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
             {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
             {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node continues, because logging never waits.
             {{- else if eq $labels.problem "RequestsFailing" }}Requests between the services, to Postgres, or of clients end with errors. The few seconds of a failover do not count.

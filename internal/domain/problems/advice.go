@@ -10,8 +10,8 @@ import (
 func adviseOnDatabase(s Setup, _ Place) string {
 	switch {
 	case s.PrivateDatabase:
-		return "The node runs its own Postgres, and starts it again by itself. If that fails, " +
-			s.log("Postgres") + " has the reason."
+		return "The node runs its own Postgres, and starts it again by itself. If that fails, correct what the " +
+			"error names; " + s.log("Postgres") + " has more."
 	case s.Manager == Kubernetes:
 		return "Look at the pods of Postgres with `kubectl get pods`, or ask the operator of your external server. " +
 			"The node reconnects by itself."

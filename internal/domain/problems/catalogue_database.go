@@ -81,7 +81,7 @@ var (
 		CanCause:   []string{"DatabaseErrors", "WorkerLost"},
 		Logs:       []string{"postgres disconnected; services wait for it"},
 		AnyLog:     true,
-		Summary:    "The node cannot connect to Postgres",
+		Summary:    "The node cannot use Postgres",
 		Refines:    errclass.Refused,
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",
 		Diagnosis:  "The server's log; its disk (DiskLow); the network.",

@@ -21,6 +21,7 @@ var servicesProblems = []*Problem{
 		Logs:     []string{"service cannot work"},
 		Summary:  "A process cannot work: {subject}",
 		Meaning: "`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. " +
+			"`postgres`: that server refuses the signing records. " +
 			"`nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another " +
 			"replica does the work if there is one. Otherwise each layer costs all rewards.",
 		Diagnosis: "The log of the process has the error; `dmesg` on its machine. `/healthz` names the work that " +

@@ -168,7 +168,7 @@ var checks = [][4]string{
 	{"consensus_outbox_oldest_seconds 1; state_outbox_oldest_seconds %s", "30", "225",
 		"MessagesStuck: A message has waited 3m45s in the outbox of state"},
 	{"process_database_login_refused %s", "0", "1", "DatabaseLoginRefused: A login to Postgres"},
-	{"state_database_up 1; poet_database_up %s", "1", "0", "DatabaseDown: The node cannot connect to Postgres"},
+	{"state_database_up 1; poet_database_up %s", "1", "0", "DatabaseDown: The node cannot use Postgres"},
 	{"state_database_server_connections %s; state_database_server_connections_limit 100", "90", "95",
 		"DatabaseConnectionsExhausted: Postgres has 95% of"},
 	{`state_database_connections{state="%s"} 8; state_database_connections_limit 8`, "idle", "used", "Overloaded"},

@@ -60,7 +60,7 @@ const streamsInterval = 5 * time.Second
 
 // restoreStreams creates lost streams again once EnsureStreams has succeeded, until ctx ends.
 func (c *Conn) restoreStreams(ctx context.Context) error {
-	failures := rate.Sometimes{Interval: time.Minute}
+	failures := rate.Sometimes{Interval: 20 * time.Second} // the status needs several of them
 	for range c.streamsInDoubt.Every(ctx, streamsInterval) {
 		for c.ensured.Load() && c.nc.IsConnected() {
 			err := c.createLostStreams(ctx)

@@ -48,6 +48,9 @@ var advice = map[Class]string{
 		"computes only the missing labels.",
 	LabelsWrong: "The files have other labels than were computed. Look at `dmesg` and the drive's controller. The " +
 		"node repairs the labels by itself; if it cannot, `smeshery worker tasks` shows why.",
+	OtherData: "The metadata or the label files were replaced, by other data or by damage. The node does not repair " +
+		"that by itself. Put the right files back. If they are lost, move the wrong ones out of the directory, and " +
+		"run `smeshery identity initialize NAME`.",
 	Metadata: "Put back the right `postdata_metadata.json`. If it is lost, `smeshery identity initialize NAME` " +
 		"restores it from the labels, and keeps them.",
 	TaskDeadline: "The task has met no error, but it has waited or worked for too long. Look at how fast that disk " +
@@ -60,6 +63,8 @@ var advice = map[Class]string{
 		"is up, and the routes and firewalls on the way.",
 	Reset: "The other side, or something on the way, has closed the connection. Look at the log of the other " +
 		"side.",
+	NoLocalAddress: "The machine of this process has no free port, or lacks the address that it should use. Look at " +
+		"`ss -s`, `net.ipv4.ip_local_port_range` and `ip address` there.",
 	AddressInUse: "Another socket has that address; `ss -lnp` names its process. Stop that process, or " +
 		"configure another address.",
 	DNS: "The name cannot be resolved. Check its spelling, its DNS record, and the resolver of that machine.",
@@ -67,8 +72,8 @@ var advice = map[Class]string{
 		"TLS, and check whether it is frozen. If its machine is lost for good, run `smeshery worker drain`.",
 	Timeout: "There was no reply in time, which does not tell why. Check whether the other side is frozen, " +
 		"overloaded or cut off, and whether the link to it is slow or loses packets.",
-	PacketsLost: "Small packets arrive, but the network loses larger ones. Compare the MTU of both machines and of " +
-		"the switches between them (`ping -M do -s 1472`), and look for errors of the links and for firewalls.",
+	PacketsLost: "The network loses packets. Look for errors of the links (`ip -s link`), and for firewalls. If only " +
+		"large packets are lost (`ping -M do -s 1472`), compare the MTU of the machines and the switches.",
 	CertificateExpired: "The certificate is not valid at this time. If the clocks of both machines are right, " +
 		"replace it.",
 	CertificateUntrusted: "The certificate is not from a CA that is trusted for this purpose. Replace it, or " +
@@ -111,6 +116,8 @@ var advice = map[Class]string{
 		"`default_transaction_read_only` off.",
 	DatabaseFull: "Postgres has no space left. Enlarge its volume, or delete other files there. Delete nothing " +
 		"in the directory of Postgres.",
+	DatabaseLimit: "Postgres has reached the limit or the timeout that the error names. Raise it for the server, the " +
+		"database and the node's roles. The log of Postgres may have a hint.",
 	DatabaseStopping: "Postgres is stopping or starting, or an administrator has ended the session. The log of " +
 		"Postgres says which.",
 	DatabaseFiles: "Postgres cannot use one of its files, or has found damage in it. Look at the log of " +
@@ -121,6 +128,8 @@ var advice = map[Class]string{
 		"account, or enlarge its volume.",
 	StreamMissing: "NATS has lost a stream or a consumer. The service that owns it creates it again, at the " +
 		"latest when it restarts.",
+	NATSHangsUp: "NATS runs, but closes new connections before TLS begins, as it does when it has reached " +
+		"`max_connections`. Its log has the reason.",
 	NATSLimit: "Raise that limit on each NATS server, and for the account. The defaults of `max_payload` and " +
 		"`max_subscriptions` are enough.",
 	JetStream: "JetStream does not store messages. Check that it is enabled and that most NATS servers run, and " +

@@ -29,6 +29,7 @@ const (
 const (
 	LabelsMissing Class = "labels_missing"
 	LabelsWrong   Class = "labels_wrong"
+	OtherData     Class = "other_data"
 	Metadata      Class = "metadata"
 	TaskDeadline  Class = "task_deadline"
 )
@@ -38,6 +39,7 @@ const (
 	Refused              Class = "refused"
 	Unreachable          Class = "unreachable"
 	Reset                Class = "reset"
+	NoLocalAddress       Class = "no_local_address"
 	AddressInUse         Class = "address_in_use"
 	DNS                  Class = "dns"
 	Silent               Class = "silent"
@@ -68,11 +70,13 @@ const (
 	StatementCancelled Class = "statement_cancelled"
 	DatabaseReadOnly   Class = "database_read_only"
 	DatabaseFull       Class = "database_full"
+	DatabaseLimit      Class = "database_limit"
 	DatabaseStopping   Class = "database_stopping"
 	DatabaseFiles      Class = "database_files"
 	Schema             Class = "schema"
 	StreamFull         Class = "stream_full"
 	StreamMissing      Class = "stream_missing"
+	NATSHangsUp        Class = "nats_hangs_up"
 	NATSLimit          Class = "nats_limit"
 	JetStream          Class = "jetstream"
 )

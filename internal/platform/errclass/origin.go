@@ -20,15 +20,19 @@ const (
 var origins = map[Origin][]Class{
 	OfMachine: {
 		Permission, NotPermitted, ReadOnly, NoSpace, IO, DiskHung, NotMounted, DeadMount, NotServed, NotFound,
-		NotWritable, WrongFileType, OpenFiles, FileSize, LabelsMissing, LabelsWrong, Metadata,
+		NotWritable, WrongFileType, OpenFiles, FileSize, LabelsMissing, LabelsWrong, OtherData, Metadata,
 	},
-	OfNetwork: {Refused, Unreachable, Reset, DNS, Silent, Timeout, PacketsLost, WorkerDown, WorkerUnreachable},
+	OfNetwork: {
+		Refused, Unreachable, Reset, DNS, Silent, Timeout, PacketsLost, NoLocalAddress, WorkerDown, WorkerUnreachable,
+	},
 	OfCredentials: {
 		CertificateExpired, CertificateUntrusted, CertificateName, TLSRefused, NotTLS, Login, Privilege,
 		WorkerCertificate, WorkerRevoked, OtherNode,
 	},
-	OfPostgres: {DatabasePrivilege, StatementCancelled, DatabaseReadOnly, DatabaseFull, DatabaseFiles, Schema},
-	OfNATS:     {StreamFull, StreamMissing, NATSLimit, JetStream},
+	OfPostgres: {
+		DatabasePrivilege, StatementCancelled, DatabaseReadOnly, DatabaseFull, DatabaseFiles, DatabaseLimit, Schema,
+	},
+	OfNATS: {StreamFull, StreamMissing, NATSLimit, NATSHangsUp, JetStream},
 }
 
 // Origin returns UnknownOrigin for a class that has several.

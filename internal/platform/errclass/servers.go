@@ -1,7 +1,9 @@
 package errclass
 
 import (
+	"crypto/tls"
 	"errors"
+	"io"
 	"net/http"
 
 	"github.com/nats-io/nats.go"
@@ -24,7 +26,10 @@ func OfHTTP(status int) Class {
 }
 
 var sqlStates = map[string]Class{
+	"2200H": DatabaseLimit,      // sequence_generator_limit_exceeded
 	"25006": DatabaseReadOnly,   // read_only_sql_transaction
+	"25P03": DatabaseLimit,      // idle_in_transaction_session_timeout
+	"25P04": DatabaseLimit,      // transaction_timeout
 	"28000": Login,              // invalid_authorization_specification
 	"28P01": Login,              // invalid_password
 	"3D000": Schema,             // invalid_catalog_name
@@ -33,14 +38,17 @@ var sqlStates = map[string]Class{
 	"42703": Schema,             // undefined_column
 	"42883": Schema,             // undefined_function
 	"42P01": Schema,             // undefined_table
+	"53000": DatabaseLimit,      // insufficient_resources
 	"53100": DatabaseFull,       // disk_full
 	"53200": NoMemory,           // out_of_memory
 	"53300": Connections,        // too_many_connections
+	"53400": DatabaseLimit,      // configuration_limit_exceeded
 	"55P03": Lock,               // lock_not_available
 	"57014": StatementCancelled, // query_canceled
 	"57P01": DatabaseStopping,   // admin_shutdown
 	"57P02": DatabaseStopping,   // crash_shutdown
 	"57P03": DatabaseStopping,   // cannot_connect_now
+	"57P05": DatabaseLimit,      // idle_session_timeout
 	"58030": DatabaseFiles,      // io_error
 	"58P01": DatabaseFiles,      // undefined_file
 	"XX001": DatabaseFiles,      // data_corrupted
@@ -64,9 +72,12 @@ var jetStreamCodes = map[jetstream.ErrorCode]Class{
 	10008: JetStream,     // temporarily unavailable
 	10014: StreamMissing, // consumer not found
 	10023: StreamFull,    // insufficient resources
+	10026: NATSLimit,     // maximum consumers limit reached
+	10027: NATSLimit,     // maximum number of streams reached
 	10028: StreamFull,    // insufficient memory resources
 	10039: JetStream,     // not enabled for account
 	10047: StreamFull,    // insufficient storage resources
+	10054: NATSLimit,     // message size exceeds maximum allowed
 	10059: StreamMissing, // stream not found
 	10076: JetStream,     // not enabled
 	10077: JetStream,     // storing has failed
@@ -89,8 +100,15 @@ func ofNATS(err error) Class {
 		return NATSLimit
 	case errors.Is(err, jetstream.ErrNoStreamResponse):
 		return JetStream
+	case errors.Is(err, nats.ErrTLS) && endsBeforeHandshake(err):
+		return NATSHangsUp
 	case errors.Is(err, nats.ErrTimeout), errors.Is(err, nats.ErrStaleConnection):
 		return Timeout
 	}
 	return Unknown
+}
+
+// endsBeforeHandshake also counts plain text, because NATS has announced TLS before, and so that text is its error.
+func endsBeforeHandshake(err error) bool {
+	return errors.Is(err, io.EOF) || ofErrno(err) == Reset || has[tls.RecordHeaderError](err)
 }

@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// IsRetransmitting reports whether the kernel has repeated data of a TCP connection several times in vain.
-func IsRetransmitting(conn net.Conn) (isRetransmitting bool) {
+// HasRetransmitted reports whether the kernel had to repeat packets of a TCP connection.
+func HasRetransmitted(conn net.Conn) (hasRetransmitted bool) {
 	tcp, ok := conn.(*net.TCPConn)
 	if !ok {
 		return false
@@ -18,7 +18,7 @@ func IsRetransmitting(conn net.Conn) (isRetransmitting bool) {
 	}
 	_ = socket.Control(func(fd uintptr) { // a closed socket repeats nothing
 		info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
-		isRetransmitting = err == nil && info.Retransmits > 1
+		hasRetransmitted = err == nil && info.Total_retrans > 0
 	})
-	return isRetransmitting
+	return hasRetransmitted
 }

@@ -4,5 +4,5 @@ package hostos
 
 import "net"
 
-// IsRetransmitting is known only on Linux.
-func IsRetransmitting(net.Conn) bool { return false }
+// HasRetransmitted is known only on Linux.
+func HasRetransmitted(net.Conn) bool { return false }

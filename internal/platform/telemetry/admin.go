@@ -37,7 +37,8 @@ func NewProcessRegistry(version, commit string) *prometheus.Registry {
 // NewUnable returns the gauge of the services of a process that cannot work.
 func NewUnable() *prometheus.GaugeVec {
 	return prometheus.NewGaugeVec(prometheus.GaugeOpts{
-		Name: "smeshery_process_unable", Help: "1 while a service cannot work, by the cause: nats, disk or hung.",
+		Name: "smeshery_process_unable",
+		Help: "1 while a service cannot work, by the cause: nats, postgres, disk or hung.",
 	}, []string{"component", "cause"})
 }
 

@@ -140,7 +140,7 @@ func (r *Repeats) failing(now time.Time) map[event]time.Duration {
 	defer r.mu.Unlock()
 	all := make(map[event]time.Duration)
 	for e, h := range r.events {
-		if lasted := h.failures.lasted(now); lasted > 0 {
+		if lasted := h.failures.lasted(now, h.lastFailure.Class); lasted > 0 {
 			all[e] = lasted
 		}
 	}

@@ -1,12 +1,19 @@
 package telemetry
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+)
 
 const (
 	// Failures within attemptGap are one attempt, such as those of a thousand identities in one moment.
 	attemptGap = 10 * time.Second
 	// streakAttempts is the number of failed attempts from which work keeps failing.
 	streakAttempts = 5
+	// With an error that names its cause, fewer attempts are enough, if they have taken as long.
+	attemptsWithCause = 3
+	minStreak         = (streakAttempts - 1) * attemptGap
 	// minSilence is the least time without a failure that ends a streak.
 	minSilence = 45 * time.Second
 )
@@ -46,9 +53,14 @@ func (s *streak) hasEnded(now time.Time) bool {
 }
 
 // lasted returns for how long the work has kept failing; 0 if it does not.
-func (s *streak) lasted(now time.Time) time.Duration {
-	if s.attempts < streakAttempts || s.hasEnded(now) {
+func (s *streak) lasted(now time.Time, class errclass.Class) time.Duration {
+	needed := streakAttempts
+	if class.NamesCause() {
+		needed = attemptsWithCause
+	}
+	lasted := s.last.Sub(s.first)
+	if s.attempts < needed || lasted < minStreak || s.hasEnded(now) {
 		return 0
 	}
-	return s.last.Sub(s.first)
+	return lasted
 }

@@ -148,6 +148,9 @@ func (ws *workers) countStream(change int) {
 func (ws *workers) countSession(address string, change int) {
 	ws.with(address, func(w *worker) {
 		w.sessions += change
+		if change > 0 && w.reason == Unreachable { // a connection disproves this reason, but no other
+			w.reason = ""
+		}
 		ws.changed = time.Now()
 	})
 }
@@ -160,7 +163,7 @@ func (ws *workers) status() Status {
 		if w.sessions > 0 {
 			s.Connected++
 		}
-		if time.Since(w.penalty.until) <= workerBackoff.ResetAfter {
+		if w.reason != "" && time.Since(w.penalty.until) <= workerBackoff.ResetAfter {
 			s.Dropped[address] = w.reason
 		}
 	}

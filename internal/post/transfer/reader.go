@@ -32,7 +32,7 @@ const maxText = 64 << 10
 var (
 	errOtherProcess = errors.New("another process listens there")
 	errNoAddress    = errors.New("it does not run, or has no --copy-listener")
-	errPacketsLost  = errclass.New(errclass.PacketsLost, "TCP connects, but the packets of the TLS handshake are lost")
+	errPacketsLost  = errclass.New(errclass.PacketsLost, "TCP connects, but packets of the TLS handshake are lost")
 )
 
 // Reader is a postdata.Supplier for a copy on another storage worker. It is safe for concurrent use. The caller must
@@ -119,7 +119,7 @@ func dialTLS(ctx context.Context, address string, config *tls.Config) (net.Conn,
 	switch {
 	case isInTime:
 		return nil, err
-	case hostos.IsRetransmitting(raw):
+	case hostos.HasRetransmitted(raw):
 		return nil, errPacketsLost
 	default:
 		return nil, fmt.Errorf("TCP connects, but the TLS handshake gets no reply: %w", ctx.Err())

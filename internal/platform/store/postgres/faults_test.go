@@ -105,9 +105,7 @@ func TestStart_RebuildsWhatIsDisposable(t *testing.T) {
 	}
 }
 
-func TestSupervised_RestartsAServerThatRefuses(t *testing.T) {
-	needs.Time(t)
-	dir := openDir(t)
+func supervise(t *testing.T, dir string) *postgres.Supervised {
 	server, err := postgres.StartSupervised(t.Context(), postgres.Config{Dir: dir, Settings: fast})
 	require.NoError(t, err)
 	server.SetProbeInterval(50 * time.Millisecond)
@@ -117,6 +115,13 @@ func TestSupervised_RestartsAServerThatRefuses(t *testing.T) {
 		running.Wait()
 		server.Stop(context.Background())
 	})
+	return server
+}
+
+func TestSupervised_RestartsAServerThatRefuses(t *testing.T) {
+	needs.Time(t)
+	dir := openDir(t)
+	server := supervise(t, dir)
 	for name, accident := range map[string]func(pid int) error{
 		"socket removed": func(int) error { return os.RemoveAll(dir + "/run") },
 		"SIGTERM":        func(pid int) error { return syscall.Kill(pid, syscall.SIGTERM) },
@@ -189,4 +194,16 @@ func TestStart_TakesADirectoryThatRootHasRestored(t *testing.T) {
 	require.NoError(t, err)
 	defer server.Stop(t.Context())
 	require.Equal(t, 7, query[int](t, server.URL(server.Database()), "SELECT 1", "SELECT n FROM t"))
+}
+
+func TestSupervised_KnowsWhyItCannotRestart(t *testing.T) {
+	needs.Time(t)
+	dir := openDir(t)
+	server := supervise(t, dir)
+	require.NoError(t, os.Rename(dir+"/data/pg_xact", dir+"/data/moved"))
+	require.NoError(t, syscall.Kill(server.PID(), syscall.SIGQUIT))
+	require.Eventually(t, func() bool { return server.StartErr() != nil }, time.Minute, 10*time.Millisecond)
+	require.ErrorContains(t, server.StartErr(), "pg_xact")
+	require.NoError(t, os.Rename(dir+"/data/moved", dir+"/data/pg_xact"))
+	require.Eventually(t, func() bool { return server.StartErr() == nil }, time.Minute, 10*time.Millisecond)
 }

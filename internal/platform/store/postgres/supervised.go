@@ -28,6 +28,8 @@ type Supervised struct {
 	server *Server
 	// failures counts restarts in a row that failed for another reason than a full disk.
 	failures int
+	// startErr is the result of the last restart.
+	startErr error
 }
 
 // StartSupervised starts a server. Supervise must be called to have it restarted.
@@ -52,6 +54,16 @@ func (s *Supervised) current() *Server {
 func (s *Supervised) URL() string {
 	server := s.current()
 	return server.URL(server.Database())
+}
+
+// StartErr returns why the last restart has failed; nil if it has not. s may be nil.
+func (s *Supervised) StartErr() error {
+	if s == nil {
+		return nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.startErr
 }
 
 // Supervise restarts the server whenever it exits, until ctx ends. fail is called once if
@@ -127,6 +139,9 @@ func (s *Supervised) restart(ctx context.Context) error {
 	}
 	old.Stop(ctx) // releases the directory
 	server, err := Start(ctx, s.cfg)
+	s.mu.Lock()
+	s.startErr = err
+	s.mu.Unlock()
 	switch {
 	case err == nil && server.URL("") != old.URL(""):
 		server.Stop(ctx)

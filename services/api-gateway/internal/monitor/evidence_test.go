@@ -125,3 +125,9 @@ func TestEvidence_CrawlingDiskIsTheCauseOfItsMissedATX(t *testing.T) {
 		require.Equal(t, expected, s.after(0, missedATX(0, 31)))
 	}
 }
+
+func TestTree_DiskStandsBelowItsOwnWorker(t *testing.T) {
+	s := newStory()
+	s.reported = []contract.ProblemFinding{findingOf("WorkFailing", "activation: it failed", errclass.Schema)}
+	require.Contains(t, s.lasting(workerIsProbedAs(errclass.WorkerUnreachable)), "WorkerLost(DiskUnavailable")
+}

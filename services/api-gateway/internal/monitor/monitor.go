@@ -76,6 +76,8 @@ type Process struct {
 	Replica string
 	// Starting returns its services that are not ready yet, with their reasons.
 	Starting func() map[string]string
+	// DatabaseStartErr returns why its own Postgres does not start again; may be nil.
+	DatabaseStartErr func() error
 }
 
 // New returns a monitor. It does no I/O.

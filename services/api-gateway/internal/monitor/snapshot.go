@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -77,6 +78,9 @@ func (m *Monitor) refresh(ctx context.Context, readers *actor.Group, policy cach
 	// This comes first, so that each service which is not starting has written its rows before we read them.
 	m.health.starting = m.process.Starting()
 	m.health.read(ctx, m.node)
+	if m.health.databaseErr != nil && m.process.DatabaseStartErr != nil { // a missing socket tells no cause
+		m.health.databaseErr = cmp.Or(m.process.DatabaseStartErr(), m.health.databaseErr)
+	}
 	m.collectFarm()
 	if request > m.farmRequest {
 		policy = noCache

@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -44,7 +45,10 @@ func (t *timeline) fold(all []problem, standalone bool, setAside func(*problem) 
 	slices.SortStableFunc(all, func(a, b problem) int { return problems.CausesFirst(a.Problem, b.Problem) })
 	for i := range all {
 		rest := &all[i]
-		for k := 0; k < len(trees) && rest != nil; k++ {
+		for k := range nearestFirst(trees, rest) {
+			if rest == nil {
+				break
+			}
 			causes := slices.DeleteFunc(trees[k].members(), func(c problem) bool {
 				return !c.explains(rest, standalone)
 			})
@@ -64,6 +68,15 @@ func (t *timeline) fold(all []problem, standalone bool, setAside func(*problem) 
 		}
 	}
 	return trees, aside
+}
+
+// nearestFirst yields the trees in the order in which they may claim a problem. The faults of the whole node come
+// first among them, but a disk belongs below its own worker.
+func nearestFirst(trees []tree, p *problem) iter.Seq2[int, tree] {
+	if p.IsOfPostWork() {
+		return slices.Backward(trees)
+	}
+	return slices.All(trees)
 }
 
 // followsFrom reports whether one of some causes concerns the object of an occurrence, and began before it.
