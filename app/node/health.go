@@ -74,20 +74,7 @@ func (n *Node) alive() error {
 // measureHealth exports what keeps services from working. The metrics of their pools do so for Postgres.
 func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
 	for name, r := range n.services() {
-		disconnected := r.bus.Ready()
-		// With an embedded server the service only restarts. A service that is ready without NATS does not need it.
-		isHarmless := disconnected != nil && (n.server != nil || r.service.Ready() == nil)
-		failsOtherwise := r.failure != nil && !bus.Unreachable(r.failure)
-		if isHarmless || failsOtherwise {
-			disconnected = nil
-		}
-		causes := map[string]error{"nats": disconnected, "disk": nil, "postgres": nil, "hung": n.hung(r)}
-		if err := n.writable(r); store.Code(err) != "" { // the signing records are written to both
-			causes["postgres"] = err
-		} else {
-			causes["disk"] = err
-		}
-		for cause, err := range causes {
+		for cause, err := range n.obstaclesOf(r) {
 			gauge := unable.WithLabelValues(name, cause)
 			if err != nil && !n.cutOff.Load() {
 				gauge.Set(1)
@@ -97,4 +84,22 @@ func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
 			}
 		}
 	}
+}
+
+// obstaclesOf has an entry for each cause that can keep a service from working, with its error or nil.
+func (n *Node) obstaclesOf(r running) map[string]error {
+	disconnected := r.bus.Ready()
+	// With an embedded server the service only restarts. A service that is ready without NATS does not need it.
+	isHarmless := disconnected != nil && (n.server != nil || r.service.Ready() == nil)
+	failsOtherwise := r.failure != nil && !bus.Unreachable(r.failure)
+	if isHarmless || failsOtherwise {
+		disconnected = nil
+	}
+	causes := map[string]error{"nats": disconnected, "disk": nil, "postgres": nil, "hung": n.hung(r)}
+	if err := n.writable(r); store.Code(err) != "" { // the signing records are written to both
+		causes["postgres"] = err
+	} else {
+		causes["disk"] = err
+	}
+	return causes
 }

@@ -111,6 +111,9 @@ func (d *disk) expectedDirs(ctx context.Context, s *scan, named []wire.NodeID) m
 	expected := make(map[postdata.Dir]wire.NodeID)
 	for _, id := range named {
 		dir, err := d.entryOf(ctx, id)
+		if errclass.Of(err) == errclass.IO { // without its path, the node would take the data for deleted
+			dir, err = postdata.Roots{d.Path}.Dir(filepath.Join(d.Path, id.String()))
+		}
 		if err != nil {
 			s.bestOf[id] = &finding{node: id, flaw: flawAt(filepath.Join(d.Path, id.String()), err)}
 			s.all[id.String()] = s.bestOf[id]

@@ -1,6 +1,10 @@
 package problems
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+)
 
 // gpuWait is longer than connecting to a GPU worker takes.
 const gpuWait = 30 * time.Second
@@ -23,6 +27,7 @@ var gpuWorkerUnavailable = &Problem{
 		"waits, because cores would need months.",
 	Diagnosis: "The storage worker's logs `GPU workers not found` and `GPU worker dropped`; the GPU worker's " +
 		"log `device failed`; `smeshery worker list`.",
-	Resolution: "Correct what the error names; the log of the GPU worker may have more. It is tried again at " +
-		"least once a minute.",
+	Refines: errclass.Refused,
+	Resolution: "If the GPU worker has exited, its log says why. If it runs, correct what the error names, and check " +
+		"its listener and the firewall. It is tried again at least once a minute.",
 }

@@ -156,7 +156,7 @@ var (
 		Name: "DiskCrawling", Severity: Warning, Partial: true,
 		Check:    exceeds(metric("post_worker_disk_slow_seconds").by("disk"), 45),
 		Latency:  time.Minute,
-		CanCause: []string{"DiskTooSlow", "TaskStalled", "TaskFailing"},
+		CanCause: []string{"TaskStalled", "TaskFailing"},
 		Summary:  "The disk {subject} needs seconds to read one sector",
 		Meaning: "At that speed its proofs cannot end in time. The forecast may still have the speed that was " +
 			"measured before.",

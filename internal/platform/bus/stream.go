@@ -180,7 +180,10 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 		if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) {
 			return &Error{Code: Unavailable, Text: "no stream has the subject", class: errclass.JetStream}
 		}
-		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) || errors.Is(err, nats.ErrDisconnected) {
+		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) {
+			return unconfirmed(err)
+		}
+		if errors.Is(err, nats.ErrDisconnected) {
 			return Errorf(DeadlineExceeded, "%v", err)
 		}
 		if hasCode(err, natsd.JSStreamDuplicateMessageConflict) {
@@ -193,6 +196,11 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 	case <-ack.Ok():
 		return nil
 	default:
-		return &Error{Code: DeadlineExceeded, Text: context.Cause(ctx).Error()}
+		return unconfirmed(context.Cause(ctx))
 	}
+}
+
+func unconfirmed(cause error) error {
+	text := "JetStream has not confirmed the message: " + cause.Error()
+	return &Error{Code: DeadlineExceeded, Text: text, class: errclass.JetStream}
 }

@@ -18,8 +18,8 @@ var advice = map[Class]string{
 		"PATH`), and the security policy of the process.",
 	ReadOnly: "The file system is read-only. `dmesg` on its machine shows whether the kernel has found errors; " +
 		"if so, unmount and check it. Then mount it for writing.",
-	NotWritable: "Let the worker write to that disk. Check whether it is mounted read-only (`findmnt`, `dmesg`), the " +
-		"owner and the mode of its directories, and their attributes (`lsattr -d`).",
+	NotWritable: "If the error asks for `smeshery disk add`, confirm that disk. Otherwise see whether it is mounted " +
+		"read-only (`findmnt`, `dmesg`), and the owner, the mode and the attributes (`lsattr -d`) of its directories.",
 	NoSpace: "The file system is out of space, inodes or quota; `df -h` and `df -i` show the first two. Enlarge " +
 		"it, or delete files that are not Smeshery's.",
 	IO: "The disk or its file system has failed to read or write. `dmesg` on its machine says which. Check " +
@@ -48,9 +48,9 @@ var advice = map[Class]string{
 		"computes only the missing labels.",
 	LabelsWrong: "The files have other labels than were computed. Look at `dmesg` and the drive's controller. The " +
 		"node repairs the labels by itself; if it cannot, `smeshery worker tasks` shows why.",
-	OtherData: "The metadata or the label files were replaced, by other data or by damage. The node does not repair " +
-		"that by itself. Put the right files back. If they are lost, move the wrong ones out of the directory, and " +
-		"run `smeshery identity initialize NAME`.",
+	OtherData: "The metadata or the label files were replaced, which the node does not repair by itself. Put the " +
+		"right files back. If they are lost, move only `postdata_metadata.json` away, and run `smeshery identity " +
+		"initialize NAME`, which keeps the labels if they are right. Delete nothing.",
 	Metadata: "Put back the right `postdata_metadata.json`. If it is lost, `smeshery identity initialize NAME` " +
 		"restores it from the labels, and keeps them.",
 	TaskDeadline: "The task has met no error, but it has waited or worked for too long. Look at how fast that disk " +
@@ -81,7 +81,7 @@ var advice = map[Class]string{
 	CertificateName: "The certificate is for another name. Use a name that it lists, or issue one for this " +
 		"name.",
 	TLSRefused: "The other side has refused the TLS handshake, and its log says why. Compare the certificates " +
-		"and the CAs of both sides.",
+		"and the CAs of both sides, and check whether it requires a client certificate.",
 	NotTLS: "The other side does not speak TLS. Check the address, and whether both sides are configured for " +
 		"TLS.",
 	Login: "The server does not accept the login. Correct the credentials, or allow them on the server.",
@@ -133,5 +133,5 @@ var advice = map[Class]string{
 	NATSLimit: "Raise that limit on each NATS server, and for the account. The defaults of `max_payload` and " +
 		"`max_subscriptions` are enough.",
 	JetStream: "JetStream does not store messages. Check that it is enabled and that most NATS servers run, and " +
-		"look at their logs.",
+		"look at their logs and at the disks with their `store_dir`.",
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/smeshery/smeshery/internal/platform/errtext"
 )
 
 // OfHTTP returns the class of a reply with a status.
@@ -38,6 +40,7 @@ var sqlStates = map[string]Class{
 	"42703": Schema,             // undefined_column
 	"42883": Schema,             // undefined_function
 	"42P01": Schema,             // undefined_table
+	"42P10": Schema,             // invalid_column_reference, also of a missing unique index
 	"53000": DatabaseLimit,      // insufficient_resources
 	"53100": DatabaseFull,       // disk_full
 	"53200": NoMemory,           // out_of_memory
@@ -100,6 +103,8 @@ func ofNATS(err error) Class {
 		return NATSLimit
 	case errors.Is(err, jetstream.ErrNoStreamResponse):
 		return JetStream
+	case errors.Is(err, nats.ErrTLS) && errtext.ClosedAfterHandshake(err):
+		return TLSRefused
 	case errors.Is(err, nats.ErrTLS) && endsBeforeHandshake(err):
 		return NATSHangsUp
 	case errors.Is(err, nats.ErrTimeout), errors.Is(err, nats.ErrStaleConnection):

@@ -10,6 +10,10 @@ import (
 // text for it, and the client has one sentinel for subscribing and publishing.
 func SubscriptionDenied(err error) bool { return contains(err, "violation for subscription to") }
 
+// ClosedAfterHandshake reports whether NATS has hung up once it had seen the client's certificate, or none. The client
+// has one sentinel for all errors of TLS.
+func ClosedAfterHandshake(err error) bool { return contains(err, "after tls handshake") }
+
 // PoolerRefusedLogin reports whether PgBouncer has refused a password. It has one SQLSTATE for all its errors.
 func PoolerRefusedLogin(err error) bool { return contains(err, "authentication failed") }
 

@@ -10,7 +10,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -354,6 +356,10 @@ func (s *Server) openLog() (io.WriteCloser, error) {
 	return logfile.Open(s.layout.log, logfile.Output)
 }
 
+// routineLines matches what Postgres logs after any failure, also for each client that it refuses meanwhile.
+var routineLines = regexp.MustCompile(
+	`database system is |Consistent recovery state|terminating any other|shutting down due to`)
+
 // tail returns the last lines of the log in one line, for errors.
 func tail(path string) string {
 	b, err := os.ReadFile(path)
@@ -361,5 +367,6 @@ func tail(path string) string {
 		return "no log"
 	}
 	lines := strings.Split(strings.TrimSpace(string(b)), "\n")
+	lines = slices.DeleteFunc(lines, routineLines.MatchString)
 	return strings.Join(lines[max(0, len(lines)-6):], " | ")
 }

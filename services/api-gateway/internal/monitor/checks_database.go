@@ -15,13 +15,13 @@ func checkDatabaseErrors(own []problem, reported []reportedProblem) []problem {
 	for _, r := range reported {
 		all = append(all, r.problem)
 	}
-	i := slices.IndexFunc(all, func(p problem) bool { return p.meetsErrorOfPostgres() })
-	if i < 0 {
+	all = slices.DeleteFunc(all, func(p problem) bool { return !p.meetsErrorOfPostgres() })
+	if len(all) == 0 {
 		return nil
 	}
-	found := newProblem(problems.DatabaseErrors, contract.APIService, all[i].detail)
-	found.examples = all[i].examples
-	found.needsAction = true
+	found := newProblem(problems.DatabaseErrors, contract.APIService, all[0].detail)
+	found.examples = all[0].examples
+	found.needsAction = slices.ContainsFunc(all, func(p problem) bool { return p.due || p.needsAction })
 	return []problem{found}
 }
 

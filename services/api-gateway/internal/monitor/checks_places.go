@@ -84,6 +84,12 @@ func (v *FarmView) dependentOn(places []place) scope {
 			all[v.Identity(details.Node).Id] = true
 		}
 	}
+	v.adjustForInits(all, disks, places)
+	return all
+}
+
+// adjustForInits adds the identities that move to some disks, and removes new ones that fail on another disk.
+func (v *FarmView) adjustForInits(all scope, disks map[string]bool, places []place) {
 	for _, task := range v.rows.openTasks(contract.PostInit) {
 		switch identity := v.Identity(task.Node); {
 		case identity == nil:
@@ -93,7 +99,6 @@ func (v *FarmView) dependentOn(places []place) scope {
 			delete(all, identity.Id)
 		}
 	}
-	return all
 }
 
 // hasFailedElsewhere reports whether a task has met an error that none of some places has.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
@@ -68,15 +67,14 @@ func (v *FarmView) onDisk(name string) string {
 // still fails at the start of that retry.
 func (v *FarmView) keepsFailing(task *activation.Task) bool {
 	if v.rows.isRunning(task) {
-		// A proof may wait for its turn for hours, and keeps its last error meanwhile.
-		hasJustBegun := task.Advanced != nil && v.rows.now.Sub(*task.Advanced) < time.Minute
-		return task.Error != "" && hasJustBegun
+		return task.Error != ""
 	}
 	if task.Error == "" || v.rows.taskState(task) != waiting {
 		return false
 	}
 	hasLeftItsDisk := task.Disk == "" && task.ErrorClass != errclass.Unknown // it had written nothing there
-	hasWorker := hasLeftItsDisk || v.disks[task.Disk].isUsable()
+	_, fitsNowhere := v.unschedulable[task.ID]
+	hasWorker := hasLeftItsDisk && !fitsNowhere || v.disks[task.Disk].isUsable()
 	return task.Delayed || hasWorker && v.waitsFor(task) == forWorker
 }
 
@@ -87,11 +85,7 @@ func (v *FarmView) whyUnschedulable(task *activation.Task) (string, errclass.Cla
 		return err.Error(), errclass.Unknown
 	}
 	if disk := v.readOnlyTargetOf(task); disk != nil {
-		note := placeOf(disk) + " has free space for it, but its worker cannot write there"
-		if task.ErrorClass.Origin() == errclass.OfMachine {
-			note += "; the last error was: " + task.Error
-		}
-		return note, errclass.NotWritable
+		return whyNotWritable(disk, task)
 	}
 	farm := v.rows.farmOf(v.plannedDisks)
 	if fitsOnlyOnOwnDevice(v.demandOf(task), farm) {
@@ -99,6 +93,17 @@ func (v *FarmView) whyUnschedulable(task *activation.Task) (string, errclass.Cla
 	}
 	hint := systemDiskHint(task.Units, farm)
 	return fmt.Sprintf("no disk that it may use has free space for %d units%s", task.Units, hint), errclass.Unknown
+}
+
+func whyNotWritable(disk *activation.Disk, task *activation.Task) (string, errclass.Class) {
+	note := placeOf(disk) + " has free space for it, but its worker cannot write there"
+	switch {
+	case disk.Status.Warning != "": // such as a missing confirmation
+		note += ": " + disk.Status.Warning
+	case task.ErrorClass.Origin() == errclass.OfMachine:
+		note += "; the last error was: " + task.Error
+	}
+	return note, errclass.NotWritable
 }
 
 // readOnlyTargetOf returns the disk that an unschedulable task would get if all disks could be written; nil if none.

@@ -63,6 +63,13 @@ func TestEvidence_DecidesAboutSimultaneousProblems(t *testing.T) {
 		"Postgres ends no worker": {
 			reported{readOnlyServer}, workerIsProbedAs(errclass.WorkerDown), []string{"DatabaseErrors", "WorkerLost"},
 		},
+		"one failed query stops no process": {
+			reported{{Problem: "DatabaseErrors"}, {Problem: "ProcessUnable"}}, nothing,
+			[]string{"DatabaseErrors", "ProcessUnable"},
+		},
+		"a worker misses a node that hangs": {
+			reported{{Problem: "ProcessUnable"}}, workerIsProbedAs(errclass.Unreachable), []string{"ProcessUnable"},
+		},
 		"a worker cannot blame Postgres": {
 			nil, taskFailsWith(errclass.DatabaseFull), []string{"TaskFailing"},
 		},
@@ -86,7 +93,7 @@ func TestEvidence_KnownErrorIsANoticeBeforeItIsDue(t *testing.T) {
 
 func TestEvidence_NewAttemptEndsNoFault(t *testing.T) {
 	s := newStory()
-	retries := func(f *farm) { f.tasks[0].Error, f.tasks[0].Advanced = "input/output error", &f.now }
+	retries := func(f *farm) { f.tasks[0].Error = "input/output error" }
 	s.after(0, taskFailsWith(errclass.IO))
 	require.Equal(t, "TaskFailing", s.after(time.Minute, retries))
 }

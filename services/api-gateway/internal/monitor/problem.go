@@ -10,6 +10,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 // problem is an entry of the catalogue that a health check has raised, with what only the status shows of it.
@@ -84,6 +85,8 @@ func (p *problem) explains(other *problem, standalone bool) bool {
 		return false
 	case other.seenOnDisk:
 		return p.workerRuns
+	case p.Problem == problems.DatabaseErrors && p.reported: // that may have been a single query
+		return other.hasErrorOf(errclass.OfPostgres) && !p.ofWorker
 	case p.Partial:
 		stopsBlocks := standalone && !p.ofWorker // in other networks, other identities make the blocks
 		return other.Partial || stopsBlocks

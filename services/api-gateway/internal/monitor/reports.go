@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -101,5 +102,13 @@ func (r *reports) unexpired(now time.Time) (all []reportedProblem) {
 			all = append(all, last.problems...)
 		}
 	}
+	slices.SortFunc(all, bestExampleFirst)
 	return all
+}
+
+// bestExampleFirst also keeps the examples stable from one status to the next.
+func bestExampleFirst(a, b reportedProblem) int {
+	return cmp.Or(
+		trueFirst(a.due, b.due), trueFirst(!a.ofWorker, !b.ofWorker), trueFirst(a.detail != "", b.detail != ""),
+		cmp.Compare(a.Service, b.Service), cmp.Compare(a.replica, b.replica), cmp.Compare(a.Subject, b.Subject))
 }

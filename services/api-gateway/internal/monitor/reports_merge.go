@@ -15,10 +15,6 @@ import (
 
 // addReported returns the gateway's own problems, and one problem for each name that only other processes report.
 func (v *FarmView) addReported(own []problem, reported []reportedProblem, ownReplica string) []problem {
-	slices.SortFunc(reported, func(a, b reportedProblem) int { // any order will do that keeps the examples stable
-		return cmp.Or(trueFirst(a.due, b.due), trueFirst(a.detail != "", b.detail != ""),
-			cmp.Compare(a.Service, b.Service), cmp.Compare(a.replica, b.replica), cmp.Compare(a.Subject, b.Subject))
-	})
 	byName := make(map[string][]reportedProblem)
 	present := slices.Concat(own, oneOfEachKind(reported))
 	for _, r := range reported {

@@ -70,8 +70,8 @@ func (t *timeline) fold(all []problem, standalone bool, setAside func(*problem) 
 	return trees, aside
 }
 
-// nearestFirst yields the trees in the order in which they may claim a problem. The faults of the whole node come
-// first among them, but a disk belongs below its own worker.
+// nearestFirst yields the trees in the order in which they may claim a problem. Trees begin with the faults of the
+// whole node. PoST work gets them in reverse, so that a disk stands below its own worker.
 func nearestFirst(trees []tree, p *problem) iter.Seq2[int, tree] {
 	if p.IsOfPostWork() {
 		return slices.Backward(trees)

@@ -159,10 +159,12 @@ func TestSample_DoesNotWaitForTheChecksOfAnOperator(t *testing.T) {
 func TestRetry_KeepsItsErrorUntilItAdvances(t *testing.T) {
 	q := queue(t, Config{})
 	q.submit(t, contract.K2Pow, nil)
-	failure := q.takeOne(t, "w", "", contract.K2Pow).end(contract.TaskRetry, "out of memory")
-	failure.ErrorClass = string(errclass.NoMemory)
-	require.NoError(t, q.Finish(t.Context(), failure))
-	q.clock.Advance(maxDelay)
+	for range 2 {
+		failure := q.takeOne(t, "w", "", contract.K2Pow).end(contract.TaskRetry, "out of memory")
+		failure.ErrorClass = string(errclass.NoMemory)
+		require.NoError(t, q.Finish(t.Context(), failure))
+		q.clock.Advance(maxDelay)
+	}
 	retry := q.takeOne(t, "w", "", contract.K2Pow)
 	errorAfter := func(done uint64) (text string) {
 		beat := contract.Heartbeat{ID: retry.ID, Attempt: retry.Attempt, Done: done, Total: 9}

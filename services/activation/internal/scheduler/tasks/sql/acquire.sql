@@ -80,7 +80,7 @@ WITH sent AS (
 	SELECT *
 	FROM unnest(@ids::bigint[], @attempts::integer[], @done::bigint[], @total::bigint[]) AS h (id, attempt, done, total)
 ), assigned AS (
-	SELECT sent.*, t.kind = 'PostProve' AND t.done = sent.done AND t.total = sent.total AS held
+	SELECT sent.*, t.kind = 'PostProve' AND t.done = sent.done AND t.total = sent.total AND t.error = '' AS held
 	FROM sent
 	JOIN tasks AS t ON t.id = sent.id AND t.attempts = sent.attempt
 	WHERE t.worker = @worker

@@ -8,8 +8,9 @@
 -- The selection also returns the task's copy, and whether its previous worker was lost.
 UPDATE tasks AS t
 SET state = 'running', worker = @worker, attempts = t.attempts + 1, heartbeat = clock.clock_timestamp(),
-	-- A new attempt does not show that a known fault has ended. Its heartbeats do.
-	error = CASE WHEN t.error_class = '' THEN '' ELSE t.error END,
+	-- After several attempts, a new one does not show that a known fault has ended. Its heartbeats do.
+	error = CASE WHEN t.attempts > 1 AND t.error_class <> '' THEN t.error ELSE '' END,
+	error_class = CASE WHEN t.attempts > 1 THEN t.error_class ELSE '' END,
 	taken_at = clock.clock_timestamp(), advanced_at = clock.clock_timestamp(), measured_done = 0
 FROM chosen
 WHERE t.id = chosen.id
