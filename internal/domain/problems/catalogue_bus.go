@@ -56,7 +56,10 @@ var busProblems = []*Problem{
 		),
 		Latency:  time.Minute,
 		CanCause: []string{"Overloaded"},
-		Logs:     []string{"publishing the outbox failed; retrying", "outbox messages rejected; they stay"},
+		Logs: []string{
+			"publishing the outbox failed; retrying", "outbox messages rejected; they stay",
+			"restoring streams failed", "reading the stream of events failed; retrying",
+		},
 		Meaning: "Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, " +
 			"and all others are delayed.",
 		Diagnosis: "Logs `publishing the outbox failed` and `outbox messages rejected`; NATS and its disk; " +

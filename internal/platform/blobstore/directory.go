@@ -7,9 +7,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
@@ -21,8 +23,13 @@ type directory struct {
 	busy chan struct{}
 }
 
-// call abandons a call of the file system when ctx ends.
+// callTimeout is enough to write the backup of 100,000 identities to a slow mount.
+const callTimeout = time.Minute
+
+// call abandons a call of the file system when ctx ends, or after callTimeout.
 func call[T any](ctx context.Context, d *directory, do func() (T, error)) (none T, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
 	var result T
 	done := make(chan error, 1)
 	run := func() (err error) {
@@ -39,7 +46,7 @@ func call[T any](ctx context.Context, d *directory, do func() (T, error)) (none 
 	case err := <-done:
 		return result, err
 	case <-ctx.Done():
-		return none, fmt.Errorf("%s does not respond: %w", d.path, ctx.Err())
+		return none, errclass.With(errclass.DiskHung, fmt.Errorf("%s does not respond: %w", d.path, ctx.Err()))
 	}
 }
 

@@ -62,7 +62,7 @@ var advice = map[Class]string{
 	Unreachable: "Connections to that address do not arrive. Check that the address is right, that its machine " +
 		"is up, and the routes and firewalls on the way.",
 	Reset: "The other side, or something on the way, has closed the connection. Look at the log of the other " +
-		"side.",
+		"side. If that has no reason, check the firewalls and the MTU on the way.",
 	NoLocalAddress: "The machine of this process has no free port, or lacks the address that it should use. Look at " +
 		"`ss -s`, `net.ipv4.ip_local_port_range` and `ip address` there.",
 	AddressInUse: "Another socket has that address; `ss -lnp` names its process. Stop that process, or " +
@@ -118,8 +118,8 @@ var advice = map[Class]string{
 		"in the directory of Postgres.",
 	DatabaseLimit: "Postgres has reached the limit or the timeout that the error names. Raise it for the server, the " +
 		"database and the node's roles. The log of Postgres may have a hint.",
-	DatabaseStopping: "Postgres is stopping or starting, or an administrator has ended the session. The log of " +
-		"Postgres says which.",
+	DatabaseStopping: "Postgres is stopping, starting or recovering from a crash, or an administrator has ended the " +
+		"session. If that lasts, look for `PANIC` and `FATAL` in the log of Postgres.",
 	DatabaseFiles: "Postgres cannot use one of its files, or has found damage in it. Look at the log of " +
 		"Postgres, and at `dmesg` on its machine. If data is damaged, see `docs/operations/backups.md`.",
 	Schema: "Postgres lacks the object that the error names. Check that the node uses the right database. If " +

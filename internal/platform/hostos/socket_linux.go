@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// HasRetransmitted reports whether the kernel had to repeat packets of a TCP connection.
-func HasRetransmitted(conn net.Conn) (hasRetransmitted bool) {
+// HasLostPackets reports whether the kernel had to repeat packets of a TCP connection, or has seen gaps.
+func HasLostPackets(conn net.Conn) (hasLostPackets bool) {
 	tcp, ok := conn.(*net.TCPConn)
 	if !ok {
 		return false
@@ -18,7 +18,7 @@ func HasRetransmitted(conn net.Conn) (hasRetransmitted bool) {
 	}
 	_ = socket.Control(func(fd uintptr) { // a closed socket repeats nothing
 		info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
-		hasRetransmitted = err == nil && info.Total_retrans > 0
+		hasLostPackets = err == nil && (info.Total_retrans > 0 || info.Rcv_ooopack > 0)
 	})
-	return hasRetransmitted
+	return hasLostPackets
 }

@@ -4,5 +4,5 @@ package hostos
 
 import "net"
 
-// HasRetransmitted is known only on Linux.
-func HasRetransmitted(net.Conn) bool { return false }
+// HasLostPackets is known only on Linux.
+func HasLostPackets(net.Conn) bool { return false }

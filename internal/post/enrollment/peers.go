@@ -109,7 +109,7 @@ func SecurePeer(ctx context.Context, raw net.Conn, side Side, dir, protocol stri
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection accepts only listed keys, which is stricter
 		VerifyConnection:   c.identify,
 	})
-	if err := c.HandshakeContext(ctx); err != nil {
+	if err := mtls.Handshake(ctx, c.Conn); err != nil {
 		return nil, err
 	}
 	time.AfterFunc(peerCheckInterval, c.checkListed)

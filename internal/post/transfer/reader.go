@@ -20,7 +20,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
-	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -32,7 +31,6 @@ const maxText = 64 << 10
 var (
 	errOtherProcess = errors.New("another process listens there")
 	errNoAddress    = errors.New("it does not run, or has no --copy-listener")
-	errPacketsLost  = errclass.New(errclass.PacketsLost, "TCP connects, but packets of the TLS handshake are lost")
 )
 
 // Reader is a postdata.Supplier for a copy on another storage worker. It is safe for concurrent use. The caller must
@@ -100,30 +98,17 @@ func dialAny(ctx context.Context, addresses []string, config *tls.Config) (first
 	return first, nil
 }
 
-// dialTLS tells a network that loses the handshake from a process that does not reply to it. The kernel acknowledges
-// packets even for a frozen process.
 func dialTLS(ctx context.Context, address string, config *tls.Config) (net.Conn, error) {
 	raw, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
 	conn := tls.Client(raw, config)
-	// HandshakeContext would close the socket, which has the evidence.
-	keep := context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })
-	err = conn.HandshakeContext(context.WithoutCancel(ctx))
-	isInTime := keep()
-	if isInTime && err == nil {
-		return conn, nil
-	}
-	defer raw.Close()
-	switch {
-	case isInTime:
+	if err := mtls.Handshake(ctx, conn); err != nil {
+		_ = raw.Close()
 		return nil, err
-	case hostos.HasRetransmitted(raw):
-		return nil, errPacketsLost
-	default:
-		return nil, fmt.Errorf("TCP connects, but the TLS handshake gets no reply: %w", ctx.Err())
 	}
+	return conn, nil
 }
 
 // joinFailures names the address of each failure. It leaves out loopback beside other addresses, because every server

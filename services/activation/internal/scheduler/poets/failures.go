@@ -47,7 +47,7 @@ func (s *Server) Report(id wire.NodeID, publish wire.EpochID, err error) {
 
 // isOnlyTimeout reports whether an error has no reason. An identity gets it while it waits for the request of another.
 func isOnlyTimeout(err error) bool {
-	return err == context.DeadlineExceeded //nolint:errorlint // an error that wraps it has a reason
+	return reasonOf(err) == noReply && errclass.Of(err) == errclass.Timeout
 }
 
 // Failing returns for how many identities the PoET fails, and the last reason.
@@ -56,6 +56,8 @@ func (s *Server) Failing() (identities int, reason string) {
 	defer s.mu.Unlock()
 	return len(s.failures.identities), reasonOf(s.failures.last)
 }
+
+const noReply = "no reply in time"
 
 // reasonOf returns one of a few texts: it becomes a label, so the server must not choose it.
 func reasonOf(err error) string {
@@ -74,8 +76,10 @@ func reasonOf(err error) string {
 		return fmt.Sprintf("HTTP status %d", status.Status)
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return "connection refused"
+	case errclass.Of(err).NamesCause():
+		return "no connection"
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return "no reply in time"
+		return noReply
 	}
 	return "request failed"
 }
