@@ -99,9 +99,8 @@ func (c *selfCheck) report(found []problems.Finding) {
 	for i, name := range names {
 		r := contract.ProblemReport{Replica: c.replica}
 		for _, f := range found {
-			forWholeProcess := f.Service == "" && i == firstConnected
 			switch {
-			case f.Service != name && !forWholeProcess:
+			case !isReportedBy(f, name, i == firstConnected):
 			case c.tracker.IsDue(f):
 				r.Findings = append(r.Findings, c.describe(f))
 			default:
@@ -116,6 +115,15 @@ func (c *selfCheck) report(found []problems.Finding) {
 		}
 		c.reported[name] = hasProblems
 	}
+}
+
+// isReportedBy reports whether a service sends a finding. All services send a denial by NATS, because NATS may also
+// deny the report of the service that it concerns.
+func isReportedBy(f problems.Finding, service string, speaksForProcess bool) bool {
+	if f.Service == "" {
+		return speaksForProcess
+	}
+	return f.Service == service || f.Problem == problems.NATSDeniesAccess
 }
 
 // errorLead is by how much an error may precede the fault that it explains. An older one is of another fault.

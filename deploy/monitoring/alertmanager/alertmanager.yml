@@ -10,7 +10,7 @@ route:
       routes:
         - matchers:
             - alertname="ProcessProblem"
-            - problem=~"PoetStopped|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|BeaconAtRisk|BeaconMissing|RecordsRepaired|PoetFailing|PostDataSizeDiffers|GPUWorkerUnavailable|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|DatabaseDown|LongTransaction|DatabaseErrors"
+            - problem=~"PoetStopped|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|BeaconAtRisk|BeaconMissing|RecordsRepaired|PoetFailing|PostDataSizeDiffers|GPUWorkerUnavailable|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck|DatabaseDown|LongTransaction|DatabaseErrors"
           group_wait: 2m0s
 receivers:
   - name: smeshery
@@ -477,7 +477,7 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"

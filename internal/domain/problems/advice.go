@@ -16,8 +16,8 @@ func adviseOnDatabase(s Setup, _ Place) string {
 		return "Look at the pods of Postgres with `kubectl get pods`, or ask the operator of your external server. " +
 			"The node reconnects by itself."
 	default:
-		return "Start the Postgres server that `--database` names, if it is stopped. Otherwise correct what the " +
-			"error names. The node reconnects by itself."
+		return "Start the Postgres server that `--database` names, if it is stopped. If it runs, correct what the " +
+			"error names; a refusal points to `listen_addresses` or a firewall. The node reconnects by itself."
 	}
 }
 

@@ -14,24 +14,7 @@ const ClockDiffers = "The clock differs by {duration} from the clocks of the pee
 
 var busProblems = []*Problem{
 	NATSDown,
-	{
-		Name: "NATSDeniesAccess", Severity: Critical, Window: deniedWindow,
-		// A single denial may be the reply to a request with a forged reply subject.
-		Check:   rises(metric("*_bus_denied_total"), 2, deniedWindow),
-		Latency: deniedWindow,
-		CanCause: []string{
-			"RequestsFailing", "MessagesStuck", "LayerWorkFailing", "WorkFailing", "NodeIsolated", "ServiceStarting",
-			"WorkerLost",
-		},
-		Logs:    []string{"nats error"},
-		Summary: "NATS denies {service} a subject that it needs",
-		Refines: errclass.Privilege,
-		Meaning: "The accounts of the NATS server lack a permission that this release needs. The services then " +
-			"cannot call each other, and the identities may earn nothing.",
-		Diagnosis: "Logs for `nats error`, with the subject; the log of the NATS server.",
-		Resolution: "Generate `accounts.conf` again with `smeshery config generate nats-accounts`, and restart the " +
-			"NATS servers. With the chart's own server, delete its pod.",
-	},
+	NATSDeniesAccess,
 	{
 		Name: "HandlerPanicked", Severity: Critical, Window: 15 * time.Minute,
 		Check: anyOf(
@@ -72,7 +55,7 @@ var busProblems = []*Problem{
 var (
 	NATSDown = &Problem{
 		Name: "NATSDown", For: 30 * time.Second, Severity: Critical,
-		CanCause: []string{"ProcessUnable", "ServiceStarting", "WorkerLost"},
+		CanCause: []string{"NATSDeniesAccess", "ProcessUnable", "ServiceStarting", "WorkerLost"},
 		Summary:  "The node cannot use NATS",
 		Refines:  errclass.Refused,
 		Meaning: "Services cannot call each other: nothing is signed, applied or published. The status lacks the " +
@@ -80,6 +63,24 @@ var (
 		Diagnosis:  "The server's log and `/healthz`; network and credentials.",
 		Resolution: "Restore it. Services reconnect automatically.",
 		Advice:     adviseOnNATS,
+	}
+	NATSDeniesAccess = &Problem{
+		Name: "NATSDeniesAccess", Severity: Critical, Window: deniedWindow,
+		// A single denial may be the reply to a request with a forged reply subject.
+		Check: symptom("NATS denies {service} a subject that it needs",
+			rises(metric("*_bus_denied_total"), 2, deniedWindow)),
+		Latency: deniedWindow,
+		CanCause: []string{
+			"RequestsFailing", "MessagesStuck", "LayerWorkFailing", "WorkFailing", "NodeIsolated", "ServiceStarting",
+			"WorkerLost",
+		},
+		Logs:    []string{"nats error"},
+		Refines: errclass.Privilege,
+		Meaning: "The accounts of the NATS server lack a permission that this release needs. The services then " +
+			"cannot call each other, and the identities may earn nothing.",
+		Diagnosis: "Logs for `nats error`, with the subject; the log of the NATS server.",
+		Resolution: "Generate `accounts.conf` again with `smeshery config generate nats-accounts`, and restart the " +
+			"NATS servers. With the chart's own server, delete its pod.",
 	}
 	ClockWrong = &Problem{
 		Name: "ClockWrong", Severity: Critical,

@@ -82,8 +82,8 @@ var advice = map[Class]string{
 		"name.",
 	TLSRefused: "The other side has refused the TLS handshake, and its log says why. Compare the certificates " +
 		"and the CAs of both sides, and check whether it requires a client certificate.",
-	NotTLS: "The other side does not speak TLS. Check the address, and whether both sides are configured for " +
-		"TLS.",
+	NotTLS: "The other side does not speak TLS. Check whether another program replies at that address, also through " +
+		"NAT or a proxy, and whether both sides are configured for TLS.",
 	Login: "The server does not accept the login. Correct the credentials, or allow them on the server.",
 	WorkerCertificate: "If that machine is to be this worker, and the node's clock is right, run " +
 		"`smeshery worker invite NAME`, and start the worker with the new token. Its data stays.",
@@ -128,8 +128,8 @@ var advice = map[Class]string{
 		"account, or enlarge its volume.",
 	StreamMissing: "NATS has lost a stream or a consumer. The service that owns it creates it again, at the " +
 		"latest when it restarts.",
-	NATSHangsUp: "NATS runs, but closes new connections before TLS begins, as it does when it has reached " +
-		"`max_connections`. Its log has the reason.",
+	NATSHangsUp: "NATS runs, but closes new connections before their TLS handshake ends. Its log says whether it has " +
+		"reached `max_connections`. If the handshakes time out there, check the MTU and the loss of packets.",
 	NATSLimit: "Raise that limit on each NATS server, and for the account. The defaults of `max_payload` and " +
 		"`max_subscriptions` are enough.",
 	JetStream: "JetStream does not store messages. Check that it is enabled and that most NATS servers run, and " +

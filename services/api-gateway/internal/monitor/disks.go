@@ -85,13 +85,26 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 	return disk
 }
 
+// isSilent reports whether a storage worker has processes, of which none is up by the gateway's clock.
+func (r *farmRows) isSilent(name string) (isSilent bool) {
+	for i := range r.workers {
+		if worker := &r.workers[i]; worker.Place == name {
+			if r.isWorkerUp(worker.Seen) {
+				return false
+			}
+			isSilent = true
+		}
+	}
+	return isSilent
+}
+
 // whyUnreported returns what the node knows about the worker of a disk whose reports have ended.
 func (r *farmRows) whyUnreported(row *activation.Disk) (string, errclass.Class) {
 	unreported := "has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"
 	switch {
 	case slices.Contains(r.revoked, row.Place.Worker):
 		return "its storage worker is revoked, and " + unreported, errclass.WorkerRevoked
-	case row.WorkerRuns:
+	case row.WorkerRuns && !r.isSilent(row.Place.Worker):
 		return "its storage worker runs, but " + unreported + "; it was at " + row.Status.Path, errclass.NotServed
 	default:
 		return "its storage worker " + unreported, errclass.Silent
