@@ -38,12 +38,13 @@ func TestDryRun_OfFillAndCheck(t *testing.T) {
 	s.awaitTasks(contract.PostInit) // those of the node's own identity
 	s.join(s.from)
 
-	// The first identity shows the speed of the machine.
+	// The first identity shows the speed of the machine. Each fill has one identity, because a worker computes real
+	// identities one after another, but such small ones side by side.
 	s.cli.Run("disk", "fill", "old:d1", "--units", "3", "--count", "1", "--yes")
 	s.awaitTasks(contract.PostInit)
-	s.compareWithDryRun(contract.PostInit, "disk", "fill", "old:d2", "--units", "4", "--count", "2", "--yes")
+	s.compareWithDryRun(contract.PostInit, "disk", "fill", "old:d2", "--units", "4", "--count", "1", "--yes")
 	s.Await("the new data is proved and sampled", func() bool { return len(s.work().Queue) == 0 })
-	s.compareWithDryRun(contract.PostCheck, "identity", "check-data", "old-d2*", "--percent", "50")
+	s.compareWithDryRun(contract.PostCheck, "identity", "check-data", "old-d2*", "--percent", "100")
 }
 
 // compareWithDryRun runs a command, and waits for its tasks.
