@@ -36,7 +36,7 @@
 //
 // The problems are then folded into trees: each stands below a problem that can cause it, began before it, and concerns
 // the same objects (ADR 0097). The timeline knows when each began. A tree is only a notice while a healthy node could
-// have it too, and if its cause has ended.
+// have it too, and if its cause has ended. A problem whose own error does not fit a tree begins another (ADR 0122).
 //
 // # Fields of the rows
 //
