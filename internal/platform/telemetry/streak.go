@@ -59,7 +59,9 @@ func (s *streak) lasted(now time.Time, class errclass.Class) time.Duration {
 		needed = attemptsWithCause
 	}
 	lasted := s.last.Sub(s.first)
-	if s.attempts < needed || lasted < minStreak || s.hasEnded(now) {
+	// The error of Postgres must be known before the services that it stops count as down.
+	isLongEnough := lasted >= minStreak || class.Origin() == errclass.OfPostgres
+	if s.attempts < needed || !isLongEnough || s.hasEnded(now) {
 		return 0
 	}
 	return lasted

@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
-func TestStreak_KnownCauseNeedsFewerAttemptsButNoLessTime(t *testing.T) {
+func TestStreak_KnownCauseNeedsFewerAttempts(t *testing.T) {
 	afterThree := func(pause time.Duration, class errclass.Class) time.Duration {
 		var s streak
 		now := time.Now()
@@ -22,4 +22,5 @@ func TestStreak_KnownCauseNeedsFewerAttemptsButNoLessTime(t *testing.T) {
 	require.Equal(t, 2*time.Minute, afterThree(time.Minute, errclass.StreamFull))
 	require.Zero(t, afterThree(time.Minute, errclass.Timeout))
 	require.Zero(t, afterThree(attemptGap, errclass.StreamFull))
+	require.Equal(t, 2*attemptGap, afterThree(attemptGap, errclass.DatabaseReadOnly))
 }

@@ -27,6 +27,8 @@ func (p *problem) mayCauseError(class errclass.Class, other *problem) bool {
 		return false
 	case origin == errclass.OfPostgres && p.Explains(problems.DatabaseErrors):
 		return true
+	case origin == errclass.OfNATS && p.Problem == problems.NATSDown:
+		return true
 	case p.hasKnownError():
 		return p.hasErrorOf(origin)
 	case origin == errclass.OfMachine:

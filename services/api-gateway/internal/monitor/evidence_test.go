@@ -49,7 +49,11 @@ func TestEvidence_DecidesAboutSimultaneousProblems(t *testing.T) {
 			reported{readOnlyKeys}, func(f *farm) { f.health.busErr = syscall.ECONNREFUSED },
 			[]string{"NATSDown", "ProcessUnable"},
 		},
-		"a disk does": {
+		"a limit of NATS is one problem, also during a reconnect": {
+			reported{findingOf("NATSDeniesAccess", "it is denied", errclass.NATSLimit)},
+			func(f *farm) { f.health.busErr = syscall.ECONNRESET }, []string{"NATSDown"},
+		},
+		"a disk makes a file read-only": {
 			reported{readOnlyKeys, {Problem: "DiskReadOnly"}}, nothing, []string{"DiskReadOnly"},
 		},
 		"the keys let no certificate expire": {

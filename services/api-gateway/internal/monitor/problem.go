@@ -87,8 +87,8 @@ func (p *problem) explains(other *problem, standalone bool) bool {
 		return p.workerRuns
 	case p.Problem == problems.DatabaseErrors && p.reported: // that may have been a single query
 		return other.hasErrorOf(errclass.OfPostgres) && !p.ofWorker
-	case other.Problem == problems.NATSDeniesAccess: // a limit of the server explains that, but no outage
-		return p.hasErrorOf(errclass.OfNATS)
+	case other.Problem == problems.NATSDeniesAccess: // both report a limit of the server, but not a permission
+		return other.hasErrorOf(errclass.OfNATS)
 	case p.Partial:
 		stopsBlocks := standalone && !p.ofWorker // in other networks, other identities make the blocks
 		return other.Partial || stopsBlocks
