@@ -23,7 +23,7 @@ type directory struct {
 	busy chan struct{}
 }
 
-// callTimeout is enough to write the backup of 100,000 identities to a slow mount.
+// callTimeout is the time after which a mount counts as hung. A whole file must be written within it.
 const callTimeout = time.Minute
 
 // call abandons a call of the file system when ctx ends, or after callTimeout.

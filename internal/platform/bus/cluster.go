@@ -83,6 +83,7 @@ func (c *Conn) Replicated(ctx context.Context) error {
 }
 
 // Ping waits for a reply of the server. Unlike Ready, it notices a frozen server at once. ctx must have a deadline.
+// It also fails if the limits of the server are too low for this connection.
 func (c *Conn) Ping(ctx context.Context) error {
 	if err := c.nc.FlushWithContext(ctx); err != nil {
 		return fmt.Errorf("ping nats: %w", err)
