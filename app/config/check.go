@@ -111,6 +111,7 @@ func (c *Config) Check() error {
 	check.gpuWorkers()
 	check.servers()
 	check.logs()
+	check.bootstrapServers()
 	check.recovery()
 	check.backup()
 	check.counts()
@@ -189,11 +190,35 @@ func (c *checker) counts() {
 	}
 }
 
-// recovery checks the settings of a checkpoint recovery (spec 07 §11.4), and of the bootstrap documents.
-func (c *checker) recovery() {
-	if _, err := bootstrap.KeyOf(c.Bootstrap.URL); err != nil {
+const mirrorsPath = "smeshery.bootstrap-mirrors"
+
+// bootstrapServers checks where the node gets its bootstrap documents.
+func (c *checker) bootstrapServers() {
+	const trustedPath = "smeshery.trusted-layer"
+	const needsKey = "it needs a bootstrap-url that names a key, as in the file of smeshery network create"
+	key, err := bootstrap.KeyOf(c.Bootstrap.URL)
+	if err != nil {
 		c.add("bootstrap.bootstrap-url", "%v", err)
 	}
+	for _, mirror := range c.Smeshery.BootstrapMirrors {
+		if !isHTTPURL(mirror) {
+			c.add(mirrorsPath, "%q, expected a URL such as https://bootstrap.example", mirror)
+		}
+	}
+	isUnsigned := c.Bootstrap.URL != "" && key == nil
+	if len(c.Smeshery.BootstrapMirrors) > 0 && isUnsigned {
+		c.add(mirrorsPath, needsKey)
+	}
+	if _, err := bootstrap.ParseTrustedLayer(c.Smeshery.TrustedLayer); err != nil {
+		c.add(trustedPath, "%q, %v", c.Smeshery.TrustedLayer, err)
+	}
+	if c.Smeshery.TrustedLayer != "" && key == nil {
+		c.add(trustedPath, needsKey)
+	}
+}
+
+// recovery checks the settings of a checkpoint recovery (spec 07 §11.4).
+func (c *checker) recovery() {
 	text := c.Recovery.URI
 	if text == "" {
 		if c.Smeshery.CheckpointFile != "" {

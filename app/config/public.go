@@ -23,6 +23,8 @@ func public(s Setting) bool {
 	switch {
 	case s.Path == MinSyncPeersPath, s.Path == strictPath:
 		return true
+	case s.Path == mirrorsPath:
+		return true
 	case isNeverShared:
 		return false
 	case s.Kind == Local:

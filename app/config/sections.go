@@ -364,6 +364,7 @@ type Smeshery struct {
 	PoetSchedule             string        `mapstructure:"poet-schedule"`
 	PoET                     settings.PoET `mapstructure:",squash"`
 	settings.BootstrapServer `mapstructure:",squash"`
+	settings.Trust           `mapstructure:",squash"`
 	settings.Peering         `mapstructure:",squash"`
 	settings.Gateway         `mapstructure:",squash"`
 	Limits                   connlimit.Limits `mapstructure:",squash"`

@@ -182,6 +182,7 @@ func (c *Config) consensus() consensus.Config {
 	}
 	if !s.Main.Standalone {
 		out.Bootstrap = s.Bootstrap.Bootstrap
+		out.Trust = s.Smeshery.Trust
 	}
 	return out
 }

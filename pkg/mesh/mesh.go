@@ -104,7 +104,8 @@ func (m *Mesh) Process(updates []Update, applied Applied) Plan {
 	for i := range updates {
 		u := &updates[i]
 		target := u.FirstValid()
-		if !u.Verified && wire.IsZero(target) {
+		isDecided := u.Verified || u.Leading != nil
+		if !isDecided && wire.IsZero(target) {
 			return p
 		}
 		have, done := applied.Block(u.Layer)

@@ -31,11 +31,17 @@ type Update struct {
 	// Opinion is the aggregated hash of the layer.
 	Opinion wire.Hash32
 	Blocks  []Block
+	// Leading is set if the layer is not verified, but a clear majority of its votes agrees on a block, or on none
+	// (zero). The state then follows that majority, instead of waiting for weight that is offline (ADR 0126).
+	Leading *wire.BlockID
 }
 
-// FirstValid returns the block to apply: the first valid one, else the first that is
+// FirstValid returns the block to apply: the leading one, else the first valid one, else the first that is
 // hare's output and not invalid, else zero.
 func (u *Update) FirstValid() wire.BlockID {
+	if u.Leading != nil {
+		return *u.Leading
+	}
 	for _, b := range u.Blocks {
 		if b.Flags&Valid != 0 {
 			return b.ID
@@ -63,7 +69,9 @@ func (u *Update) Add(id wire.BlockID, flags Flags) {
 // Missing returns the blocks that may be applied and are not stored.
 func (u *Update) Missing() (ids []wire.BlockID) {
 	for _, b := range u.Blocks {
-		if b.Flags&(Valid|Hare|Local) != 0 && b.Flags&Data == 0 {
+		isLeading := u.Leading != nil && *u.Leading == b.ID
+		mayBeApplied := isLeading || b.Flags&(Valid|Hare|Local) != 0
+		if mayBeApplied && b.Flags&Data == 0 {
 			ids = append(ids, b.ID)
 		}
 	}

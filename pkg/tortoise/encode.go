@@ -1,6 +1,7 @@
 package tortoise
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -20,7 +21,16 @@ type encoder struct {
 	current wire.LayerID
 	local   []localVote
 	votes   wire.Votes
+	// mayAbstain is false if the base is so old that later ballots need this one in its place. A ballot that abstains
+	// cannot be a base for long, and all ballots abstain while hare keeps failing.
+	mayAbstain bool
+	// closest is the base with the fewest exceptions among those with too many, and closestVotes has these.
+	closest      *opinion
+	closestVotes wire.Votes
 }
+
+// baseRenewals is how often within a window a ballot does without abstentions, if no other can be a base.
+const baseRenewals = 4
 
 // EncodeVotes returns the local opinion for a ballot in layer current, as a difference
 // to the first suitable one of the preferred ballots, or else to the newest (spec 06 §9.9). The errors are a
@@ -53,8 +63,26 @@ func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID)
 			err = failed
 		}
 	}
+	if t.params.FollowsMajority && e.closest != nil {
+		return e.approach()
+	}
 	return nil, err
 }
+
+// approach corrects as many layers of the closest base as a ballot can, the newest first. After a long partition, the
+// local opinion may be too far from every ballot. The next ballots build on this one, and correct the rest.
+func (e *encoder) approach() (*wire.Opinion, error) {
+	e.votes = e.closestVotes
+	all := slices.Concat(e.votes.Support, e.votes.Against)
+	slices.SortFunc(all, func(a, b wire.Vote) int { return cmp.Compare(b.LayerID, a.LayerID) })
+	newestOmitted := all[e.t.params.MaxExceptions].LayerID
+	isOmitted := func(v wire.Vote) bool { return v.LayerID <= newestOmitted }
+	e.votes.Support = slices.DeleteFunc(e.votes.Support, isOmitted)
+	e.votes.Against = slices.DeleteFunc(e.votes.Against, isOmitted)
+	return e.opinionOn(e.closest)
+}
+
+func countExceptions(votes *wire.Votes) int { return len(votes.Support) + len(votes.Against) }
 
 // tryLayer returns neither opinion nor error if the layer has no candidate.
 func (e *encoder) tryLayer(id wire.LayerID) (*wire.Opinion, error) {
@@ -93,9 +121,19 @@ func (e *encoder) encode(base *opinion, id wire.BallotID) (*wire.Opinion, error)
 	if err := e.differ(base, id); err != nil {
 		return nil, err
 	}
-	if n := len(e.votes.Support) + len(e.votes.Against); n > e.t.params.MaxExceptions {
-		return nil, violation(RuleTooManyExceptions, "%d", n)
+	count := countExceptions(&e.votes)
+	if count <= e.t.params.MaxExceptions {
+		return e.opinionOn(base)
 	}
+	if e.closest == nil || count < countExceptions(&e.closestVotes) {
+		e.closest = base
+		e.closestVotes = e.votes
+	}
+	return nil, violation(RuleTooManyExceptions, "%d", count)
+}
+
+// opinionOn returns the opinion that the encoder's votes make of a base.
+func (e *encoder) opinionOn(base *opinion) (*wire.Opinion, error) {
 	// A base may support a block in a false layer, which no valid ballot can correct (spec 06 §7.5 step 2).
 	for _, against := range e.votes.Against {
 		if slices.ContainsFunc(e.votes.Support, func(v wire.Vote) bool { return v.ID == against.ID }) {
@@ -111,6 +149,9 @@ func (e *encoder) encode(base *opinion, id wire.BallotID) (*wire.Opinion, error)
 
 func (e *encoder) differ(base *opinion, id wire.BallotID) error {
 	e.votes = wire.Votes{Base: id}
+	params := &e.t.params
+	maxAge := max(params.WindowAt(e.current)/baseRenewals, params.Hdist)
+	e.mayAbstain = !params.FollowsMajority || within(maxAge, base.end, e.current)
 	end := base.end
 	for s := base.tail; s != nil && end-1 > e.t.evicted; s = s.prev {
 		for at := end; at > s.first && at-1 > e.t.evicted; at-- {
@@ -166,7 +207,9 @@ func (e *encoder) compare(at wire.LayerID, vote *layerVote) error {
 func (e *encoder) extend(at wire.LayerID) error {
 	l := e.t.layers.get(at)
 	if l == nil || !l.terminated {
-		e.votes.Abstain = append(e.votes.Abstain, at)
+		if e.mayAbstain {
+			e.votes.Abstain = append(e.votes.Abstain, at)
+		}
 		return nil
 	}
 	local, err := e.localVotes(l)
@@ -211,14 +254,8 @@ func (e *encoder) localVote(b *block) (int8, bool) {
 	if b.layer <= t.verified && b.validity != neutral {
 		return b.validity, true
 	}
-	if vote := int8(b.margin.Crosses(t.localThreshold)); vote != neutral {
+	if vote := t.lead(t.layers.get(b.layer), b.margin); vote != neutral {
 		return vote, true
 	}
-	if t.params.Standalone {
-		return b.hare, true
-	}
-	if l := t.layers.get(e.current - 1); l != nil && l.coin != neutral {
-		return l.coin, true
-	}
-	return neutral, false
+	return t.tieBreak(b, e.current)
 }

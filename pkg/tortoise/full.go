@@ -138,6 +138,7 @@ func (t *Tortoise) walk(w *walker) {
 }
 
 func (l *layer) countVote(vote *layerVote, weights *heightWeights) {
+	l.cast = l.cast.Add(weights.total())
 	supported := vote.support
 	for _, b := range l.blocks {
 		weight := weights.from(b.height)

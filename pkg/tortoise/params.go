@@ -23,9 +23,11 @@ type Params struct {
 	MaxExceptions int
 	// BadBeaconDelay is the number of layers after which a ballot with another beacon counts.
 	BadBeaconDelay uint32
-	// Standalone: this node is the only one in the network. Its votes use hare's output
-	// where they would otherwise depend on the weak coin.
-	Standalone bool
+	// FollowsMajority makes the local votes and the state follow the votes that were cast, however much weight was
+	// expected (ADR 0126). It changes no verdict. Without it, the votes are exactly those of spec 06 §9.9.
+	FollowsMajority bool
+	// Trusted has the layers that are decided without votes (ADR 0127). Trust replaces it.
+	Trusted History
 	// Seed should be random and secret, so that peers cannot choose colliding IDs. No result depends on it.
 	Seed   uint64
 	Strict strict.Rules
@@ -62,9 +64,10 @@ func ParamsOf(n *network.Params, genesis wire.LayerID) Params {
 	p := Params{
 		LayersPerEpoch: n.LayersPerEpoch, EffectiveGenesis: genesis,
 		Hdist: n.Tortoise.Hdist, Zdist: n.Tortoise.Zdist, Window: n.Tortoise.WindowSize,
-		MaxExceptions:  int(n.Tortoise.MaxExceptions),
-		BadBeaconDelay: n.Tortoise.BadBeaconDelayLayers,
-		Strict:         strict.Of(n),
+		MaxExceptions:   int(n.Tortoise.MaxExceptions),
+		BadBeaconDelay:  n.Tortoise.BadBeaconDelayLayers,
+		Strict:          strict.Of(n),
+		FollowsMajority: true,
 	}
 	if p.BadBeaconDelay == 0 {
 		p.BadBeaconDelay = n.LayersPerEpoch

@@ -22,10 +22,10 @@ func paused(p Params, stopped, woke, batch wire.LayerID) *node {
 }
 
 func TestTallyAll_EqualsOneByOne(t *testing.T) {
-	for _, standalone := range []bool{true, false} {
+	for _, majority := range []bool{true, false} {
 		for _, hdist := range []uint32{2, 10} {
 			p := restartParams(hdist)
-			p.Standalone = standalone
+			p.FollowsMajority = majority
 			for stopped := wire.LayerID(6); stopped < 30; stopped++ {
 				for _, missed := range []wire.LayerID{3, 14, 101} {
 					requireSameInBatches(t, p, stopped, stopped+missed)
@@ -37,7 +37,7 @@ func TestTallyAll_EqualsOneByOne(t *testing.T) {
 
 func requireSameInBatches(t *testing.T, p Params, stopped, woke wire.LayerID) {
 	t.Helper()
-	msg := fmt.Sprintf("layers %d to %d, hdist %d, standalone %t", stopped, woke, p.Hdist, p.Standalone)
+	msg := fmt.Sprintf("layers %d to %d, hdist %d, majority %t", stopped, woke, p.Hdist, p.FollowsMajority)
 	single := paused(p, stopped, woke, 1)
 	batched := paused(p, stopped, woke, 64)
 	require.Equal(t, single.t.Results(0, woke), batched.t.Results(0, woke), msg)

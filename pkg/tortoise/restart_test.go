@@ -107,19 +107,7 @@ func (n *node) processAll(first, layer wire.LayerID) {
 	}
 	var updates []mesh.Update
 	for _, r := range n.t.Updates() {
-		u := mesh.Update{Layer: r.Layer, Verified: r.Verified, Opinion: r.Opinion}
-		for _, b := range r.Blocks {
-			flags := mesh.Data
-			for flag, on := range map[mesh.Flags]bool{
-				mesh.Valid: b.Valid, mesh.Invalid: b.Invalid, mesh.Hare: b.Hare, mesh.Local: b.Local,
-			} {
-				if on {
-					flags |= flag
-				}
-			}
-			u.Blocks = append(u.Blocks, mesh.Block{ID: b.Header.ID, Flags: flags})
-		}
-		updates = append(updates, u)
+		updates = append(updates, r.Update())
 	}
 	plan := n.mesh.Process(updates, n)
 	if plan.Revert {

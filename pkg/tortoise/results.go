@@ -26,6 +26,8 @@ type LayerResult struct {
 	Opinion wire.Hash32
 	// Blocks are in ascending (height, id) order.
 	Blocks []BlockResult
+	// Leading is the same as in mesh.Update.
+	Leading *wire.BlockID
 }
 
 // Unknown returns at most limit blocks whose bodies are not stored, in layers that only votes can
@@ -61,7 +63,7 @@ func (t *Tortoise) Results(first, last wire.LayerID) []LayerResult {
 }
 
 func (t *Tortoise) result(l *layer) LayerResult {
-	r := LayerResult{Layer: l.id, Verified: l.id <= t.verified, Opinion: l.opinion}
+	r := LayerResult{Layer: l.id, Verified: l.id <= t.verified, Opinion: l.opinion, Leading: t.leading(l)}
 	for _, b := range l.blocks {
 		r.Blocks = append(r.Blocks, BlockResult{
 			Header: b.header(),
@@ -88,7 +90,16 @@ func (t *Tortoise) OnApplied(id wire.LayerID, opinion wire.Hash32) (bool, Effect
 	return true, t.effects()
 }
 
-// Flags returns the result in the form from which package mesh selects the block to apply.
+// Update returns the result in the form from which package mesh selects the block to apply.
+func (r *LayerResult) Update() mesh.Update {
+	update := mesh.Update{Layer: r.Layer, Verified: r.Verified, Opinion: r.Opinion, Leading: r.Leading}
+	for i := range r.Blocks {
+		update.Blocks = append(update.Blocks, mesh.Block{ID: r.Blocks[i].Header.ID, Flags: r.Blocks[i].Flags()})
+	}
+	return update
+}
+
+// Flags returns the flags of the block in a mesh.Update.
 func (b *BlockResult) Flags() (f mesh.Flags) {
 	for _, flag := range [...]struct {
 		set  bool

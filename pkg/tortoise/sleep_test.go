@@ -53,7 +53,7 @@ func moments(p Params) int {
 // follow.
 func TestSleep_RetainsBlocksOfStandaloneNetwork(t *testing.T) {
 	p := restartParams(2)
-	p.Standalone = true
+	p.FollowsMajority = true
 	for _, layers := range []wire.LayerID{1, 2, 3, 7, 30} {
 		for at := 1; at <= moments(p); at++ {
 			msg := fmt.Sprintf("asleep for %d layers after write %d", layers, at)

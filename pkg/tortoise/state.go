@@ -56,7 +56,9 @@ type layer struct {
 	opinion       wire.Hash32
 	emptyMargin   fixed.Num
 	goodUncounted fixed.Num
-	blocks        []*block
+	// cast is the weight that has voted on the layer in full mode, without abstentions.
+	cast   fixed.Num
+	blocks []*block
 	// ballots are in the order of arrival. kindAt finds a kind in kinds.
 	ballots []row
 	kinds   []kind

@@ -145,6 +145,7 @@ func (l *layer) withdraw(atxs map[wire.ATXID]struct{}) {
 }
 
 func (l *layer) resetMargins() {
+	l.cast = fixed.Num{}
 	l.emptyMargin = fixed.Num{}
 	for _, b := range l.blocks {
 		b.margin = fixed.Num{}

@@ -53,10 +53,14 @@ func (t *Tortoise) runModes() (reached, changed wire.LayerID) {
 	return reached, changed
 }
 
-func (t *Tortoise) run(verify func(*layer) (ok, changed bool)) (reached, changed wire.LayerID) {
+func (t *Tortoise) run(byVotes func(*layer) (ok, changed bool)) (reached, changed wire.LayerID) {
 	reached = t.evicted
 	changed = unchanged
 	for id := t.evicted + 1; id < t.processed; id++ {
+		verify := byVotes
+		if t.params.Trusted.covers(id) {
+			verify = t.verifyByTrust
+		}
 		ok, differs := verify(t.layers.get(id))
 		if !ok {
 			break

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -8,7 +9,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/dialer"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
+	documents "github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
 )
@@ -18,8 +21,20 @@ const fetchTimeout = 2 * time.Minute
 
 var errATXsNotSynced = errors.New("the node is still syncing ATXs")
 
+func (t *leadership) newTrust() (*bootstrap.Trust, error) {
+	servers, err := bootstrap.NewServers(t.cfg.Bootstrap.URL, t.cfg.BootstrapMirrors, cmp.Or(t.deps.HTTP, dialer.HTTP))
+	if err != nil {
+		return nil, err
+	}
+	configured, err := documents.ParseTrustedLayer(t.cfg.TrustedLayer)
+	return &bootstrap.Trust{
+		Servers: servers, Configured: configured, Network: &t.cfg.Network, Mesh: t.engine, Clock: t.clock,
+		Log: t.deps.Log,
+	}, err
+}
+
 func (t *leadership) updater() *bootstrap.Updater {
-	return bootstrap.New(t.cfg.Bootstrap, t.cfg.Network, bootstrap.Deps{
+	return bootstrap.New(t.trust.Servers, t.cfg.Bootstrap.Version, t.cfg.Network, bootstrap.Deps{
 		DB: t.term.Tables, Beacon: t.beacons.Beacon, SetBeacon: t.beacons.Fallback, Clock: t.clock, Log: t.deps.Log,
 		Unknown: t.unknownATXs, Fetch: t.fetchATXs, Doubted: func() bool { return t.syncView.Status().ClockDoubted },
 		FailedPolls: t.costs.FailedPolls,

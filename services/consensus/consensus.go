@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"sync/atomic"
 	"time"
 
@@ -22,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 )
@@ -46,6 +48,7 @@ type Config struct {
 	lease.Process
 	// Bootstrap is the source of beacons and active sets that the protocols cannot make.
 	Bootstrap settings.Bootstrap
+	settings.Trust
 	settings.Pruning
 	settings.Retention
 }
@@ -53,7 +56,7 @@ type Config struct {
 // queueLength limits the messages of a subject that wait for a worker.
 const queueLength = 4096
 
-// Deps are the dependencies of the service; Registry and Timer are optional.
+// Deps are the dependencies of the service; Registry, Timer and HTTP are optional.
 type Deps struct {
 	// DB acts as the writer of the schema "consensus".
 	DB *store.DB
@@ -65,6 +68,8 @@ type Deps struct {
 	Now func() time.Time
 	// Timer is the machine's timer if nil.
 	Timer clock.Timer
+	// HTTP reaches the bootstrap servers; nil is the client of the process.
+	HTTP *http.Client
 }
 
 // Service is one replica of consensus.
@@ -178,7 +183,7 @@ func (s *Service) runFollower(ctx context.Context) error {
 	}
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return e.Run(ctx) })
-	if _, err := s.serve(ctx, e); err != nil {
+	if _, err := s.serve(ctx, e, new(bootstrap.Trust)); err != nil {
 		group.Stop()
 		return err
 	}

@@ -67,6 +67,7 @@ type leadership struct {
 	hareDriver  *hare.Driver
 	blockWorker *blocks.Worker
 	builder     *proposing.Builder
+	trust       *bootstrap.Trust
 
 	gossip   *bus.Polled[contract.GossipReply]
 	syncView *syncview.View
@@ -112,6 +113,9 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		calendar:      l.cfg.Network.Clock(),
 		signer:        signer.New(term.Tables, l.deps.Bus, term.Trusted, l.deps.Log),
 		blocksToFetch: make(chan []wire.BlockID, 32),
+	}
+	if t.trust, err = t.newTrust(); err != nil {
+		return nil, err
 	}
 	t.hareLayers = &hare.Layers{Removed: t.processingDue.Notify}
 	t.witness = witness.New(l.cfg.Network,
@@ -199,6 +203,7 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	updates := t.updater()
 	t.updates.Store(updates)
 	duties.Spawn(func() { updates.Run(ctx) })
+	duties.Spawn(func() { t.trust.Run(ctx) })
 	duties.Go(func() error { return t.awaitRewind(ctx) })
 	next := t.firstDutyLayer()
 	duties.Go(func() error { return t.runLayers(ctx, next) })

@@ -53,11 +53,11 @@ func (t *leadership) pruneBallots(ctx context.Context) error {
 	if retain == 0 {
 		return nil
 	}
-	followed, err := t.term.Tables.LastFollowed(ctx)
+	settled, err := t.term.Tables.LastSettled(ctx)
 	if err != nil {
 		return err
 	}
-	oldest := oldestBallots(params, min(followed, t.engine.Status().Verified), retain)
+	oldest := oldestBallots(params, min(settled, t.engine.Status().Verified), retain)
 	pruned, err := t.term.Tables.PruneBallots(ctx, params.FirstLayer(oldest))
 	if pruned && err == nil {
 		t.deps.Log.Info("ballots pruned", "before_epoch", oldest)

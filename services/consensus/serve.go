@@ -11,8 +11,11 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 )
+
+var errAwaitsTrust = bus.Errorf(bus.Conflict, "no bootstrap server has provided the trusted layer yet")
 
 func workersPerCore() int { return runtime.GOMAXPROCS(0) }
 
@@ -22,7 +25,9 @@ func hashSeed() uint64 { return maphash.Bytes(maphash.MakeSeed(), []byte("atx in
 
 // serve joins the queue groups of what syncing needs. The subscriptions that it returns
 // are active even if it returns an error.
-func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subscription, err error) {
+func (s *Service) serve(
+	ctx context.Context, e *engine.Engine, trust *bootstrap.Trust,
+) (subs []*bus.Subscription, err error) {
 	add := func(sub *bus.Subscription, e error) {
 		err = errors.Join(err, e)
 		if e == nil {
@@ -41,6 +46,9 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 	add(bus.Serve(ctx, c, contract.Turnout(), single, e.Turnout))
 	add(bus.Serve(ctx, c, contract.ProcessLayer(), single,
 		func(ctx context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
+			if trust.IsAwaited() {
+				return contract.ProcessReply{}, errAwaitsTrust
+			}
 			return e.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)
 		}))
 	add(bus.Serve(ctx, c, contract.ConsensusStatus(), single,

@@ -46,3 +46,11 @@ type Bootstrap struct {
 	URL     string `mapstructure:"bootstrap-url"`
 	Version string `mapstructure:"bootstrap-version"`
 }
+
+// Trust has the settings for bootstrap servers that go-spacemesh lacks.
+type Trust struct {
+	// BootstrapMirrors are further servers with the key that Bootstrap.URL names.
+	BootstrapMirrors []string `mapstructure:"bootstrap-mirrors"`
+	// TrustedLayer is LAYER:HASH, or empty.
+	TrustedLayer string `mapstructure:"trusted-layer"`
+}

@@ -1,7 +1,10 @@
 package bootstrap
 
 import (
+	"cmp"
 	"crypto/ed25519"
+	"crypto/hmac"
+	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -57,4 +60,12 @@ func (d *Document) Verify(key ed25519.PublicKey, name string) error {
 		return ErrSignature
 	}
 	return nil
+}
+
+// DeriveBeacon returns the beacon of an epoch, which is never zero. All servers with the key agree on it without
+// reaching each other, and nobody else can predict it.
+func DeriveBeacon(key ed25519.PrivateKey, epoch wire.EpochID) wire.Beacon {
+	mac := hmac.New(sha256.New, key.Seed())
+	fmt.Fprintf(mac, "smeshery beacon %d", uint32(epoch))
+	return cmp.Or(wire.Beacon(mac.Sum(nil)), wire.Beacon{1})
 }

@@ -233,6 +233,7 @@ func (t *Tables) DeleteProposals(_ context.Context, layer wire.LayerID) error {
 func (t *Tables) PruneBallots(_ context.Context, oldest wire.LayerID) (bool, error) {
 	defer t.lock()()
 	before := len(t.ballots)
+	t.prunedBefore = max(t.prunedBefore, oldest)
 	maps.DeleteFunc(t.ballots, func(_ wire.BallotID, b *ballot) bool { return b.Decoded.Layer < oldest })
 	maps.DeleteFunc(t.voted, func(layer wire.LayerID, _ []*ballot) bool { return layer < oldest })
 	maps.DeleteFunc(t.digests, func(layer wire.LayerID, _ []db.Digest) bool { return layer < oldest })
@@ -246,4 +247,10 @@ func (t *Tables) Ballot(_ context.Context, id wire.BallotID) (*wire.Ballot, erro
 		return b.Decoded, nil
 	}
 	return nil, nil
+}
+
+// IsPruned reports whether the ballots of a layer were deleted.
+func (t *Tables) IsPruned(layer wire.LayerID) bool {
+	defer t.lock()()
+	return layer < t.prunedBefore
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mesh"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -111,6 +112,34 @@ func (t *Tables) LastFollowed(context.Context) (last wire.LayerID, _ error) {
 		}
 	}
 	return last, nil
+}
+
+// LastSettled implements db.Queries.
+func (t *Tables) LastSettled(ctx context.Context) (last wire.LayerID, _ error) {
+	followed, err := t.LastFollowed(ctx)
+	defer t.lock()()
+	for _, v := range t.validity {
+		if v.Valid && v.Layer <= followed {
+			last = max(last, v.Layer)
+		}
+	}
+	return last, err
+}
+
+// SetTrustedHistory implements db.Queries.
+func (t *Tables) SetTrustedHistory(_ context.Context, h *tortoise.History) error {
+	defer t.lock()()
+	t.trusted = *h
+	return nil
+}
+
+// TrustedHistory implements db.Queries.
+func (t *Tables) TrustedHistory(_ context.Context, from wire.LayerID) (tortoise.History, error) {
+	defer t.lock()()
+	if t.trusted.Last < from {
+		return tortoise.History{}, nil
+	}
+	return t.trusted, nil
 }
 
 // SetValidity implements db.Queries.

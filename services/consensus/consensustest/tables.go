@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -26,10 +27,12 @@ type Tables struct {
 	built     map[wire.NodeID]wire.LayerID
 	proposals map[wire.ProposalID]storedProposal
 
+	prunedBefore  wire.LayerID
 	equivocations map[wire.NodeID]*wire.MalfeasanceProof
 
 	layers    map[wire.LayerID]db.Layer
 	validity  map[wire.BlockID]db.Validity
+	trusted   tortoise.History
 	executing map[wire.LayerID]bool
 	outputs   map[wire.LayerID][]block.Row // ascending by block
 

@@ -9,4 +9,7 @@
 //
 // A poll starts a job for the documents of each epoch, and one that fetches the ATXs which their active sets name. A
 // slow job continues in the background, and a later poll collects its result.
+//
+// A network may have several servers with one key. The Updater asks all of them, and one is enough. Trust gets from
+// them the old history that a new node must not learn from votes (ADR 0127).
 package bootstrap

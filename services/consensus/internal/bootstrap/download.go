@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/dialer"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -35,13 +34,15 @@ type failure struct {
 
 // obtain applies a document, if the server has it. After a large download has failed, it repeats that error for a pause
 // that doubles each time.
-func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap.Suffix) (found bool, err error) {
+func (u *Updater) obtain(
+	ctx context.Context, server string, epoch wire.EpochID, kind bootstrap.Suffix,
+) (found bool, err error) {
 	name := bootstrap.Name(epoch, kind)
-	url := bootstrap.URL(u.cfg.URL, epoch, kind)
+	url := bootstrap.URL(server, epoch, kind)
 	began := time.Now()
 	u.mu.Lock()
 	applied := u.applied[name]
-	last := u.failures[name]
+	last := u.failures[server+name]
 	u.mu.Unlock()
 	if applied {
 		return true, nil
@@ -68,7 +69,7 @@ func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap
 		u.mu.Lock()
 		defer u.mu.Unlock()
 		pause := u.interval() << min(last.count, maxDoublings)
-		u.failures[name] = failure{err, last.count + 1, u.deps.Clock.Now().Add(pause)}
+		u.failures[server+name] = failure{err, last.count + 1, u.deps.Clock.Now().Add(pause)}
 	}
 	return false, err
 }
@@ -76,19 +77,12 @@ func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap
 // download returns a document, or nil if there is none, and the bytes that arrived. Without a key, it sets the
 // beacon at once.
 func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.Document, size int64, _ error) {
-	key, err := bootstrap.KeyOf(u.cfg.URL)
-	if err != nil {
-		return nil, 0, err
-	}
+	key := u.servers.key
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	body := &progress{timer: time.AfterFunc(stepTime, func() { cancel(errStalled) })}
 	defer body.timer.Stop()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
-	if err != nil {
-		return nil, 0, err
-	}
-	reply, err := dialer.HTTP.Do(request)
+	reply, err := u.servers.get(ctx, url)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -99,7 +93,7 @@ func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.
 	}
 	body.stream = reply.Body
 	var earlyErr error
-	document, err := bootstrap.Read(body, u.cfg.Version, func(d *bootstrap.Document) {
+	document, err := bootstrap.Read(body, u.version, func(d *bootstrap.Document) {
 		u.mu.Lock()
 		defer u.mu.Unlock()
 		// This callback runs as soon as the beacon is read. A signed one has to wait for the verification.

@@ -14,7 +14,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -47,9 +46,11 @@ type Deps struct {
 
 // Updater polls the server. Run and Poll must be used by one goroutine at a time.
 type Updater struct {
-	cfg    settings.Bootstrap
-	params network.Params
-	deps   Deps
+	servers Servers
+	// version is the schema that documents must name.
+	version string
+	params  network.Params
+	deps    Deps
 	// jobWait is how long a poll waits for a job before it begins the next one beside it. Documents are
 	// usually read one after the other, because each needs hundreds of MB.
 	jobWait time.Duration
@@ -68,31 +69,33 @@ type Updater struct {
 	// applied are the documents that this updater has applied, and beacons what it has set.
 	applied map[string]bool
 	beacons map[wire.EpochID]wire.Beacon
-	// failures has the last failure of each large document.
+	// failures has the last failure of each large document, by its server and its name.
 	failures map[string]failure
 	// missing are the epochs with an active set whose ATXs are not all stored yet.
 	missing map[wire.EpochID]bool
 }
 
 // New returns an updater.
-func New(cfg settings.Bootstrap, params network.Params, deps Deps) *Updater {
-	cfg.Version = cmp.Or(cfg.Version, bootstrap.Version)
+func New(servers Servers, version string, params network.Params, deps Deps) *Updater {
 	return &Updater{
-		cfg: cfg, params: params, deps: deps, jobWait: min(15*time.Second, params.LayerDuration),
+		servers: servers, version: cmp.Or(version, bootstrap.Version),
+		params: params, deps: deps, jobWait: min(15*time.Second, params.LayerDuration),
 		jobs: make(map[string]chan error), results: make(map[string]error), applied: make(map[string]bool),
 		beacons: make(map[wire.EpochID]wire.Beacon), failures: make(map[string]failure),
 		missing: make(map[wire.EpochID]bool), lacking: make(map[wire.EpochID]lackingATXs),
 	}
 }
 
-func (u *Updater) interval() time.Duration { return u.params.LayerDuration / 5 }
+const pollsInLayer = 5
+
+func (u *Updater) interval() time.Duration { return u.params.LayerDuration / pollsInLayer }
 
 // IsFailing reports whether the last poll of Run has failed.
 func (u *Updater) IsFailing() bool { return u.failing.Load() }
 
 // Run polls five times a layer until ctx ends (spec 08 §12.1).
 func (u *Updater) Run(ctx context.Context) {
-	if u.cfg.URL == "" {
+	if len(u.servers.urls) == 0 {
 		return
 	}
 	defer u.working.Join()
@@ -142,7 +145,7 @@ func (u *Updater) Poll(ctx context.Context) error {
 		epochs = append(epochs[1:], oldest)
 	}
 	for _, epoch := range epochs {
-		errs = append(errs, u.runJob(jobOf(epoch), func() error { return u.update(ctx, epoch) }))
+		errs = append(errs, u.askAll(ctx, epoch))
 	}
 	errs = append(errs, u.runJob(atxJob, func() error { u.fetchMissingATXs(ctx); return nil }))
 	// A clock that may be wrong must not delete documents.
@@ -156,18 +159,32 @@ func (u *Updater) Poll(ctx context.Context) error {
 	return errors.Join(append(errs, err)...)
 }
 
+// askAll asks each server about an epoch, because one that replies may still lack a document. It fails if all fail.
+func (u *Updater) askAll(ctx context.Context, epoch wire.EpochID) error {
+	var errs []error
+	for _, server := range u.servers.urls {
+		errs = append(errs, u.runJob(jobOf(server, epoch), func() error { return u.update(ctx, server, epoch) }))
+	}
+	if slices.Contains(errs, nil) {
+		return nil
+	}
+	return errors.Join(errs...)
+}
+
 // atxJob is the name of the job that fetches ATXs.
 const atxJob = "ATXs"
 
-// jobOf returns the name of the job that downloads the documents about an epoch.
-func jobOf(epoch wire.EpochID) string { return fmt.Sprint("epoch ", epoch) }
+// jobOf returns the name of the job that downloads the documents about an epoch from a server.
+func jobOf(server string, epoch wire.EpochID) string { return fmt.Sprint(server, " epoch ", epoch) }
 
 // forgetAllBut frees the memory for the epochs that are no longer required.
 func (u *Updater) forgetAllBut(required []wire.EpochID) {
 	jobs := []string{atxJob}
 	var documents []string
 	for _, epoch := range required {
-		jobs = append(jobs, jobOf(epoch))
+		for _, server := range u.servers.urls {
+			jobs = append(jobs, jobOf(server, epoch))
+		}
 		documents = append(documents, bootstrap.Name(epoch, bootstrap.BeaconAndActiveSet),
 			bootstrap.Name(epoch, bootstrap.BeaconOnly), bootstrap.Name(epoch, bootstrap.ActiveSetOnly))
 	}
@@ -176,7 +193,7 @@ func (u *Updater) forgetAllBut(required []wire.EpochID) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	keepOnly(u.applied, documents)
-	keepOnly(u.failures, documents)
+	clear(u.failures)
 	keepOnly(u.beacons, required)
 }
 
@@ -209,13 +226,13 @@ func (u *Updater) runJob(name string, work func() error) error {
 }
 
 // update downloads the documents about an epoch: the one with both parts, or else the two others.
-func (u *Updater) update(ctx context.Context, epoch wire.EpochID) error {
-	found, errBoth := u.obtain(ctx, epoch, bootstrap.BeaconAndActiveSet)
+func (u *Updater) update(ctx context.Context, server string, epoch wire.EpochID) error {
+	found, errBoth := u.obtain(ctx, server, epoch, bootstrap.BeaconAndActiveSet)
 	if found {
 		return nil
 	}
-	_, errBeacon := u.obtain(ctx, epoch, bootstrap.BeaconOnly)
-	_, errSet := u.obtain(ctx, epoch, bootstrap.ActiveSetOnly)
+	_, errBeacon := u.obtain(ctx, server, epoch, bootstrap.BeaconOnly)
+	_, errSet := u.obtain(ctx, server, epoch, bootstrap.ActiveSetOnly)
 	return errors.Join(errBoth, errBeacon, errSet)
 }
 

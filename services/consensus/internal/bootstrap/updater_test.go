@@ -10,7 +10,6 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -19,7 +18,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -69,7 +67,7 @@ func newWorld(t *testing.T) *world {
 }
 
 func (w *world) updater() *Updater {
-	u := New(settings.Bootstrap{URL: w.server.URL}, w.params, Deps{
+	u := New(Servers{urls: []string{w.server.URL}, client: w.server.Client()}, "", w.params, Deps{
 		DB: w.db, Doubted: func() bool { return false },
 		Beacon: func(wire.EpochID) (wire.Beacon, bool) { return wire.Beacon{}, false },
 		SetBeacon: func(_ context.Context, epoch wire.EpochID, b wire.Beacon) error {
@@ -193,12 +191,12 @@ func TestUpdater_RejectsInvalidDocuments(t *testing.T) {
 func TestUpdater_UsesNothingThatThePinnedKeyHasNotSigned(t *testing.T) {
 	w, key := newWorld(t), ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	u := w.updater()
-	u.cfg.URL = bootstrap.WithKey(u.cfg.URL, key.Public().(ed25519.PublicKey))
+	u.servers.key = key.Public().(ed25519.PublicKey)
 	publish := func(key ed25519.PrivateKey) {
 		var text strings.Builder
 		d := bootstrap.Writer{Epoch: 2, Kind: bootstrap.BeaconOnly, Beacon: wire.Beacon{1}, Key: key}
 		require.NoError(t, d.Write(&text, func(func(wire.ATXID, error) bool) {}))
-		w.documents[path.Base(u.cfg.URL)+"/epoch-2-update-bc"] = text.String()
+		w.documents["epoch-2-update-bc"] = text.String()
 	}
 	for _, other := range []ed25519.PrivateKey{nil, ed25519.NewKeyFromSeed(key[32:])} {
 		publish(other)

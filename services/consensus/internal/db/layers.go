@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/mesh"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -51,6 +53,30 @@ func (q queries) SetHashes(ctx context.Context, steps ...mesh.Step) error {
 // LastFollowed is the highest layer that the state applied; 0 if there is none.
 func (q queries) LastFollowed(ctx context.Context) (wire.LayerID, error) {
 	return store.Query[wire.LayerID](ctx, q, statement("last_followed")).One()
+}
+
+// LastSettled is the last applied layer with a verified block; 0 if there is none.
+func (q queries) LastSettled(ctx context.Context) (wire.LayerID, error) {
+	return consensus.LastSettled(ctx, q)
+}
+
+// SetTrustedHistory replaces the trusted history.
+func (q queries) SetTrustedHistory(ctx context.Context, h *tortoise.History) error {
+	blob, err := codec.Encode(h)
+	if err != nil {
+		return fmt.Errorf("encode trusted history: %w", err)
+	}
+	return store.Exec(ctx, q, statement("set_trusted_history"), h.Last, blob)
+}
+
+// TrustedHistory reads the trusted history. It is empty if it ends before a layer.
+func (q queries) TrustedHistory(ctx context.Context, from wire.LayerID) (h tortoise.History, _ error) {
+	blobs, err := store.Query[[]byte](ctx, q, statement("trusted_history"), from).All()
+	if len(blobs) == 0 {
+		return h, err
+	}
+	err = codec.Decode(blobs[0], &h)
+	return h, err
 }
 
 // Rewind makes a layer the last processed one, and deletes the unsigned rows after the current layer and its epoch.

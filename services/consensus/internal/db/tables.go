@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/mesh"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -72,6 +73,9 @@ type LayerQueries interface {
 	ClearHashes(ctx context.Context, above wire.LayerID) error
 	AggregatedHash(ctx context.Context, layer wire.LayerID) (wire.Hash32, error)
 	LastFollowed(ctx context.Context) (wire.LayerID, error)
+	LastSettled(ctx context.Context) (wire.LayerID, error)
+	SetTrustedHistory(ctx context.Context, h *tortoise.History) error
+	TrustedHistory(ctx context.Context, from wire.LayerID) (tortoise.History, error)
 	SetValidity(ctx context.Context, steps []mesh.Step) error
 	ValidityFrom(ctx context.Context, from wire.LayerID) ([]Validity, error)
 	InsertExecuting(ctx context.Context, layer wire.LayerID) error

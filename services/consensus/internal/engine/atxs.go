@@ -81,8 +81,12 @@ func (x *Index) CoverStart(ctx context.Context, tables db.Queries, params *netwo
 	if err != nil {
 		return err
 	}
+	settled, err := tables.LastSettled(ctx)
+	if err != nil {
+		return err
+	}
 	counting := tortoise.ParamsOf(params, params.EffectiveGenesis())
-	start := counting.RecoveryStart(followed)
+	start := counting.RecoveryStart(settled)
 	// While the leader syncs, the clock is far ahead.
 	return x.Cover(ctx, params.Epoch(start), min(upcomingAt(params, now), params.Epoch(max(start, followed))+1))
 }

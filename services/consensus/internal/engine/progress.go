@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/pkg/mesh"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -49,7 +49,7 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 		e.mesh.Advance(layer)
 	}
 	e.processed.Store(uint32(e.mesh.Processed()))
-	updates := meshUpdates(e.tortoise.Updates())
+	updates := slicesx.Map(e.tortoise.Updates(), (*tortoise.LayerResult).Update)
 	e.mu.Unlock()
 	missing, err := e.updateState(ctx, updates)
 	if err != nil {
@@ -74,18 +74,6 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 	return contract.ProcessReply{
 		Processed: status.Processed, Verified: status.Verified, InState: status.InState, Missing: missing,
 	}, nil
-}
-
-func meshUpdates(results []tortoise.LayerResult) []mesh.Update {
-	updates := make([]mesh.Update, len(results))
-	for i := range results {
-		r := &results[i]
-		updates[i] = mesh.Update{Layer: r.Layer, Verified: r.Verified, Opinion: r.Opinion}
-		for _, b := range r.Blocks {
-			updates[i].Blocks = append(updates[i].Blocks, mesh.Block{ID: b.Header.ID, Flags: b.Flags()})
-		}
-	}
-	return updates
 }
 
 // Status is the node's progress.

@@ -22,7 +22,6 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 		return nil, err
 	}
 	params := tortoise.ParamsOf(&e.params, e.genesis)
-	params.Standalone = e.deps.Standalone
 	params.Seed = e.deps.Seed
 	digests := db.ReadAhead(ctx, e.deps.DB)
 	defer digests.Stop()
@@ -31,6 +30,9 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 		return nil, err
 	}
 	if err := e.coverIndex(ctx, stored.start, max(stored.lastBallot, stored.processed)); err != nil {
+		return nil, err
+	}
+	if params.Trusted, err = e.deps.DB.TrustedHistory(ctx, stored.start); err != nil {
 		return nil, err
 	}
 	e.tortoise, err = tortoise.Restore(params, tortoiseIndex{e.index.Cache}, stored)
@@ -61,8 +63,8 @@ type storedHistory struct {
 	start wire.LayerID
 
 	lastBallot, lastLayer, processed, applied, lastBlockLayer, lastValid wire.LayerID
-	// lastMarked is the last layer that the state had applied, which it may have lost.
-	lastMarked wire.LayerID
+	// lastSettled is the last layer with a verified block that the state had applied. The window ends there.
+	lastSettled wire.LayerID
 
 	layers  map[wire.LayerID]db.Layer
 	blocks  map[wire.LayerID][]tortoise.RecoveredBlock
@@ -94,10 +96,10 @@ func (e *Engine) readStored(
 	if stored.lastBlockLayer, err = e.deps.DB.LastAppliedBlock(ctx); err != nil {
 		return nil, err
 	}
-	if stored.lastMarked, err = e.deps.DB.LastFollowed(ctx); err != nil {
+	if stored.lastSettled, err = e.deps.DB.LastSettled(ctx); err != nil {
 		return nil, err
 	}
-	return stored, stored.readFrom(params.RecoveryStart(stored.lastMarked))
+	return stored, stored.readFrom(params.RecoveryStart(stored.lastSettled))
 }
 
 // readFrom reads all but ballots from a layer on. Without the opinions there, the tortoise starts at
@@ -181,7 +183,7 @@ func (r *storedHistory) LastCounted() wire.LayerID {
 }
 
 // LastApplied implements tortoise.Reader.
-func (r *storedHistory) LastApplied() wire.LayerID { return r.lastMarked }
+func (r *storedHistory) LastApplied() wire.LayerID { return r.lastSettled }
 
 // LastValid implements tortoise.Reader.
 func (r *storedHistory) LastValid() wire.LayerID { return r.lastValid }

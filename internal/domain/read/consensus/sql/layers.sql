@@ -108,3 +108,18 @@ LEFT JOIN (
 	ORDER BY layer, blob IS NULL, block
 ) AS c USING (layer)
 ORDER BY layer
+
+-- name: last_settled
+SELECT coalesce(max(layer), 0)
+FROM consensus.block_validity
+WHERE valid
+  AND layer <= (SELECT max(layer) FROM consensus.layers WHERE aggregated_hash IS NOT NULL)
+
+-- name: valid_blocks
+SELECT b.id, b.layer, b.height
+FROM consensus.block_validity v
+JOIN state.blocks b ON b.id = v.block
+WHERE v.valid
+  AND v.layer > $1 AND v.layer <= $2
+  AND b.layer > $1 AND b.layer <= $2
+ORDER BY b.layer, b.height, b.id

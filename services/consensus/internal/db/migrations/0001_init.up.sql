@@ -94,6 +94,13 @@ CREATE TABLE block_validity (
 );
 CREATE INDEX block_validity_by_layer ON block_validity (layer);
 
+CREATE TABLE trusted_history (
+	one_row    boolean PRIMARY KEY DEFAULT true CHECK (one_row),
+	last_layer bigint NOT NULL,
+	blob       bytea NOT NULL
+);
+COMMENT ON TABLE trusted_history IS 'The valid blocks up to the trusted layer with which the node has joined.';
+
 CREATE TABLE network (
 	one_row    boolean PRIMARY KEY DEFAULT true CHECK (one_row),
 	genesis_id bytea NOT NULL CHECK (length(genesis_id) = 20),

@@ -54,3 +54,11 @@ ON CONFLICT (block) DO UPDATE SET valid = excluded.valid WHERE block_validity.va
 
 -- name: validity_from
 SELECT block, layer, valid FROM block_validity WHERE layer >= $1
+
+-- name: set_trusted_history
+INSERT INTO trusted_history (last_layer, blob)
+VALUES ($1, $2)
+ON CONFLICT (one_row) DO UPDATE SET last_layer = excluded.last_layer, blob = excluded.blob
+
+-- name: trusted_history
+SELECT blob FROM trusted_history WHERE last_layer >= $1
