@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -22,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
 )
 
@@ -58,7 +60,11 @@ type Service struct {
 	documents atomic.Pointer[map[string]db.Document]
 	// computed has the results of the beacon protocol at this node, by the parity of their epoch (ADR 0081).
 	computed [2]atomic.Pointer[db.Document]
-	addr     atomic.Pointer[net.TCPAddr]
+	// trusted is nil until the first poll.
+	trusted atomic.Pointer[bootstrap.TrustedLayer]
+	// readingHistory lets all clients together use one connection to Postgres.
+	readingHistory sync.Mutex
+	addr           atomic.Pointer[net.TCPAddr]
 }
 
 // Schema returns the service's schema in Postgres.

@@ -39,12 +39,19 @@ func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 	} else if r.URL.RawQuery == bootstrap.QueryMissed {
 		d, exists = s.computedBeacon(name) // no cache may give it to the other nodes
 	}
+	lastOfPage, isHistory := bootstrap.ParseHistoryName(name)
 	switch {
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		w.WriteHeader(http.StatusMethodNotAllowed)
 	case exists:
 		label = labels[d.Kind]
 		s.serveDocument(w, r, d)
+	case name == bootstrap.TrustedLayerName:
+		label = labelTrusted
+		s.serveTrustedLayer(w, r)
+	case isHistory:
+		label = labelHistory
+		s.serveHistory(w, r, lastOfPage)
 	case name == CheckpointName && s.cfg.CheckpointFile != "":
 		label = labelCheckpoint
 		s.serveCheckpoint(w, r)

@@ -11,6 +11,8 @@ import (
 // Values of labels.
 const (
 	labelCheckpoint = "checkpoint"
+	labelTrusted    = "trusted_layer"
+	labelHistory    = "history"
 	labelNone       = "none"
 	reasonPlanned   = "planned"
 	reasonFallback  = "fallback"

@@ -2,7 +2,7 @@ package bootstrap
 
 import (
 	"context"
-	"crypto/rand"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"iter"
@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
 )
@@ -68,7 +69,7 @@ func (s *Service) poll(ctx context.Context) error {
 	t := timetable{&s.cfg.Network}
 	now := s.deps.Now()
 	current := t.Epoch(t.Clock().LayerAt(now))
-	errs := []error{s.refresh(ctx)}
+	errs := []error{s.refresh(ctx), s.refreshTrusted(ctx)}
 	// This call only refreshes gossip's status. If it fails, the last status still says whether the clock is doubted.
 	_ = s.checkSynced(ctx)
 	for _, kind := range kinds {
@@ -138,8 +139,7 @@ func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (er
 	return s.refresh(ctx)
 }
 
-// beacon returns the beacon to publish for an epoch; zero if the nodes have their own. It draws a random beacon only
-// once it is sure that the network has none.
+// beacon returns the beacon to publish for an epoch; zero if the nodes have their own.
 func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time) (none wire.Beacon, _ error) {
 	t := timetable{&s.cfg.Network}
 	known, err := consensus.Beacon(ctx, s.deps.DB, epoch)
@@ -152,32 +152,44 @@ func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time)
 	case known != none: // it was published before this database was lost
 		return known, nil
 	}
+	key := s.keys().namedBy(s.cfg.URL)
+	mayHaveAnother := key == nil || t.hasProtocol(epoch)
+	if mayHaveAnother {
+		if err := s.checkNoBeacon(ctx, epoch, now); err != nil {
+			return none, err
+		}
+	}
+	if key == nil {
+		_, key, _ = ed25519.GenerateKey(nil) // never fails
+	}
+	return bootstrap.DeriveBeacon(key, epoch), nil
+}
+
+// checkNoBeacon returns nil once it is sure that the network has no beacon for an epoch.
+func (s *Service) checkNoBeacon(ctx context.Context, epoch wire.EpochID, now time.Time) error {
+	t := timetable{&s.cfg.Network}
 	voting := max(t.FirstLayer(epoch), t.EffectiveGenesis()+1)
 	sinceVoting := now.Sub(t.Clock().Start(voting))
-	if sinceVoting >= 0 || t.hasProtocol(epoch) {
-		if err := s.checkSynced(ctx); err != nil {
-			return none, err
-		}
+	if sinceVoting < 0 && !t.hasProtocol(epoch) {
+		return nil
 	}
-	if sinceVoting >= 0 {
-		voted, err := consensus.HasBallots(ctx, s.deps.DB, voting, t.Clock().LayerAt(now))
-		if err != nil {
-			return none, err
-		}
-		if sinceVoting < t.beaconDelay(voted) {
-			return none, errTooEarly
-		}
+	if err := s.checkSynced(ctx); err != nil || sinceVoting < 0 {
+		return err
 	}
-	var random wire.Beacon
-	for random == none {
-		_, _ = rand.Read(random[:]) // never fails
+	voted, err := consensus.HasBallots(ctx, s.deps.DB, voting, t.Clock().LayerAt(now))
+	if err == nil && sinceVoting < t.beaconDelay(voted) {
+		return errTooEarly
 	}
-	return random, nil
+	return err
 }
 
 // needsActiveSet reports whether the network has no blocks since the start of the epoch before. Without ballots there
-// are no committees, and without the weak coin of a committee there may be no ballots.
+// are no committees, and without the weak coin of a committee there may be no ballots. Under the strict rules, nodes
+// help themselves (spec 10 §7).
 func (s *Service) needsActiveSet(ctx context.Context, epoch wire.EpochID) (bool, error) {
+	if rules := strict.Of(&s.cfg.Network); rules.InEpoch(epoch) {
+		return false, nil
+	}
 	last, err := state.LastAppliedBlock(ctx, s.deps.DB)
 	if err != nil || last >= s.cfg.Network.FirstLayer(max(epoch, 2)-1) {
 		return false, err

@@ -8,6 +8,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// beaconLead limits the time in which identities know a beacon, and can still choose the nonces of their ATXs.
+const beaconLead = 6 * time.Hour
+
 // timetable has the epochs and the times of documents.
 type timetable struct{ *network.Params }
 
@@ -22,12 +25,16 @@ func (t timetable) hasProtocol(epoch wire.EpochID) bool {
 }
 
 // due returns the time from which a document may be published. An active set should be complete, and yet arrive
-// before nodes prepare their own. A beacon must not replace one that the protocol is still computing.
+// before nodes prepare their own. A beacon must not replace one that the protocol is still computing. Without that
+// protocol it comes early, so that the servers may be down while the epoch begins.
 func (t timetable) due(epoch wire.EpochID, kind bootstrap.Suffix) time.Time {
 	quarter := t.LayerDuration * time.Duration(t.LayersPerEpoch) / 4
 	due := t.start(epoch).Add(-max(t.LayerDuration, min(2*t.ActiveSet.Window, quarter)))
-	if kind != bootstrap.BeaconOnly || !t.hasProtocol(epoch) {
+	if kind != bootstrap.BeaconOnly {
 		return due
+	}
+	if !t.hasProtocol(epoch) {
+		return t.start(epoch).Add(-max(t.LayerDuration, min(beaconLead, quarter)))
 	}
 	if ended := t.start(epoch - 1).Add(t.Beacon.Duration() + t.LayerDuration/2); ended.After(due) {
 		return ended

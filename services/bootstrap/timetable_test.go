@@ -14,7 +14,7 @@ func TestTimetable_Due(t *testing.T) {
 	lead := func(p network.Params, kind bootstrap.Suffix) time.Duration {
 		return timetable{&p}.start(30).Sub(timetable{&p}.due(30, kind))
 	}
-	require.Equal(t, 2*time.Hour, lead(network.Mainnet(), bootstrap.BeaconOnly))
+	require.Equal(t, 6*time.Hour, lead(network.Mainnet(), bootstrap.BeaconOnly))
 	require.Equal(t, 2*time.Hour, lead(network.Mainnet(), bootstrap.ActiveSetOnly))
 	slow := network.Fastnet()
 	require.Equal(t, slow.LayerDuration, lead(slow, bootstrap.BeaconOnly))
