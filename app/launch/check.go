@@ -191,6 +191,10 @@ func (n *Network) advise() {
 	if p.Beacon.RoundsNumber == 0 {
 		n.notef("The network runs no beacon protocol, like mainnet, so each epoch needs the bootstrap server.")
 	}
+	hasOneMachine := n.services.SecondHost == "" && n.services.public
+	if hasOneMachine && p.StrictFrom > 0 {
+		n.notef("The network pauses if the machine with its services is down for long; see --second-host.")
+	}
 	hasDefaultHost := n.services.Host == DefaultHost && n.services.Release == ""
 	if hasDefaultHost && n.services.loopback() {
 		n.notef("The services have addresses on %s, so only nodes on this machine can join; see --host.", DefaultHost)

@@ -14,8 +14,6 @@ import (
 type scaled struct {
 	// length returns the length of the layer or of the epoch.
 	length func(*config.Config) time.Duration
-	// mayGrow is set if the durations may become longer than in the preset.
-	mayGrow bool
 	// arePauses is set if they are only pauses, which need not fit into anything.
 	arePauses bool
 	paths     []string
@@ -30,9 +28,8 @@ func epochOf(c *config.Config) time.Duration {
 var scaledDurations = []scaled{
 	{length: layerOf, paths: []string{"hare3.preround-delay", "hare3.round-duration"}},
 	{length: layerOf, arePauses: true, paths: []string{"syncer.interval", "syncer.gossipduration"}},
-	{length: epochOf, mayGrow: true, paths: []string{"poet.phase-shift", "poet.cycle-gap", "poet.grace-period"}},
 	{length: epochOf, paths: []string{
-		"main.atx-grade-delay", "poet.positioning-atx-selection-timeout", "poet.poet-request-timeout",
+		"main.atx-grade-delay", "poet.poet-request-timeout",
 		"beacon.beacon-grace-period-duration", "beacon.beacon-proposal-duration",
 		"beacon.beacon-first-voting-round-duration", "beacon.beacon-voting-round-duration",
 		"beacon.beacon-weak-coin-round-duration",
@@ -50,7 +47,7 @@ func presetOf(name string) (*config.Config, error) {
 }
 
 // derive adapts the settings that were not set to the layers, the epochs and the units of a new network.
-func derive(c *config.Config) error {
+func derive(c *config.Config, goSpacemesh bool) error {
 	preset, err := presetOf(c.Preset)
 	if err != nil {
 		return err
@@ -59,7 +56,6 @@ func derive(c *config.Config) error {
 	if err != nil {
 		return err
 	}
-	forgetHistory(c)
 	deriveUnits(c, preset)
 	epoch := float64(c.Main.LayerDuration) * float64(c.Main.LayersPerEpoch) // a Duration could overflow
 	if epoch <= 0 || epoch > float64(maxEpoch) {
@@ -68,7 +64,10 @@ func derive(c *config.Config) error {
 	for _, group := range scaledDurations {
 		group.apply(c, preset, fastnet)
 	}
-	deriveGrace(c)
+	deriveSchedule(c)
+	deriveGrace(c, goSpacemesh)
+	deriveConsensus(c)
+	forgetHistory(c)
 	deriveCounts(c, preset, fastnet)
 	return nil
 }
@@ -87,10 +86,7 @@ func (s *scaled) apply(c, preset, fastnet *config.Config) {
 			shortest = times(shortest, min(ratio(fastnet), 1))
 		}
 		result := max(times(inPreset, ratio(preset)), shortest)
-		if !s.mayGrow {
-			result = min(result, inPreset)
-		}
-		*c.Duration(path) = result
+		*c.Duration(path) = min(result, inPreset)
 	}
 }
 
@@ -101,17 +97,6 @@ func times(d time.Duration, factor float64) time.Duration {
 		return d.Round(time.Second)
 	}
 	return d.Round(time.Millisecond)
-}
-
-// deriveGrace fits the registration into a cycle gap that was set.
-func deriveGrace(c *config.Config) {
-	p := &c.Poet
-	if !c.IsSet("poet.grace-period") {
-		p.GracePeriod = min(p.GracePeriod, times(p.CycleGap, 0.4))
-	}
-	if !c.IsSet("poet.positioning-atx-selection-timeout") {
-		p.PositioningATXSelectionTimeout = min(p.PositioningATXSelectionTimeout, p.GracePeriod*5/6)
-	}
 }
 
 // deriveCounts lowers the numbers that are too large for a short epoch, unless they were set. It raises none.
@@ -166,9 +151,6 @@ func forgetHistory(c *config.Config) {
 	}
 	hare.ProtocolName = cmp.Or(hare.ProtocolName, network.Mainnet().Hare3.ProtocolName)
 	if hare.CommitteeUpgrade != nil && !c.IsSet("hare3.committeeupgrade") {
-		if !c.IsSet("hare3.committee") {
-			hare.Committee = hare.CommitteeUpgrade.Size
-		}
 		hare.CommitteeUpgrade = &config.Upgrade{Size: hare.Committee}
 	}
 	if len(tortoise.HistoricalWindows) > 0 && !c.IsSet("tortoise.historicalwindowsize") {

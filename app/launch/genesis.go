@@ -86,6 +86,7 @@ func (n *Network) prepareNew(o *Options) error {
 			genesis.Time.Format(time.RFC3339))}}
 	}
 	genesis.Time = genesis.Time.Truncate(time.Second)
+	n.cfg.Main.LayersPerEpoch = LayersPerEpoch(n.cfg)
 	if hadVersion2 := n.useVersion1(); hadVersion2 {
 		return config.Problems{{Path: "main.atx-versions", Text: "Smeshery has only a draft of version 2, which " +
 			"go-spacemesh v1.8 refuses; remove the setting"}}
@@ -93,7 +94,7 @@ func (n *Network) prepareNew(o *Options) error {
 	if err := n.fund(o); err != nil {
 		return err
 	}
-	return derive(n.cfg)
+	return derive(n.cfg, o.GoSpacemesh)
 }
 
 var prefix = regexp.MustCompile(`^[a-z]{1,20}$`)

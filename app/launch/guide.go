@@ -33,6 +33,8 @@ func (n *Network) Summary() string {
 	fmt.Fprintf(w, "genesis\t%s\n", at(p.Genesis.Time))
 	fmt.Fprintf(w, "timing\tlayers of %v, epochs of %d layers (%v), hare rounds of %v\n", p.LayerDuration,
 		p.LayersPerEpoch, p.LayerDuration*time.Duration(p.LayersPerEpoch), p.Hare3.RoundDuration)
+	fmt.Fprintf(w, "partitions\theal if they last at most %v; see docs/concepts/assumptions.md\n",
+		p.LayerDuration*time.Duration(p.Tortoise.WindowSize/2))
 	for _, poet := range n.services.PoETs {
 		fmt.Fprintf(w, "PoET %s\t%s, phase shift %v, cycle gap %v\n", poet.Name, poet.URL, poet.PhaseShift,
 			poet.CycleGap)
@@ -120,6 +122,7 @@ func (n *Network) Guide(dir string) string {
 		g.machine()
 	}
 	g.chart()
+	g.secondMachine()
 	g.step("A member joins with the public file and one command:",
 		"smeshery run --config "+ConfigFile+" --data-dir "+n.Name+"-node --smeshing-start")
 	if len(n.services.schedules()) > 0 {
@@ -166,13 +169,13 @@ func (g *guide) machine() {
 	}
 	g.step("Start the first node before all others. It is a bootnode, a PoET and the bootstrap server:",
 		g.run("first", 0)+" --smeshing-start", "--p2p-key-file "+quote(BootnodeKey(g.from, 0)), g.poetFlags(0), server)
-	for i := 1; i < len(s.Bootnodes); i++ {
+	for i := 1; i < s.withoutSecond(len(s.Bootnodes)); i++ {
 		g.step("Start the bootnode "+s.Bootnodes[i]+":", g.run(bootnodeName(i), i),
 			"--p2p-bootnode --p2p-key-file "+quote(BootnodeKey(g.from, i)),
 			"--grpc-public-listener 127.0.0.1:0 --grpc-private-listener 127.0.0.1:0 --metrics-listener 127.0.0.1:0")
 	}
 	const noBootnode = -1
-	for i := 1; i < len(s.PoETs); i++ {
+	for i := 1; i < s.withoutSecond(len(s.PoETs)); i++ {
 		p := &s.PoETs[i]
 		g.step("Start the PoET "+p.Name+":",
 			g.run("poet-"+p.Name, noBootnode)+" --target poet --metrics-listener 127.0.0.1:0",
@@ -183,6 +186,17 @@ func (g *guide) machine() {
 		const start = `CERTIFIER_SIGNING_KEY_FILE=%s smeshery run certifier --config %s`
 		g.step("Start the certifier:", fmt.Sprintf(start, g.in(KeysDir, certifierKeyFile), g.in(certifierFile)))
 	}
+}
+
+func (g *guide) secondMachine() {
+	s := g.services
+	if s.SecondHost == "" {
+		return
+	}
+	bootnode := len(s.Bootnodes) - 1
+	g.step("Copy the network's directory to "+s.SecondHost+", and start the second node with services there:",
+		g.run(SecondPoET, bootnode)+" --smeshing-start", "--p2p-key-file "+quote(BootnodeKey(g.from, bootnode)),
+		g.poetFlags(len(s.PoETs)-1), "--bootstrap-listener "+listener(s.mirrors[0], bootstrapPort))
 }
 
 func (g *guide) chart() {

@@ -73,7 +73,10 @@ func TestCreate_InheritsNothingOfMainnetButItsRules(t *testing.T) {
 		Time: now.Add(time.Hour), ExtraData: "demo",
 		Accounts: []network.GenesisAccount{{Address: address.Text("sm", wire.Address{})}},
 	}
-	expected.Hare3.EnableLayer, expected.Hare3.Committee, expected.Hare3.Upgrade.Layer = 0, 50, 0
+	expected.Hare3.EnableLayer, expected.Hare3.Committee, expected.Hare3.Upgrade.Layer = 0, 800, 0
+	expected.Hare3.Upgrade.Size = 800
+	expected.LayersPerEpoch, expected.Tortoise.BadBeaconDelayLayers, expected.EligibilityConfidence = 288, 288, 14
+	expected.Poet.PhaseShift, expected.Poet.GracePeriod = 18*time.Hour, 11*time.Hour
 	expected.Tortoise.HistoricalWindows = []network.WindowInterval{{Window: 4032}}
 	expected.Tortoise.MinimalActiveSetWeight = []network.EpochWeight{{}}
 	expected.ATXVersions = []network.ATXVersion{{Epoch: 45, Version: 1}, {Epoch: 1065220, Version: 2}}

@@ -79,7 +79,7 @@ func (n *Network) prepareRestart(o *Options) error {
 	n.cfg.Recovery.URI = ""
 	n.cfg.Recovery.Layer = 0
 	n.cfg.Smeshing.Opts.NumUnits = n.cfg.Post.MinNumUnits
-	deriveGrace(n.cfg)
+	deriveGrace(n.cfg, o.GoSpacemesh)
 	return nil
 }
 

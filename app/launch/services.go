@@ -25,6 +25,8 @@ const (
 	DefaultHost = "127.0.0.1"
 	// MainPoET is the name of the PoET that each network has.
 	MainPoET = "main"
+	// SecondPoET is the name of the PoET on Services.SecondHost.
+	SecondPoET = "second"
 	// maxServices bounds the bootnodes, and the PoETs, whose ports end before the port of the bootstrap server.
 	maxServices = 10
 )
@@ -43,6 +45,8 @@ type Services struct {
 	// Host runs all services; the default is DefaultHost. Release is the name of a Helm release that runs them
 	// instead, for nodes in the same namespace.
 	Host, Release string
+	// SecondHost runs one more bootnode, PoET and bootstrap server, so that either machine can be lost.
+	SecondHost string
 	// Bootnodes are HOST:PORT; an empty one has the default address. There is at least one.
 	Bootnodes []string
 	// PoETs need not include MainPoET.
@@ -69,6 +73,8 @@ type services struct {
 	poetKeys     []ed25519.PrivateKey
 	certifierKey ed25519.PrivateKey
 	bootstrapKey ed25519.PrivateKey
+	// mirrors has the URL of the bootstrap server on SecondHost.
+	mirrors []string
 	// public: a bootnode has an address that untrusted peers may be able to reach.
 	public bool
 }
@@ -78,18 +84,30 @@ var (
 	hostName = regexp.MustCompile(`^(?i:[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.|$))+$`)
 )
 
-func newServices(o *Options, cfg *config.Config) (*services, error) {
-	s := &services{Services: o.Services, network: cfg.Poet, bootstrapKey: ed25519.NewKeyFromSeed(seed()[:])}
+func checkServiceFlags(o *Options) error {
+	s := &o.Services
 	switch {
 	case s.Host != "" && s.Release != "":
-		return nil, errors.New("--host and --release exclude each other")
+		return errors.New("--host and --release exclude each other")
 	case s.Release != "" && !config.ValidNetworkName(s.Release):
-		return nil, fmt.Errorf("--release: %q, expected the name of a Helm release", s.Release)
+		return fmt.Errorf("--release: %q, expected the name of a Helm release", s.Release)
 	case s.Host != "" && !validHost(s.Host):
-		return nil, fmt.Errorf("--host: %q, expected a host name or an IP address, without a port", s.Host)
+		return fmt.Errorf("--host: %q, expected a host name or an IP address, without a port", s.Host)
+	case s.SecondHost != "" && !validHost(s.SecondHost):
+		return fmt.Errorf("--second-host: %q, expected a host name or an IP address, without a port", s.SecondHost)
+	case s.SecondHost != "" && o.GoSpacemesh:
+		return errors.New("--second-host: go-spacemesh knows only one bootstrap server; use --bootnode and --poet")
 	case o.Checkpoint == "" && s.CheckpointURL != "":
-		return nil, errors.New("--checkpoint-url requires --from-checkpoint")
+		return errors.New("--checkpoint-url requires --from-checkpoint")
 	}
+	return nil
+}
+
+func newServices(o *Options, cfg *config.Config) (*services, error) {
+	if err := checkServiceFlags(o); err != nil {
+		return nil, err
+	}
+	s := &services{Services: o.Services, network: cfg.Poet, bootstrapKey: ed25519.NewKeyFromSeed(seed()[:])}
 	s.Host = cmp.Or(s.Host, DefaultHost)
 	s.Private = s.Private || s.Release != ""
 	s.BootstrapURL = cmp.Or(strings.TrimSuffix(s.BootstrapURL, "/"), s.url("bootstrap-api", bootstrapPort, chartPort))
@@ -101,15 +119,34 @@ func newServices(o *Options, cfg *config.Config) (*services, error) {
 		s.CertifierURL = cmp.Or(s.CertifierURL, s.url("certifier", certifierPort, chartPort))
 		s.certifierKey = ed25519.NewKeyFromSeed(seed()[:])
 	}
+	if len(s.Bootnodes) == 0 {
+		s.Bootnodes = []string{""}
+	}
+	s.addSecondHost()
 	return s, errors.Join(s.completeBootnodes(), s.completePoETs(), checkURL("--bootstrap-url", s.BootstrapURL),
 		checkURL("--certifier-url", s.CertifierURL), checkURL("--checkpoint-url", s.CheckpointURL), s.checkPorts())
 }
+
+// addSecondHost makes the last bootnode and the last PoET run on the second machine. Its ports differ from those of the
+// first, so that both can be tried on one machine.
+func (s *services) addSecondHost() {
+	if s.SecondHost == "" {
+		return
+	}
+	at := func(port int) string { return net.JoinHostPort(s.SecondHost, strconv.Itoa(port)) }
+	s.Bootnodes = append(slices.Clip(s.Bootnodes), at(bootnodePort+len(s.Bootnodes)))
+	s.PoETs = append(slices.Clip(s.PoETs), PoET{Name: SecondPoET, URL: "http://" + at(poetPort+len(s.PoETs)+1)})
+	s.mirrors = []string{"http://" + at(bootstrapPort+1)}
+}
+
+// withoutSecond returns how many of the bootnodes, or of the PoETs, are not on the second machine.
+func (s *services) withoutSecond(count int) int { return count - len(s.mirrors) }
 
 // checkPorts fails if two services would listen on one port. A URL with a path or without a port is the address of a
 // proxy.
 func (s *services) checkPorts() error {
 	used := slices.Clone(s.Bootnodes)
-	urls := []string{s.BootstrapURL, s.CertifierURL}
+	urls := append([]string{s.BootstrapURL, s.CertifierURL}, s.mirrors...)
 	for _, p := range s.PoETs {
 		urls = append(urls, p.URL)
 	}
@@ -179,9 +216,6 @@ func bootnodeName(i int) string { return "bootnode-" + strconv.Itoa(i) }
 // completeBootnodes gives each bootnode an address and a key, and finds out whether the network is public.
 func (s *services) completeBootnodes() error {
 	s.Bootnodes = slices.Clone(s.Bootnodes)
-	if len(s.Bootnodes) == 0 {
-		s.Bootnodes = []string{""}
-	}
 	if len(s.Bootnodes) > maxServices {
 		return fmt.Errorf("%d bootnodes, expected at most %d", len(s.Bootnodes), maxServices)
 	}
@@ -295,6 +329,7 @@ func (s *services) schedules() config.PoetSchedules { return s.phases()[1:] }
 func (s *services) configure(c *config.Config) {
 	c.Main.PoetServers = s.phases()[0].PoetServers
 	c.P2P.Bootnodes = nil
+	c.Smeshery.BootstrapMirrors = s.mirrors
 	c.Bootstrap.URL = bootstrap.WithKey(s.BootstrapURL, s.bootstrapKey.Public().(ed25519.PublicKey))
 	for i, key := range s.bootnodeKeys {
 		c.P2P.Bootnodes = append(c.P2P.Bootnodes, s.multiaddress(i)+"/p2p/"+key.ID().String())

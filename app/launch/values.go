@@ -57,10 +57,10 @@ func (n *Network) serviceValues() object {
 	s := n.services
 	bootnodes := make(object)
 	poets := make(object)
-	for i := range s.Bootnodes {
+	for i := range s.withoutSecond(len(s.Bootnodes)) {
 		bootnodes[strconv.Itoa(i)] = object{"advertise": s.multiaddress(i)}
 	}
-	for _, p := range s.PoETs {
+	for _, p := range s.PoETs[:s.withoutSecond(len(s.PoETs))] {
 		poets[p.Name] = object{}
 		if p.PhaseShift != s.network.PhaseShift || p.CycleGap != s.network.CycleGap {
 			poets[p.Name] = object{"phaseShift": p.PhaseShift.String(), "cycleGap": p.CycleGap.String()}

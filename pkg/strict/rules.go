@@ -9,9 +9,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// CountedLeavesPerSecond is the speed of a PoET up to which its work counts. One core with SHA instructions is faster,
-// so a private PoET gains no weight over a public one, however long it runs (spec 10 §3).
-const CountedLeavesPerSecond = 50_000
+// CountedLeavesPerSecond is the work of a PoET that counts for each second of an epoch. One core with SHA instructions
+// does more in a round of half an epoch. So a private PoET gains no weight, however long it runs (spec 10 §3).
+const CountedLeavesPerSecond = 25_000
 
 // Rules are the strict rules of one network.
 type Rules struct {

@@ -102,6 +102,7 @@ func (f *launchFlags) declareServices() {
 	fs := f.set
 	s := &f.Services
 	fs.StringVar(&s.Host, "host", "", "`HOST` at which members reach the services (default "+launch.DefaultHost+")")
+	fs.StringVar(&s.SecondHost, "second-host", "", "`HOST` of a second machine with all services; either can be lost")
 	fs.StringVar(&s.Release, "release", "", "use the addresses of the Services of this Helm release `NAME` instead")
 	fs.StringArrayVar(&s.Bootnodes, "bootnode", nil, "a bootnode at `HOST:PORT`; repeatable")
 	fs.IntVar(&f.bootnodes, "bootnodes", 1, "`NUMBER` of bootnodes")

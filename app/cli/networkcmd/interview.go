@@ -61,12 +61,12 @@ var (
 		{"layer-duration", "Duration of a layer",
 			func(_ *launchFlags, c *config.Config) any { return c.Main.LayerDuration }},
 		{"layers-per-epoch", "Layers in an epoch",
-			func(_ *launchFlags, c *config.Config) any { return c.Main.LayersPerEpoch }},
+			func(_ *launchFlags, c *config.Config) any { return launch.LayersPerEpoch(c) }},
 		{"cycle-gap", "Cycle gap, in which identities prove their data", func(_ *launchFlags, c *config.Config) any {
 			if c.IsSet("poet.cycle-gap") {
 				return c.Poet.CycleGap
 			}
-			return "the preset's share of an epoch"
+			return "half an epoch, at most 12h"
 		}},
 		{"unit-size", "Size of a unit of PoST data",
 			func(_ *launchFlags, c *config.Config) any {

@@ -57,7 +57,7 @@ func NewHolder(k *Keyring, scheduler Scheduler) *Holder {
 // patience is for how long a replica's identities may be stalled. It leaves a successor most of the window in which
 // they register, and lets the other replicas send a heartbeat meanwhile.
 func patience(cfg *config.Config) time.Duration {
-	window := cfg.Network.Poet.GracePeriod
+	window := min(cfg.Network.Poet.GracePeriod, time.Hour) // a longer window is no reason to wait for longer
 	for _, schedule := range cfg.Schedules.All {
 		window = min(window, schedule.GracePeriod)
 	}

@@ -133,7 +133,7 @@ func (v *Validator) replyATX(reply func(validation.Result), fail func(error), ou
 
 // maxPlausibleSpeedup is how many times as fast as strict.CountedLeavesPerSecond a PoET may be without a report. The
 // fastest processors reach about half of that.
-const maxPlausibleSpeedup = 4
+const maxPlausibleSpeedup = 8
 
 // reportCheating reports an accepted ATX that the strict rules would refuse, or weigh less. The reports ask the network
 // to schedule those rules, so they end once the rules have an epoch.

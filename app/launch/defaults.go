@@ -1,0 +1,80 @@
+package launch
+
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// The presets assume thousands of nodes, of which most are always online. These defaults are for a network of five
+// machines (ADR 0126).
+const (
+	// maxDefaultLayers make an epoch of a day. A network that has lost its registrations pauses for up to three epochs.
+	maxDefaultLayers = 288
+	// committeeSeats still have a majority in each round when a third of the weight is offline.
+	committeeSeats = 800
+	// maxDefaultGap is mainnet's. In a longer one, a prover could compute more labels instead of storing them.
+	maxDefaultGap = 12 * time.Hour
+	// The tortoise's window is twice the partition that must heal. In short layers, two weeks would cost too much CPU
+	// time, so it is then as many epochs.
+	windowTime      = 14 * 24 * time.Hour
+	windowEpochs    = 14
+	minWindowEpochs = 2
+	// maxDefaultWindow is a quarter of the layers on which a ballot can vote. The rest is left for pauses.
+	maxDefaultWindow = 1 << 15
+)
+
+// LayersPerEpoch returns the length of the epochs of a new network with these settings.
+func LayersPerEpoch(c *config.Config) uint32 {
+	if c.IsSet("main.layers-per-epoch") {
+		return c.Main.LayersPerEpoch
+	}
+	return min(c.Main.LayersPerEpoch, maxDefaultLayers)
+}
+
+// deriveSchedule puts the gap into the middle of the epoch. An outage at either end of it then leaves time to publish.
+// The epochs of fastnet are too short for that.
+func deriveSchedule(c *config.Config) {
+	epoch := epochOf(c)
+	roundStart := 0.75
+	if c.Preset == network.FastnetName {
+		roundStart = 0.5
+	}
+	if !c.IsSet("poet.phase-shift") {
+		c.Poet.PhaseShift = times(epoch, roundStart)
+	}
+	if !c.IsSet("poet.cycle-gap") {
+		c.Poet.CycleGap = min(times(epoch, 0.5), maxDefaultGap)
+	}
+}
+
+// deriveGrace lets identities register in nearly the whole gap. With the rules of go-spacemesh the height of an ATX
+// matters, so identities there first wait for the ATXs of others.
+func deriveGrace(c *config.Config, goSpacemesh bool) {
+	p := &c.Poet
+	share := 11.0 / 12
+	if goSpacemesh {
+		share = 1.0 / 3
+	}
+	if !c.IsSet("poet.grace-period") {
+		p.GracePeriod = times(p.CycleGap, share)
+	}
+	if !c.IsSet("poet.positioning-atx-selection-timeout") {
+		p.PositioningATXSelectionTimeout = times(p.GracePeriod, 0.8)
+	}
+}
+
+// deriveConsensus sets the committee of hare and the window of the tortoise.
+func deriveConsensus(c *config.Config) {
+	if !c.IsSet("hare3.committee") {
+		c.Hare3.Committee = committeeSeats
+	}
+	if c.IsSet("tortoise.tortoise-window-size") {
+		return
+	}
+	epoch := uint64(c.Main.LayersPerEpoch)
+	affordable := max(windowEpochs*epoch, uint64(c.Tortoise.WindowSize))
+	wanted := max(uint64(windowTime/c.Main.LayerDuration), minWindowEpochs*epoch)
+	c.Tortoise.WindowSize = uint32(min(wanted, affordable, maxDefaultWindow))
+}
