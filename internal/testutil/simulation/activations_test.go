@@ -88,19 +88,30 @@ func (p *process) prove(r contract.VRFRequest) (reply contract.VRFReply, _ error
 }
 
 // publishATXs publishes the ATXs of the epoch in its middle, or in the first layer after it in which
-// the node runs.
+// the node runs. In a launched network, the identities need the PoETs.
 func (p *process) publishATXs(layer wire.LayerID) {
+	if p.net.launched {
+		for _, i := range p.identities {
+			p.followPoETs(i)
+		}
+		return
+	}
 	epoch := p.net.params.Epoch(layer)
 	if layer.Ordinal(p.net.params.LayersPerEpoch) < p.net.params.LayersPerEpoch/2 {
 		return
 	}
 	for _, i := range p.identities {
 		if i.published < epoch {
-			a := i.activate(epoch)
-			_, _ = p.acceptATX(a)
-			p.publish(contract.TopicATX, a.blob)
+			p.publishATX(i, epoch)
 		}
 	}
+}
+
+func (p *process) publishATX(i *identity, epoch wire.EpochID) *activation {
+	a := i.activate(epoch)
+	_, _ = p.acceptATX(a)
+	p.publish(contract.TopicATX, a.blob)
+	return a
 }
 
 // acceptATX stores an ATX that an identity has made; all others are nil.

@@ -22,6 +22,10 @@
 //   - No node bans another node, or rejects a message that another node has sent or relayed.
 //   - No service ends, and none logs an error.
 //
+// TestLife and the stories run launched networks, which have the defaults of `smeshery network create`. Two of their
+// nodes have a PoET and a bootstrap server, which are models that fail with their nodes. Such a network grows, shrinks,
+// stops and splits, and must keep what docs/concepts/assumptions.md says.
+//
 // A further test checks that the memory of consensus does not grow with the number of layers.
 //
 // A seed determines the network, its rules, its keys, its faults, and the delays and losses of its messages. It does

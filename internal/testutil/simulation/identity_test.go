@@ -21,7 +21,8 @@ type identity struct {
 	coinbase wire.Address
 	host     *node
 	// published is the epoch of its last ATX.
-	published wire.EpochID
+	published    wire.EpochID
+	registration registration
 	// signed has the hashes of what was signed in each slot.
 	signed map[signing.Slot]wire.Hash32
 	// faults are the slots in which it signs two messages; honest identities have none.
@@ -62,10 +63,12 @@ func (i *identity) forge(r signing.Request) wire.EdSignature {
 // prove returns a VRF proof. The proofs of ballots are real, because consensus verifies long chains of them
 // with keys of its own. All others would take most of the time, and are hashes, which are as random.
 func (i *identity) prove(message []byte) wire.VrfSignature {
-	if codec.Decode(message, new(vrf.VotingMessage)) != nil {
-		return i.net.hashProof(i.id, message)
+	var proof wire.VrfSignature
+	if codec.Decode(message, new(vrf.VotingMessage)) == nil {
+		proof = vrf.Prove(i.seed, message)
+	} else {
+		proof = i.net.hashProof(i.id, message)
 	}
-	proof := vrf.Prove(i.seed, message)
 	i.net.valid.add(wire.Sum(i.id[:], proof[:], message))
 	return proof
 }
@@ -82,7 +85,7 @@ func (w *network) hashProof(id wire.NodeID, message []byte) (proof wire.VrfSigna
 
 // VerifyVRF reports whether a proof is one of prove.
 func (w *network) VerifyVRF(id wire.NodeID, message []byte, proof wire.VrfSignature) bool {
-	return proof == w.hashProof(id, message) || w.valid.has(wire.Sum(id[:], proof[:], message)) ||
+	return w.valid.has(wire.Sum(id[:], proof[:], message)) || proof == w.hashProof(id, message) ||
 		vrf.Verify(id, message, proof)
 }
 

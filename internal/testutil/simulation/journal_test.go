@@ -94,8 +94,8 @@ func (w *network) report() {
 		w.t.Log(w.text(&notes[i]))
 	}
 	w.explain()
-	w.t.Fatalf("seed %d, %s\nrepeat with: go test ./internal/testutil/simulation -run TestSimulation "+
-		"-first %d -seeds 1 -trace -count 10 -failfast", w.seed, failure, w.seed)
+	w.t.Fatalf("seed %d, %s\nrepeat with: go test ./internal/testutil/simulation -run %s "+
+		"-first %d -seeds 1 -trace -count 10 -failfast", w.seed, failure, w.t.Name(), w.seed)
 }
 
 // journal is the log of a process (slog.Handler). An error in it fails the test: no fault of the

@@ -35,7 +35,8 @@ func (p *process) liar() *liar {
 // ban disconnects a peer, which must be a liar.
 func (p *process) ban(name, rule string) {
 	for _, n := range p.net.nodes {
-		p.net.check(n.name != name || p.ctx.Err() != nil, p.node, "honest %v is banned: %s", n, rule)
+		isExcused := p.ctx.Err() != nil || p.net.beyondLimits
+		p.net.check(n.name != name || isExcused, p.node, "honest %v is banned: %s", n, rule)
 	}
 	if l := p.liar(); l != nil && l.name == name {
 		p.banned = l

@@ -32,6 +32,8 @@ type network struct {
 	links    links
 	// standalone: there is one node, which knows that.
 	standalone bool
+	// launched: the PoETs and the bootstrap servers fail with their nodes.
+	launched bool
 
 	goroutines sync.WaitGroup
 	valid      recent
@@ -52,6 +54,11 @@ type network struct {
 	published  map[origin]int
 	liar       *liar // nil while no peer lies
 	bans       int   // of liars
+	// final has the block of each layer after the genesis that is final. None is added while unhealed is set.
+	final    []wire.BlockID
+	unhealed bool
+	// beyondLimits: a partition has lasted for about the whole window, so that nodes may reject each other.
+	beyondLimits bool
 	// story has the faults that were generated.
 	story []string
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"net/http"
 	"sync/atomic"
 	"time"
 
@@ -43,6 +44,11 @@ type node struct {
 	// server serves the tables to peers.
 	server peertest.Peer
 
+	// retainEpochs, trustedLayer and ignoresServers are settings.
+	retainEpochs   uint32
+	trustedLayer   string
+	ignoresServers bool
+
 	// part is the part of a split network in which the node is.
 	part int
 	// running is nil before the start and after a crash.
@@ -52,15 +58,16 @@ type node struct {
 func (w *network) addNode(skew time.Duration) *node {
 	n := &node{net: w, number: len(w.nodes), skew: skew, tables: consensustest.NewTables()}
 	n.name = peertest.ID(n.number).String()
-	n.server.Store = served{n}
+	n.server.Store = retained{served{n}}
 	n.activations = activations{node: n, stored: make(map[wire.ATXID]*activation)}
 	n.state = state{
 		node: n, ledger: newLedger(w),
 		blocks: make(map[wire.BlockID]*wire.Block), txs: make(map[wire.TransactionID]*transaction),
 	}
-	// Every node knows the first epoch's beacon from the bootstrap server.
-	first := w.params.Epoch(w.genesis + 1)
-	require.NoError(w.t, n.tables.InsertBeacon(w.t.Context(), first, wire.Beacon(w.prefix[:4]), false))
+	if w.params.Beacon.RoundsNumber > 0 { // the first beacon is then the only one from a bootstrap server
+		first := w.params.Epoch(w.genesis + 1)
+		require.NoError(w.t, n.tables.InsertBeacon(w.t.Context(), first, wire.Beacon(w.prefix[:4]), false))
+	}
 	w.nodes = append(w.nodes, n)
 	return n
 }
@@ -141,6 +148,12 @@ func (p *process) runConsensus() error {
 			defer w.lock()()
 			return p.write()
 		},
+	}
+	leader.Deps.HTTP = &http.Client{Transport: p}
+	leader.Config.Bootstrap, leader.Config.Trust = p.bootstrapSettings()
+	if w.launched {
+		leader.Config.PruneInterval = 6 * w.params.LayerDuration
+		leader.Config.RetainEpochs = p.retainEpochs
 	}
 	return leader.Run(p.ctx)
 }

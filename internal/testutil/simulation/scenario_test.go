@@ -92,6 +92,9 @@ func (w *network) next() {
 	rng := rand.New(rand.NewPCG(w.seed, uint64(w.layer)))
 	w.at(w.during(w.layer, rng), func() { w.spend(rng) })
 	w.run(w.calendar.Start(w.layer + 1).Add(-w.params.LayerDuration / 30))
+	if w.launched {
+		w.recordFinal()
+	}
 }
 
 // pass runs the network for some layers in which nodes need not agree.

@@ -36,6 +36,9 @@ func TestSimulation(t *testing.T) {
 			t.Parallel()
 			params := networkParams()
 			params.StrictFrom = strictFrom[seed%uint64(len(strictFrom))]
+			if params.StrictFrom > 0 {
+				params.Beacon.RoundsNumber = 0
+			}
 			inNetwork(t, seed, params, func(w *network) {
 				w.populate()
 				w.simulate()

@@ -111,6 +111,7 @@ func (p *process) revert(r contract.RevertRequest) (reply contract.RevertReply, 
 	if err := p.write(); err != nil {
 		return reply, err
 	}
+	p.checkRevert(r.To + 1)
 	for layer := r.To + 1; layer <= p.state.ledger.last; layer++ {
 		if id := p.state.ledger.applied[layer].block; !wire.IsZero(id) {
 			p.state.reverted = append(p.state.reverted, id)

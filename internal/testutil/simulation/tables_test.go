@@ -43,6 +43,17 @@ func (s served) Ballots(layer wire.LayerID) ([]wire.BallotID, error) {
 	return s.tables.BallotIDs(layer), nil
 }
 
+// retained refuses the layers that the node has pruned.
+type retained struct{ served }
+
+// Ballots implements fetch.Store.
+func (r retained) Ballots(layer wire.LayerID) ([]wire.BallotID, error) {
+	if r.tables.IsPruned(layer) {
+		return nil, fetch.ErrPruned
+	}
+	return r.served.Ballots(layer)
+}
+
 // AggregatedHashes implements fetch.Store.
 func (s served) AggregatedHashes(layers []wire.LayerID) (map[wire.LayerID]wire.Hash32, error) {
 	hashes := make(map[wire.LayerID]wire.Hash32)
@@ -77,10 +88,14 @@ func (s served) Parts(hint wire.Hint, keys []wire.Hash32, offset, length int) (m
 	parts := make(map[wire.Hash32]fetch.Part)
 	for _, key := range keys {
 		if blob := s.blob(hint, key); len(blob) > 0 {
-			parts[key] = fetch.Part{Size: len(blob), Data: blob[min(offset, len(blob)):min(offset+length, len(blob))]}
+			parts[key] = partOf(blob, offset, length)
 		}
 	}
 	return parts, nil
+}
+
+func partOf(blob []byte, offset, length int) fetch.Part {
+	return fetch.Part{Size: len(blob), Data: blob[min(offset, len(blob)):min(offset+length, len(blob))]}
 }
 
 func (s served) blob(hint wire.Hint, key wire.Hash32) []byte {
