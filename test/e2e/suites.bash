@@ -65,6 +65,16 @@ suite_byzantine() { ## let an adversary with a tenth of the weight attack whole 
 	go_test_verbose -parallel 4 ./test/e2e/byzantine
 }
 
+suite_outages() { ## stop and lose the machines of small networks, also those with their services
+	scripts/setup
+	go_test_verbose -parallel 2 ./test/e2e/outages
+}
+
+suite_simulation() { ## 200 simulated networks that grow, shrink, stop and split
+	scripts/setup
+	go_test_packages ./internal/testutil/simulation -run TestLife -seeds 200
+}
+
 suite_rotation() { ## rotate the credentials and replace the servers of a node with replicas, while a client pays
 	local logs=$PWD/.build/rotation
 	scripts/setup iproute2 openssl
@@ -138,7 +148,7 @@ suite_extended() { ## the tests that need root, further programs or much memory,
 	install_tools
 	scripts/grafana-libraries
 	go_test_packages -p 2 $packages ./cmd/... ./test/bench/... ./test/interop ./test/e2e/harness ./test/e2e/commands
-	go_test_packages ./internal/testutil/simulation -seeds 50
+	go_test_packages ./internal/testutil/simulation -run TestSimulation -seeds 50
 }
 
 # An empty list of tags leaves out the tests of the largest objects. The property tests are as long as under -short.
