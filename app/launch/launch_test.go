@@ -77,9 +77,14 @@ func TestCreate_InheritsNothingOfMainnetButItsRules(t *testing.T) {
 	expected.Hare3.Upgrade.Size = 800
 	expected.LayersPerEpoch, expected.Tortoise.BadBeaconDelayLayers, expected.EligibilityConfidence = 288, 288, 14
 	expected.Poet.PhaseShift, expected.Poet.GracePeriod = 18*time.Hour, 11*time.Hour
+	expected.Poet.PositioningATXSelectionTimeout, expected.Poet.RequestTimeout = 528*time.Minute, 79*time.Second
+	expected.TickSize, expected.ATXGradeDelay, expected.RegossipATXInterval = 666_514, 129*time.Second, 514*time.Second
+	expected.ActiveSet.Window, expected.ActiveSet.RetryInterval = 257*time.Second, 4286*time.Millisecond
+	expected.Beacon = n.Params.Beacon // the protocol does not run
+	expected.Beacon.RoundsNumber = 0
 	expected.Tortoise.HistoricalWindows = []network.WindowInterval{{Window: 4032}}
 	expected.Tortoise.MinimalActiveSetWeight = []network.EpochWeight{{}}
-	expected.ATXVersions = []network.ATXVersion{{Epoch: 45, Version: 1}, {Epoch: 1065220, Version: 2}}
+	expected.ATXVersions = []network.ATXVersion{{Epoch: 45, Version: 1}, {Epoch: 14913080, Version: 2}}
 	expected.Post.K3, expected.StrictFrom = 37, 1
 	require.Equal(t, expected, n.Params)
 	require.Equal(t, "demo", member.NetworkName())
@@ -95,6 +100,20 @@ func TestCreate_InheritsNothingOfMainnetButItsRules(t *testing.T) {
 	_, err = Create(t.Context(), n.dir, options(t))
 	require.ErrorContains(t, err, "not empty")
 	require.Equal(t, n.public, n.read(t, ConfigFile))
+}
+
+func TestCreate_SecondHostHasEveryService(t *testing.T) {
+	o := options(t)
+	o.Services = Services{Host: "a.example", SecondHost: "b.example"}
+	n, member := create(t, o)
+	require.Equal(t, []string{"http://a.example:10010", "http://b.example:10011"}, member.PoetURLs())
+	require.Empty(t, n.services.schedules(), "both PoETs have one phase")
+	require.Equal(t, []string{"http://b.example:10021"}, member.Smeshery.BootstrapMirrors)
+	require.Len(t, member.P2P.Bootnodes, 2)
+	require.Contains(t, member.P2P.Bootnodes[1], "/dns4/b.example/tcp/7514/")
+	require.Contains(t, n.Guide(n.dir), "--bootstrap-listener :10021")
+	require.Contains(t, string(n.read(t, "values.yaml")), "http://b.example:10021")
+	require.NotContains(t, string(n.read(t, "values-services.yaml")), SecondPoET)
 }
 
 func TestCreate_ScalesTimesThatAreNotSet(t *testing.T) {
@@ -124,7 +143,7 @@ func TestCreate_ExplainsWhatDoesNotWorkTogether(t *testing.T) {
 	for args, expected := range map[string]string{
 		"--layer-duration 1s": "messages need at least 100ms",
 		`{"hare3":{"round-duration":"2s","iterations-limit":1}} ` + fast: "a block takes 19s, but a layer is only 15s",
-		"--layers-per-epoch 12":                               "proofs do not fit the gap",
+		"--layers-per-epoch 6":                                "proofs do not fit the gap",
 		"--post-labels-per-unit 1099511627776":                "4 units of 16 TiB",
 		"--layers-per-epoch 4000000":                          "more than a year",
 		"--layers-per-epoch 0":                                "0 layers",

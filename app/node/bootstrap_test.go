@@ -3,6 +3,8 @@ package node
 import (
 	"context"
 	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/binary"
 	"io"
 	"log/slog"
 	"net/http"
@@ -25,8 +27,10 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	document "github.com/smeshery/smeshery/pkg/peer/bootstrap"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/bootstrap"
 )
@@ -268,4 +272,71 @@ func TestBootstrap_ClockAhead(t *testing.T) {
 	require.NotNil(t, w.get("epoch-10-update-bc"))
 	w.at(19)
 	require.Nil(t, w.get("epoch-10-update-bc"))
+}
+
+func TestBootstrap_ServersWithOneKeyAgreeOnTheBeacon(t *testing.T) {
+	t.Parallel()
+	var beacons [2]wire.Beacon
+	for i := range beacons { // each has its own database
+		w := newBootstrapWorld(t, 0, 0, "")
+		w.synced.Store(false)
+		w.at(85)
+		beacons[i] = w.get("epoch-8-update-bc").Beacon
+	}
+	require.NotZero(t, beacons[0])
+	require.Equal(t, beacons[0], beacons[1])
+}
+
+// verify stores a history in which every third layer is empty, and each other has a valid and an invalid block. It
+// returns the aggregated hashes.
+func (w *bootstrapWorld) verify(last wire.LayerID) map[wire.LayerID]wire.Hash32 {
+	genesis := w.params.EffectiveGenesis()
+	w.exec(`INSERT INTO state.blocks (id, seq, layer, height, blob)
+		SELECT substr(sha256(int4send(i)), 1, 20), i, i / 2, 0, ''
+		FROM generate_series(2 * $1::int + 2, 2 * $2::int + 1) AS i WHERE i / 2 % 3 > 0`, genesis, last)
+	w.exec(`INSERT INTO consensus.block_validity SELECT id, layer, seq % 2 = 0 FROM state.blocks`)
+	hashes := map[wire.LayerID]wire.Hash32{genesis: tortoise.OpinionHash(nil, false, nil)}
+	for layer := genesis + 1; layer <= last; layer++ {
+		var valid []wire.Vote
+		if layer%3 > 0 {
+			id := sha256.Sum256(binary.BigEndian.AppendUint32(nil, 2*uint32(layer)))
+			valid = []wire.Vote{{ID: wire.BlockID(id[:])}}
+		}
+		hashes[layer] = tortoise.OpinionHash(new(hashes[layer-1]), false, valid)
+	}
+	var layers []int64
+	var raw [][]byte
+	for layer, hash := range hashes {
+		layers, raw = append(layers, int64(layer)), append(raw, hash[:])
+	}
+	w.exec(`INSERT INTO consensus.layers (layer, aggregated_hash) SELECT * FROM unnest($1::bigint[], $2::bytea[])`,
+		layers, raw)
+	return hashes
+}
+
+func TestBootstrap_SignsALayerBeforeTheWindowAndServesItsHistory(t *testing.T) {
+	t.Parallel()
+	w := newBootstrapWorld(t, 0, 0, "")
+	trustedAt := func(layer wire.LayerID) document.TrustedLayer {
+		w.at(uint32(layer))
+		raw := []byte(w.body(document.TrustedLayerName))
+		trusted, err := document.ReadTrustedLayer(raw, bootstrapKey.Public().(ed25519.PublicKey), w.params.Epoch(layer))
+		require.NoError(t, err)
+		return trusted
+	}
+	require.Zero(t, trustedAt(30), "the history is shorter than the window")
+
+	last := wire.LayerID(3*w.params.Tortoise.WindowSize) + 1501 // it has a block
+	hashes := w.verify(last)
+	trusted := trustedAt(last + 1)
+	require.Equal(t, last-wire.LayerID(w.params.Tortoise.WindowSize)-1, trusted.Layer)
+	require.Equal(t, hashes[trusted.Layer], trusted.Hash)
+	require.Greater(t, document.HistoryAfter(trusted.Layer, 0), w.params.EffectiveGenesis(), "there are several pages")
+	for end := trusted.Layer; end > w.params.EffectiveGenesis(); {
+		var page tortoise.History
+		require.NoError(t, codec.Decode([]byte(w.body(document.HistoryName(end))), &page))
+		require.True(t, page.LeadsTo(hashes[end]))
+		end = page.After
+	}
+	require.Empty(t, w.body(document.HistoryName(last+1)))
 }

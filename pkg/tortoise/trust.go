@@ -107,6 +107,13 @@ func (t *Tortoise) validBlocks(id wire.LayerID) (valid []wire.Vote) {
 	return valid
 }
 
+// isTrusted reports whether a layer is decided without votes. That includes the empty layer of the genesis, on which
+// backdated weight could otherwise hold up all later layers.
+func (t *Tortoise) isTrusted(id wire.LayerID) bool {
+	precedesHistory := id == t.params.EffectiveGenesis && t.Trusted() > 0
+	return precedesHistory || t.params.Trusted.covers(id)
+}
+
 // verifyByTrust decides a layer by the trusted history. A block that no ballot has named is added, so that it is
 // fetched.
 func (t *Tortoise) verifyByTrust(l *layer) (ok, changed bool) {

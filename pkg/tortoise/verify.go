@@ -58,7 +58,7 @@ func (t *Tortoise) run(byVotes func(*layer) (ok, changed bool)) (reached, change
 	changed = unchanged
 	for id := t.evicted + 1; id < t.processed; id++ {
 		verify := byVotes
-		if t.params.Trusted.covers(id) {
+		if t.isTrusted(id) {
 			verify = t.verifyByTrust
 		}
 		ok, differs := verify(t.layers.get(id))

@@ -16,7 +16,7 @@ var errUnavailable = errors.New("the database is unavailable")
 // unknownProgress cannot read how far the state is. A call of PruneBallots panics.
 type unknownProgress struct{ oldestRows }
 
-func (*unknownProgress) LastFollowed(context.Context) (wire.LayerID, error) { return 0, errUnavailable }
+func (*unknownProgress) LastSettled(context.Context) (wire.LayerID, error) { return 0, errUnavailable }
 
 func TestPruning_DeletesNoBallotsWithoutTheProgress(t *testing.T) {
 	leader, rows := &leadership{candidate: &candidate{Service: new(Service)}}, new(unknownProgress)

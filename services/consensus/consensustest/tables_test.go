@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/mesh"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -67,6 +68,7 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		func() error { return q.SetCoin(ctx, layer, d.flip()) },
 		func() error { return q.SetProcessed(ctx, layer, d.layer()) },
 		func() error { return q.SetHashes(ctx, steps...) },
+		func() error { return q.SetTrustedHistory(ctx, &tortoise.History{Last: layer, Before: wire.Hash32{n}}) },
 		func() error { return q.Rewind(ctx, layer, d.layer(), epoch) },
 		func() error { return q.ClearHashes(ctx, layer) },
 		func() error { return q.SetValidity(ctx, steps) },
@@ -142,6 +144,8 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	r.add(q.LayersFrom(ctx, from))
 	r.add(q.AggregatedHash(ctx, from))
 	r.add(q.LastFollowed(ctx))
+	r.add(q.LastSettled(ctx))
+	r.add(q.TrustedHistory(ctx, from))
 	r.add(q.LastProcessed(ctx))
 	validity, err := q.ValidityFrom(ctx, from)
 	slices.SortFunc(validity, func(a, b db.Validity) int { return wire.Compare20(a.Block, b.Block) })

@@ -224,7 +224,8 @@ func TestUpdater_CountsFailedPollsUntilOneSucceeds(t *testing.T) {
 		case 3:
 			u.jobWait = time.Hour
 			statuses <- http.StatusNotFound
-			require.Eventually(t, func() bool { return len(u.jobs["epoch 2"]) > 0 }, time.Minute, time.Millisecond)
+			job := u.jobs[jobOf(w.server.URL, 2)]
+			require.Eventually(t, func() bool { return len(job) > 0 }, time.Minute, time.Millisecond)
 		case 4:
 			cancel()
 		}
