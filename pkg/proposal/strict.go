@@ -18,6 +18,11 @@ func (j *Validator) checkStrictForm(b *wire.Ballot) error {
 		return violation(RuleTooManySlots, validation.Reject, "declares %d slots, and the epoch has %d",
 			data.EligibilityCount, rules.MaxSlots())
 	}
+	exceptions := len(b.Votes.Support) + len(b.Votes.Against)
+	if uint64(exceptions) > uint64(j.Params.MaxExceptions) {
+		return violation(RuleTooManyVotes, validation.Reject, "%d exceptions of at most %d", exceptions,
+			j.Params.MaxExceptions)
+	}
 	for _, vote := range slices.Concat(b.Votes.Support, b.Votes.Against) {
 		if vote.Height != 0 && rules.InLayer(vote.LayerID) {
 			return violation(RuleVoteHeight, validation.Reject, "block %s has height %d", vote.ID, vote.Height)

@@ -234,7 +234,7 @@ func (s *simulation) accepts(id *identity, layer int, slots uint32, proofs []wir
 	b := &wire.Ballot{SmesherID: id.Node, EligibilityProofs: proofs, Votes: wire.Votes{Base: s.base}}
 	b.Layer = wire.LayerID(firstLayer + layer)
 	b.AtxID = id.atx
-	b.OpinionHash = s.opinion
+	b.OpinionHash = s.rules.BindProofs(b.Layer, s.opinion, len(proofs))
 	b.EpochData = &wire.EpochData{Beacon: simulatedBeacon, EligibilityCount: slots}
 	validator := proposal.Validator{Params: proposal.Params{LayersPerEpoch: layers, LayerSize: 50, Strict: s.rules}}
 	_, err := validator.Ballot(s, b)

@@ -1,6 +1,7 @@
 package strict
 
 import (
+	"encoding/binary"
 	"math"
 	"math/bits"
 	"time"
@@ -46,6 +47,16 @@ func (r *Rules) InLayer(layer wire.LayerID) bool {
 // MaxSlots returns the number of slots that all identities have together in an epoch. No ballot may declare more.
 func (r *Rules) MaxSlots() uint32 {
 	return uint32(min(uint64(r.LayerSize)*uint64(r.LayersPerEpoch), math.MaxUint32))
+}
+
+// BindProofs turns an opinion hash into the hash that a ballot with some proofs signs, and back again (spec 10 §4). The
+// signature does not cover the proofs, so any peer could otherwise remove some of them, and with them the weight.
+func (r *Rules) BindProofs(layer wire.LayerID, hash wire.Hash32, proofs int) wire.Hash32 {
+	if proofs > 1 && r.InLayer(layer) {
+		bound := binary.LittleEndian.Uint32(hash[:]) ^ uint32(proofs-1)
+		binary.LittleEndian.PutUint32(hash[:], bound)
+	}
+	return hash
 }
 
 // Claim says how a declaration compares with what a node knows (spec 10 §5).

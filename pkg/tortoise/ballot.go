@@ -16,7 +16,7 @@ type Ballot struct {
 	Smesher wire.NodeID
 	Layer   wire.LayerID
 	ATX     wire.ATXID
-	// Opinion is the signed opinion hash.
+	// Opinion is the signed opinion hash. Under the strict rules, the number of proofs is bound into it.
 	Opinion wire.Hash32
 	// Proofs is the number of eligibility proofs.
 	Proofs int
@@ -105,6 +105,17 @@ type Decoded struct {
 	known bool
 }
 
+// The memory for each layer that an opinion rewrites, and for each block that it supports there and may have invented.
+const layerBytes, supportBytes = 9, 128
+
+// Size returns about how many bytes the votes need in the Tortoise. It is 0 if another ballot has the same opinion.
+func (d *Decoded) Size() int {
+	if d.votes == nil {
+		return 0
+	}
+	return len(d.votes.votes)*layerBytes + d.votes.supports*supportBytes
+}
+
 // Decode decodes the votes of a ballot and compares them with the signed opinion (spec
 // 06 §9.5). It does not change the state. All errors are a *RuleError.
 func (t *Tortoise) Decode(b *Ballot) (*Decoded, error) { return (&Trial{t: t}).Decode(b) }
@@ -124,7 +135,7 @@ func (r *Trial) decode(b *Ballot, d *Decoded) (err error) {
 		return violation(RuleCannotDecode, "layer %d is evicted", b.Layer)
 	}
 	if d.ballot, d.known = r.ballot(&b.ID); d.known {
-		if d.ballot.opinion.hash != b.Opinion {
+		if d.ballot.opinion.hash != t.opinionOf(b) {
 			return violation(RuleOpinionMismatch, "ballot %s is known with another", b.ID)
 		}
 		return nil
@@ -149,7 +160,7 @@ func (r *Trial) decode(b *Ballot, d *Decoded) (err error) {
 	if baseErr != nil && !t.recovering {
 		return baseErr
 	}
-	if fresh.opinion = r.opinion(b.Layer, b.Opinion); fresh.opinion == nil {
+	if fresh.opinion = r.opinion(b.Layer, t.opinionOf(b)); fresh.opinion == nil {
 		d.votes, err = t.decodeChecked(b, base)
 	}
 	return err
@@ -161,7 +172,7 @@ func (t *Tortoise) decodeChecked(b *Ballot, base *opinion) (*decoded, error) {
 	if t.recovering {
 		votes, err := t.decodeStored(b, base)
 		if err == nil {
-			votes.hash = b.Opinion
+			votes.hash = t.opinionOf(b)
 		}
 		return votes, err
 	}
@@ -172,8 +183,8 @@ func (t *Tortoise) decodeChecked(b *Ballot, base *opinion) (*decoded, error) {
 	if votes.from <= t.evicted {
 		return nil, violation(RuleOutsideWindow, "layer %d, evicted %d", votes.from, t.evicted)
 	}
-	if votes.hash != b.Opinion {
-		return nil, violation(RuleOpinionMismatch, "ballot %s: %s, signed %s", b.ID, votes.hash, b.Opinion)
+	if votes.hash != t.opinionOf(b) {
+		return nil, violation(RuleOpinionMismatch, "ballot %s: %s, signed %s", b.ID, votes.hash, t.opinionOf(b))
 	}
 	return votes, nil
 }

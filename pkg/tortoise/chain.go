@@ -16,6 +16,12 @@ type layerVote struct {
 	support []*block
 }
 
+// The votes without support, which all chains share.
+var (
+	againstAll = &layerVote{}
+	abstention = &layerVote{abstain: true}
+)
+
 // hash returns the opinion hash after the layer (spec 06 §9.3).
 func (v *layerVote) hash(prev wire.Hash32, hasPrev bool, buf []byte) (wire.Hash32, []byte) {
 	buf = startOpinion(buf, prev, hasPrev)

@@ -101,6 +101,8 @@ type decoded struct {
 	hash  wire.Hash32
 	// from is the lowest layer with a difference.
 	from wire.LayerID
+	// supports is the number of supported blocks in the votes that differ from the base's.
+	supports int
 }
 
 // decodeVotes applies a difference to a base for a ballot in layer at, which must be
@@ -121,21 +123,29 @@ func (t *Tortoise) decodeVotes(base *opinion, votes *wire.Votes, at, low wire.La
 	var here exceptions
 	for layer := d.start; layer < at; layer++ {
 		here, list = list.of(layer)
-		if layer >= base.end {
-			d.votes = append(d.votes, t.newVote(here))
-			continue
-		}
-		if len(here) == 0 {
-			continue
-		}
-		vote, err := t.changeVote(d.votes[layer-d.start], here)
-		if err != nil {
+		if err := t.applyExceptions(d, layer, here); err != nil {
 			return nil, err
 		}
-		d.votes[layer-d.start] = vote
 	}
 	t.hashVotes(d)
 	return d, nil
+}
+
+// applyExceptions sets the vote on a layer. The votes on all earlier layers are set.
+func (t *Tortoise) applyExceptions(d *decoded, layer wire.LayerID, here exceptions) error {
+	if layer >= d.base.end {
+		d.votes = append(d.votes, againstAll)
+	}
+	if len(here) == 0 {
+		return nil
+	}
+	vote, err := t.changeVote(d.votes[layer-d.start], here)
+	if err != nil {
+		return err
+	}
+	d.votes[layer-d.start] = vote
+	d.supports += len(vote.support)
+	return t.checkSupport(layer, vote)
 }
 
 // copyBase copies the base's votes from start on, oldest first.
@@ -165,26 +175,11 @@ func (t *Tortoise) hashVotes(d *decoded) {
 	d.hash = hash
 }
 
-// newVote returns the vote on a layer without a vote in the base.
-func (t *Tortoise) newVote(here exceptions) *layerVote {
-	vote := new(layerVote)
-	for _, e := range here {
-		switch {
-		case e.abstain:
-			vote.abstain = true
-		case e.support:
-			vote.support = append(vote.support, t.voted(e.vote))
-		}
-	}
-	slices.SortFunc(vote.support, compareBlocks)
-	return vote
-}
-
 // changeVote returns a base's vote with differences. An abstention is retained even
 // with supported blocks, as the protocol requires.
 func (t *Tortoise) changeVote(old *layerVote, here exceptions) (*layerVote, error) {
 	if here[0].abstain {
-		return &layerVote{abstain: true}, nil
+		return abstention, nil
 	}
 	vote := &layerVote{abstain: old.abstain, support: make([]*block, 0, len(old.support)+len(here))}
 	for _, b := range old.support {
@@ -200,8 +195,14 @@ func (t *Tortoise) changeVote(old *layerVote, here exceptions) (*layerVote, erro
 			vote.support = append(vote.support, t.voted(e.vote))
 		}
 	}
-	slices.SortFunc(vote.support, compareBlocks)
-	return vote, nil
+	switch {
+	case len(vote.support) > 0:
+		slices.SortFunc(vote.support, compareBlocks)
+		return vote, nil
+	case vote.abstain:
+		return abstention, nil
+	}
+	return againstAll, nil
 }
 
 // voted returns the block of a vote: the registered one if there is one.

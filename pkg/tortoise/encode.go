@@ -235,6 +235,9 @@ func (e *encoder) localVotes(l *layer) ([]int8, error) {
 			local.votes[i] = vote
 			local.missing = local.missing || !ok
 		}
+		if e.t.params.Strict.InLayer(l.id) {
+			supportOnlyFirst(local.votes)
+		}
 	}
 	if local.missing {
 		return nil, violation(RuleCoinMissing, "layer %d", e.current-1)

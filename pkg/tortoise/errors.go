@@ -25,6 +25,8 @@ const (
 	RuleAbstainConflict Rule = "abstain_conflict"
 	// RuleAgainstWrongHeight: a vote is withdrawn from a block with another height.
 	RuleAgainstWrongHeight Rule = "against_wrong_height"
+	// RuleSeveralBlocks: the votes support more than one block of a strict layer (spec 10 §4).
+	RuleSeveralBlocks Rule = "several_blocks"
 	// RuleBallotExists: the ballot is stored already.
 	RuleBallotExists Rule = "ballot_exists"
 	// RuleNoEligibility: the first ballot of an epoch has no slots.

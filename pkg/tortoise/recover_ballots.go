@@ -23,7 +23,7 @@ func (t *Tortoise) recoverBallots(r Reader, id wire.LayerID, absent references, 
 			absent.read(r, b.Ref)
 			absent.resolve(b)
 		}
-		opinionIsUnknown := id > t.evicted+1 && l.knownOpinion(b.Opinion) == nil
+		opinionIsUnknown := id > t.evicted+1 && l.knownOpinion(t.opinionOf(b)) == nil
 		if opinionIsUnknown && !t.reproduces(b) {
 			t.findVotes(r, b, ballots[i+1:])
 		}
@@ -73,7 +73,7 @@ func (t *Tortoise) prepare(r Reader, ballots []Ballot, memory *recoveryMemory) {
 // which they were accepted, and only the first one's votes were checked (spec 06 §9.5 step 6).
 func (t *Tortoise) findVotes(r Reader, b *Ballot, others []Ballot) {
 	for i := range others {
-		if others[i].Opinion != b.Opinion {
+		if t.opinionOf(&others[i]) != t.opinionOf(b) {
 			continue
 		}
 		if other, ok := r.Ballot(others[i].ID); ok && t.reproduces(&other) {
@@ -90,7 +90,7 @@ func (t *Tortoise) reproduces(b *Ballot) bool {
 		return false
 	}
 	votes, err := t.decodeStored(b, base)
-	return err == nil && votes.hash == b.Opinion
+	return err == nil && votes.hash == t.opinionOf(b)
 }
 
 // decodeStored decodes votes of which some may be on layers that are evicted by now. If the ballot agreed with this
@@ -101,7 +101,7 @@ func (t *Tortoise) decodeStored(b *Ballot, base *opinion) (*decoded, error) {
 	if err != nil {
 		return votes, err
 	}
-	needsNoRepair := votes.hash == b.Opinion || votes.start > first || b.Layer == first
+	needsNoRepair := votes.hash == t.opinionOf(b) || votes.start > first || b.Layer == first
 	if needsNoRepair {
 		return votes, nil
 	}
@@ -111,7 +111,7 @@ func (t *Tortoise) decodeStored(b *Ballot, base *opinion) (*decoded, error) {
 	window.base.hash = t.before
 	window.base.hasHash = true
 	t.hashVotes(window)
-	if window.hash == b.Opinion {
+	if window.hash == t.opinionOf(b) {
 		return window, nil
 	}
 	return votes, nil

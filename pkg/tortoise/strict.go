@@ -184,3 +184,26 @@ func (t *Tortoise) countWaiting(target wire.EpochID) {
 		t.retry = slices.DeleteFunc(t.retry, func(p place) bool { return t.epochOf(p.layer) == target && t.count(p) })
 	}
 }
+
+// opinionOf returns the hash that the votes of a ballot must have. A copy with fewer proofs thus has wrong votes.
+func (t *Tortoise) opinionOf(b *Ballot) wire.Hash32 {
+	return t.params.Strict.BindProofs(b.Layer, b.Opinion, b.Proofs)
+}
+
+// checkSupport refuses a vote for several blocks of a strict layer. Each ballot could otherwise add invented blocks to
+// those of its base, so that the memory would grow with the square of the ballots (spec 10 §4).
+func (t *Tortoise) checkSupport(layer wire.LayerID, vote *layerVote) error {
+	if len(vote.support) > 1 && t.params.Strict.InLayer(layer) {
+		return violation(RuleSeveralBlocks, "%d in layer %d", len(vote.support), layer)
+	}
+	return nil
+}
+
+// supportOnlyFirst turns the support for any further block of a layer into a vote against it.
+func supportOnlyFirst(votes []int8) {
+	for i := slices.Index(votes, support) + 1; i < len(votes); i++ {
+		if votes[i] == support {
+			votes[i] = against
+		}
+	}
+}

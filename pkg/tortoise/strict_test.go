@@ -190,3 +190,58 @@ func TestStrict_RestartRemembersDeclarationsOfEvictedLayers(t *testing.T) {
 	require.Greater(t, after.evicted, wire.LayerID(strictFirst))
 	require.Equal(t, strict.Contradicted, after.Claim(strictEpoch, wire.ATXID{0}, fairSlots))
 }
+
+func TestStrict_BallotWithOtherProofsHasWrongVotes(t *testing.T) {
+	const proofs = 5
+	tortoise := strictTortoise(t, 1)
+	for atx := range byte(2) { // the second ballot has an opinion that is known
+		b := firstBallot(atx, strictFirst+1, EpochData{Beacon: strictBeacon, Slots: fairSlots})
+		b.Opinion = tortoise.params.Strict.BindProofs(b.Layer, b.Opinion, proofs)
+		for _, b.Proofs = range []int{1, proofs - 1, proofs + 1} {
+			require.ErrorIs(t, tortoise.OnBallot(b), &RuleError{Rule: RuleOpinionMismatch})
+		}
+		b.Proofs = proofs
+		require.NoError(t, tortoise.OnBallot(b))
+	}
+}
+
+func TestStrict_BallotCannotAddToTheBlocksOfItsBase(t *testing.T) {
+	for from, isValid := range map[wire.EpochID]bool{0: true, 1: false} {
+		tortoise := strictTortoise(t, from)
+		var pile []wire.Vote
+		var base wire.BallotID
+		add := func(layer wire.LayerID) error {
+			invented := wire.Vote{ID: wire.BlockID{byte(layer)}, LayerID: strictFirst}
+			pile = append(pile, invented)
+			b := firstBallot(0, layer, EpochData{Beacon: strictBeacon, Slots: fairSlots})
+			b.Votes = wire.Votes{Base: base, Support: []wire.Vote{invented}}
+			b.Opinion = OpinionHash(new(OpinionHash(nil, false, nil)), false, pile)
+			for range layer - strictFirst - 1 {
+				b.Opinion = OpinionHash(&b.Opinion, false, nil)
+			}
+			base = b.ID
+			return tortoise.OnBallot(b)
+		}
+		require.NoError(t, add(strictFirst+4))
+		if isValid {
+			require.NoError(t, add(strictFirst+5))
+		} else {
+			require.ErrorIs(t, add(strictFirst+5), &RuleError{Rule: RuleSeveralBlocks})
+		}
+	}
+}
+
+func TestStrict_CoinSupportsOneOfTwoUndecidedBlocks(t *testing.T) {
+	blocks := []wire.Vote{{ID: wire.BlockID{1}, LayerID: strictFirst}, {ID: wire.BlockID{2}, LayerID: strictFirst}}
+	for from, supported := range map[wire.EpochID]int{0: 2, 1: 1} {
+		tortoise := strictTortoise(t, from)
+		for _, b := range blocks {
+			tortoise.OnBlock(b)
+		}
+		tortoise.OnWeakCoin(strictLast-1, true)
+		tortoise.Tally(strictLast)
+		opinion, err := tortoise.EncodeVotes(strictLast)
+		require.NoError(t, err)
+		require.Equal(t, blocks[:supported], opinion.Votes.Support)
+	}
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -101,6 +102,8 @@ func (v *voter) ballot(change func(*wire.Ballot)) (wire.Hash32, []byte) {
 	}
 	b.OpinionHash = opinion
 	change(b)
+	rules := strict.Of(&v.w.params)
+	b.OpinionHash = rules.BindProofs(b.Layer, b.OpinionHash, len(b.EligibilityProofs))
 	id := v.w.params.Genesis.ID()
 	body := append(append([]byte{}, id[:]...), byte(signing.Ballot))
 	b.Signature = wire.EdSignature(ed25519.Sign(ed25519.NewKeyFromSeed(v.seed[:]), append(body, b.SignedBytes()...)))

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -180,8 +181,15 @@ func (s *identity) firstBallot(d declaration, layer wire.LayerID, draws []draw) 
 	return p
 }
 
+// bindProofs binds the number of a ballot's proofs into its opinion hash, or takes it out again.
+func (n *honestNetwork) bindProofs(b *wire.Ballot) wire.Hash32 {
+	rules := strict.Of(&n.params)
+	return rules.BindProofs(b.Layer, b.OpinionHash, len(b.EligibilityProofs))
+}
+
 // seal signs a proposal, and serves it.
 func (s *identity) seal(p *wire.Proposal) *wire.Proposal {
+	p.OpinionHash = s.bindProofs(&p.Ballot)
 	p.Ballot.Signature = s.sign(signing.Ballot, p.Ballot.SignedBytes())
 	p.Signature = s.sign(signing.Proposal, p.SignedBytes())
 	s.objects.put(wire.Pad32(p.Ballot.ID()), &p.Ballot)

@@ -37,7 +37,7 @@ func (t *turn) propose(s *identity, d declaration, draws []draw, meshHash wire.H
 	}
 	p := s.firstBallot(d, t.layer, draws)
 	p.Votes = t.honest.Votes
-	p.OpinionHash = t.honest.OpinionHash
+	p.OpinionHash = t.bindProofs(&t.honest.Ballot)
 	p.MeshHash = meshHash
 	s.publish(peer.TopicProposal, s.seal(p))
 }

@@ -206,6 +206,9 @@ func (v *ballotValidation) VerifyVRF(node wire.NodeID, message []byte, proof *wi
 
 // StoreBallot implements proposal.World: the ballot is counted after it is stored.
 func (v *ballotValidation) StoreBallot(valid *proposal.Valid) (proposal.Stored, error) {
+	if err := v.payForVotes(valid); err != nil {
+		return proposal.Stored{}, err
+	}
 	pending := v.newPending(valid)
 	err := v.engine.writer.put(v.ctx, pending)
 	if errors.Is(err, errSetEvicted) {

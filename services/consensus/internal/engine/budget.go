@@ -131,3 +131,11 @@ func (b *budget) addSponsors(now wire.LayerID, ballot *wire.Ballot, missing wire
 		b.sponsors.Add(missingID, sponsors)
 	}
 }
+
+// sponsorsOf returns the ATXs whose ballots depend on a missing ballot.
+func (b *budget) sponsorsOf(now wire.LayerID, missing wire.BallotID) []wire.ATXID {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.renewIfNewLayer(now)
+	return peek(b.sponsors, wire.Pad32(missing))
+}

@@ -152,6 +152,9 @@ func (l *link) VerifyVRF(_ wire.NodeID, message []byte, proof *wire.VrfSignature
 
 // StoreBallot implements proposal.World.
 func (l *link) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
+	if err := l.payForVotes(v); err != nil {
+		return proposal.Stored{}, err
+	}
 	l.engine.mu.RLock()
 	l.trial.Add(l.votes)
 	l.engine.mu.RUnlock()

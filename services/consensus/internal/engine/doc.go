@@ -15,7 +15,8 @@
 //
 // # Further terms
 //
-//   - A ballot's sponsors are the ATXs whose ballots depend on it. Their budgets can pay for its active set.
+//   - A ballot's sponsors are the ATXs whose ballots depend on it. Their budgets can pay for its active set, and
+//     their allowances for the memory of its votes.
 //   - A ballot is unservable while a new node cannot validate it, because it depends on a pruned active set.
 //   - A chain is a list of fetched ballots that build on each other, and a link is the validation of one of them. They
 //     are validated in a trial, a view of the tortoise that also has the earlier links.

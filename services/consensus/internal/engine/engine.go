@@ -69,6 +69,7 @@ type Engine struct {
 	Oracle       *Oracle
 	Beacons      *beacons.Service
 	budget       budget
+	allowances   allowances
 	refusals     refusals
 	detector     *detector
 	writer       *writer

@@ -55,6 +55,7 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 			Layer: layer, Atx: m.atx, Smesher: m.node, Opinion: *opinion,
 			Slots: m.schedule[layer], Txs: txs[i], MeshHash: meshHash,
 		}
+		draft.Opinion.Hash = b.strict.BindProofs(layer, opinion.Hash, len(draft.Slots))
 		if wire.IsZero(m.reference) {
 			draft.Epoch = &wire.EpochData{ActiveSetHash: e.set.Hash, Beacon: m.beacon, EligibilityCount: m.slots}
 		} else {
