@@ -201,7 +201,7 @@ func (t *activations) ATXsByID(_ context.Context, ids []wire.ATXID) (out []read.
 	defer t.node.net.lock()()
 	for _, id := range ids {
 		if a := t.stored[id]; a != nil {
-			out = append(out, read.ATX{ID: id, PublishEpoch: a.publish})
+			out = append(out, read.ATX{ID: id, PublishEpoch: a.publish, Node: a.owner.id})
 		}
 	}
 	return out, nil

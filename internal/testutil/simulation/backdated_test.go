@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
@@ -44,6 +45,7 @@ func (f *forgery) Parts(hint wire.Hint, keys []wire.Hash32, offset, length int) 
 // addEpoch gives each layer in the epoch of an ATX a block that pays only that ATX, and votes for those blocks.
 func (f *forgery) addEpoch(a *activation) {
 	p := &f.net.params
+	rules := strict.Of(p)
 	epoch := a.publish + 1
 	declared := &wire.EpochData{
 		Beacon: bootstrap.DeriveBeacon(serverKey, epoch), EligibilityCount: p.LayersPerEpoch * p.LayerAverageSize * 3 / 4,
@@ -54,8 +56,10 @@ func (f *forgery) addEpoch(a *activation) {
 	}
 	schedule := proposal.Schedule(proofs, epoch, p.LayersPerEpoch)
 	for layer := p.FirstLayer(epoch); p.Epoch(layer) == epoch; layer++ {
+		signed := f.next
+		signed.Hash = rules.BindProofs(layer, signed.Hash, len(schedule[layer]))
 		build := proposal.NewBuild(proposal.Draft{
-			Layer: layer, Atx: a.id, Smesher: a.owner.id, Epoch: declared, Opinion: f.next, Slots: schedule[layer],
+			Layer: layer, Atx: a.id, Smesher: a.owner.id, Epoch: declared, Opinion: signed, Slots: schedule[layer],
 		})
 		build.SignBallot(a.owner.forge(signing.RequestOf(signing.Ballot, build.BallotBytes())))
 		ballot := &build.Sign(wire.EdSignature{}).Ballot

@@ -32,7 +32,7 @@ type identity struct {
 func (n *node) addIdentity(units uint32) *identity {
 	w := n.net
 	i := &identity{net: w, host: n, units: units, signed: make(map[signing.Slot]wire.Hash32)}
-	binary.LittleEndian.PutUint64(i.seed[:], w.seed)
+	binary.LittleEndian.PutUint64(i.seed[:], w.seed%keySets)
 	i.seed[31] = byte(len(w.everyone))
 	i.key = signing.NewKey(i.seed)
 	i.id = i.key.NodeID()
@@ -65,7 +65,7 @@ func (i *identity) forge(r signing.Request) wire.EdSignature {
 func (i *identity) prove(message []byte) wire.VrfSignature {
 	var proof wire.VrfSignature
 	if codec.Decode(message, new(vrf.VotingMessage)) == nil {
-		proof = vrf.Prove(i.seed, message)
+		proof = i.proveOnce(message)
 	} else {
 		proof = i.net.hashProof(i.id, message)
 	}
@@ -73,8 +73,23 @@ func (i *identity) prove(message []byte) wire.VrfSignature {
 	return proof
 }
 
+// keySets is the number of different sets of keys. Networks with the same keys share the proofs in realProofs.
+const keySets = 4
+
+var realProofs sync.Map
+
+func (i *identity) proveOnce(message []byte) wire.VrfSignature {
+	key := wire.Sum(i.id[:], message)
+	proof, known := realProofs.Load(key)
+	if !known {
+		proof = vrf.Prove(i.seed, message)
+		realProofs.Store(key, proof)
+	}
+	return proof.(wire.VrfSignature)
+}
+
 func (w *network) hashProof(id wire.NodeID, message []byte) (proof wire.VrfSignature) {
-	hash := wire.Sum(id[:], message)
+	hash := wire.Sum(binary.LittleEndian.AppendUint64(nil, w.seed), id[:], message)
 	copy(proof[:], slices.Repeat(hash[:], 3))
 	if w.params.StrictFrom > 0 { // the proof must begin with a point of prime order, as any public key is
 		point := signing.NewKey(hash).NodeID()

@@ -18,13 +18,18 @@ import (
 // day is the default number of layers in an epoch, and hour the number of layers in an hour.
 const day, hour = 288, 12
 
+var (
+	launchStrict         = launch.Options{Name: "simulation", Now: time.Now}
+	launchForGoSpacemesh = launch.Options{Name: "simulation", Now: time.Now, GoSpacemesh: true}
+)
+
 // launchedParams returns the defaults of `smeshery network create`, with shorter layers and cheap proofs. The window and
 // the exceptions of a ballot are scaled with the epoch.
-func launchedParams(t *testing.T, layers uint32) params.Params {
+func launchedParams(t *testing.T, layers uint32, options launch.Options) params.Params {
 	create := func(flags ...string) params.Params {
 		cfg, _, err := config.Resolve(config.Input{Optional: true, Args: flags})
 		require.NoError(t, err)
-		options := launch.Options{Name: "simulation", Config: cfg, Now: time.Now}
+		options.Config = cfg
 		created, err := launch.Create(t.Context(), filepath.Join(t.TempDir(), "network"), options)
 		require.NoError(t, err)
 		return created.Params
@@ -39,7 +44,7 @@ func launchedParams(t *testing.T, layers uint32) params.Params {
 // launch starts a node with one identity for each number of units. The first two nodes have the services.
 func (w *network) launch(units ...uint32) {
 	w.launched = true
-	w.links = links{latency: 40 * time.Millisecond, jitter: 40 * time.Millisecond, loss: 0.01}
+	w.links = links{latency: 40 * time.Millisecond, jitter: 40 * time.Millisecond}
 	w.wallets = []*wallet{newWallet(1), newWallet(2)}
 	for _, size := range units {
 		w.addNode(0).addIdentity(size * unitWeight)
@@ -131,7 +136,8 @@ func (w *network) awaitPayments(limit int) int {
 	})
 }
 
-// awaitOneLedger waits until all nodes have verified the layers so far, and have the same blocks and accounts.
+// awaitOneLedger waits until all nodes have verified the layers so far, and have the same blocks, accounts and
+// hashes.
 func (w *network) awaitOneLedger(limit int) {
 	since := w.layer
 	w.await(limit, "single ledger", func(n *node) bool {
@@ -141,7 +147,7 @@ func (w *network) awaitOneLedger(limit int) {
 				return false
 			}
 		}
-		return n.verified() > since && n.stalls(w.layer) == nil
+		return n.verified() > since && n.stalls(w.layer) == nil && w.compare(w.running()[0], n) == nil
 	})
 	w.do(func() { w.unhealed = false })
 }

@@ -16,7 +16,7 @@ const shortEpoch = 12
 // each, payments return within three epochs, all nodes end with one ledger, and no final layer is reverted.
 func TestLife(t *testing.T) {
 	needs.Time(t)
-	p := launchedParams(t, shortEpoch)
+	p := launchedParams(t, shortEpoch, launchStrict)
 	for i := range uint64(*seeds) {
 		seed := *first + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -33,6 +33,7 @@ func (w *network) live() {
 	}
 	w.tell("the nodes have %v units", units)
 	w.launch(units...)
+	w.do(func() { w.links.loss = 0.01 })
 	w.do(func() { w.nodes[3].retainEpochs = 2 })
 	w.outage(1, w.nodes[3])
 	events := []func(){w.grow, w.visit, w.leave, w.randomOutage, w.randomOutage, w.randomPartition, w.randomPartition}

@@ -161,13 +161,17 @@ func (p *process) runConsensus() error {
 func (p *process) runGossip() error {
 	defer p.requests.Wait()
 	params := p.net.params
+	interval := params.LayerDuration / 2
+	if p.net.launched { // as by default, a node that lags asks for a certificate before hare has its next output
+		interval = params.LayerDuration / 3
+	}
 	return gossip.Lead(p.ctx, gossip.Config{
 		Fetch:      config.Defaults().Fetch.Fetch,
 		Standalone: p.net.standalone, Network: params,
 		Sync: &gossip.SyncConfig{
 			Network: params,
 			Syncer: settings.Syncer{
-				Interval: params.LayerDuration / 2, EpochEndFraction: 0.5, Threshold: 3,
+				Interval: interval, EpochEndFraction: 0.5, Threshold: 3,
 				GossipDuration: params.LayerDuration, MaxStale: 8 * params.LayerDuration,
 			},
 			ATXSync: settings.ATXSync{

@@ -6,15 +6,20 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/launch"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // story runs a launched network with epochs of some layers.
 func story(t *testing.T, layers uint32, play func(*network)) {
+	storyOf(t, layers, launchStrict, play)
+}
+
+func storyOf(t *testing.T, layers uint32, options launch.Options, play func(*network)) {
 	needs.Time(t)
 	t.Parallel()
-	inNetwork(t, *first, launchedParams(t, layers), play)
+	inNetwork(t, *first, launchedParams(t, layers, options), play)
 }
 
 // passTo runs the network up to the end of a layer.
