@@ -90,6 +90,9 @@ func (n *Network) write() error {
 	}
 	w.yaml(valuesFile, "Values of the Helm chart for each node of the network "+n.Name+".", member)
 	w.yaml(servicesFile, "More values for the one release that also runs the network's services.", n.serviceValues())
+	if s.SecondHost != "" {
+		w.yaml(secondFile, "More values for a release that is the second machine with services.", n.secondValues())
+	}
 	w.file(readmeFile, []byte("# "+n.Name+"\n\n```\n"+n.Summary()+"```\n\n"+n.Guide(".")), nil)
 	w.file(ConfigFile, n.public, nil)
 	return w.err

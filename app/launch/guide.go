@@ -44,7 +44,7 @@ func (n *Network) Summary() string {
 		humanize.IBytes(uint64(math.Floor(provableUnits(&p.Post, p.Poet.CycleGap)))*unit))
 	members := "Smeshery and go-spacemesh"
 	if p.StrictFrom > 0 {
-		members = "Smeshery, which has the strict rules; see --allow-go-spacemesh"
+		members = "Smeshery, with strict rules that have had no outside review; see --allow-go-spacemesh"
 	}
 	fmt.Fprintf(w, "members\t%s\n%s\n", members, n.funds())
 	fmt.Fprintf(w, "register by\t%s: by then the services, two nodes, and an identity with its data must be ready\n",

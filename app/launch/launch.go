@@ -27,6 +27,7 @@ const (
 	certifierFile  = "certifier.yml"
 	valuesFile     = "values.yaml"
 	servicesFile   = "values-services.yaml"
+	secondFile     = "values-second.yaml"
 	readmeFile     = "README.md"
 )
 
@@ -189,7 +190,7 @@ func claimDir(dir string) (undo func() error, _ error) {
 func removeFiles(dir string) (err error) {
 	for _, name := range []string{
 		KeysDir, ConfigFile, CheckpointFile, schedulesFile, vaultsFile, certifierFile, valuesFile, servicesFile,
-		readmeFile,
+		secondFile, readmeFile,
 	} {
 		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
 	}

@@ -113,7 +113,8 @@ func TestCreate_SecondHostHasEveryService(t *testing.T) {
 	require.Contains(t, member.P2P.Bootnodes[1], "/dns4/b.example/tcp/7514/")
 	require.Contains(t, n.Guide(n.dir), "--bootstrap-listener :10021")
 	require.Contains(t, string(n.read(t, "values.yaml")), "http://b.example:10021")
-	require.NotContains(t, string(n.read(t, "values-services.yaml")), SecondPoET)
+	require.NotContains(t, string(n.read(t, servicesFile)), SecondPoET)
+	require.Regexp(t, `(?s)advertise: /dns4/b.example/tcp/7514.*second: \{\}`, string(n.read(t, secondFile)))
 }
 
 func TestCreate_ScalesTimesThatAreNotSet(t *testing.T) {

@@ -66,10 +66,7 @@ func (n *Network) serviceValues() object {
 			poets[p.Name] = object{"phaseShift": p.PhaseShift.String(), "cycleGap": p.CycleGap.String()}
 		}
 	}
-	values := object{
-		"keySecret": n.secretName(), "bootstrap": object{"enabled": true, "signed": true},
-		"bootnodes": object{"instances": bootnodes}, "poets": object{"instances": poets},
-	}
+	values := n.servicesOf(bootnodes, poets)
 	if s.Certifier {
 		values["certifier"] = object{
 			"enabled": true, "url": s.CertifierURL, "publicKey": s.certifierPublicKey(),
@@ -80,6 +77,21 @@ func (n *Network) serviceValues() object {
 		values["bootstrap"].(object)["checkpoint"] = object{"enabled": true}
 	}
 	return object{"networkServices": values}
+}
+
+// secondValues returns the chart's values for the services of the second machine.
+func (n *Network) secondValues() object {
+	last := len(n.services.Bootnodes) - 1
+	bootnodes := object{strconv.Itoa(last): object{"advertise": n.services.multiaddress(last)}}
+	return object{"networkServices": n.servicesOf(bootnodes, object{SecondPoET: object{}})}
+}
+
+// servicesOf returns the values for some bootnodes and PoETs, and for a bootstrap server.
+func (n *Network) servicesOf(bootnodes, poets object) object {
+	return object{
+		"keySecret": n.secretName(), "bootstrap": object{"enabled": true, "signed": true},
+		"bootnodes": object{"instances": bootnodes}, "poets": object{"instances": poets},
+	}
 }
 
 func (s *services) certifierPublicKey() string {
