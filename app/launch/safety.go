@@ -34,6 +34,7 @@ func (n *Network) harden(o *Options) {
 
 const costOfGoSpacemesh = `go-spacemesh can join, so the network has no strict rules. One participant can then:
   - get the full weight with a thousandth of the data, by repeating one label in its PoST proof
+  - get the full weight with three quarters of the data, by trying 256 times with one proof of work
   - get ten times the weight, with a private PoET that runs for ten epochs
   - take half of the rewards with a twentieth of the weight, by drawing eight times and choosing its slots
   - empty each layer with less than a hundredth of the weight, by claiming a false state

@@ -37,7 +37,7 @@ type Effects struct {
 	Blob    []byte
 	Version uint8
 	Posts   []Post
-	// Weak: a proof of Row has post.WeakIndices, which the network permits in that epoch.
+	// Weak: a proof of Row is weak (post.Proof.IsWeak), which the network permits in that epoch.
 	Weak bool
 	// Marriage is set only for marriage ATXs.
 	Marriage *MarriageChange

@@ -3,6 +3,7 @@ package atx
 import (
 	"errors"
 
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -60,7 +61,7 @@ func (r *Rules) wellFormed(m *Message, current wire.EpochID, proofs Proofs) erro
 	}
 	m.weak = r.Params.hasWeakPost(m)
 	if m.weak && r.Params.Strict.InEpoch(m.PublishEpoch()) {
-		return violation(RuleWeakPost, "its indices repeat, or are beyond its data")
+		return violation(RuleWeakPost, "%s", post.Weakness)
 	}
 	var err error
 	if m.V1 != nil {

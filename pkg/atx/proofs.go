@@ -88,11 +88,11 @@ func (s PostVerifier) Nonces(claims []post.NonceClaim) ([]bool, error) {
 	return valid, nil
 }
 
-// hasWeakPost reports whether a proof of a message has post.WeakIndices. That is no part of Proofs, whose findings can
-// be evidence of malfeasance, also about old ATXs.
+// hasWeakPost reports whether a proof of a message is weak. That is no part of Proofs, whose findings can be
+// evidence of malfeasance, also about old ATXs.
 func (p *Params) hasWeakPost(m *Message) bool {
 	weak := func(proof *wire.PostV1, units uint32) bool {
-		return proof != nil && post.WeakIndices(proof.Indices, p.K2, units, p.LabelsPerUnit)
+		return proof != nil && post.Proof{Indices: proof.Indices, Pow: proof.Pow}.IsWeak(p.K2, units, p.LabelsPerUnit)
 	}
 	if a := m.V1; a != nil {
 		return weak(a.InitialPost, a.NumUnits) || a.NIPost != nil && weak(a.NIPost.Post, a.NumUnits)

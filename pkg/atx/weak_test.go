@@ -17,6 +17,9 @@ func TestProcess_RejectsWeakPostsFromTheEpochOfTheRule(t *testing.T) {
 		return wire.PostV1{Indices: post.PackIndices(indices, post.IndexBits(units))}
 	}
 	honest := proof(99, 0, 7)
+	honest.Pow = post.MaxPow
+	topByte := honest
+	topByte.Pow = post.MaxPow + 1
 	blob := func(version uint8, initial, regular wire.PostV1) []byte {
 		if version == Version1 {
 			return signV1(initialV1(func(a *wire.ActivationTxV1) { a.InitialPost, a.NIPost.Post = &initial, &regular }))
@@ -32,7 +35,7 @@ func TestProcess_RejectsWeakPostsFromTheEpochOfTheRule(t *testing.T) {
 			w.Params.K2 = 3
 			w.Params.Strict.From = from
 			require.ErrorIs(t, w.gossip(t, blob(version, honest, honest)).Err, ErrMissing, "it lacks its PoET proof")
-			for _, weak := range []wire.PostV1{proof(7, 7, 7), proof(7, 0, 7), proof(0, 1, units)} {
+			for _, weak := range []wire.PostV1{proof(7, 7, 7), proof(7, 0, 7), proof(0, 1, units), topByte} {
 				for _, raw := range [][]byte{blob(version, honest, weak), blob(version, weak, honest)} {
 					out := w.gossip(t, raw)
 					require.Equal(t, applies, RuleOf(out.Err) == RuleWeakPost, "version %d from %d", version, from)
@@ -45,11 +48,13 @@ func TestProcess_RejectsWeakPostsFromTheEpochOfTheRule(t *testing.T) {
 }
 
 func TestProcess_MarksWeakPostsWithoutTheRule(t *testing.T) {
-	for second, weak := range map[uint64]bool{7: true, 8: false} {
+	type choice struct{ secondIndex, pow uint64 }
+	for c, weak := range map[choice]bool{{7, 0}: true, {8, post.MaxPow}: false, {8, post.MaxPow + 1}: true} {
 		w := hostileWorld(Version1)
 		w.Params.K2 = 2
 		a := initialV1(func(a *wire.ActivationTxV1) {
-			a.NIPost.Post.Indices = post.PackIndices([]uint64{7, second}, post.IndexBits(100))
+			a.NIPost.Post.Indices = post.PackIndices([]uint64{7, c.secondIndex}, post.IndexBits(100))
+			a.NIPost.Post.Pow = c.pow
 		})
 		w.state.poets[a.NIPost.PostMetadata.PoetRef()] = PoetProof{Statement: a.NIPostChallengeV1.Hash(), Leaves: 1}
 		out := w.gossip(t, signV1(a))

@@ -50,10 +50,9 @@ func UnpackIndex(packed []byte, width, ordinal int) (index uint64, ok bool) {
 	return index, true
 }
 
-// WeakIndices reports whether the k2 packed indices of a proof repeat a label, or name one beyond the data. Such a
-// proof is valid (spec 02 §9.4), but needs only a small part of the data, and no honest prover makes it. Indices that
-// cannot be unpacked are left to the verification.
-func WeakIndices(packed []byte, k2, numUnits uint32, labelsPerUnit uint64) bool {
+// hasWeakIndices reports whether the k2 packed indices of a proof repeat a label, or name one beyond the data. Indices
+// that cannot be unpacked are left to the verification.
+func hasWeakIndices(packed []byte, k2, numUnits uint32, labelsPerUnit uint64) bool {
 	numLabels, ok := NumLabels(numUnits, labelsPerUnit)
 	width := IndexBits(numLabels)
 	malformed := !ok || numLabels == 0 || uint64(len(packed)) != PackedLen(uint64(k2), width)

@@ -30,7 +30,7 @@ func PowInput(pow uint64, group uint32, challenge [8]byte, id wire.NodeID) (in [
 func PowMeets(hash, scaled [32]byte) bool { return bytes.Compare(hash[:], scaled[:]) < 0 }
 
 // MaxPow is the largest pow that a prover may use: solutions have 56 bits. Verification
-// accepts larger ones (spec 02 §7.5).
+// accepts larger ones (spec 02 §7.5), but their proofs are weak.
 const MaxPow = 1<<56 - 1
 
 // PowTask is one nonce group's proof of work: find pow ≤ MaxPow whose hash is

@@ -10,6 +10,16 @@ import (
 // group.
 type Proof shared.Proof
 
+// Weakness says what IsWeak finds, for errors.
+const Weakness = "its indices repeat or are beyond its data, or its k2pow has more than 56 bits"
+
+// IsWeak reports whether a proof could have been made with only a part of the data. Such a proof is valid (spec 02
+// §9.4), but no honest prover makes it. Either it counts labels that it does not have, or it uses the top byte of its
+// Pow: RandomX does not hash that byte, but the ciphers depend on it, so one proof of work would give 256 tries.
+func (p Proof) IsWeak(k2, numUnits uint32, labelsPerUnit uint64) bool {
+	return p.Pow > MaxPow || hasWeakIndices(p.Indices, k2, numUnits, labelsPerUnit)
+}
+
 // Statement has the public inputs of a proof (spec 02 §9.1).
 type Statement struct {
 	NodeID        wire.NodeID

@@ -197,8 +197,8 @@ func (c *Certifier) awaitTurn(r *http.Request) error {
 
 // verify verifies all indices of a proof. It refuses weak ones in any network, because no consensus depends on that.
 func (c *Certifier) verify(r *http.Request, task *post.Task) error {
-	if p := &c.deps.Params; post.WeakIndices(task.Proof.Indices, p.K2, task.Statement.NumUnits, p.LabelsPerUnit) {
-		return refuse(http.StatusForbidden, "invalid proof: its indices repeat, or are beyond its data")
+	if p := &c.deps.Params; task.Proof.IsWeak(p.K2, task.Statement.NumUnits, p.LabelsPerUnit) {
+		return refuse(http.StatusForbidden, "invalid proof: %s", post.Weakness)
 	}
 	if err := c.awaitTurn(r); err != nil {
 		return err

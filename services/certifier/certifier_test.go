@@ -189,16 +189,21 @@ func TestCertifier_OneAddressBlocksNoOther(t *testing.T) {
 	})
 }
 
-func TestCertifier_RefusesRepeatedIndices(t *testing.T) {
-	p := recorded(t)
-	var weak post.Proof
-	require.NoError(t, json.Unmarshal([]byte(p.ProofJSON), &weak))
-	clear(weak.Indices)
-	raw, err := json.Marshal(&weak)
-	require.NoError(t, err)
-	_, h := certifier(t, &p, func(*post.Task) error { return nil })
-	w := post1(h, "application/json", `{"proof":`+string(raw)+`,"metadata":`+p.MetadataJSON+`}`)
-	require.Equal(t, http.StatusForbidden, w.Code, w.Body)
+func TestCertifier_RefusesWeakProofs(t *testing.T) {
+	for name, weaken := range map[string]func(*post.Proof){
+		"repeated indices": func(proof *post.Proof) { clear(proof.Indices) },
+		"top byte":         func(proof *post.Proof) { proof.Pow |= 1 << 56 },
+	} {
+		p := recorded(t)
+		var weak post.Proof
+		require.NoError(t, json.Unmarshal([]byte(p.ProofJSON), &weak))
+		weaken(&weak)
+		raw, err := json.Marshal(&weak)
+		require.NoError(t, err)
+		_, h := certifier(t, &p, func(*post.Task) error { return nil })
+		w := post1(h, "application/json", `{"proof":`+string(raw)+`,"metadata":`+p.MetadataJSON+`}`)
+		require.Equal(t, http.StatusForbidden, w.Code, name)
+	}
 }
 
 func TestSettings_NameWhatIsWrong(t *testing.T) {

@@ -184,3 +184,16 @@ func TestBuffers_LimitMemory(t *testing.T) {
 		require.Zero(t, size%post.ScanChunk)
 	}
 }
+
+// topByteSolver returns the solution of trivialSolver, with bits that RandomX does not hash.
+type topByteSolver struct{ trivialSolver }
+
+func (topByteSolver) Solve(context.Context, post.PowTask) (uint64, error) { return 0xff<<56 | 7, nil }
+
+func TestProve_DropsTheTopByteOfASolution(t *testing.T) {
+	dir, opts := initialized(t)
+	cfg := ProveConfig{Params: opts.Params, Nonces: 16, Threads: 1, Solver: topByteSolver{}}
+	proof, _, err := Prove(t.Context(), At(dir), wire.Hash32{1}, cfg)
+	require.NoError(t, err)
+	require.EqualValues(t, 7, proof.Pow)
+}

@@ -69,6 +69,7 @@ func (p *prover) Solve(ctx context.Context, group uint32, remote bool) error {
 		solver = p.cfg.Remote
 	}
 	pow, err := solver.Solve(ctx, task)
+	pow &= post.MaxPow // another machine may have set the top byte, which solves nothing and makes the proof weak
 	if err == nil && p.cfg.Pow != nil {
 		var ok bool
 		if ok, err = task.Check(p.cfg.Pow, pow); err == nil && !ok {

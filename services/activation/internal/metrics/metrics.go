@@ -70,7 +70,7 @@ func New(r prometheus.Registerer) *Metrics {
 			"Batches validated again because another one was stored first."),
 		Signing: counter("signatures_total", "Signatures requested, by kind of slot and outcome.", "slot", "outcome"),
 		WeakPosts: metric.Counter(r, prefix+"weak_posts_total",
-			"Accepted ATXs whose PoST proof repeats a label, or names one beyond its data."),
+			"Accepted ATXs whose PoST proof repeats a label, names one beyond its data, or has a k2pow above 56 bits."),
 		Attacks: attacks.NewReporter(r, "activation"),
 		Audited: metric.Counter(r, prefix+"audit_total", "Audit events written."),
 		Held:    metric.Gauge(r, prefix+"identities", "Identities held under a lease."),

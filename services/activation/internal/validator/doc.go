@@ -12,5 +12,5 @@
 //
 // Gossip is validated only while the node is listening, which means that it has what new ATXs build on. A preserved ATX
 // was kept through a checkpoint or an import, and is validated again at the start. An outcome's Effects are what it
-// stores. A weak PoST proof repeats a label, or names a label beyond its data.
+// stores. A weak PoST proof needs only a part of its data (post.Proof.IsWeak).
 package validator

@@ -139,6 +139,7 @@ func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, due, dead
 // validateProof returns errUnusableProof if the network would reject the proof, or the VRF nonce of its data.
 func (w *worker) validateProof(ctx context.Context, challenge wire.Hash32, proof *PostProof) error {
 	data := &proof.Info
+	made := post.Proof{Indices: proof.Post.Indices, Pow: proof.Post.Pow}
 	switch {
 	case data.Node != w.id:
 		return fmt.Errorf("%w: it is of identity %v", errUnusableProof, data.Node)
@@ -146,6 +147,8 @@ func (w *worker) validateProof(ctx context.Context, challenge wire.Hash32, proof
 		return fmt.Errorf("%w: the data has no VRF nonce", errUnusableProof)
 	case data.LabelsPerUnit != w.cfg.Network.Post.LabelsPerUnit:
 		return fmt.Errorf("%w: the data has %d labels per unit", errUnusableProof, data.LabelsPerUnit)
+	case made.IsWeak(w.cfg.Network.Post.K2, data.Units, data.LabelsPerUnit):
+		return fmt.Errorf("%w: %s", errUnusableProof, post.Weakness)
 	}
 	validNonce, err := w.deps.PostVerifier.Nonces([]post.NonceClaim{{
 		NodeID:        w.id,

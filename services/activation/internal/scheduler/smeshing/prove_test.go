@@ -37,3 +37,12 @@ func TestPostProofs_NeedAValidVRFNonce(t *testing.T) {
 	internal := errors.New("out of memory")
 	require.Equal(t, internal, usable(nonceVerifier{err: internal}))
 }
+
+// A strict network would reject the ATX, which has used the only signature of its epoch.
+func TestPostProofs_MustNotBeWeak(t *testing.T) {
+	w := &worker{identity: &identity{Smesher: &Smesher{deps: Deps{PostVerifier: nonceVerifier{valid: true}}}}}
+	proof := &PostProof{Post: wire.PostV1{Pow: post.MaxPow}, Info: PostInfo{Nonce: new(uint64)}}
+	require.NoError(t, w.validateProof(t.Context(), wire.Hash32{}, proof))
+	proof.Post.Pow++
+	require.ErrorIs(t, w.validateProof(t.Context(), wire.Hash32{}, proof), errUnusableProof)
+}

@@ -115,7 +115,7 @@ func TestAttack_FalseResultReopensTheTask(t *testing.T) {
 		},
 		{contract.PostProve, challenge(1), proofOf(good, 1), []protobuf.Message{
 			proofOf(good, forged), proofOf(badNonce, 1), proofOf(larger, 1), proofOf(data(2), 1),
-			&contract.K2PowResult{Pow: 1},
+			proofOf(good, post.MaxPow+1), &contract.K2PowResult{Pow: 1},
 		}},
 		{contract.K2Pow, nil, &contract.K2PowResult{Pow: 1}, []protobuf.Message{&contract.K2PowResult{Pow: forged}}},
 	} {

@@ -78,8 +78,12 @@ func (q *Queue) verifyProof(t *task, input *contract.PostProveInput, result *con
 	if err := q.verifyData(data); err != nil {
 		return err
 	}
+	proof := post.Proof{Nonce: result.Post.Nonce, Indices: result.Post.Indices, Pow: result.Post.Pow}
+	if proof.IsWeak(q.verifier.Params().K2, t.units, data.LabelsPerUnit) {
+		return fmt.Errorf("%w: %s", errMismatch, post.Weakness)
+	}
 	return q.verifier.Verify(&post.Task{
-		Proof:  post.Proof{Nonce: result.Post.Nonce, Indices: result.Post.Indices, Pow: result.Post.Pow},
+		Proof:  proof,
 		Select: post.All(),
 		Statement: post.Statement{
 			NodeID: t.node, CommitmentATX: t.commitment, Challenge: input.Challenge, NumUnits: t.units,
