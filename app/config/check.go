@@ -93,6 +93,7 @@ func (c *Config) Check() error {
 	check.epochs()
 	check.hare()
 	check.beacon()
+	check.strictBeacons()
 	check.post()
 	check.poet()
 	check.schedules()

@@ -94,6 +94,25 @@ func (c *checker) beacon() {
 	}
 }
 
+// strictBeacons checks that a network with the strict rules takes its beacons from bootstrap servers (ADR 0125).
+func (c *checker) strictBeacons() {
+	params := c.protocol()
+	from := params.StrictFrom
+	if from == 0 || c.Beacon.RoundsNumber == 0 || params.LayersPerEpoch == 0 {
+		return
+	}
+	params.Restored = wire.LayerID(c.Recovery.Layer)
+	firstWithBallots := params.Epoch(params.EffectiveGenesis() + 1)
+	switch {
+	case from <= firstWithBallots:
+		c.add("beacon.beacon-rounds-number", "%d, but a network with the strict rules runs no beacon protocol; "+
+			"set it to 0, and name the network's bootstrap server in bootstrap.bootstrap-url", c.Beacon.RoundsNumber)
+	case c.Bootstrap.URL == "" && !c.Main.Standalone:
+		c.add("bootstrap.bootstrap-url", "missing: the strict rules end the beacon protocol, so the beacons of epoch "+
+			"%d and later come from a bootstrap server; set the URL of the network's server", from)
+	}
+}
+
 func (c *checker) post() {
 	low := c.Post.MinNumUnits
 	high := c.Post.MaxNumUnits

@@ -189,7 +189,7 @@ func (n *Network) advise() {
 		n.notef("Hare's rounds of %v are enough for one site, but may be too short for nodes across the internet.", d)
 	}
 	if p.Beacon.RoundsNumber == 0 {
-		n.notef("The network runs no beacon protocol, like mainnet, so each epoch needs the bootstrap server.")
+		n.notef("The network runs no beacon protocol, so each epoch needs the bootstrap server.")
 	}
 	hasOneMachine := n.services.SecondHost == "" && n.services.public
 	if hasOneMachine && p.StrictFrom > 0 {

@@ -16,7 +16,7 @@ const minPublicBytes = 1 << 30
 
 const scryptNPath = "smeshing.smeshing-opts.smeshing-opts-scrypt.n"
 
-// harden sets what a network needs beyond the rules of its preset (ADR 0077, ADR 0102).
+// harden sets what a network needs beyond the rules of its preset (ADR 0077, ADR 0102, ADR 0125).
 func (n *Network) harden(o *Options) {
 	c := n.cfg
 	if !c.IsSet("post.post-k3") || o.Checkpoint != "" { // the file of an old node has the old value
@@ -26,6 +26,9 @@ func (n *Network) harden(o *Options) {
 		c.Smeshery.StrictFrom = 0
 		n.notef(costOfGoSpacemesh)
 		return
+	}
+	if !c.IsSet("beacon.beacon-rounds-number") || o.Checkpoint != "" { // the settings refuse any other choice
+		c.Beacon.RoundsNumber = 0
 	}
 	if o.Checkpoint == "" { // a restart gets a later epoch, once its calendar is known
 		c.Smeshery.StrictFrom = 1 // the first epoch whose ATXs can vote

@@ -47,3 +47,18 @@ func TestCreate_ForGoSpacemeshRefusesOtherLabels(t *testing.T) {
 	o.Test = true
 	create(t, o)
 }
+
+func TestCreate_OnlyNetworksForGoSpacemeshRunTheBeaconProtocol(t *testing.T) {
+	for _, preset := range []string{"--preset=fastnet", "--preset=testnet"} {
+		n, _ := create(t, options(t, preset))
+		require.Zero(t, n.Params.Beacon.RoundsNumber)
+
+		mixed := options(t, preset)
+		mixed.GoSpacemesh = true
+		mixed.Test = true
+		n, _ = create(t, mixed)
+		require.Positive(t, n.Params.Beacon.RoundsNumber)
+	}
+	enabled := options(t, "--preset=fastnet", "--beacon-rounds-number=2")
+	require.ErrorContains(t, refusal(t, enabled), "runs no beacon protocol; set it to 0")
+}

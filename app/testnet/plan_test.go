@@ -46,6 +46,7 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	expected.Genesis.Time, expected.Genesis.Accounts = p.Genesis, p.params.Genesis.Accounts
 	expected.ATXVersions = []network.ATXVersion{{Epoch: 2, Version: 1}, {Epoch: 1<<30 - 1, Version: 2}}
 	expected.Post.K3, expected.StrictFrom = expected.Post.K2, 1
+	expected.Beacon.RoundsNumber = 0
 	require.Equal(t, expected, p.params)
 	require.Len(t, p.params.Genesis.Accounts, 2)
 	first, second := nodeConfig(t, p, 0), nodeConfig(t, p, 1)

@@ -2,8 +2,6 @@
 main: {layer-duration: 20s}
 hare3: {preround-delay: 4s, round-duration: 1s}
 poet: {phase-shift: 50s, cycle-gap: 50s, grace-period: 20s}
-# It ends before the first graceful shutdown of an epoch: a new leader could not continue it.
-beacon: {beacon-proposal-duration: 3s, beacon-first-voting-round-duration: 4s, beacon-rounds-number: 2}
 # As on mainnet. The weight follows the speed of the PoET, which varies tenfold on a busy machine. With fastnet's
 # distance of 4, the light votes of one epoch are then too few for the next, and the weak coin decides on their blocks.
 tortoise: {tortoise-hdist: 10}

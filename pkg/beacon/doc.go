@@ -2,7 +2,7 @@
 // (spec 05 §12–§18): identities propose values with their VRF, vote on them in rounds,
 // and break ties with a weak coin. The protocol in epoch e computes the beacon of epoch
 // e+1. Beacons may also come from ballots of other identities and from bootstrap
-// updates. strict.go has what the strict rules add (spec 10 §9).
+// updates.
 //
 // Protocol is the state machine. Its states are Idle, Proposing, FirstVoting, Voting
 // and Tossing; the last two alternate until the last round. Its inputs are Tick (the
@@ -18,7 +18,8 @@
 //   - Only beacons are persisted. After a restart, the protocol does not participate
 //     until the next epoch, so that it cannot vote twice (spec 05 §20.1).
 //   - With Rounds = 0 the protocol does not run and rejects all messages; beacons then
-//     come only from ballots and bootstrap updates.
+//     come only from ballots and bootstrap updates. The same holds for the beacons
+//     of epochs with the strict rules (spec 10 §9).
 //
 // Terms:
 //   - A member is an identity with an ATX for the epoch, and a participant is a local member.

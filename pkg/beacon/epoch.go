@@ -55,9 +55,7 @@ type epochState struct {
 	weight uint64
 	loose  Threshold // for proposals and ATXs a little late
 	strict Threshold
-	// weighed replaces both thresholds under the strict rules, and is nil otherwise.
-	weighed *weighedThresholds
-	reader  Reader
+	reader Reader
 	// malicious has the identities that were malicious when the state was created.
 	malicious map[wire.NodeID]bool
 	locals    []participant
@@ -104,9 +102,6 @@ func (p *Protocol) newEpochState(epoch wire.EpochID) (*epochState, error) {
 	}
 	if s.weight == 0 {
 		return nil, nil
-	}
-	if p.params.Strict.InEpoch(epoch) {
-		s.weighed = &weighedThresholds{params: &p.params, total: s.weight}
 	}
 	s.loose = NewThreshold(p.params.Kappa, p.params.Q, early)
 	s.strict = NewThreshold(p.params.Kappa, p.params.Q, early+late)
@@ -156,23 +151,16 @@ func (s *epochState) markVoted(id wire.NodeID, round uint32) bool {
 	return v.vote(round)
 }
 
-// addValid and addPotential add a proposal.
+// addValid and addPotential add a proposal. This resets the votes for the value, as in
+// the whole network (spec 05 §15.4).
 func (s *epochState) addValid(p Proposal) {
 	s.valid[p] = struct{}{}
-	s.openMargin(p)
+	s.margins[p] = new(Margin)
 }
 
 func (s *epochState) addPotential(p Proposal) {
 	s.potential[p] = struct{}{}
-	s.openMargin(p)
-}
-
-// openMargin lets votes count for a value. Without the strict rules, a second proposal with the same value resets its
-// votes, as in the whole network (spec 05 §15.4).
-func (s *epochState) openMargin(p Proposal) {
-	if s.margins[p] == nil || !s.isStrict() {
-		s.margins[p] = new(Margin)
-	}
+	s.margins[p] = new(Margin)
 }
 
 // support and oppose count a vote. Values without a received proposal are skipped.

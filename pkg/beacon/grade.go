@@ -53,13 +53,12 @@ func (s *epochState) proposalDelay(now time.Time) time.Duration {
 
 // grade returns the grade of a member's proof that arrived now.
 func (s *epochState) grade(now time.Time, grace time.Duration, m *ATX, proof *wire.VrfSignature) Grade {
-	loose, tight := s.thresholdsOf(m)
 	g := Timeliness{
 		ATXDelay:      m.Received.Sub(s.start),
 		ProposalDelay: s.proposalDelay(now),
 		Grace:         grace,
-		Loose:         loose.Passes(proof),
-		Strict:        tight.Passes(proof),
+		Loose:         s.loose.Passes(proof),
+		Strict:        s.strict.Passes(proof),
 	}.Grade()
 	if g == Valid && m.Malicious {
 		return PotentiallyValid

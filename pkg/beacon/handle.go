@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -20,7 +19,7 @@ func (p *Protocol) Handle(now time.Time, topic string, raw []byte) (Outcome, Eff
 
 func (p *Protocol) handle(now time.Time, topic string, raw []byte) Outcome {
 	switch {
-	case p.params.Rounds == 0:
+	case !p.params.runsIn(p.params.epochAt(now)):
 		return ignored(RuleNotRunning)
 	case topic == TopicProposal:
 		return p.handleProposal(now, raw)
@@ -78,9 +77,6 @@ func (p *Protocol) handleProposal(now time.Time, raw []byte) Outcome {
 	if !p.verifier.VerifyVRF(m.NodeID, proposalInput(nonce, m.EpochID), m.VRFSignature) {
 		return ignored(RuleBadProof)
 	}
-	if s.isStrict() && !vrf.IsCanonical(m.VRFSignature) {
-		return ignored(RuleBadProof)
-	}
 	if _, repeated := s.proposed[m.NodeID]; repeated {
 		return ignored(RuleRepeated)
 	}
@@ -106,9 +102,6 @@ func (p *Protocol) handleFirstVote(now time.Time, raw []byte) Outcome {
 	}
 	if !p.verifier.VerifyFirstVote(m.SmesherID, m.SignedBytes(), m.Signature) {
 		return ignored(RuleBadSignature)
-	}
-	if p.params.Strict.InEpoch(m.EpochID) && repeatsProposal(&m) {
-		return ignored(RuleRepeatedProposal)
 	}
 	s, v, out := p.voter(m.EpochID, m.SmesherID, 0)
 	if v == nil {

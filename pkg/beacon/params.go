@@ -59,6 +59,9 @@ func ratio(f network.Fraction) *big.Rat {
 	return new(big.Rat).SetFrac(new(big.Int).SetUint64(f.Num), new(big.Int).SetUint64(f.Denom))
 }
 
+// runsIn reports whether the protocol runs in an epoch, in which it computes the beacon of the next one.
+func (p *Params) runsIn(epoch wire.EpochID) bool { return p.Rounds > 0 && !p.Strict.InEpoch(epoch+1) }
+
 // epochStart returns the start of the epoch's first layer.
 func (p *Params) epochStart(e wire.EpochID) time.Time {
 	return p.Clock.Start(e.FirstLayer(p.LayersPerEpoch))

@@ -37,7 +37,7 @@ func (p *Protocol) startEpoch(now time.Time, epoch wire.EpochID) error {
 		return nil
 	}
 	isEpochStart := p.params.Clock.LayerAt(now) == first
-	canParticipate := first > p.params.EffectiveGenesis && p.synced
+	canParticipate := first > p.params.EffectiveGenesis && p.synced && p.params.runsIn(epoch)
 	if !isEpochStart || !canParticipate {
 		p.evict(epoch)
 		return nil
@@ -120,9 +120,6 @@ func (p *Protocol) becomeFirstVoting(now time.Time) {
 		EpochID:                   p.running.epoch,
 		ValidProposals:            listed(p.running.valid),
 		PotentiallyValidProposals: listed(p.running.potential),
-	}
-	if p.running.isStrict() { // two identities may have proposed the same value, and a vote must not repeat it
-		body.PotentiallyValidProposals = slices.DeleteFunc(body.PotentiallyValidProposals, p.running.valid.has)
 	}
 	raw := codec.MustEncode(&body)
 	for _, local := range p.running.locals {

@@ -89,9 +89,7 @@ func New(now time.Time, params Params, reader Reader, verifier Verifier) (*Proto
 		beacons: map[wire.EpochID]wire.Beacon{},
 		ballots: map[wire.EpochID]*ballotTally{},
 	}
-	coinParams := weakcoin.NewParams(params.Rounds)
-	coinParams.Strict = params.Strict
-	p.coin = weakcoin.New(coinParams, coinSource{p})
+	p.coin = weakcoin.New(weakcoin.NewParams(params.Rounds), coinSource{p})
 	return p, p.flush()
 }
 

@@ -24,9 +24,6 @@ const (
 	RuleNoFirstVote  Rule = "no_first_vote"
 	RuleUnknownTopic Rule = "unknown_topic"
 	RuleWeakCoin     Rule = "weak_coin"
-
-	// RuleRepeatedProposal is a strict rule (spec 10 §9).
-	RuleRepeatedProposal Rule = "repeated_proposal"
 )
 
 // RuleError reports the rule that a message broke.

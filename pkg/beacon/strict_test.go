@@ -1,7 +1,6 @@
 package beacon
 
 import (
-	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -20,8 +19,27 @@ func strictParams(from wire.EpochID) Params {
 	return p
 }
 
-func TestStrict_NodesAgreeOnABeacon(t *testing.T) {
-	p := strictParams(1)
+func TestStrict_ProtocolComputesNoBeaconOfAStrictEpoch(t *testing.T) {
+	for _, n := range runEpoch3(t, strictParams(5)).nodes {
+		require.Len(t, n.records, 1)
+	}
+	for _, n := range runEpoch3(t, strictParams(4)).nodes {
+		require.Empty(t, n.records)
+	}
+}
+
+func TestStrict_MessagesForAStrictEpochAreIgnored(t *testing.T) {
+	for from, runs := range map[wire.EpochID]bool{4: false, 5: true} {
+		p := strictParams(from)
+		protocol, _ := New(p.epochStart(3), p, nil, nil)
+		protocol.SetSync(true, true)
+		out, _ := protocol.Handle(p.epochStart(3), TopicProposal, []byte("malformed"))
+		require.Equal(t, runs, out.Action == validation.Reject, "strict from %d", from)
+	}
+}
+
+// runEpoch3 lets six nodes run through the epoch in which the protocol would compute the beacon of epoch 4.
+func runEpoch3(t *testing.T, p Params) *world {
 	var identities []vectorIdentity
 	for i := range byte(6) {
 		seed := [32]byte{i}
@@ -37,39 +55,7 @@ func TestStrict_NodesAgreeOnABeacon(t *testing.T) {
 		w.add(p.epochStart(3).Add(-time.Second), p, a.Node)
 	}
 	w.run(p.epochStart(4).Add(-time.Second))
-	require.Len(t, w.nodes[0].records, 1)
-	for _, n := range w.nodes {
-		require.Equal(t, w.nodes[0].records, n.records)
-	}
-}
-
-func TestStrict_FirstVoteCountsOnce(t *testing.T) {
-	for from, action := range map[wire.EpochID]validation.Action{0: validation.Accept, 1: validation.Ignore} {
-		p := strictParams(from)
-		protocol, now, _ := start(t, p, crowd(p, 3, 3))
-		out, _ := protocol.Handle(now, TopicFirstVote, firstVoteOf(3, identity(0), Proposal{1}, Proposal{1}))
-		require.Equal(t, action, out.Action)
-	}
-}
-
-func TestStrict_ProposalsFollowTheWeight(t *testing.T) {
-	const small, large = 20_000, 9 * 20_000 // many identities of weight 1 have a tenth
-	p := strictParams(1)
-	state := &epochState{weighed: &weighedThresholds{params: &p, total: small + large}}
-	chance := rand.NewChaCha8([32]byte{})
-	proposals := func(identities int, weight uint64) (count int) {
-		_, threshold := state.thresholdsOf(&ATX{Weight: weight})
-		for range identities {
-			var proof wire.VrfSignature
-			_, _ = chance.Read(proof[:])
-			if threshold.Passes(&proof) {
-				count++
-			}
-		}
-		return count
-	}
-	require.Less(t, proposals(small, 1), 12, "about 4 of 42")
-	require.Greater(t, proposals(180, large/180), 20, "about 34")
+	return w
 }
 
 func TestStrict_BallotsNeedAQuorumInAnyOrder(t *testing.T) {

@@ -23,11 +23,6 @@ func newSet(list []Proposal) proposalSet {
 	return set
 }
 
-func (s proposalSet) has(p Proposal) bool {
-	_, ok := s[p]
-	return ok
-}
-
 func (s proposalSet) sorted() []Proposal { return slices.SortedFunc(maps.Keys(s), compareProposals) }
 
 func compareProposals(a, b Proposal) int { return bytes.Compare(a[:], b[:]) }

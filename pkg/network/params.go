@@ -184,6 +184,13 @@ func VersionAt(list []ATXVersion, epoch wire.EpochID) uint8 {
 	return version
 }
 
+// HasBeaconProtocol reports whether the beacon protocol is meant to compute the beacon of an epoch. Under the strict
+// rules, the bootstrap servers have the beacons (spec 10 §9).
+func (p *Params) HasBeaconProtocol(epoch wire.EpochID) bool {
+	isStrict := p.StrictFrom > 0 && epoch >= p.StrictFrom
+	return p.Beacon.RoundsNumber > 0 && !isStrict
+}
+
 // Clock converts between layers and times (spec 01 §23).
 func (p *Params) Clock() layerclock.Clock {
 	return layerclock.Clock{Genesis: p.Genesis.Time, LayerDuration: p.LayerDuration}

@@ -21,7 +21,7 @@ func (t timetable) start(epoch wire.EpochID) time.Time { return t.Clock().Start(
 
 // hasProtocol reports whether the beacon protocol runs for an epoch. It begins with the epoch before (spec 05 §12).
 func (t timetable) hasProtocol(epoch wire.EpochID) bool {
-	return t.Beacon.RoundsNumber > 0 && t.FirstLayer(epoch-1) > t.EffectiveGenesis()
+	return t.HasBeaconProtocol(epoch) && t.FirstLayer(epoch-1) > t.EffectiveGenesis()
 }
 
 // due returns the time from which a document may be published. An active set should be complete, and yet arrive

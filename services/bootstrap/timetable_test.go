@@ -31,3 +31,10 @@ func TestTimetable_ProtocolNeedsAWholeEpoch(t *testing.T) {
 	require.False(t, timetable{&p}.hasProtocol(11))
 	require.True(t, timetable{&p}.hasProtocol(12))
 }
+
+func TestTimetable_ProtocolEndsWithTheStrictRules(t *testing.T) {
+	p := network.Fastnet()
+	p.StrictFrom = 5
+	require.True(t, timetable{&p}.hasProtocol(4))
+	require.False(t, timetable{&p}.hasProtocol(5))
+}

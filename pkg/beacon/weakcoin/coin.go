@@ -2,7 +2,6 @@ package weakcoin
 
 import (
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/strict"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -18,7 +17,6 @@ type Params struct {
 	Buffer int
 	// Threshold is the largest valid proof.
 	Threshold wire.VrfSignature
-	Strict    strict.Rules
 }
 
 // NewParams returns the parameters for a number of beacon rounds.
@@ -108,11 +106,11 @@ func (c *Coin) Select(id wire.NodeID, proofs []wire.VrfSignature) *wire.WeakCoin
 		if vrf.Compare(proofs[i], c.params.Threshold) > 0 {
 			continue
 		}
-		if best < 0 || vrf.Compare(c.ticket(proofs[i]), c.ticket(proofs[best])) < 0 {
+		if best < 0 || vrf.Compare(proofs[i], proofs[best]) < 0 {
 			best = i
 		}
 	}
-	nothingSmaller := best < 0 || c.smallest != nil && vrf.Compare(c.ticket(proofs[best]), *c.smallest) >= 0
+	nothingSmaller := best < 0 || c.smallest != nil && vrf.Compare(proofs[best], *c.smallest) >= 0
 	if nothingSmaller {
 		return nil
 	}
@@ -156,7 +154,7 @@ func (c *Coin) next(m *wire.WeakCoinMessage) bool {
 
 // update verifies a message of the open round and keeps the proof if it is the
 // smallest. It also accepts a unit equal to the number of units, one more than honest
-// nodes send, as in the whole network, unless the strict rules apply (spec 10 §9).
+// nodes send, as in the whole network.
 func (c *Coin) update(m *wire.WeakCoinMessage) Class {
 	nonce, ok := c.source.Nonce(m.NodeID, m.Epoch)
 	if !ok {
@@ -166,27 +164,13 @@ func (c *Coin) update(m *wire.WeakCoinMessage) Class {
 	if !c.source.VerifyVRF(m.NodeID, input.Bytes(), m.VRFSignature) {
 		return BadSignature
 	}
-	isStrict := c.params.Strict.InEpoch(m.Epoch)
-	if isStrict && !vrf.IsCanonical(m.VRFSignature) {
-		return BadSignature
-	}
-	units := c.source.Units(m.NodeID, m.Epoch)
-	isExtraDraw := isStrict && m.Unit == units
-	if m.Unit > units || isExtraDraw {
+	if c.source.Units(m.NodeID, m.Epoch) < m.Unit {
 		return NoAllowance
 	}
-	ticket := c.ticket(m.VRFSignature)
-	if c.smallest != nil && vrf.Compare(ticket, *c.smallest) >= 0 {
+	if c.smallest != nil && vrf.Compare(m.VRFSignature, *c.smallest) >= 0 {
 		return NotSmallest
 	}
-	c.smallest = &ticket
+	proof := m.VRFSignature
+	c.smallest = &proof
 	return Accepted
-}
-
-// ticket returns what is compared of a proof, and what gives the coin.
-func (c *Coin) ticket(proof wire.VrfSignature) wire.VrfSignature {
-	if c.params.Strict.InEpoch(c.epoch) {
-		return vrf.Ticket(proof, 1)
-	}
-	return proof
 }

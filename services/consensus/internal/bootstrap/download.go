@@ -51,7 +51,7 @@ func (u *Updater) obtain(
 		return false, last.err
 	}
 	_, known := u.deps.Beacon(epoch)
-	protocolFailed := !known && u.params.Beacon.RoundsNumber > 0
+	protocolFailed := !known && u.params.HasBeaconProtocol(epoch)
 	if kind == bootstrap.BeaconOnly && protocolFailed {
 		url += "?" + bootstrap.QueryMissed
 	}

@@ -2,5 +2,4 @@
 main: {layer-duration: 12s}
 hare3: {preround-delay: 2500ms, round-duration: 600ms}
 poet: {phase-shift: 36s, cycle-gap: 36s, grace-period: 20s}
-beacon: {beacon-proposal-duration: 2s, beacon-first-voting-round-duration: 3s, beacon-rounds-number: 1}
 post: {post-max-numunits: 16}
