@@ -97,7 +97,7 @@ func (c *checker) beacon() {
 // strictBeacons checks that a network with the strict rules takes its beacons from bootstrap servers (ADR 0125).
 func (c *checker) strictBeacons() {
 	params := c.protocol()
-	from := params.StrictFrom
+	from := params.RuleVersions.StrictFrom()
 	if from == 0 || c.Beacon.RoundsNumber == 0 || params.LayersPerEpoch == 0 {
 		return
 	}

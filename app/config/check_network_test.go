@@ -21,9 +21,9 @@ func TestCheck_StrictNetworksRunNoBeaconProtocol(t *testing.T) {
 		"without the protocol":      {from: 1, flags: []string{"--beacon-rounds-number=0"}},
 		"a switch":                  {from: 3},
 		"a switch after a restart":  {from: 11, flags: restart},
-		"a switch without a server": {from: 3, flags: []string{"--bootstrap-url="}, expected: "bootstrap-url): missing"},
+		"a switch without a server": {from: 3, flags: []string{"--bootstrap-url="}, expected: "url): missing"},
 	} {
-		file := fmt.Sprintf(`{"preset":"fastnet","smeshery":{"strict-from":%d}}`, c.from)
+		file := fmt.Sprintf(`{"preset":"fastnet","smeshery":{"rule-versions":{"%d":1}}}`, c.from)
 		err := resolve(t, file, c.flags...).Check()
 		if c.expected == "" {
 			require.NoError(t, err, name)

@@ -60,7 +60,7 @@ func (s *Settings) protocol() network.Params {
 			Tries: s.ActiveSetPreparation.Tries,
 		},
 		EligibilityConfidence: s.HareEligibility.ConfidenceParam,
-		StrictFrom:            wire.EpochID(s.Smeshery.StrictFrom),
+		RuleVersions:          s.Smeshery.RuleVersions.Schedule(),
 	}
 	versions := s.Main.ATXVersions
 	for _, epoch := range slices.Sorted(maps.Keys(versions)) {

@@ -21,7 +21,7 @@ const MinSyncPeersPath = "syncer.malfeasance-sync.min-sync-peers"
 func public(s Setting) bool {
 	isNeverShared := s.Kind == Unused || s.Section() == "smeshery" || s.Path == standalonePath
 	switch {
-	case s.Path == MinSyncPeersPath, s.Path == strictPath:
+	case s.Path == MinSyncPeersPath, s.Path == ruleVersionsPath:
 		return true
 	case s.Path == mirrorsPath:
 		return true

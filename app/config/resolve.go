@@ -178,6 +178,9 @@ func withoutBOM(raw []byte) *bytes.Reader {
 
 // apply applies the values of a file.
 func (c *Config) apply(values map[string]any) error {
+	if err := refuseStrictFrom(values); err != nil {
+		return err
+	}
 	c.dropNewerSettings(values)
 	paths, err := decode(values, &c.Settings)
 	var problems *mapstructure.Error
@@ -205,6 +208,8 @@ func (c *Config) environ(v *viper.Viper) {
 			continue
 		}
 		switch i := slices.IndexFunc(table(), func(s Setting) bool { return s.Variable() == name }); {
+		case name == "SMESHERY_STRICT_FROM":
+			v.Set(strictFromPath, value) // apply refuses it
 		case i < 0:
 			c.unknown = append(c.unknown, "$"+name)
 		case value != "":

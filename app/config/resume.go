@@ -12,7 +12,6 @@ import (
 
 const (
 	coinbasePath   = "smeshing.smeshing-coinbase"
-	strictPath     = "smeshery.strict-from"
 	standalonePath = "main.standalone"
 )
 
@@ -57,7 +56,6 @@ func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
 	}
 	merge.restoreUnpinned()
 	merge.scheduled(reached)
-	merge.strictRules(reached)
 	if len(merge.found) > 0 {
 		return nil, merge.found
 	}
@@ -147,23 +145,5 @@ func (r *resumption) restoreUnpinned() {
 		if s.Kind == Network && r.saved.set[s.Path] {
 			r.restore(s.Path)
 		}
-	}
-}
-
-// strictRules restores the first epoch of the strict rules, and refuses to change it for an epoch whose ATXs the node
-// may have weighed already. A restart may begin them in any epoch, because its checkpoint replaces the history.
-func (r *resumption) strictRules(reached time.Time) {
-	r.restore(strictPath) // an outdated file must not make the node leave its network
-	is := r.Smeshery.StrictFrom
-	was := r.saved.Smeshery.StrictFrom
-	beginWithRestart := r.Recovery.Layer/r.Main.LayersPerEpoch == is+1
-	if is == was || beginWithRestart {
-		return
-	}
-	lastWeighed := r.layerAndEpochAt(reached)["epoch"] + 1 // an ATX may be published one epoch early
-	firstChanged := min(cmp.Or(is, was), cmp.Or(was, is))
-	if firstChanged <= lastWeighed {
-		r.add(strictPath, "%d, but the data directory has %d, and may have ATXs up to epoch %d; "+
-			"choose a later epoch, or sync again in another --data-dir", is, was, lastWeighed)
 	}
 }

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"fmt"
 	"os"
 	"testing"
 	"time"
@@ -142,37 +141,4 @@ func TestResume_OtherNetworkIsOneProblem(t *testing.T) {
 	_, err := other.Resume(save(t, resolve(t, `{}`)), mainnetEpoch(90))
 	require.Len(t, err, 1)
 	require.ErrorContains(t, err, `not to "demo"`)
-}
-
-func TestResume_StrictRulesChangeOnlyTheFuture(t *testing.T) {
-	t.Parallel()
-	file := func(from int) string { return fmt.Sprintf(`{"smeshery":{"strict-from":%d}}`, from) }
-	for name, c := range map[string]struct {
-		saved, now string
-		expected   uint32
-		refused    bool
-	}{
-		"an outdated file":         {saved: file(3), now: `{}`, expected: 3},
-		"a switch in two epochs":   {saved: `{}`, now: file(7), expected: 7},
-		"a postponed switch":       {saved: file(7), now: file(9), expected: 9},
-		"a switch in the next one": {saved: `{}`, now: file(6), refused: true},
-		"an end of the rules":      {saved: file(3), now: file(0), refused: true},
-		"a restart": {
-			saved: `{}`, expected: 3,
-			now: `{"smeshery":{"strict-from":3},"recovery":{"recovery-layer":16128,"recovery-uri":"file:///c.json"}}`,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			now := resolve(t, c.now)
-			inEpoch5 := now.Genesis.Time.Add(5 * 4032 * now.Main.LayerDuration)
-			resumed, err := now.Resume(save(t, resolve(t, c.saved)), inEpoch5)
-			if c.refused {
-				require.ErrorContains(t, err, "smeshery.strict-from")
-				return
-			}
-			require.NoError(t, err)
-			require.Equal(t, c.expected, resumed.Smeshery.StrictFrom)
-		})
-	}
 }

@@ -2,6 +2,8 @@ package config
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -27,13 +29,20 @@ func (c *Config) CheckRules(rules string, reached time.Time) error {
 			return fmt.Errorf("%s is %s, but the history was validated with %s; set that value", l.path, l, was)
 		}
 	}
-	last := saved.layerAndEpochAt(reached)
 	for _, s := range schedules() {
-		if at, diverges := s.divergence(&c.Settings, &saved.Settings, last[s.unit]); diverges {
-			return fmt.Errorf("%[1]s %[2]d has already passed with %[3]s, and cannot change to %[4]s; schedule "+
-				"changes after %[1]s %[5]d", s.unit, at, s.rule(&saved.Settings, at), s.rule(&c.Settings, at),
-				last[s.unit])
+		last := s.lastFixed(&saved.Settings, reached)
+		at, diverges := s.divergence(&c.Settings, &saved.Settings, last)
+		if diverges && isRecorded(rules, s.paths[0]) {
+			return fmt.Errorf("%s; schedule changes after %s %d",
+				s.describeDivergence(&c.Settings, &saved.Settings, at, last), s.unit, last)
 		}
 	}
 	return nil
+}
+
+// isRecorded reports whether Rules has a setting, even an empty one. A release that did not know the setting has
+// recorded nothing to compare.
+func isRecorded(rules, path string) bool {
+	_, key, _ := strings.Cut(path, ".")
+	return strings.Contains(rules, strconv.Quote(key))
 }

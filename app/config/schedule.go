@@ -15,10 +15,14 @@ type upgradeSchedule struct {
 	paths []string
 	// unit is "layer" or "epoch".
 	unit string
+	// lead is by how many of these units the stored history can be ahead of the clock.
+	lead uint32
 	// changes returns the layers or epochs at which the rule may change.
 	changes func(*Settings) []uint32
 	// rule describes what applies in a layer or epoch.
 	rule func(*Settings, uint32) string
+	// isReplaced reports whether a rule may differ from the saved one although its time has passed; optional.
+	isReplaced func(configured, saved *Settings, at uint32) bool
 }
 
 // schedules cover all settings of kind Scheduled.
@@ -45,6 +49,7 @@ func schedules() []upgradeSchedule {
 				return fmt.Sprintf("a minimal weight of %d", p.MinimalActiveSetWeight(wire.EpochID(epoch)))
 			},
 		},
+		ruleVersionSchedule(),
 		hareSchedule("hare3", func(s *Settings) *Hare { return &s.Hare3 }),
 		hareSchedule("hare4", func(s *Settings) *Hare { return &s.Hare4 }),
 	}
@@ -77,15 +82,32 @@ func hareSchedule(name string, section func(*Settings) *Hare) upgradeSchedule {
 	}
 }
 
-// divergence returns the first layer or epoch, up to last, in which two settings have different
-// rules.
-func (s *upgradeSchedule) divergence(a, b *Settings, last uint32) (at uint32, found bool) {
-	for _, at := range slices.Sorted(slices.Values(slices.Concat([]uint32{0}, s.changes(a), s.changes(b)))) {
-		if at <= last && s.rule(a, at) != s.rule(b, at) {
+// divergence returns the first layer or epoch, up to last, in which the configured rule differs from the saved one.
+func (s *upgradeSchedule) divergence(configured, saved *Settings, last uint32) (at uint32, found bool) {
+	changes := slices.Concat([]uint32{0}, s.changes(configured), s.changes(saved))
+	for _, at := range slices.Sorted(slices.Values(changes)) {
+		differs := at <= last && s.rule(configured, at) != s.rule(saved, at)
+		isReplaced := s.isReplaced != nil && s.isReplaced(configured, saved, at)
+		if differs && !isReplaced {
 			return at, true
 		}
 	}
 	return 0, false
+}
+
+// lastFixed returns the last layer or epoch whose rule a history may have used if it reaches to a time.
+func (s *upgradeSchedule) lastFixed(settings *Settings, reached time.Time) uint32 {
+	return settings.layerAndEpochAt(reached)[s.unit] + s.lead
+}
+
+// describeDivergence returns the text for a result of divergence.
+func (s *upgradeSchedule) describeDivergence(configured, saved *Settings, at, last uint32) string {
+	state := "has already passed"
+	if at > last-s.lead {
+		state = "may already have ATXs"
+	}
+	return fmt.Sprintf("%s %d %s with %s, and cannot change to %s", s.unit, at, state, s.rule(saved, at),
+		s.rule(configured, at))
 }
 
 // layerAndEpochAt returns the layer and the epoch of a time, by the unit of an upgradeSchedule.
@@ -99,13 +121,13 @@ func (s *Settings) layerAndEpochAt(t time.Time) map[string]uint32 {
 func (r *resumption) scheduled(reached time.Time) {
 	configured := &r.Settings
 	saved := &r.saved.Settings
-	passed := r.layerAndEpochAt(reached)
 	for _, upgrade := range schedules() {
-		at, diverges := upgrade.divergence(configured, saved, passed[upgrade.unit])
+		last := upgrade.lastFixed(configured, reached)
+		at, diverges := upgrade.divergence(configured, saved, last)
 		// No preset knows the past of a private network. Restore only as much as that needs.
 		for i := 0; diverges && !r.public && i < len(upgrade.paths); i++ {
 			r.restore(upgrade.paths[i])
-			at, diverges = upgrade.divergence(configured, saved, passed[upgrade.unit])
+			at, diverges = upgrade.divergence(configured, saved, last)
 		}
 		i := slices.IndexFunc(upgrade.paths,
 			func(p string) bool { return configured.leaf(p).String() != saved.leaf(p).String() })
@@ -118,8 +140,8 @@ func (r *resumption) scheduled(reached time.Time) {
 			r.notes = append(r.notes, Problem{is.path, fmt.Sprintf("the schedule changes from %s to %s", was, is)})
 			continue
 		}
-		r.add(is.path, "%[1]s %[2]d has already passed with %[3]s, and cannot change to %[4]s; the data directory "+
-			"has %[5]s; schedule changes after %[1]s %[6]d, or sync again in another --data-dir",
-			upgrade.unit, at, upgrade.rule(saved, at), upgrade.rule(configured, at), was, passed[upgrade.unit])
+		r.add(is.path, "%s; the data directory has %s; schedule changes after %s %d, "+
+			"or sync again in another --data-dir",
+			upgrade.describeDivergence(configured, saved, at, last), was, upgrade.unit, last)
 	}
 }

@@ -345,7 +345,7 @@ type Smeshery struct {
 	settings.Activation      `mapstructure:",squash"`
 	Disks                    []string `mapstructure:"disks"`
 	settings.Storage         `mapstructure:",squash"`
-	StrictFrom               uint32 `mapstructure:"strict-from"`
+	RuleVersions             RuleVersions `mapstructure:"rule-versions"`
 	settings.RemoteWork      `mapstructure:",squash"`
 	Targets                  []string      `mapstructure:"targets"`
 	Name                     string        `mapstructure:"name"`

@@ -192,7 +192,7 @@ func (n *Network) advise() {
 		n.notef("The network runs no beacon protocol, so each epoch needs the bootstrap server.")
 	}
 	hasOneMachine := n.services.SecondHost == "" && n.services.public
-	if hasOneMachine && p.StrictFrom > 0 {
+	if hasOneMachine && len(p.RuleVersions) > 0 {
 		n.notef("The network pauses if the machine with its services is down for long; see --second-host.")
 	}
 	hasDefaultHost := n.services.Host == DefaultHost && n.services.Release == ""

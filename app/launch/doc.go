@@ -15,5 +15,5 @@
 //
 // In a restart, old describes the stopped network. Its layer is 0 if the source is a checkpoint and not a database. It
 // is golden if an ATX commits to the golden ATX, which proves the genesis. A final ATX has version 2 as go-spacemesh
-// v1.8 defines it. StrictFrom is the first epoch of the strict rules (spec 10), or 0 for never.
+// v1.8 defines it. RuleVersions has the first epoch of the strict rules (spec 10), unless go-spacemesh can join.
 package launch

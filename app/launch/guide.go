@@ -43,7 +43,7 @@ func (n *Network) Summary() string {
 		humanize.IBytes(unit), p.Post.MinNumUnits, memberCores,
 		humanize.IBytes(uint64(math.Floor(provableUnits(&p.Post, p.Poet.CycleGap)))*unit))
 	members := "Smeshery and go-spacemesh"
-	if p.StrictFrom > 0 {
+	if len(p.RuleVersions) > 0 {
 		members = "Smeshery, with strict rules that have had no outside review; see --allow-go-spacemesh"
 	}
 	fmt.Fprintf(w, "members\t%s\n%s\n", members, n.funds())

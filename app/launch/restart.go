@@ -3,7 +3,6 @@ package launch
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -15,12 +14,14 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/history/rowfile"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -50,7 +51,12 @@ func (n *Network) prepareRestart(o *Options) error {
 	if len(o.Accounts)+len(o.Vaults) > 0 {
 		return errors.New("a restarted network has the accounts and vaults of its checkpoint, and no others")
 	}
-	if o.GoSpacemesh && n.cfg.Smeshery.StrictFrom > 0 {
+	rules := n.cfg.Smeshery.RuleVersions.Schedule()
+	if unknown, found := rules.FirstAbove(network.LatestRules); found {
+		return fmt.Errorf("the old network schedules version %d of the rules, which this release does not know; "+
+			"upgrade Smeshery", unknown.Version)
+	}
+	if o.GoSpacemesh && len(rules) > 0 {
 		return errors.New("--allow-go-spacemesh: the old network rejects weak proofs, and its members keep that rule")
 	}
 	if info, err := os.Stat(o.Checkpoint); err != nil {
@@ -133,8 +139,10 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	publish := n.firstPublishEpoch(o)
 	n.cfg.Recovery.URI = download.Checksum(hash.Sum(nil)).Pin(n.services.CheckpointURL)
 	n.cfg.Recovery.Layer = uint32(n.Params.FirstLayer(publish + 1))
-	if !o.GoSpacemesh { // members validate old ATXs again that the checkpoint lacks, and those must stay valid
-		n.cfg.Smeshery.StrictFrom = min(cmp.Or(o.Config.Smeshery.StrictFrom, math.MaxUint32), uint32(publish))
+	// Members validate old ATXs again that the checkpoint lacks. Those must stay valid, so the rules begin after them.
+	wasStrict := n.cfg.Smeshery.RuleVersions.Schedule().At(publish) >= network.StrictRules
+	if !o.GoSpacemesh && !wasStrict {
+		n.cfg.Smeshery.RuleVersions = config.RuleVersions{uint32(publish): network.StrictRules}
 	}
 	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must keep " +
 		"its data directory: without that ATX, any further one would allow others to cancel it.")

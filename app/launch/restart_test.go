@@ -44,7 +44,7 @@ func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
 	require.NoError(t, node.CheckDir(dir, n.Params.Genesis), "members keep their data directories")
 	sum := sha256.Sum256(n.read(t, CheckpointFile))
 	require.Equal(t, fmt.Sprintf("http://127.0.0.1:10020/checkpoint.json#sha256=%x", sum), member.Recovery.URI)
-	require.Equal(t, n.firstEpoch()-1, n.Params.StrictFrom)
+	require.Equal(t, n.firstEpoch()-1, n.Params.RuleVersions.StrictFrom())
 	require.Zero(t, member.Beacon.RoundsNumber)
 	require.Equal(t, member.Post.K2, member.Post.K3)
 	require.Equal(t, []string{"http://127.0.0.1:10010"}, member.PoetURLs())

@@ -23,7 +23,7 @@ func (n *Network) harden(o *Options) {
 		c.Post.K3 = c.Post.K2
 	}
 	if o.GoSpacemesh {
-		c.Smeshery.StrictFrom = 0
+		c.Smeshery.RuleVersions = nil
 		n.notef(costOfGoSpacemesh)
 		return
 	}
@@ -31,7 +31,7 @@ func (n *Network) harden(o *Options) {
 		c.Beacon.RoundsNumber = 0
 	}
 	if o.Checkpoint == "" { // a restart gets a later epoch, once its calendar is known
-		c.Smeshery.StrictFrom = 1 // the first epoch whose ATXs can vote
+		c.Smeshery.RuleVersions = config.RuleVersions{1: network.LatestRules} // the first epoch whose ATXs can vote
 	}
 }
 

@@ -154,6 +154,9 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 		cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules,
 		running: make(map[string]running), starting: make(map[string]error), failed: make(chan struct{}),
 	}
+	if err := n.checkRulesAreKnown(); err != nil {
+		return nil, err
+	}
 	n.supervisor = actor.Supervisor{Log: n.log, Backoff: actor.Backoff{
 		Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute,
 	}}
@@ -212,6 +215,9 @@ func (n *Node) startServices(ctx context.Context) error {
 	running, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n.cancel = cancel
 	context.AfterFunc(running, PauseBySignals(n.proofs, n.log))
+	if n.meetsUnknownRules() {
+		n.spawn(func() { n.watchForUnknownRules(running) })
+	}
 	if n.database != nil {
 		n.spawn(func() { n.database.Supervise(running, n.fail) })
 	}

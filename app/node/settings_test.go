@@ -53,6 +53,7 @@ func otherValue(t *testing.T, s config.Setting, network string) any {
 		upgrade: file{"layer": 7, "size": 7}, "accounts": file{"a": 7}, "atx-versions": file{"7": 2},
 		"fetch.servers": file{"ax/1": file{"interval": "7s", "queue": 7, "requests": 7}},
 		"poet-servers":  []file{{"address": "http://poet.example"}}, "push-header": file{"a": "b"},
+		"rule-versions":        file{"7": 1},
 		"poet-schedules":       []file{{"name": "late"}},
 		"historicalwindowsize": []file{{"window": 7}}, "minimalactivesetweight": []file{{"weight": 7}},
 		"beacon-q": "1/7", "beacon-theta": "1/7", "genesis-time": "2030-01-02T03:04:05Z", "preset": "fastnet",

@@ -45,7 +45,8 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	expected := network.Fastnet()
 	expected.Genesis.Time, expected.Genesis.Accounts = p.Genesis, p.params.Genesis.Accounts
 	expected.ATXVersions = []network.ATXVersion{{Epoch: 2, Version: 1}, {Epoch: 1<<30 - 1, Version: 2}}
-	expected.Post.K3, expected.StrictFrom = expected.Post.K2, 1
+	expected.Post.K3 = expected.Post.K2
+	expected.RuleVersions = network.StrictRulesFrom(1)
 	expected.Beacon.RoundsNumber = 0
 	require.Equal(t, expected, p.params)
 	require.Len(t, p.params.Genesis.Accounts, 2)

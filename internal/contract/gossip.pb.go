@@ -129,6 +129,10 @@ type GossipReply struct {
 	Evidence Evidence `json:"evidence,omitzero"`
 	// Silent: most of the weight belongs to other nodes, and the recent layers have hardly any ballots of theirs.
 	Silent bool `json:"silent,omitzero"`
+	// LackedVersion is a version of the rules that peers schedule otherwise than this node; 0 if there is none. From
+	// LackedEpoch on, their rules differ. Both are only claims of peers, and so only for display.
+	LackedVersion uint32       `json:"lacked_version,omitzero"`
+	LackedEpoch   wire.EpochID `json:"lacked_epoch,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -146,6 +150,8 @@ func (m *GossipReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "clock_tolerance"}, &m.ClockTolerance, protobuf.Duration)
 	protobuf.Single(c, protobuf.Field{Number: 12, Name: "evidence"}, &m.Evidence, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 13, Name: "silent"}, &m.Silent, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 14, Name: "lacked_version"}, &m.LackedVersion, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 15, Name: "lacked_epoch"}, &m.LackedEpoch, protobuf.Uint)
 }
 
 // HostReply describes the libp2p host of a replica of gossip (spec 08 §13). It is empty if the
@@ -222,6 +228,8 @@ type HostPeer struct {
 	Client  RequestStats `json:"client,omitzero"`
 	Server  RequestStats `json:"server,omitzero"`
 	Traffic Traffic      `json:"traffic,omitzero"`
+	// Rules is the text of the peer.Rules that the peer announces; empty if it announces none.
+	Rules string `json:"rules,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -232,6 +240,7 @@ func (m *HostPeer) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "client"}, &m.Client, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "server"}, &m.Server, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "traffic"}, &m.Traffic, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "rules", MaxLen: 512}, &m.Rules, protobuf.String)
 }
 
 // RequestStats counts requests.

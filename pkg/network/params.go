@@ -43,8 +43,8 @@ type Params struct {
 	// uses the active set of the epoch before.
 	EligibilityConfidence uint32
 
-	// StrictFrom is the first epoch of the strict rules (spec 10); 0 is never, as in go-spacemesh.
-	StrictFrom wire.EpochID
+	// RuleVersions has the switches to other rules than those of go-spacemesh (spec 10 §1).
+	RuleVersions RuleSchedule
 
 	// Restored is the layer at which this node resumed from a checkpoint; 0 if it has
 	// the whole history.
@@ -187,8 +187,7 @@ func VersionAt(list []ATXVersion, epoch wire.EpochID) uint8 {
 // HasBeaconProtocol reports whether the beacon protocol is meant to compute the beacon of an epoch. Under the strict
 // rules, the bootstrap servers have the beacons (spec 10 §9).
 func (p *Params) HasBeaconProtocol(epoch wire.EpochID) bool {
-	isStrict := p.StrictFrom > 0 && epoch >= p.StrictFrom
-	return p.Beacon.RoundsNumber > 0 && !isStrict
+	return p.Beacon.RoundsNumber > 0 && p.RuleVersions.At(epoch) == OriginalRules
 }
 
 // Clock converts between layers and times (spec 01 §23).

@@ -30,7 +30,7 @@ func Of(n *network.Params) Rules {
 	epoch := n.LayerDuration * time.Duration(n.LayersPerEpoch)
 	leaves := uint64(epoch/time.Second) * CountedLeavesPerSecond
 	return Rules{
-		From: n.StrictFrom, LayersPerEpoch: n.LayersPerEpoch, LayerSize: n.LayerAverageSize,
+		From: n.RuleVersions.StrictFrom(), LayersPerEpoch: n.LayersPerEpoch, LayerSize: n.LayerAverageSize,
 		MinWeights: n.Tortoise.MinimalActiveSetWeight,
 		MaxTicks:   max(leaves/max(n.TickSize, 1), 1),
 	}

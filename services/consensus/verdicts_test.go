@@ -196,7 +196,7 @@ func TestRestart_InventedSlotsMakeNoBeacon(t *testing.T) {
 
 func TestBeacon_StrictRulesCountAnEquivocatorOnce(t *testing.T) {
 	params := voterParams()
-	params.StrictFrom = 1
+	params.RuleVersions = network.StrictRulesFrom(1)
 	params.Beacon.SyncWeightUnits = 1
 	v := voterOf(newWorld(t, params))
 	v.w.at(v.w.params.FirstLayer(3) - 1)

@@ -129,6 +129,9 @@ func (s *Service) serveStatus(ctx context.Context, synced func() contract.Gossip
 		func(context.Context, contract.None) (contract.GossipReply, error) {
 			reply := synced()
 			reply.Peers = uint32(len(s.deps.Network.Peers()))
+			lacked := s.lackedSwitch()
+			reply.LackedVersion = uint32(lacked.Version)
+			reply.LackedEpoch = lacked.Epoch
 			return reply, nil
 		})
 	s.notifyChange() // the last reply may have come from another replica

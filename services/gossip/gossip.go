@@ -72,7 +72,9 @@ type Service struct {
 	syncer atomic.Pointer[syncing.Syncer]
 	// replicas has the peer ids of the other replicas.
 	replicas atomic.Pointer[[]string]
-	life     telemetry.Lifecycle
+	// lacked is the last result of lackedSwitch.
+	lacked atomic.Pointer[network.RuleSwitch]
+	life   telemetry.Lifecycle
 }
 
 // New returns a service. It does no I/O.

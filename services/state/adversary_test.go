@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/state"
@@ -61,7 +62,7 @@ func TestTransactions_ThatNeverPayAreDeleted(t *testing.T) {
 func TestLink_StrictRulesNeedAVerifiedTransaction(t *testing.T) {
 	t.Parallel()
 	net, _ := testNet(t, 0)
-	net.StrictFrom = 3
+	net.RuleVersions = network.StrictRulesFrom(3)
 	w := newWorld(t, net)
 	w.start()
 	garbage := []byte("no transaction")

@@ -5304,7 +5304,11 @@ type ListPeersResponse struct {
 	// The multiaddresses that peers can dial, each with the node's peer id. A standalone network has none.
 	Addresses []string `protobuf:"bytes,1,rep,name=addresses,proto3" json:"addresses,omitempty"`
 	// The peer with the oldest connection is first.
-	Peers         []*Peer `protobuf:"bytes,2,rep,name=peers,proto3" json:"peers,omitempty"`
+	Peers []*Peer `protobuf:"bytes,2,rep,name=peers,proto3" json:"peers,omitempty"`
+	// The versions of the rules in this node's settings, by their first epoch. Empty if the rules of go-spacemesh stay.
+	RuleVersions map[uint32]uint32 `protobuf:"bytes,3,rep,name=rule_versions,json=ruleVersions,proto3" json:"rule_versions,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// The number of peers whose readiness is "ready".
+	ReadyPeers    uint32 `protobuf:"varint,4,opt,name=ready_peers,json=readyPeers,proto3" json:"ready_peers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5353,6 +5357,20 @@ func (x *ListPeersResponse) GetPeers() []*Peer {
 	return nil
 }
 
+func (x *ListPeersResponse) GetRuleVersions() map[uint32]uint32 {
+	if x != nil {
+		return x.RuleVersions
+	}
+	return nil
+}
+
+func (x *ListPeersResponse) GetReadyPeers() uint32 {
+	if x != nil {
+		return x.ReadyPeers
+	}
+	return 0
+}
+
 // Peer is a connected node. The address, the direction and the age are those of its oldest connection.
 type Peer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5369,8 +5387,15 @@ type Peer struct {
 	// The requests of this node to the peer, and how many of them have failed.
 	Requests       uint64 `protobuf:"varint,8,opt,name=requests,proto3" json:"requests,omitempty"`
 	FailedRequests uint64 `protobuf:"varint,9,opt,name=failed_requests,json=failedRequests,proto3" json:"failed_requests,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// What the peer claims: the versions of the rules that it schedules, by their first epoch, and the newest version
+	// that its release knows. A peer without a schedule announces neither.
+	RuleVersions      map[uint32]uint32 `protobuf:"bytes,10,rep,name=rule_versions,json=ruleVersions,proto3" json:"rule_versions,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	LatestRuleVersion uint32            `protobuf:"varint,11,opt,name=latest_rule_version,json=latestRuleVersion,proto3" json:"latest_rule_version,omitempty"`
+	// Whether the peer will follow this node's schedule: "ready", "old release" or "other file". Empty if neither node
+	// has a schedule.
+	Readiness     string `protobuf:"bytes,12,opt,name=readiness,proto3" json:"readiness,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Peer) Reset() {
@@ -5464,6 +5489,27 @@ func (x *Peer) GetFailedRequests() uint64 {
 		return x.FailedRequests
 	}
 	return 0
+}
+
+func (x *Peer) GetRuleVersions() map[uint32]uint32 {
+	if x != nil {
+		return x.RuleVersions
+	}
+	return nil
+}
+
+func (x *Peer) GetLatestRuleVersion() uint32 {
+	if x != nil {
+		return x.LatestRuleVersion
+	}
+	return 0
+}
+
+func (x *Peer) GetReadiness() string {
+	if x != nil {
+		return x.Readiness
+	}
+	return ""
 }
 
 var File_smeshery_v1_node_proto protoreflect.FileDescriptor
@@ -5925,10 +5971,16 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\bcoinbase\x18\x05 \x01(\tR\bcoinbase\x12\x16\n" +
 	"\x06amount\x18\x06 \x01(\x04R\x06amount\x12\x18\n" +
 	"\asubsidy\x18\a \x01(\x04R\asubsidy\"\x12\n" +
-	"\x10ListPeersRequest\"Z\n" +
+	"\x10ListPeersRequest\"\x93\x02\n" +
 	"\x11ListPeersResponse\x12\x1c\n" +
 	"\taddresses\x18\x01 \x03(\tR\taddresses\x12'\n" +
-	"\x05peers\x18\x02 \x03(\v2\x11.smeshery.v1.PeerR\x05peers\"\x98\x02\n" +
+	"\x05peers\x18\x02 \x03(\v2\x11.smeshery.v1.PeerR\x05peers\x12U\n" +
+	"\rrule_versions\x18\x03 \x03(\v20.smeshery.v1.ListPeersResponse.RuleVersionsEntryR\fruleVersions\x12\x1f\n" +
+	"\vready_peers\x18\x04 \x01(\rR\n" +
+	"readyPeers\x1a?\n" +
+	"\x11RuleVersionsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xf1\x03\n" +
 	"\x04Peer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x1a\n" +
@@ -5939,7 +5991,14 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"bytes_sent\x18\x06 \x01(\x04R\tbytesSent\x12%\n" +
 	"\x0ebytes_received\x18\a \x01(\x04R\rbytesReceived\x12\x1a\n" +
 	"\brequests\x18\b \x01(\x04R\brequests\x12'\n" +
-	"\x0ffailed_requests\x18\t \x01(\x04R\x0efailedRequests*\xd4\x02\n" +
+	"\x0ffailed_requests\x18\t \x01(\x04R\x0efailedRequests\x12H\n" +
+	"\rrule_versions\x18\n" +
+	" \x03(\v2#.smeshery.v1.Peer.RuleVersionsEntryR\fruleVersions\x12.\n" +
+	"\x13latest_rule_version\x18\v \x01(\rR\x11latestRuleVersion\x12\x1c\n" +
+	"\treadiness\x18\f \x01(\tR\treadiness\x1a?\n" +
+	"\x11RuleVersionsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01*\xd4\x02\n" +
 	"\rIdentityState\x12\x1e\n" +
 	"\x1aidentity_state_unspecified\x10\x00\x12\v\n" +
 	"\apending\x10\x01\x12\x14\n" +
@@ -5994,7 +6053,7 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
@@ -6061,11 +6120,13 @@ var file_smeshery_v1_node_proto_goTypes = []any{
 	(*ListPeersResponse)(nil),      // 62: smeshery.v1.ListPeersResponse
 	(*Peer)(nil),                   // 63: smeshery.v1.Peer
 	nil,                            // 64: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 65: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 66: google.protobuf.Duration
+	nil,                            // 65: smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	nil,                            // 66: smeshery.v1.Peer.RuleVersionsEntry
+	(*timestamppb.Timestamp)(nil),  // 67: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 68: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	65,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	67,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	12,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	13,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	13,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
@@ -6082,31 +6143,31 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	7,   // 14: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
 	44,  // 15: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
 	5,   // 16: smeshery.v1.Status.unknown:type_name -> smeshery.v1.Unknown
-	65,  // 17: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
-	65,  // 18: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
-	66,  // 19: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	66,  // 20: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	66,  // 21: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	67,  // 17: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
+	67,  // 18: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
+	68,  // 19: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	68,  // 20: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	68,  // 21: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
 	33,  // 22: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
 	35,  // 23: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	65,  // 24: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	66,  // 25: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	67,  // 24: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	68,  // 25: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
 	0,   // 26: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	65,  // 27: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	65,  // 28: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	67,  // 27: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	67,  // 28: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
 	13,  // 29: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
-	65,  // 30: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	67,  // 30: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
 	16,  // 31: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
 	17,  // 32: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
 	0,   // 33: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	65,  // 34: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	67,  // 34: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
 	18,  // 35: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
 	20,  // 36: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	65,  // 37: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	67,  // 37: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
 	28,  // 38: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
 	28,  // 39: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
 	0,   // 40: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	65,  // 41: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	67,  // 41: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
 	35,  // 42: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
 	17,  // 43: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
 	23,  // 44: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
@@ -6119,10 +6180,10 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	34,  // 51: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
 	1,   // 52: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
 	32,  // 53: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	65,  // 54: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	65,  // 55: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	65,  // 56: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	65,  // 57: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	67,  // 54: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	67,  // 55: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	67,  // 56: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	67,  // 57: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
 	28,  // 58: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
 	40,  // 59: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
 	39,  // 60: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
@@ -6130,14 +6191,14 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	41,  // 62: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
 	23,  // 63: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
 	38,  // 64: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	65,  // 65: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	66,  // 66: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	66,  // 67: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	67,  // 65: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	68,  // 66: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	68,  // 67: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
 	40,  // 68: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
 	17,  // 69: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
 	0,   // 70: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	65,  // 71: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	65,  // 72: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	67,  // 71: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	67,  // 72: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
 	47,  // 73: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
 	47,  // 74: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
 	48,  // 75: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
@@ -6146,55 +6207,57 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	45,  // 78: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
 	44,  // 79: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
 	19,  // 80: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	65,  // 81: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
-	65,  // 82: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
-	65,  // 83: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	65,  // 84: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	67,  // 81: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
+	67,  // 82: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
+	67,  // 83: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	67,  // 84: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
 	35,  // 85: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	65,  // 86: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	65,  // 87: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	65,  // 88: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	67,  // 86: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	67,  // 87: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	67,  // 88: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
 	64,  // 89: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
 	35,  // 90: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
 	50,  // 91: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
 	35,  // 92: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
 	19,  // 93: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	65,  // 94: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	67,  // 94: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
 	51,  // 95: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
 	33,  // 96: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	65,  // 97: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	66,  // 98: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	67,  // 97: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	68,  // 98: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
 	54,  // 99: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
 	57,  // 100: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
 	60,  // 101: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	65,  // 102: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	67,  // 102: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
 	63,  // 103: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	66,  // 104: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	2,   // 105: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 106: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	24,  // 107: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	26,  // 108: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	36,  // 109: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	42,  // 110: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	52,  // 111: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
-	55,  // 112: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	58,  // 113: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	61,  // 114: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 115: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 116: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	25,  // 117: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	27,  // 118: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	37,  // 119: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	43,  // 120: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	53,  // 121: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
-	56,  // 122: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	59,  // 123: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	62,  // 124: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	115, // [115:125] is the sub-list for method output_type
-	105, // [105:115] is the sub-list for method input_type
-	105, // [105:105] is the sub-list for extension type_name
-	105, // [105:105] is the sub-list for extension extendee
-	0,   // [0:105] is the sub-list for field type_name
+	65,  // 104: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	68,  // 105: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	66,  // 106: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
+	2,   // 107: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 108: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	24,  // 109: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	26,  // 110: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	36,  // 111: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	42,  // 112: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	52,  // 113: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	55,  // 114: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	58,  // 115: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	61,  // 116: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 117: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 118: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	25,  // 119: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	27,  // 120: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	37,  // 121: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	43,  // 122: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	53,  // 123: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	56,  // 124: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	59,  // 125: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	62,  // 126: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	117, // [117:127] is the sub-list for method output_type
+	107, // [107:117] is the sub-list for method input_type
+	107, // [107:107] is the sub-list for extension type_name
+	107, // [107:107] is the sub-list for extension extendee
+	0,   // [0:107] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -6211,7 +6274,7 @@ func file_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   63,
+			NumMessages:   65,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -83,7 +83,7 @@ func (f *launchFlags) declareSettings() {
 	// These settings have no flag, or this command sets them in its own way.
 	replaced := []string{
 		"", "preset", "genesis-time", "genesis-extra-data", "accounts", "poet-servers", "poet-schedules",
-		"strict-from",
+		"rule-versions",
 	}
 	for _, s := range config.Table() {
 		isRule := s.Kind != config.Local && s.Kind != config.Unused

@@ -28,6 +28,7 @@ groups:
             {{- else if eq $labels.problem "CatchingUp" }}It fetches and processes what it has missed. Until it is synced, its identities neither propose nor vote.
             {{- else if eq $labels.problem "LayersBehind" }}Votes are not tallied, layers are not applied, or they have no blocks. Clients see old balances, and no rewards are credited.
             {{- else if eq $labels.problem "ConsensusFailing" }}Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity is rewarded for an empty layer.
+            {{- else if eq $labels.problem "UpgradeNeeded" }}The network switches to a version of the rules that this release does not know, or peers claim a switch that this node's file lacks. A node that misses a switch leaves the network, and its balances and rewards are then not those of the network.
             {{- else if eq $labels.problem "VotesRefused" }}This node and the network disagree on which ballots or proposals are valid. Its state may differ from the network's, and refused proposals earn nothing.
             {{- else if eq $labels.problem "StateReverted" }}The network decided differently about applied blocks than this node. A single time is normal after a partition; repeatedly it is an ongoing partition, or a difference in a rule.
             {{- else if eq $labels.problem "DutyFailed" }}A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, `lease` is a layer that was skipped because the lease was outside its trust window.
@@ -120,6 +121,7 @@ groups:
             {{- else if eq $labels.problem "CatchingUp" }}It fetches and processes what it has missed. Until it is synced, its identities neither propose nor vote.
             {{- else if eq $labels.problem "LayersBehind" }}Votes are not tallied, layers are not applied, or they have no blocks. Clients see old balances, and no rewards are credited.
             {{- else if eq $labels.problem "ConsensusFailing" }}Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity is rewarded for an empty layer.
+            {{- else if eq $labels.problem "UpgradeNeeded" }}The network switches to a version of the rules that this release does not know, or peers claim a switch that this node's file lacks. A node that misses a switch leaves the network, and its balances and rewards are then not those of the network.
             {{- else if eq $labels.problem "VotesRefused" }}This node and the network disagree on which ballots or proposals are valid. Its state may differ from the network's, and refused proposals earn nothing.
             {{- else if eq $labels.problem "StateReverted" }}The network decided differently about applied blocks than this node. A single time is normal after a partition; repeatedly it is an ongoing partition, or a difference in a rule.
             {{- else if eq $labels.problem "DutyFailed" }}A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, `lease` is a layer that was skipped because the lease was outside its trust window.

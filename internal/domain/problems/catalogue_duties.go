@@ -49,8 +49,8 @@ var dutiesProblems = []*Problem{
 			"fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.",
 		Diagnosis: "Logs for `attack on the network detected` and `ATX with a weak PoST proof accepted`. " +
 			"`docs/security.md` describes each attack.",
-		Resolution: "Agree with all members on a future epoch for `strict-from`, as `docs/security.md` describes. " +
-			"Never set it on your node alone, which would leave the network. Proofs against unknown keys cost " +
+		Resolution: "Agree with all members on an epoch for the strict rules, as `docs/security.md` describes. " +
+			"Never switch on your node alone, which would leave the network. Proofs against unknown keys cost " +
 			"only bandwidth; block their sender in your firewall.",
 	},
 	{

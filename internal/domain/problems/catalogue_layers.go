@@ -20,6 +20,7 @@ var layersProblems = []*Problem{
 	CatchingUp,
 	LayersBehind,
 	ConsensusFailing,
+	UpgradeNeeded,
 	{
 		Name: "VotesRefused", Severity: Critical, Window: 15 * time.Minute,
 		Check: anyOf(

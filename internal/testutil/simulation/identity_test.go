@@ -91,7 +91,7 @@ func (i *identity) proveOnce(message []byte) wire.VrfSignature {
 func (w *network) hashProof(id wire.NodeID, message []byte) (proof wire.VrfSignature) {
 	hash := wire.Sum(binary.LittleEndian.AppendUint64(nil, w.seed), id[:], message)
 	copy(proof[:], slices.Repeat(hash[:], 3))
-	if w.params.StrictFrom > 0 { // the proof must begin with a point of prime order, as any public key is
+	if len(w.params.RuleVersions) > 0 { // the proof must begin with a point of prime order, as any public key is
 		point := signing.NewKey(hash).NodeID()
 		copy(proof[:], point[:])
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/needs"
+	netparams "github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -35,8 +36,8 @@ func TestSimulation(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			params := networkParams()
-			params.StrictFrom = strictFrom[seed%uint64(len(strictFrom))]
-			if params.StrictFrom > 0 {
+			params.RuleVersions = netparams.StrictRulesFrom(strictFrom[seed%uint64(len(strictFrom))])
+			if len(params.RuleVersions) > 0 {
 				params.Beacon.RoundsNumber = 0
 			}
 			inNetwork(t, seed, params, func(w *network) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer"
 )
 
@@ -29,4 +30,9 @@ func (c *Config) validate() error {
 // prologue separates networks (spec 08 §2.2).
 func (c *Config) prologue() string {
 	return peer.Prologue(c.Network.Genesis.ID(), c.Network.EffectiveGenesis())
+}
+
+// rules returns what this node announces about the versions of the rules (spec 10 §1).
+func (c *Config) rules() peer.Rules {
+	return peer.Rules{Latest: network.LatestRules, Schedule: c.Network.RuleVersions}
 }

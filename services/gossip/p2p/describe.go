@@ -101,7 +101,7 @@ func texts(all []multiaddr.Multiaddr) []string {
 }
 
 func (h *Host) describePeer(p libpeer.ID) contract.HostPeer {
-	out := contract.HostPeer{ID: p.String()}
+	out := contract.HostPeer{ID: p.String(), Rules: h.rulesOf(p).String()}
 	punched := h.activity.describePeer(p, &out)
 	for _, c := range h.libp2p.Network().ConnsToPeer(p) {
 		s := c.Stat()
@@ -118,6 +118,13 @@ func (h *Host) describePeer(p libpeer.ID) contract.HostPeer {
 		out.Tags = append(out.Tags, contract.PeerBootnode)
 	}
 	return out
+}
+
+// rulesOf returns what a peer has announced with identify.
+func (h *Host) rulesOf(p libpeer.ID) peer.Rules {
+	stored, _ := h.libp2p.Peerstore().Get(p, "ProtocolVersion") // it is missing until identify has ended
+	text, _ := stored.(string)
+	return peer.ParseRules(text)
 }
 
 // describePeer adds what was exchanged with a peer, and reports whether its connection goes through

@@ -179,7 +179,7 @@ func (c *Config) options(log *slog.Logger) ([]libp2p.Option, error) {
 	}
 	options := []libp2p.Option{
 		libp2p.UserAgent(peer.AgentVersion),
-		libp2p.ProtocolVersion(peer.ProtocolVersion),
+		libp2p.ProtocolVersion(c.rules().String()),
 		libp2p.ConnectionManager(manager),
 		libp2p.ResourceManager(resources),
 		libp2p.DisableMetrics(),

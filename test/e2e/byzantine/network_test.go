@@ -136,7 +136,7 @@ func (n *honestNetwork) switchToStrictRules(from wire.EpochID) {
 	require.NoError(n.t, err)
 	var sections map[string]json.RawMessage
 	require.NoError(n.t, json.Unmarshal(raw, &sections))
-	sections["smeshery"] = fmt.Appendf(nil, `{"strict-from": %d}`, from)
+	sections["smeshery"] = fmt.Appendf(nil, `{"rule-versions": {"%d": 1}}`, from)
 	raw, err = json.Marshal(sections)
 	require.NoError(n.t, err)
 	require.NoError(n.t, os.WriteFile(n.file, raw, 0o600))

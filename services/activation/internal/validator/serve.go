@@ -139,7 +139,7 @@ const maxPlausibleSpeedup = 8
 // to schedule those rules, so they end once the rules have an epoch.
 func (v *Validator) reportCheating(accepted *atx.Effects) {
 	network := &v.cfg.Network
-	if network.StrictFrom > 0 || v.cfg.SkipPosts {
+	if len(network.RuleVersions) > 0 || v.cfg.SkipPosts {
 		return
 	}
 	row := accepted.Row

@@ -1,17 +1,12 @@
 package console
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
-	"slices"
-	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
@@ -45,14 +40,6 @@ func (c *Console) overview(_ context.Context, r *request) (any, error) {
 	chart, err := json.Marshal(series)
 	v.Chart = string(chart)
 	return v, err
-}
-
-func (c *Console) peers(ctx context.Context, _ *request) (any, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	host, err := bus.Request(ctx, c.Node.Bus, contract.Host(), contract.None{})
-	slices.SortFunc(host.Peers, func(a, b contract.HostPeer) int { return cmp.Compare(a.ID, b.ID) })
-	return host, err
 }
 
 func runbook(context.Context, *request) (any, error) { return problems.Catalogue(), nil }

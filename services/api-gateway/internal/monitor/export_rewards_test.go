@@ -44,7 +44,7 @@ func TestListPeers_DescribesTheOldestConnections(t *testing.T) {
 	list := describeHost(&contract.HostReply{ID: "self", Known: []string{"/ip4/10.0.0.1"}, Peers: []contract.HostPeer{
 		{ID: "new", Connections: []contract.HostConnection{{Address: "c", Age: time.Second}}},
 		{ID: "old", Connections: []contract.HostConnection{{Address: "a", Age: time.Hour}, {Address: "b"}}},
-	}})
+	}}, nil)
 	require.Equal(t, []string{"/ip4/10.0.0.1/p2p/self"}, list.Addresses)
 	require.Equal(t, []string{"a", "c"}, slicesx.Map(list.Peers, func(p **pb.Peer) string { return (*p).Address }))
 }

@@ -10,7 +10,8 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/slicesx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -25,11 +26,18 @@ func (s Server) ListPeers(ctx context.Context, _ *pb.ListPeersRequest) (*pb.List
 	if err != nil {
 		return nil, node.Failed(err)
 	}
-	return describeHost(&host), nil
+	return describeHost(&host, s.Monitor.node.Network.RuleVersions), nil
 }
 
-func describeHost(host *contract.HostReply) *pb.ListPeersResponse {
-	out := &pb.ListPeersResponse{Peers: slicesx.Map(host.Peers, describePeer)}
+func describeHost(host *contract.HostReply, local network.RuleSchedule) *pb.ListPeersResponse {
+	out := &pb.ListPeersResponse{RuleVersions: describeRuleVersions(local)}
+	for i := range host.Peers {
+		described := describePeer(&host.Peers[i], local)
+		out.Peers = append(out.Peers, described)
+		if described.Readiness == string(peer.Ready) {
+			out.ReadyPeers++
+		}
+	}
 	for _, address := range host.Known {
 		out.Addresses = append(out.Addresses, address+"/p2p/"+host.ID)
 	}
@@ -39,7 +47,16 @@ func describeHost(host *contract.HostReply) *pb.ListPeersResponse {
 	return out
 }
 
-func describePeer(p *contract.HostPeer) *pb.Peer {
+func describeRuleVersions(schedule network.RuleSchedule) map[uint32]uint32 {
+	versions := make(map[uint32]uint32, len(schedule))
+	for _, next := range schedule {
+		versions[uint32(next.Epoch)] = uint32(next.Version)
+	}
+	return versions
+}
+
+func describePeer(p *contract.HostPeer, local network.RuleSchedule) *pb.Peer {
+	rules := peer.ParseRules(p.Rules)
 	var oldest contract.HostConnection
 	for _, connection := range p.Connections {
 		if connection.Age >= oldest.Age {
@@ -56,5 +73,9 @@ func describePeer(p *contract.HostPeer) *pb.Peer {
 		BytesReceived:  p.Traffic.Received,
 		Requests:       p.Client.Succeeded + p.Client.Failed,
 		FailedRequests: p.Client.Failed,
+
+		RuleVersions:      describeRuleVersions(rules.Schedule),
+		LatestRuleVersion: uint32(rules.Latest),
+		Readiness:         string(rules.ReadinessFor(local)),
 	}
 }

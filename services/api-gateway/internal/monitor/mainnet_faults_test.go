@@ -95,6 +95,10 @@ var mainnetFaults = []struct {
 	{problems.ClockWrong, midRound, oneLayer, func(f *farm) {
 		f.health.peers.Synced, f.health.layers.Processed = false, f.health.layers.Current+12
 	}},
+	{problems.UpgradeNeeded, midRound, soon, func(f *farm) {
+		f.health.peers.LackedVersion = 1
+		f.health.peers.LackedEpoch = 40
+	}},
 	{problems.BeaconMissing, midRound, oneLayer, func(f *farm) { f.health.signs.Beacon = false }},
 	{problems.ConsensusFailing, midRound, oneLayer, func(f *farm) { f.health.tip.emptyLayers = 2 }},
 	{problems.LayersBehind, midRound, soon, behind(func(v *nodeHealth) *wire.LayerID {

@@ -1,0 +1,59 @@
+package monitor
+
+import (
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// checkRules returns a problem if this node will not follow a switch of the rules, or has not followed it. What peers
+// claim comes after what the node's own file says, so that no peer can hide that.
+func (h *nodeHealth) checkRules(params *network.Params) []problem {
+	found := newProblem(problems.UpgradeNeeded, "", "")
+	unknown, hasUnknownVersion := params.RuleVersions.FirstAbove(network.LatestRules)
+	switch {
+	case hasUnknownVersion:
+		found.Subject = h.describeUnknownVersion(params, unknown)
+		found.advice = "Upgrade Smeshery to a release that knows this version. Without that, the node stops in the " +
+			"last layer before the switch. It loses no data, and continues after the upgrade."
+	case h.gossipReplied() && h.peers.LackedVersion > 0:
+		found.Subject = h.describeLackedSwitch(params)
+		found.page = "/peers"
+	default:
+		return nil
+	}
+	return []problem{found}
+}
+
+func (h *nodeHealth) describeUnknownVersion(params *network.Params, unknown network.RuleSwitch) string {
+	if params.Epoch(h.layers.Current) >= unknown.Epoch {
+		return fmt.Sprintf("Upgrade now: this release does not know version %d of the rules, which applies since "+
+			"epoch %d", unknown.Version, unknown.Epoch)
+	}
+	return fmt.Sprintf("Upgrade before epoch %d: this release does not know version %d of the rules", unknown.Epoch,
+		unknown.Version)
+}
+
+func (h *nodeHealth) describeLackedSwitch(params *network.Params) string {
+	version := h.peers.LackedVersion
+	epoch := h.peers.LackedEpoch
+	current := params.Epoch(h.layers.Current)
+	// A node refuses to change the rules of the next epoch, because it may have ATXs of that epoch.
+	deadline := epoch - 1
+	action := "Update the network's file"
+	if version > uint32(network.LatestRules) {
+		action = "Upgrade, and update the network's file,"
+	}
+	switch {
+	case current >= epoch:
+		return fmt.Sprintf("This node has missed a switch, if its peers are right: their rules differ since epoch %d "+
+			"(version %d)", epoch, version)
+	case current >= deadline:
+		return fmt.Sprintf("This node will miss a switch, if its peers are right: their rules differ from epoch %d "+
+			"on (version %d)", epoch, version)
+	default:
+		return fmt.Sprintf("%s before epoch %d: peers announce other rules from epoch %d on (version %d)", action,
+			deadline, epoch, version)
+	}
+}
