@@ -51,7 +51,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		"--name a --account a=1":                           "has no unit",
 		"--name a --vault amount=1SMH,end=2":               "keys= is missing",
 		"--name a --poet name=b,phase=1h":                  `"phase" is unknown`,
-		"--name a --layers-per-epoch 12":                   "proofs do not fit the gap",
+		"--name a --layers-per-epoch 6":                    "proofs do not fit the gap",
 		"--name a --preset standalone":                     "no other members",
 		"--name a --from-checkpoint x --layer-duration 1m": "--layer-duration: a restarted network keeps this",
 	} {

@@ -48,6 +48,7 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	expected.Post.K3 = expected.Post.K2
 	expected.RuleVersions = network.StrictRulesFrom(1)
 	expected.Beacon.RoundsNumber = 0
+	expected.Poet.GracePeriod, expected.Poet.PositioningATXSelectionTimeout = 28*time.Second, 22*time.Second
 	require.Equal(t, expected, p.params)
 	require.Len(t, p.params.Genesis.Accounts, 2)
 	first, second := nodeConfig(t, p, 0), nodeConfig(t, p, 1)

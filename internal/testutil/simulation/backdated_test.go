@@ -48,7 +48,8 @@ func (f *forgery) addEpoch(a *activation) {
 	rules := strict.Of(p)
 	epoch := a.publish + 1
 	declared := &wire.EpochData{
-		Beacon: bootstrap.DeriveBeacon(serverKey, epoch), EligibilityCount: p.LayersPerEpoch * p.LayerAverageSize * 3 / 4,
+		Beacon:           bootstrap.DeriveBeacon(serverKey, epoch),
+		EligibilityCount: p.LayersPerEpoch * p.LayerAverageSize * 3 / 4,
 	}
 	var proofs []wire.VrfSignature
 	for slot := range declared.EligibilityCount {

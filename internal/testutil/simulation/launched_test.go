@@ -23,8 +23,8 @@ var (
 	launchForGoSpacemesh = launch.Options{Name: "simulation", Now: time.Now, GoSpacemesh: true}
 )
 
-// launchedParams returns the defaults of `smeshery network create`, with shorter layers and cheap proofs. The window and
-// the exceptions of a ballot are scaled with the epoch.
+// launchedParams returns the defaults of `smeshery network create`, with shorter layers and cheap proofs. The window
+// and the exceptions of a ballot are scaled with the epoch.
 func launchedParams(t *testing.T, layers uint32, options launch.Options) params.Params {
 	create := func(flags ...string) params.Params {
 		cfg, _, err := config.Resolve(config.Input{Optional: true, Args: flags})

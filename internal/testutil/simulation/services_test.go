@@ -73,7 +73,8 @@ func (n *node) serveDocument(reply http.ResponseWriter, name string) {
 	for epoch := w.params.Epoch(current) - 1; epoch <= newest; epoch++ {
 		if name == bootstrap.Name(epoch, bootstrap.BeaconOnly) {
 			document := bootstrap.Writer{
-				Epoch: epoch, Kind: bootstrap.BeaconOnly, Beacon: bootstrap.DeriveBeacon(serverKey, epoch), Key: serverKey,
+				Epoch: epoch, Kind: bootstrap.BeaconOnly, Key: serverKey,
+				Beacon: bootstrap.DeriveBeacon(serverKey, epoch),
 			}
 			must(0, document.Write(reply, func(func(wire.ATXID, error) bool) {}))
 			return

@@ -91,7 +91,7 @@ func TestGrowth_RevertsNoBlock(t *testing.T) {
 	}
 }
 
-// Nothing is verified for seventeen epochs, which is longer than the window. Nodes restart, prune and join in that time.
+// Nothing is verified for seventeen epochs, which is longer than the window. Nodes restart, prune and join meanwhile.
 func TestVisitor_StopsPaymentsOnlyForItsEpoch(t *testing.T) {
 	story(t, shortEpoch, func(w *network) {
 		w.launch(4, 4)
