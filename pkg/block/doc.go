@@ -8,7 +8,8 @@
 //
 // Generate gives every honest node the same bytes. A plan is optimistic if most
 // proposals agree on the state before the layer: then its transactions are executed
-// first, and the block has those that were executed.
+// first, and the block has those that were executed. Under the strict rules, each proposal fills a part
+// of the block that follows its weight (ADR 0128).
 //
 // Invariants:
 //   - A block does not depend on the order of the proposals (except with more than 100

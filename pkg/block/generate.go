@@ -1,6 +1,7 @@
 package block
 
 import (
+	"maps"
 	"math/big"
 	"math/bits"
 	"slices"
@@ -90,6 +91,11 @@ func Generate(params Params, layer wire.LayerID, candidates []Candidate, prev wi
 	if plan.Optimistic {
 		limit = 0
 	}
+	if params.Strict.InLayer(layer) {
+		common := seed(candidates)
+		plan.Txs = mempool.FairBlockTxs(weighted(candidates, common), txs, common, limit)
+		return plan, nil
+	}
 	plan.Txs = mempool.BlockTxs(txs, seed(candidates), limit)
 	plan.Txs = plan.Txs[:min(len(plan.Txs), wire.MaxProposalTxs)] // a block with more cannot be encoded
 	return plan, nil
@@ -101,6 +107,29 @@ func seed(candidates []Candidate) [32]byte {
 		ids[i] = candidates[i].ID
 	}
 	return mempool.BlockSeed(ids)
+}
+
+// shareBits is the precision of a proposal's share of a block.
+const shareBits = 48
+
+// weighted returns the lists of the candidates with their shares, in an order that follows from the seed (spec 10 §10).
+func weighted(candidates []Candidate, common [32]byte) []mempool.Proposal {
+	total := big.NewInt(1) // all weights may be 0
+	lots := make(map[*Candidate]wire.Hash32, len(candidates))
+	for i := range candidates {
+		c := &candidates[i]
+		total.Add(total, weighProofs(c))
+		lots[c] = wire.Sum(common[:], c.ID[:])
+	}
+	byLot := func(a, b *Candidate) int { return wire.Compare(lots[a], lots[b]) }
+	proposals := make([]mempool.Proposal, 0, len(candidates))
+	for _, c := range slices.SortedFunc(maps.Keys(lots), byLot) {
+		part := weighProofs(c)
+		part.Lsh(part, shareBits)
+		part.Quo(part, total)
+		proposals = append(proposals, mempool.Proposal{Weight: max(part.Uint64(), 1), Txs: c.Txs})
+	}
+	return proposals
 }
 
 func (p *Plan) rewards(candidates []Candidate) error {

@@ -6,11 +6,13 @@
 //
 // Pool has two views of each account. The list is go-spacemesh's: at most MaxNonces transactions that the balance
 // covers. It decides the verdicts on the transactions of peers, and fills proposals. The queue has every pending nonce.
-// It decides what local clients are told, and what they may submit. Reload and Rebuild load both from the database.
+// It decides what local clients are told, and what they may submit. Under the strict rules, it limits gossip too.
+// Reload and Rebuild load both from the database.
 // As in go-spacemesh, a transaction that has arrived only with a block is in neither until its account is loaded.
 //
 // A node may propose any transactions, but the content of a block is consensus:
-// BlockTxs returns the same list in every node.
+// BlockTxs returns the same list in every node. Under the strict rules FairBlockTxs does, in which the proposals take
+// turns by their weight. Each nonce of a payer gives a place, and a place is filled with the payer's lowest nonce.
 //
 // A Pool has no I/O: results contain what to store, and a Snapshot is the input from
 // the database. After a failed write, the pool must be rebuilt.

@@ -24,7 +24,8 @@ const (
 	RuleSignature Rule = "signature"
 )
 
-// Rules that only the transactions of local clients must follow.
+// Rules that only the transactions of local clients must follow. Under the strict rules, gossip must follow the first
+// two.
 const (
 	RuleNonceTaken Rule = "nonce_taken"
 	RuleQueueFull  Rule = "too_many_pending"

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// MaxPending is the number of an account's pending nonces at which local clients cannot add another. A block takes
-// MaxNonces of them.
+// MaxPending is the number of an account's pending nonces at which local clients cannot add another. A proposal
+// takes MaxNonces of them.
 const MaxPending = 10 * MaxNonces
 
 // maxCosted is the number of nonces whose cost is counted. Peers can make a queue longer, and anybody can query it.
@@ -62,8 +62,7 @@ func (q queue) remainder(balance uint64, replaced *Tx) uint64 {
 	return left
 }
 
-// admit returns a RuleError if the transaction of a local client would not be executed, or would displace another one
-// by accident.
+// admit returns a RuleError if a new transaction would not be executed, or would displace another one by accident.
 func (q queue) admit(tx *Tx, nextNonce, balance uint64) error {
 	var rival *Tx
 	if i, taken := q.find(tx.Header.Nonce); taken {

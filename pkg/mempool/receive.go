@@ -38,6 +38,8 @@ type Message struct {
 	// Verified: the signatures were already verified in a batch, with the same
 	// accounts.
 	Verified bool
+	// Strict: the strict rules apply in the current epoch.
+	Strict bool
 }
 
 // Outcome is the result of validating a message, and how to store it.
@@ -52,6 +54,8 @@ type Outcome struct {
 	Store Stored
 	// pooled: Pool.Receive must complete the validation.
 	pooled bool
+	// needsAdmission: it is gossip that must follow the rules for local clients (spec 10 §10).
+	needsAdmission bool
 }
 
 // Check validates a message without the pool, so that messages can be checked
@@ -94,6 +98,7 @@ func Check(m *vm.Machine, msg Message, accounts vm.AccountReader) (Outcome, erro
 	j.Action = validation.Accept
 	j.Store = WithHeader
 	j.pooled = true
+	j.needsAdmission = msg.Strict && msg.Source == Gossip
 	return j, nil
 }
 
@@ -138,13 +143,32 @@ func (p *Pool) Receive(j Outcome, accounts vm.AccountReader) (Outcome, error) {
 	if !j.pooled {
 		return j, nil
 	}
-	err := p.Add(j.Tx, accounts)
+	err := p.admitGossip(&j, accounts)
+	if err == nil {
+		err = p.Add(j.Tx, accounts)
+	}
 	var rule *RuleError
 	if errors.As(err, &rule) {
 		j.Store = Absent
 		return j.decide(validation.Ignore, rule.Rule, nil), nil
 	}
 	return j, err
+}
+
+// admitGossip returns a RuleError for gossip that needs admission, and would never be paid for. Add accepts any number
+// of rivals for a nonce, and anything at all once the account's list is full.
+func (p *Pool) admitGossip(j *Outcome, accounts vm.AccountReader) error {
+	if !j.needsAdmission {
+		return nil
+	}
+	a, err := p.account(j.Tx.Header.Principal, accounts)
+	if err != nil {
+		return err
+	}
+	if j.Tx.Header.Nonce < a.nonce {
+		return violation(RuleNonce)
+	}
+	return a.queue.admit(&j.Tx, a.nonce, a.balance)
 }
 
 // Restore repeats Receive for a verified transaction that it has accepted, and that the snapshots of a reload may have

@@ -151,6 +151,7 @@ func (t *Transactions) validate(ctx context.Context, b *batch) error {
 		return err
 	}
 	now := t.Now().UnixNano()
+	isStrict := t.Strict.InLayer(t.Ledger.Tip().ID)
 	b.outcomes = make([]mempool.Outcome, len(b.ids))
 	b.errs = make([]error, len(b.ids))
 	for i, id := range b.ids {
@@ -162,7 +163,7 @@ func (t *Transactions) validate(ctx context.Context, b *batch) error {
 		}
 		b.outcomes[i], b.errs[i] = mempool.Check(t.Ledger.Machine(), mempool.Message{
 			Source: b.in[i].Source, Raw: b.in[i].Raw, Expected: b.in[i].Expected, Received: now,
-			Stored: known.Stored, Verified: b.verified[i].Verified,
+			Stored: known.Stored, Verified: b.verified[i].Verified, Strict: isStrict,
 		}, b.accounts)
 	}
 	return nil
