@@ -14,13 +14,34 @@ type ConsensusReply struct {
 	Current   wire.LayerID `json:"current,omitzero"`
 	Processed wire.LayerID `json:"processed,omitzero"`
 	Verified  wire.LayerID `json:"verified,omitzero"`
+	// Evicted is the last layer that no vote can change any more.
+	Evicted wire.LayerID `json:"evicted,omitzero"`
+	// LastVotable is the last layer for which the node can make a ballot, unless it verifies further layers.
+	LastVotable wire.LayerID `json:"last_votable,omitzero"`
+	// Forked is a trusted layer that contradicts the node's verified history; 0 if there is none.
+	Forked wire.LayerID `json:"forked,omitzero"`
+	// TrustError is why the node lacks the trusted layer for which its sync waits; empty if it waits for none.
+	TrustError string `json:"trust_error,omitzero"`
+	// TrustRefuted: the history of the bootstrap servers does not lead to the configured trusted layer.
+	TrustRefuted bool `json:"trust_refuted,omitzero"`
+	// BootstrapFailing: no bootstrap server has replied to the last poll.
+	BootstrapFailing bool `json:"bootstrap_failing,omitzero"`
 }
+
+// MaxTrustError limits ConsensusReply.TrustError.
+const MaxTrustError = 1024
 
 // Fields implements protobuf.Message.
 func (m *ConsensusReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "current"}, &m.Current, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "processed"}, &m.Processed, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "verified"}, &m.Verified, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "evicted"}, &m.Evicted, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "last_votable"}, &m.LastVotable, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "forked"}, &m.Forked, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "trust_error", MaxLen: 1024}, &m.TrustError, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "trust_refuted"}, &m.TrustRefuted, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 9, Name: "bootstrap_failing"}, &m.BootstrapFailing, protobuf.Bool)
 }
 
 // TurnoutRequest names the first and the last of a few layers.

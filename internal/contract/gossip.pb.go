@@ -133,6 +133,8 @@ type GossipReply struct {
 	// LackedEpoch on, their rules differ. Both are only claims of peers, and so only for display.
 	LackedVersion uint32       `json:"lacked_version,omitzero"`
 	LackedEpoch   wire.EpochID `json:"lacked_epoch,omitzero"`
+	// Network is only for the node's status. It is zero in a node without a syncer.
+	Network NetworkView `json:"network,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -152,6 +154,31 @@ func (m *GossipReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 13, Name: "silent"}, &m.Silent, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 14, Name: "lacked_version"}, &m.LackedVersion, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "lacked_epoch"}, &m.LackedEpoch, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 16, Name: "network"}, &m.Network, protobuf.Nested)
+}
+
+// NetworkView is the evidence by which the status tells a paused or forked network from a fault of the node.
+type NetworkView struct {
+	// Consensus is the last reply of consensus.
+	Consensus ConsensusReply `json:"consensus,omitzero"`
+	// Voting is the share of all weight with which other nodes have voted in the recent layers, and Absent the share
+	// with which they have not. The rest is the weight of local identities.
+	Voting float64 `json:"voting,omitzero"`
+	Absent float64 `json:"absent,omitzero"`
+	// ComparedPeers have named a hash for the evicted layer ComparedLayer, and ForkedPeers another hash than the node's.
+	ComparedLayer wire.LayerID `json:"compared_layer,omitzero"`
+	ComparedPeers uint32       `json:"compared_peers,omitzero"`
+	ForkedPeers   uint32       `json:"forked_peers,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *NetworkView) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "consensus"}, &m.Consensus, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "voting"}, &m.Voting, protobuf.Double)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "absent"}, &m.Absent, protobuf.Double)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "compared_layer"}, &m.ComparedLayer, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "compared_peers"}, &m.ComparedPeers, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "forked_peers"}, &m.ForkedPeers, protobuf.Uint)
 }
 
 // HostReply describes the libp2p host of a replica of gossip (spec 08 §13). It is empty if the

@@ -85,6 +85,7 @@ var messages = map[string]protobuf.Message{
 	"FetchRequest":             new(contract.FetchRequest),
 	"FetchReply":               new(contract.FetchReply),
 	"GossipReply":              new(contract.GossipReply),
+	"NetworkView":              new(contract.NetworkView),
 	"HostReply":                new(contract.HostReply),
 	"Rates":                    new(contract.Rates),
 	"Traffic":                  new(contract.Traffic),

@@ -39,7 +39,7 @@ func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID)
 	if t.waitsForBeacon(current) {
 		return nil, violation(RuleUncounted, "%d ballots wait for a beacon", len(t.retry))
 	}
-	if current <= t.evicted+1 || current-t.evicted > maxChain {
+	if current <= t.evicted+1 || current > LastVotable(t.evicted) {
 		return nil, violation(RuleNoBase, "layer %d, evicted %d", current, t.evicted)
 	}
 	e := &encoder{t: t, current: current, local: make([]localVote, current-t.evicted-1)}

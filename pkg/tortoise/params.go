@@ -58,6 +58,9 @@ func within(distance uint32, layer, last wire.LayerID) bool {
 // ballot with a far layer. A network that has stalled for longer needs a later effective genesis (ADR 0105).
 const maxChain = 1 << 17
 
+// LastVotable returns the last layer for which a node can encode votes, until it evicts further layers.
+func LastVotable(evicted wire.LayerID) wire.LayerID { return evicted + maxChain }
+
 // ParamsOf returns the parameters of a network. genesis is the effective genesis, which
 // is later after a checkpoint.
 func ParamsOf(n *network.Params, genesis wire.LayerID) Params {

@@ -183,7 +183,8 @@ func (s *Service) runFollower(ctx context.Context) error {
 	}
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return e.Run(ctx) })
-	if _, err := s.serve(ctx, e, new(bootstrap.Trust)); err != nil {
+	isBootstrapFailing := func() bool { return false } // a follower polls no server
+	if _, err := s.serve(ctx, e, new(bootstrap.Trust), isBootstrapFailing); err != nil {
 		group.Stop()
 		return err
 	}

@@ -26,7 +26,7 @@ func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, e
 			subs = append(subs, sub)
 		}
 	}
-	subs, err = t.serve(ctx, t.engine, t.trust)
+	subs, err = t.serve(ctx, t.engine, t.trust, t.isBootstrapFailing)
 	c := t.deps.Bus
 	proposals := bus.Queue{Length: queueLength, Workers: proposalWorkers}
 	votes := bus.Queue{Length: queueLength, Workers: 2}

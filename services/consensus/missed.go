@@ -26,11 +26,15 @@ var errNoBootstrap = errors.New("the next layer has no beacon, and this replica 
 
 // checkBootstrap fails if the node is about to lose an epoch, for lack of a document that another replica may reach.
 func (t *leadership) checkBootstrap() error {
-	updates := t.updates.Load()
-	if updates != nil && updates.IsFailing() && t.needsBeacon.Load() {
+	if t.isBootstrapFailing() && t.needsBeacon.Load() {
 		return errNoBootstrap
 	}
 	return nil
+}
+
+func (t *leadership) isBootstrapFailing() bool {
+	updates := t.updates.Load()
+	return updates != nil && updates.IsFailing()
 }
 
 // noteMissingBeacon prepares checkBootstrap, which must not wait for the engine.

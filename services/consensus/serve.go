@@ -6,9 +6,11 @@ import (
 	"errors"
 	"hash/maphash"
 	"runtime"
+	"strings"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
@@ -26,7 +28,7 @@ func hashSeed() uint64 { return maphash.Bytes(maphash.MakeSeed(), []byte("atx in
 // serve joins the queue groups of what syncing needs. The subscriptions that it returns
 // are active even if it returns an error.
 func (s *Service) serve(
-	ctx context.Context, e *engine.Engine, trust *bootstrap.Trust,
+	ctx context.Context, e *engine.Engine, trust *bootstrap.Trust, isBootstrapFailing func() bool,
 ) (subs []*bus.Subscription, err error) {
 	add := func(sub *bus.Subscription, e error) {
 		err = errors.Join(err, e)
@@ -53,8 +55,7 @@ func (s *Service) serve(
 		}))
 	add(bus.Serve(ctx, c, contract.ConsensusStatus(), single,
 		func(context.Context, contract.None) (contract.ConsensusReply, error) {
-			st := e.Status()
-			return contract.ConsensusReply{Current: st.Current, Processed: st.Processed, Verified: st.Verified}, nil
+			return statusOf(e, trust, isBootstrapFailing()), nil
 		}))
 	for _, rows := range []contract.Topic[contract.None]{
 		contract.NewRows(contract.ActivationService, contract.FeedATXs),
@@ -64,6 +65,23 @@ func (s *Service) serve(
 		add(bus.Wake(ctx, c, rows, s.newRows.Notify))
 	}
 	return subs, err
+}
+
+// statusOf returns the progress of consensus, and what may hold it up.
+func statusOf(e *engine.Engine, trust *bootstrap.Trust, isBootstrapFailing bool) contract.ConsensusReply {
+	progress := e.Status()
+	evicted := e.TortoiseStatus().Evicted
+	reply := contract.ConsensusReply{
+		Current: progress.Current, Processed: progress.Processed, Verified: progress.Verified,
+		Evicted: evicted, LastVotable: tortoise.LastVotable(evicted),
+		Forked: trust.Forked(), BootstrapFailing: isBootstrapFailing,
+	}
+	if err := trust.WhyAwaited(); err != nil {
+		text := err.Error()
+		reply.TrustError = strings.ToValidUTF8(text[:min(len(text), contract.MaxTrustError)], "")
+		reply.TrustRefuted = errors.Is(err, bootstrap.ErrRefuted)
+	}
+	return reply
 }
 
 // ballotHandler validates and stores one fetched ballot. A repeat is harmless: a known ballot is

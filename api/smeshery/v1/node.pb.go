@@ -309,7 +309,10 @@ type Status struct {
 	// As in Work.
 	StorageWorkers []*StorageWorker `protobuf:"bytes,70,rep,name=storage_workers,json=storageWorkers,proto3" json:"storage_workers,omitempty"`
 	// What the node could not find out in time. A status with such an entry also has a problem or a notice.
-	Unknown       []*Unknown `protobuf:"bytes,71,rep,name=unknown,proto3" json:"unknown,omitempty"`
+	Unknown []*Unknown `protobuf:"bytes,71,rep,name=unknown,proto3" json:"unknown,omitempty"`
+	// LAYER:HASH of the last verified layer with a block, for the setting trusted-layer of a node that joins. It is empty
+	// if there is no such layer, or if the node is not synced or has a sign of a fork.
+	TrustedLayer  string `protobuf:"bytes,91,opt,name=trusted_layer,json=trustedLayer,proto3" json:"trusted_layer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -538,6 +541,13 @@ func (x *Status) GetUnknown() []*Unknown {
 		return x.Unknown
 	}
 	return nil
+}
+
+func (x *Status) GetTrustedLayer() string {
+	if x != nil {
+		return x.TrustedLayer
+	}
+	return ""
 }
 
 // A part of a status that could not be read.
@@ -5518,7 +5528,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x16smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\x87\t\n" +
+	"\x12WatchStatusRequest\"\xac\t\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -5551,7 +5561,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\x123\n" +
 	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\x12C\n" +
 	"\x0fstorage_workers\x18F \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\x12.\n" +
-	"\aunknown\x18G \x03(\v2\x14.smeshery.v1.UnknownR\aunknown\"e\n" +
+	"\aunknown\x18G \x03(\v2\x14.smeshery.v1.UnknownR\aunknown\x12#\n" +
+	"\rtrusted_layer\x18[ \x01(\tR\ftrustedLayer\"e\n" +
 	"\aUnknown\x12\x12\n" +
 	"\x04part\x18\x01 \x01(\tR\x04part\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12.\n" +

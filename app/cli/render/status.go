@@ -33,6 +33,9 @@ func Overview(w io.Writer, status *pb.Status) {
 	if status.Sync != nil {
 		terminal.Row(w, "", status.Sync.Text(status.Time.AsTime()))
 	}
+	if status.TrustedLayer != "" { // it is not wrapped, because it is there to be copied
+		fmt.Fprintf(w, "trusted-layer\t%s\n", status.TrustedLayer)
+	}
 	if status.HasValues(pb.PartFarm) {
 		showFarm(w, status)
 	}

@@ -10,7 +10,7 @@ route:
       routes:
         - matchers:
             - alertname="ProcessProblem"
-            - problem=~"PoetStopped|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|BeaconAtRisk|BeaconMissing|RecordsRepaired|PoetFailing|PostDataSizeDiffers|GPUWorkerUnavailable|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck|DatabaseDown|LongTransaction|DatabaseErrors"
+            - problem=~"PoetStopped|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|ConsensusFailing|FinalityDelayed|VotesRefused|StateReverted|DutyFailed|BeaconAtRisk|BeaconMissing|RecordsRepaired|PoetFailing|PostDataSizeDiffers|GPUWorkerUnavailable|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck|DatabaseDown|LongTransaction|DatabaseErrors"
           group_wait: 2m0s
 receivers:
   - name: smeshery
@@ -148,6 +148,41 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - cause="VotesRefused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NetworkPaused"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NetworkPaused"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NetworkStopped"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NetworkStopped"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="NodeForked"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="NodeForked"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="PeersForked"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="PeersForked"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
+      - problem="TrustedLayerMissing"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="TrustedLayerMissing"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -477,7 +512,7 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -485,5 +520,5 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|StatusIncomplete|DatabaseErrors"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|StatusIncomplete|DatabaseErrors"
     equal: [network, network_service]

@@ -5,6 +5,7 @@ func Catalogue() []Group {
 	return []Group{
 		{"Services and leases", servicesProblems},
 		{"Layers", layersProblems},
+		{"Pauses and forks of the network", networkProblems},
 		{"Duties of consensus", dutiesProblems},
 		{"Identities", identitiesProblems},
 		{"PoST work", workProblems},

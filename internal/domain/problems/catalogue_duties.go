@@ -20,22 +20,7 @@ const (
 const beaconLayers = 12
 
 var dutiesProblems = []*Problem{
-	{
-		Name: "DutyFailed", Severity: Warning, Window: 15 * time.Minute,
-		Check: anyOf(
-			symptom("The duty {subject} failed",
-				rises(metric("consensus_duties_failed_total").by("duty"), 0, 10*time.Minute)),
-			symptom("No block was generated from hare's output in {count} layers",
-				rises(metric("consensus_hare_outputs_total").where("made", "none"), 0, 15*time.Minute)),
-		),
-		CanCause: []string{"VotesRefused", "EligibilitiesLost"},
-		Logs:     []string{"layer duty failed", "making a block of hare's output failed"},
-		Meaning: "A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, " +
-			"`lease` is a layer that was skipped because the lease was outside its trust window.",
-		Diagnosis: "The log of consensus has the reason.",
-		Resolution: "Correct what the error names. The duty is retried in the next layer, and this problem ends at " +
-			"most 15 minutes after the last failure.",
-	},
+	DutyFailed,
 	EligibilitiesLost,
 	{
 		Name: "NetworkAttacked", Severity: Warning, Window: time.Hour,
@@ -53,7 +38,13 @@ var dutiesProblems = []*Problem{
 			"Never switch on your node alone, which would leave the network. Proofs against unknown keys cost " +
 			"only bandwidth; block their sender in your firewall.",
 	},
-	{
+	BeaconAtRisk,
+	BeaconMissing,
+}
+
+// Problems that the gateway finds, or refers to.
+var (
+	BeaconAtRisk = &Problem{
 		Name: "BeaconAtRisk", For: 30 * time.Second, Severity: Warning,
 		Check: anyOf(
 			symptom("{count} successive polls of the bootstrap server have failed",
@@ -70,12 +61,23 @@ var dutiesProblems = []*Problem{
 		Diagnosis: "Logs of consensus for `bootstrap update failed; retrying` and `beacon message not published`.",
 		Resolution: "Make sure before the epoch ends that nodes get its document from `bootstrap-url`, or notify " +
 			"that server's operator. If your network has no such server, set `bootstrap-url` to an empty text.",
-	},
-	BeaconMissing,
-}
-
-// Problems that the gateway finds, or refers to.
-var (
+	}
+	DutyFailed = &Problem{
+		Name: "DutyFailed", Severity: Warning, Window: 15 * time.Minute,
+		Check: anyOf(
+			symptom("The duty {subject} failed",
+				rises(metric("consensus_duties_failed_total").by("duty"), 0, 10*time.Minute)),
+			symptom("No block was generated from hare's output in {count} layers",
+				rises(metric("consensus_hare_outputs_total").where("made", "none"), 0, 15*time.Minute)),
+		),
+		CanCause: []string{"VotesRefused", "EligibilitiesLost"},
+		Logs:     []string{"layer duty failed", "making a block of hare's output failed"},
+		Meaning: "A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, " +
+			"`lease` is a layer that was skipped because the lease was outside its trust window.",
+		Diagnosis: "The log of consensus has the reason.",
+		Resolution: "Correct what the error names. The duty is retried in the next layer, and this problem ends at " +
+			"most 15 minutes after the last failure.",
+	}
 	EligibilitiesLost = &Problem{
 		Name: "EligibilitiesLost", Severity: Warning, Partial: true, Window: recentLayersTime,
 		Summary:   "{count} identities lost eligibilities in the last 16 layers",

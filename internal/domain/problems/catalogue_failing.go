@@ -25,7 +25,7 @@ var (
 		Latency: 5 * mainnetLayer,
 		CanCause: []string{
 			"DutyFailed", "NotSynced", "CatchingUp", "LayersBehind", "ConsensusFailing", "BeaconMissing",
-			"RequestsFailing", "Overloaded", "EligibilitiesLost",
+			"RequestsFailing", "Overloaded", "EligibilitiesLost", "FinalityDelayed",
 		},
 		Summary:   failingSummary,
 		Meaning:   "Consensus, state or gossip retries a part of its work without success. Layers may be lost.",

@@ -21,7 +21,23 @@ var layersProblems = []*Problem{
 	LayersBehind,
 	ConsensusFailing,
 	UpgradeNeeded,
+	FinalityDelayed,
+	VotesRefused,
 	{
+		Name: "StateReverted", Severity: Warning, Window: 15 * time.Minute,
+		Check:   rises(metric("state_reverts_total"), 0, 15*time.Minute),
+		Summary: "Applied layers were reverted",
+		Meaning: "The network decided differently about applied blocks than this node. A single time is normal " +
+			"after a partition; repeatedly it is an ongoing partition, or a difference in a rule.",
+		Diagnosis: "Logs of consensus for `layers reverted`, and of which layers; dashboard Network, peers.",
+		Resolution: "Once: nothing. Repeatedly: compare the state root of a reverted layer with another node, back " +
+			"up the data directory, and report it.",
+	},
+}
+
+// Problems that the gateway finds, or refers to.
+var (
+	VotesRefused = &Problem{
 		Name: "VotesRefused", Severity: Critical, Window: 15 * time.Minute,
 		Check: anyOf(
 			symptom("This node refuses more than a third of the network's votes, by the rule {subject}",
@@ -40,21 +56,7 @@ var layersProblems = []*Problem{
 			"debug log of the node that refuses has `message not accepted`.",
 		Resolution: "For `dependency_missing`, connect the node to further peers. Otherwise compare its " +
 			"configuration and its clock with the network's. If they agree, report it with the log.",
-	},
-	{
-		Name: "StateReverted", Severity: Warning, Window: 15 * time.Minute,
-		Check:   rises(metric("state_reverts_total"), 0, 15*time.Minute),
-		Summary: "Applied layers were reverted",
-		Meaning: "The network decided differently about applied blocks than this node. A single time is normal " +
-			"after a partition; repeatedly it is an ongoing partition, or a difference in a rule.",
-		Diagnosis: "Logs of consensus for `layers reverted`, and of which layers; dashboard Network, peers.",
-		Resolution: "Once: nothing. Repeatedly: compare the state root of a reverted layer with another node, back " +
-			"up the data directory, and report it.",
-	},
-}
-
-// Problems that the gateway finds, or refers to.
-var (
+	}
 	NodeIsolated = &Problem{
 		Name: "NodeIsolated", For: 2 * time.Minute, Severity: Critical, Transient: true,
 		Latency:  2 * mainnetLayer,
@@ -69,14 +71,10 @@ var (
 	}
 	ConsensusFailing = &Problem{
 		Name: "ConsensusFailing", For: 30 * time.Second, Severity: Warning, Transient: true, Window: recentLayersTime,
-		Check: anyOf(
-			symptom("Hare failed in {count} layers",
-				rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute)),
-			symptom("No layer was verified for {count} layers",
-				unverifiedLayers),
-		),
+		Check: symptom("Hare failed in {count} layers",
+			rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute)),
 		Latency:  recentLayersTime,
-		CanCause: []string{"EligibilitiesLost"},
+		CanCause: []string{"EligibilitiesLost", "FinalityDelayed"},
 		Logs:     []string{"hare failed"},
 		Meaning: "Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity " +
 			"is rewarded for an empty layer.",
@@ -85,6 +83,18 @@ var (
 		Resolution: "Compare these layers with another node. If it has the same, too much of the network's weight " +
 			"is offline or late, and you can only wait. Otherwise the dashboard Consensus shows which messages this " +
 			"node lacks.",
+	}
+	FinalityDelayed = &Problem{
+		Name: "FinalityDelayed", For: 30 * time.Second, Severity: Warning, Transient: true,
+		Check:   unverifiedLayers,
+		Summary: "Payments of the last {count} layers are not final, even if they are executed",
+		Meaning: "The state follows hare, or two thirds of the votes that were cast. But a layer is verified only " +
+			"when enough of the whole weight has voted on it. That takes longer after a pause, after a sudden " +
+			"growth, and while weight is offline. Until then its block can be reverted.",
+		Diagnosis: "Dashboard Consensus: the verified layer; whether another node of the network has the same.",
+		Resolution: "Do not rely on a payment until its layer is verified (`docs/concepts/assumptions.md`). The node " +
+			"needs nothing, and verifies these layers when enough votes have arrived. If other nodes have verified " +
+			"them, connect this node to them.",
 	}
 	NotSynced = &Problem{
 		Name: "NotSynced", For: 2 * time.Minute, Severity: Critical, Transient: true,
@@ -105,8 +115,8 @@ var (
 		Diagnosis: "Whether another node of the network has blocks in these layers; logs of consensus and of state. " +
 			"After `blocks of lost layers are not stored`, state needs a newer backup or a checkpoint " +
 			"(`docs/operations/backups.md`).",
-		Resolution: "If the whole network has paused, wait: it needs half as many layers as were missed, and at " +
-			"most about two epochs. Otherwise the logs of consensus and state show what they wait for.",
+		Resolution: "The node has found no sign that the whole network has paused. The logs of consensus and state " +
+			"show what they wait for. If another node lacks the same blocks, the cause is not in this node.",
 	}
 	CatchingUp = &Problem{
 		Name: "CatchingUp", For: 30 * time.Minute, Severity: Warning, Transient: true,

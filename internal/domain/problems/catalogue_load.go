@@ -28,8 +28,10 @@ var overloaded = &Problem{
 		symptom("The certifier refused {count} requests because too many were waiting",
 			rises(certified("429"), 0, 15*time.Minute)),
 	),
-	Latency:  mainnetLayer,
-	CanCause: []string{"RequestsFailing", "DutyFailed", "LayersBehind", "ConsensusFailing", "EligibilitiesLost"},
+	Latency: mainnetLayer,
+	CanCause: []string{
+		"RequestsFailing", "DutyFailed", "LayersBehind", "ConsensusFailing", "FinalityDelayed", "EligibilitiesLost",
+	},
 	Meaning: "Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, " +
 		"skipped layers and lost leases cost rewards. Dropped gossip is fetched later.",
 	Diagnosis: "CPU, memory and disks of the machine and of Postgres; dashboards Bus and Database; for a queue, " +

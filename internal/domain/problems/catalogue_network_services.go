@@ -31,15 +31,18 @@ var networkServicesProblems = []*Problem{
 		Resolution: "Run a certifier, so that new identities register with their PoST data and need no further work. " +
 			"The problem ends with the round.",
 	},
-	{
-		Name: "BootstrapDocumentOverdue", For: time.Minute, Severity: Critical,
-		Check:   exceeds(metric("bootstrap_overdue_seconds").by("document"), 0),
-		Logs:    []string{"bootstrap document not published; retrying"},
-		Summary: "The bootstrap document {subject} is overdue by {duration}",
-		Meaning: "The network may need this document for its next or its current epoch. Without a beacon the epoch " +
-			"has no ballots and no rewards.",
-		Diagnosis: "The log `bootstrap document not published; retrying` has the reason.",
-		Resolution: "If the node is not synced, give it peers. If it has no ATXs for the epoch, no identity has " +
-			"published one: check the PoETs and the identities. The document is then published for the next epoch.",
-	},
+	BootstrapDocumentOverdue,
+}
+
+// BootstrapDocumentOverdue is a problem that the gateway refers to.
+var BootstrapDocumentOverdue = &Problem{
+	Name: "BootstrapDocumentOverdue", For: time.Minute, Severity: Critical,
+	Check:   exceeds(metric("bootstrap_overdue_seconds").by("document"), 0),
+	Logs:    []string{"bootstrap document not published; retrying"},
+	Summary: "The bootstrap document {subject} is overdue by {duration}",
+	Meaning: "The network may need this document for its next or its current epoch. Without a beacon the epoch " +
+		"has no ballots and no rewards.",
+	Diagnosis: "The log `bootstrap document not published; retrying` has the reason.",
+	Resolution: "If the node is not synced, give it peers. If it has no ATXs for the epoch, no identity has " +
+		"published one: check the PoETs and the identities. The document is then published for the next epoch.",
 }

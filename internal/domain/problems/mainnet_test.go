@@ -209,7 +209,7 @@ func TestMainnet_DeadlinesLeaveTimeToAct(t *testing.T) {
 			func(f *farm) { f.proving = 24 * time.Hour }, gapOpens.Add(time.Hour), gapCloses.Add(-10 * time.Hour),
 		},
 		{"PoetStopped", func(f *farm) { f.poetStops = day }, day, day.Add(10 * time.Minute)},
-		{"ConsensusFailing", func(f *farm) { f.tortoiseStops = day }, day.Add(time.Hour), day.Add(2 * time.Hour)},
+		{"FinalityDelayed", func(f *farm) { f.tortoiseStops = day }, day.Add(time.Hour), day.Add(2 * time.Hour)},
 	} {
 		f, p, now := healthyFarm(), newProcess(), c.from
 		c.fault(&f)

@@ -35,12 +35,23 @@ type WeightedBallot struct {
 }
 
 // InNetwork reports whether the ballots have a large part of the weight of the others.
-func (t Turnout) InNetwork() bool {
-	seen := 0.0
+func (t Turnout) InNetwork() bool { return t.Others > 0 && t.seen() >= networkShare*t.Others }
+
+func (t Turnout) seen() (weight float64) {
 	for _, b := range t.Ballots {
-		seen += b.Weight
+		weight += b.Weight
 	}
-	return t.Others > 0 && seen >= networkShare*t.Others
+	return weight
+}
+
+// Shares returns the parts of all weight with which the others have voted, and have not. Both are 0 without weight.
+func (t Turnout) Shares() (voting, absent float64) {
+	total := t.Local + t.Others
+	if total == 0 {
+		return 0, 0
+	}
+	voted := min(t.seen(), t.Others) // the number of slots in a layer varies
+	return voted / total, (t.Others - voted) / total
 }
 
 // Silent reports whether the others have most of the weight, and do not vote. If they have little weight, it says

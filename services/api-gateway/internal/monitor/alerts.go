@@ -122,8 +122,8 @@ func (t *tree) forMetric() (exported []problems.Finding) {
 
 // findProblems returns the problems that the gateway finds, and the problems that other processes report.
 func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
-	own := m.ownProblems(status)
 	reported := m.reports.unexpired(now)
+	own := slices.Concat(m.ownProblems(status), m.health.checkForks(), m.checkProgress(status, reported, now))
 	own = append(own, checkDatabaseErrors(own, reported)...)
 	// The subject of the gateway's problems is only an example, so a change of it must not restart the delay.
 	timed := slicesx.Map(own, func(p *problem) problems.Finding {
@@ -136,7 +136,7 @@ func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
 	return m.farm.addReported(own, reported, m.process.Replica)
 }
 
-// ownProblems returns the results of the gateway's health checks.
+// ownProblems returns the results of the gateway's health checks of the services and the farm.
 func (m *Monitor) ownProblems(status *pb.Status) []problem {
 	own := slices.Concat(m.health.checkServices(status.Services), m.health.checkJetStream(m.process.Setup),
 		m.checkReading(), m.health.checkSmeshing(m.farm), m.health.checkRules(&m.node.Network))
@@ -144,13 +144,22 @@ func (m *Monitor) ownProblems(status *pb.Status) []problem {
 		own = append(own, m.farmProblems.update(m.farm, m.health.peers.ClockDoubted)...)
 		own = append(own, m.health.checkEvidence(m.farm.rows.details)...)
 	}
-	if found := m.health.checkSync(&m.node.Network, m.node.Standalone, status.Sync); found != nil {
-		return append(own, *found) // it explains any lag of the layers
-	}
-	if found := m.health.checkLayers(&m.node.Network); found != nil {
-		return append(own, *found)
-	}
 	return own
+}
+
+// checkProgress returns the first reason why the node gets no blocks. Each would cause the problems after it.
+func (m *Monitor) checkProgress(status *pb.Status, reported []reportedProblem, now time.Time) []problem {
+	if found := m.checkPause(status, reported, now); found != nil {
+		return []problem{*found}
+	}
+	if found := m.health.checkSync(&m.node.Network, m.node.Standalone, status.Sync); found != nil {
+		return []problem{*found}
+	}
+	coming := m.checkNextEpoch(now)
+	if found := m.health.checkLayers(&m.node.Network); found != nil {
+		return append(coming, *found)
+	}
+	return coming
 }
 
 // clockCheckTime is how long the peers may need to confirm or to contradict a clock that has jumped.

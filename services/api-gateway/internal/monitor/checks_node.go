@@ -102,6 +102,9 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 	if h.peers.Synced {
 		return nil
 	}
+	if found := h.checkTrust(); found != nil {
+		return found
+	}
 	cause := problems.NotSynced
 	if gainsOnNetwork := sync.GetProgress().GetEta() != nil; gainsOnNetwork {
 		cause = problems.CatchingUp

@@ -38,6 +38,9 @@
 // the same objects (ADR 0097). The timeline knows when each began. A tree is only a notice while a healthy node could
 // have it too, and if its cause has ended. A problem whose own error does not fit a tree begins another (ADR 0122).
 //
+// A node that is synced and works may find that the whole network has paused. That needs evidence of a cause: an epoch
+// without ATXs or without a beacon, or too few votes. The pause then replaces the problems of the layers (pauseWatch).
+//
 // # Fields of the rows
 //
 //   - Of a step: Remote means that a post-service must bring the data, and Connected that it is there. Message is why

@@ -24,6 +24,7 @@ type nodeHealth struct {
 	layers    node.Status
 	lastBlock wire.LayerID
 	tip       tip
+	chain     chain
 	atxs      storedATXs
 	balance   uint64
 
@@ -172,6 +173,11 @@ func (h *nodeHealth) readRows(ctx context.Context, n *node.Node) error {
 	if err != nil {
 		return err
 	}
+	chain, err := readChain(ctx, n.DB, &n.Network, layers)
+	if err != nil {
+		return err
+	}
+	h.chain = chain
 	h.signs = signs
 	h.layers = layers
 	h.lastBlock = lastBlock

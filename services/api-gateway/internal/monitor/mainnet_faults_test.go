@@ -107,6 +107,11 @@ var mainnetFaults = []struct {
 	{problems.ConsensusFailing, midRound, soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.layers.Applied })},
 	{problems.LayersBehind, midRound, 3 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.layers.Applied })},
 	{problems.LayersBehind, midRound, 2 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.lastBlock })},
+	{problems.NetworkPaused, midRound, oneLayer, withoutATXs},
+	{problems.NetworkStopped, midRound, oneLayer, pausedTooLong},
+	{problems.NodeForked, midRound, oneLayer, contradictsTrustedLayer},
+	{problems.PeersForked, midRound, oneLayer, forkedPeers(2, 4)},
+	{problems.TrustedLayerMissing, midRound, oneLayer, awaitsTrustedLayer},
 	{problems.EligibilitiesLost, midRound, oneLayer, func(f *farm) {
 		f.earnings.recentLosses = map[wire.NodeID]loss{{}: {1, notSigned}}
 	}},

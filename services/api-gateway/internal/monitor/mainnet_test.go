@@ -64,6 +64,9 @@ func farmAt(now time.Time) *farm {
 			settings: &contract.SmeshingReply{Smeshing: true},
 		},
 	}
+	f.health.peers.Network = contract.NetworkView{
+		Consensus: contract.ConsensusReply{Current: layer, LastVotable: layer + 100_000}, Voting: 0.99,
+	}
 	f.measured = make(map[string]activation.Measured)
 	for d := range farmDisks {
 		disk := fmt.Sprint("disk", d)

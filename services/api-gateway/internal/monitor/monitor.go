@@ -59,6 +59,7 @@ type Monitor struct {
 	health       nodeHealth
 	syncSpeed    syncSpeed
 	timeline     timeline
+	pauses       pauseWatch
 	farmProblems farmProblems
 	farmState
 	// reading is the read of the farm that is under way, or nil.

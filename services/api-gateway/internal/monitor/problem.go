@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"regexp"
+	"slices"
 	"strings"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -31,6 +32,8 @@ type problem struct {
 	// findings, subjects has the workers or PoETs that have it. explainsFor has all whose problems it can explain.
 	findings              []finding
 	subjects, explainsFor scope
+	// explainsOnly narrows what the catalogue lets this case of the problem explain; nil if it does not.
+	explainsOnly []*problems.Problem
 	// seenOnDisk is set if a worker has seen the fault itself, which no lost connection explains. workerRuns is set for
 	// a problem of disks or workers that is more than a lost connection.
 	seenOnDisk, workerRuns bool
@@ -83,6 +86,8 @@ func (p *problem) explains(other *problem, standalone bool) bool {
 	switch {
 	case !p.Explains(other.Problem), !cmp.Or(p.root, p).fitsErrorsOf(other):
 		return false
+	case p.explainsOnly != nil:
+		return slices.Contains(p.explainsOnly, other.Problem)
 	case other.seenOnDisk:
 		return p.workerRuns
 	case p.Problem == problems.DatabaseErrors && p.reported: // that may have been a single query

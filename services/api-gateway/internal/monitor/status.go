@@ -45,6 +45,7 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 		ProcessedLayer: uint32(m.health.layers.Processed),
 		AppliedLayer:   uint32(m.health.layers.Applied),
 		StateRoot:      m.health.tip.stateRoot,
+		TrustedLayer:   m.health.trustedLayer(),
 		Layers:         m.health.tip.layers,
 		Peers:          m.health.peers.Peers,
 		Synced:         m.health.peers.Synced,

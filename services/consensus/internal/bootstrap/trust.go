@@ -17,6 +17,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// ErrRefuted means that the history of the servers does not lead to the trusted layer of the settings.
+var ErrRefuted = errors.New("no server confirms the setting trusted-layer")
+
 var (
 	errOtherHistory = errors.New("its history does not lead to the trusted layer")
 	errTooRecent    = errors.New("its trusted layer is within the tortoise's window")
@@ -45,6 +48,8 @@ type Trust struct {
 
 	// checked is the layer of the clock at the last check that has succeeded, and forked is its result.
 	checked, forked atomic.Uint32
+	// failure points to the error of the last check.
+	failure atomic.Pointer[error]
 }
 
 // Forked returns a trusted layer that contradicts the node's verified history; 0 if there is none.
@@ -60,6 +65,15 @@ func (t *Trust) IsAwaited() bool {
 	reached := t.reached()
 	lacksConfigured := t.Configured.Layer > reached && checked == 0
 	return lacksConfigured || max(reached, checked) < t.beforeWindow()
+}
+
+// WhyAwaited returns why the last check has failed, if the node waits for a trusted layer. That may be ErrRefuted.
+func (t *Trust) WhyAwaited() error {
+	failure := t.failure.Load()
+	if failure == nil || !t.IsAwaited() {
+		return nil
+	}
+	return *failure
 }
 
 // reached returns the last layer that the node has counted or trusted.
@@ -84,14 +98,19 @@ func (t *Trust) Run(ctx context.Context) {
 	for {
 		if t.IsAwaited() || t.current() >= due {
 			due = t.current() + wire.LayerID(max(t.Network.LayersPerEpoch/checksInEpoch, 1))
-			err := t.check(ctx)
-			if err != nil && t.IsAwaited() && ctx.Err() == nil {
-				t.Log.Warn("trusted layer not available; the sync waits for it", telemetry.KeyErr, err)
-			}
+			t.checkAndReport(ctx)
 		}
 		if t.Clock.Sleep(ctx, t.Clock.Now().Add(t.Network.LayerDuration/pollsInLayer)) != nil {
 			return
 		}
+	}
+}
+
+func (t *Trust) checkAndReport(ctx context.Context) {
+	err := t.check(ctx)
+	t.failure.Store(&err)
+	if err != nil && t.IsAwaited() && ctx.Err() == nil {
+		t.Log.Warn("trusted layer not available; the sync waits for it", telemetry.KeyErr, err)
 	}
 }
 
@@ -116,6 +135,8 @@ func (t *Trust) check(ctx context.Context) error {
 		switch err := t.follow(ctx, trusted); {
 		case errors.Is(err, tortoise.ErrContradiction):
 			forked = trusted.Layer
+		case errors.Is(err, errOtherHistory) && trusted == t.Configured:
+			return fmt.Errorf("%w: %w", ErrRefuted, err)
 		case err != nil:
 			return fmt.Errorf("trusted layer %s: %w", trusted, err)
 		}

@@ -25,6 +25,9 @@
 // Witnesses also list the older epochs that the node has synced without one. The database records which they have.
 // Package survey has the state machine, and the surveyor is the actor that drives it.
 //
+// Once in a layer, some peers are asked for their hash of the last evicted layer. No import can settle a difference
+// there, so it is only reported, as a sign of a fork.
+//
 // Further terms:
 //   - A turn is a peer's lock for one kind of task. The width of a round is the number of peers that it asks at once.
 //   - A sample is the first few objects of a list. They are fetched first, so that a false list fails cheaply.

@@ -62,6 +62,7 @@ func (s *Syncer) updateTurnout(ctx context.Context) error {
 			inNetwork:   turnout.InNetwork(),
 			silent:      turnout.Silent() && s.lastComplete >= layers.First, // otherwise it is this node that lags
 		}
+		s.view.Voting, s.view.Absent = turnout.Shares()
 		if s.turnout.silent { // the node may be cut off together with its peers, and then misses ATXs
 			s.retract(coverageWitnessed)
 		}

@@ -60,7 +60,8 @@ type node struct {
 	lock      sync.Mutex
 	processed wire.LayerID
 	undecided wire.LayerID // processed layers that are not in the state
-	lacked    int          // ballots that were not stored when their layers were processed
+	evicted   wire.LayerID
+	lacked    int // ballots that were not stored when their layers were processed
 	recorded  map[wire.EpochID][]peer.ID
 	warnings  []string
 	stop      func()
@@ -196,7 +197,7 @@ func (n *node) status(context.Context, contract.None) (contract.ConsensusReply, 
 		n.processed = max(n.processed, n.current()-1)
 	}
 	return contract.ConsensusReply{
-		Current: n.current(), Processed: n.processed, Verified: n.processed - n.undecided,
+		Current: n.current(), Processed: n.processed, Verified: n.processed - n.undecided, Evicted: n.evicted,
 	}, nil
 }
 

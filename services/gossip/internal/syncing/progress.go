@@ -49,8 +49,8 @@ func (s *Syncer) Position() Position {
 	return p
 }
 
-// Report returns Status, with the size of the epoch whose ATXs are being fetched. That is the median of the lists,
-// because a peer may lie.
+// Report returns Status, with the view of the network, and with the size of the epoch whose ATXs are being fetched.
+// That is the median of the lists, because a peer may lie.
 func (s *Syncer) Report() contract.GossipReply {
 	now := s.deps.Now() // first, so that the status knows of each jump before this time
 	reply := s.Status()
@@ -59,6 +59,7 @@ func (s *Syncer) Report() contract.GossipReply {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	reply.Network = s.view
 	if all := slices.Sorted(maps.Values(s.listed.ofPeer)); len(all) > 0 && !reply.ATXSynced {
 		reply.ListedEpoch = s.listed.publish
 		reply.ListedATXs = uint32(all[(len(all)-1)/2])

@@ -122,6 +122,8 @@ type Syncer struct {
 	// lacksWitness is set if the last survey has looked for a witness in vain.
 	lacksWitness bool
 	turnout      turnoutSummary
+	// view is only reported. It changes too often for Deps.Changed.
+	view contract.NetworkView
 	// aheadOfClock is by how much the processed layers are ahead of the clock, until consensus has rewound them.
 	aheadOfClock time.Duration
 	// notified is the status at the last call of Deps.Changed.
@@ -195,6 +197,7 @@ func (s *Syncer) Run(ctx context.Context) error {
 	s.tasks.Spawn(func() { s.watch(ctx) })
 	s.tasks.Spawn(func() { s.followGaps(ctx) })
 	s.tasks.Spawn(func() { s.followTurnout(ctx) })
+	s.tasks.Spawn(func() { s.followHistories(ctx) })
 	following := false // the periodic lists start after the first run that succeeds
 	for {
 		err := s.sync(ctx)
@@ -290,6 +293,7 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 	current := min(reply.Current, s.current()) // consensus may have another clock, which no peer has confirmed
 	p = catchup.Progress{Current: current, Processed: reply.Processed, Verified: max(reply.Verified, genesis)}
 	s.update(func() {
+		s.view.Consensus = reply
 		s.rewind(p)
 		if s.aheadOfClock > 0 {
 			err = errClock

@@ -1,0 +1,50 @@
+package monitor
+
+import (
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/domain/problems"
+)
+
+// forkedPeersDivisor makes a third of the peers a sign of a fork. Peers are free, so that is never more than a warning.
+const forkedPeersDivisor = 3
+
+// checkForks returns a problem for each sign that the node and others will never agree on the history.
+func (h *nodeHealth) checkForks() (found []problem) {
+	view := &h.peers.Network
+	if trusted := view.Consensus.Forked; trusted > 0 {
+		found = append(found, *layerProblem(problems.NodeForked, fmt.Sprint(uint32(trusted)), noLayerCount))
+	}
+	if view.ForkedPeers > 0 && view.ForkedPeers*forkedPeersDivisor >= view.ComparedPeers {
+		subject := fmt.Sprintf("the history up to layer %d differs at %d of %d peers",
+			view.ComparedLayer, view.ForkedPeers, view.ComparedPeers)
+		found = append(found, *layerProblem(problems.PeersForked, subject, noLayerCount))
+	}
+	return found
+}
+
+// checkTrust returns a problem if the sync waits for a trusted layer that it cannot get; otherwise nil.
+func (h *nodeHealth) checkTrust() *problem {
+	consensus := &h.peers.Network.Consensus
+	if consensus.TrustError == "" {
+		return nil
+	}
+	found := newProblem(problems.TrustedLayerMissing, "", consensus.TrustError)
+	found.Subject = "The sync waits for a trusted layer, which no bootstrap server provides"
+	if consensus.TrustRefuted {
+		found.Subject = "The sync waits, because the bootstrap servers have another hash than the setting trusted-layer"
+		found.advice = "Copy the value again from `smeshery status` on a node that you trust, and restart this node. " +
+			"If the value is right, that node and the bootstrap servers are on different forks: ask their operators."
+		found.needsAction = true
+	}
+	return &found
+}
+
+// trustedLayer returns the value with which another node can join. It is empty if this node's history is in doubt.
+func (h *nodeHealth) trustedLayer() string {
+	isCredible := h.peers.Synced && len(h.checkForks()) == 0
+	if !isCredible || h.chain.verified.Layer == 0 {
+		return ""
+	}
+	return h.chain.verified.String()
+}

@@ -1,0 +1,118 @@
+package monitor
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Each cause of a pause explains only its own symptoms, so that a second fault stays at the top.
+var (
+	ofEmptyLayers = []*problems.Problem{
+		problems.ConsensusFailing, problems.FinalityDelayed, problems.DutyFailed, problems.EligibilitiesLost,
+	}
+	ofMissedATXs = []*problems.Problem{problems.ATXMissed}
+	ofNoATXs     = slices.Concat(ofEmptyLayers, ofMissedATXs, []*problems.Problem{problems.BootstrapDocumentOverdue})
+	ofNoBeacon   = slices.Concat(ofEmptyLayers, []*problems.Problem{problems.BeaconAtRisk, problems.BeaconMissing})
+	ofAnyCause   = slices.Concat(ofNoATXs, ofNoBeacon)
+)
+
+const adviceOnATXs = "Keep the node running, so that its identities register and publish. Restarting it does not " +
+	"help. If you run a PoET of the network, keep it running too."
+
+// pauseProblem returns a problem with its own advice. Without one, it has the catalogue's.
+func pauseProblem(cause *problems.Problem, summary, advice string, symptoms []*problems.Problem) *problem {
+	found := layerProblem(cause, summary, noLayerCount)
+	found.advice = advice
+	found.explainsOnly = symptoms
+	return found
+}
+
+func (e *pauseEvidence) missedRegistration() *problem {
+	summary := fmt.Sprintf("The network has paused, because no identity has an ATX for epoch %d. %s",
+		e.epoch(), e.returnOfATXs())
+	return pauseProblem(problems.NetworkPaused, summary, adviceOnATXs, ofNoATXs)
+}
+
+func (e *pauseEvidence) abandoned(epochs uint32) *problem {
+	summary := fmt.Sprintf("The network has stopped: no identity has published an ATX for more than %d epochs", epochs)
+	advice := "Waiting does not help. If a PoET of the network can still be started, start it and an identity, and " +
+		"blocks return within three epochs. Otherwise restart the network from a checkpoint, which keeps all " +
+		"balances and identities: " + problems.RestartGuide + "."
+	return pauseProblem(problems.NetworkStopped, summary, advice, ofAnyCause)
+}
+
+func (e *pauseEvidence) withoutBeacon() *problem {
+	summary := fmt.Sprintf("The network has paused, because epoch %d has no beacon and no bootstrap server replies. "+
+		"Blocks return a few layers after one does", e.epoch())
+	advice := "Start a bootstrap server of the network, or notify its operator. If one runs, check that this machine " +
+		"reaches `bootstrap-url`. If all servers and their keys are lost, restart the network from a checkpoint: " +
+		problems.RestartGuide + "."
+	return pauseProblem(problems.NetworkPaused, summary, advice, ofNoBeacon)
+}
+
+func (e *pauseEvidence) withoutVotes() *problem {
+	measured := e.params.Epoch(e.layers.Current - turnoutLag)
+	summary := fmt.Sprintf("The network has paused, because too little of its weight votes. Blocks return when the "+
+		"rest does, or with the first epoch for which the rest has no ATX, at the earliest %s", e.epochText(measured+1))
+	advice := "Keep the node running. Ask other members whether their nodes are down. If they have blocks, this node " +
+		"is on the smaller side of a partition: connect it to them through the setting `direct`."
+	found := pauseProblem(problems.NetworkPaused, summary, advice, ofEmptyLayers)
+	found.detail = fmt.Sprintf("%.0f%% of the weight is offline, or cut off from this node", 100*e.peers.Network.Absent)
+	if e.peers.Network.Consensus.BootstrapFailing {
+		found.detail += ". No bootstrap server replies either, so check this machine's connection first"
+	}
+	return found
+}
+
+func (e *pauseEvidence) recovering(end wire.LayerID, symptoms []*problems.Problem) *problem {
+	summary := "The network has paused, and is resuming. Payments are executed again when votes have decided the " +
+		"missed layers, which should be before " + timeText(e.params.Clock().Start(end))
+	return pauseProblem(problems.NetworkPaused, summary, "Keep the node running, because its votes help.", symptoms)
+}
+
+// registeredSteps come after a PoET has accepted an identity.
+var registeredSteps = []activation.Step{
+	activation.StepWaitPoet, activation.StepProve, activation.StepWaitPublish, activation.StepPublish,
+}
+
+// firstLocalTarget returns the first future epoch for which a local identity is registered; 0 if there is none.
+func (e *pauseEvidence) firstLocalTarget() (first wire.EpochID) {
+	for i := range e.farm.steps {
+		step := &e.farm.steps[i]
+		isRegistered := slices.Contains(registeredSteps, step.Step) && step.Publish >= e.epoch()
+		isOnItsWay := isRegistered && step.Message == ""
+		if isOnItsWay && (first == 0 || step.Publish+1 < first) {
+			first = step.Publish + 1
+		}
+	}
+	return first
+}
+
+// awaitsATX reports whether the next epoch has an ATX, or will get one of a local identity.
+func (e *pauseEvidence) awaitsATX() bool {
+	return !e.chain.lacksNextATXs || e.firstLocalTarget() == e.epoch()+1
+}
+
+// returnOfATXs says when an epoch will have ATXs again. The node knows only the registrations of its own identities.
+func (e *pauseEvidence) returnOfATXs() string {
+	if e.awaitsATX() {
+		return "Blocks return with " + e.epochText(e.epoch()+1)
+	}
+	if target := e.firstLocalTarget(); target > 0 {
+		return "Blocks return by " + e.epochText(target)
+	}
+	next := atx.CalendarOf(e.params).PlanChallenge(e.now, nil)
+	return "Blocks return by " + e.epochText(next.Publish+1) + ", if an identity registers for the next PoET round"
+}
+
+func (e *pauseEvidence) epochText(epoch wire.EpochID) string {
+	return fmt.Sprintf("epoch %d (%s)", epoch, timeText(e.params.Clock().Start(e.params.FirstLayer(epoch))))
+}
+
+func timeText(t time.Time) string { return t.UTC().Format(time.DateTime) + " UTC" }
