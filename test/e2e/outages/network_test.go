@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/launch"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -125,15 +126,24 @@ func (n *launched) outage(from, to time.Time, nodes ...*harness.Node) {
 	}
 }
 
+func (n *launched) status(at *harness.Node) *pb.Status {
+	conn := at.Operator()
+	defer func() { _ = conn.Close() }()
+	status, err := pb.NewNodeServiceClient(conn).GetStatus(n.t.Context(), &pb.GetStatusRequest{})
+	require.NoError(n.t, err)
+	return status
+}
+
 // execute runs a command of the wallet, whose transaction must be executed within twelve layers: an hour by default.
 func (n *launched) execute(at *harness.Node, command ...string) {
 	n.t.Helper()
 	const timeout = 12 * layerTime
 	began := time.Now()
 	cli := harness.CLI{T: n.t, DataDir: at.Dir}
-	cli.Run("wait", "synced", "--timeout", timeout.String())
+	require.True(n.t, harness.Within(timeout, time.Second, func() bool { return n.status(at).Synced }), "not synced")
 	left := timeout - time.Since(began)
-	cli.Run(slices.Concat([]string{"wallet"}, command, []string{"--file", n.in("wallet"), "--timeout", left.String()})...)
+	flags := []string{"--file", n.in("wallet"), "--password-file", os.DevNull, "--timeout", left.String()}
+	cli.Run(slices.Concat([]string{"wallet"}, command, flags)...)
 	n.t.Logf("executed after %.1f layers", time.Since(began).Seconds()/layerTime.Seconds())
 }
 

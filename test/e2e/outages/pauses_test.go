@@ -50,11 +50,7 @@ func (n *launched) statusText(at *harness.Node) string {
 
 // pause returns the problem NetworkPaused if it is at the top, and no notice; otherwise nil.
 func (n *launched) pause(at *harness.Node) *pb.Problem {
-	conn := at.Operator()
-	defer func() { _ = conn.Close() }()
-	status, err := pb.NewNodeServiceClient(conn).GetStatus(n.t.Context(), &pb.GetStatusRequest{})
-	require.NoError(n.t, err)
-	for _, problem := range status.Problems {
+	for _, problem := range n.status(at).Problems {
 		if problem.Alert == "NetworkPaused" {
 			return problem
 		}
