@@ -28,8 +28,10 @@ const (
 type pauseWatch struct {
 	// lastCause is the last layer with a cause of a pause. It stays until blocks have returned.
 	lastCause wire.LayerID
-	// lastInNetwork is the last layer of a pause in which the node had no reason to think that it is cut off.
+	// lastInNetwork is the last layer of a pause in which the turnout had a ballot of another node.
 	lastInNetwork wire.LayerID
+	// lastWithoutBeacon is the last layer of a pause in which nobody could vote.
+	lastWithoutBeacon wire.LayerID
 	// firstWithoutATXs is the layer since which no identity is known to work on an ATX.
 	firstWithoutATXs wire.LayerID
 	// symptoms are what the last cause explains.
@@ -107,6 +109,8 @@ func (e *pauseEvidence) hareFails() bool {
 func (w *pauseWatch) findCause(e *pauseEvidence) *problem {
 	view := &e.peers.Network
 	lacksATXs := e.chain.lacksATXs && e.peers.Listed
+	turnoutHadBeacon := w.lastWithoutBeacon == 0 || e.layersSince(w.lastWithoutBeacon) > turnoutLag
+	couldVote := e.signs.Beacon && turnoutHadBeacon
 	if !e.chain.lacksATXs || e.awaitsATX() {
 		w.firstWithoutATXs = 0
 	}
@@ -117,9 +121,9 @@ func (w *pauseWatch) findCause(e *pauseEvidence) *problem {
 	case lacksATXs:
 		return w.withoutATXs(e)
 	case !e.signs.Beacon && e.chain.lacksBallots && view.Consensus.BootstrapFailing:
-		w.lastInNetwork = e.layers.Current // the ballots need some layers to return
+		w.lastWithoutBeacon = e.layers.Current
 		return e.withoutBeacon()
-	case e.signs.Beacon && view.Absent > maxAbsent && e.hareFails() && !w.isCutOff(e):
+	case couldVote && view.Absent > maxAbsent && e.hareFails() && !w.isCutOff(e):
 		return e.withoutVotes()
 	}
 	return nil

@@ -175,6 +175,15 @@ func TestPause_LastsUntilBlocksReturnButNotForEver(t *testing.T) {
 	require.Equal(t, "LayersBehind", s.after(time.Hour, stateStands, afterBlackout))
 }
 
+func TestPause_BlamesNoWeightThatOnlyLackedTheBeacon(t *testing.T) {
+	s := newStory()
+	s.settled(withoutBeacon)
+	require.Equal(t, "NetworkPaused", s.after(oneLayer, votes(0.3, 0.6)))
+	require.Contains(t, s.status.Problems[0].Summary, "is resuming")
+	s.after(turnoutLag*oneLayer, votes(0.3, 0.6))
+	require.Contains(t, s.status.Problems[0].Summary, "too little of its weight votes")
+}
+
 func TestPause_LeadsToTheRestartWhereWaitingIsHopeless(t *testing.T) {
 	requireStopped := func(s *story, status string) {
 		require.Equal(t, "NetworkStopped", status)
