@@ -37,6 +37,7 @@
 //   - An opinion is all votes up to a layer. Its hash includes the hash of the layer before.
 //   - A margin is the weight for a block minus the weight against it. Beyond the global threshold it decides.
 //   - A side has the lead if its margin is beyond the local threshold, or if it has two thirds of the cast votes.
+//     A layer that was verified keeps its verdict while less than a third of the expected weight has voted on it.
 //   - A trusted layer is decided by a History instead of votes, because old votes can be forged later.
 //   - A layer is terminated once hare's output is known or no longer awaited (Zdist layers). That output stands in for
 //     votes in the last Hdist layers. The window is the number of verified layers that are kept.

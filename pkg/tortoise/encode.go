@@ -121,6 +121,9 @@ func (e *encoder) encode(base *opinion, id wire.BallotID) (*wire.Opinion, error)
 	if err := e.differ(base, id); err != nil {
 		return nil, err
 	}
+	if err := checkCorrectable(&e.votes); err != nil {
+		return nil, err
+	}
 	count := countExceptions(&e.votes)
 	if count <= e.t.params.MaxExceptions {
 		return e.opinionOn(base)
@@ -132,14 +135,23 @@ func (e *encoder) encode(base *opinion, id wire.BallotID) (*wire.Opinion, error)
 	return nil, violation(RuleTooManyExceptions, "%d", count)
 }
 
-// opinionOn returns the opinion that the encoder's votes make of a base.
-func (e *encoder) opinionOn(base *opinion) (*wire.Opinion, error) {
-	// A base may support a block in a false layer, which no valid ballot can correct (spec 06 §7.5 step 2).
-	for _, against := range e.votes.Against {
-		if slices.ContainsFunc(e.votes.Support, func(v wire.Vote) bool { return v.ID == against.ID }) {
-			return nil, violation(RuleDuplicateVote, "for and against %s", against.ID)
+// checkCorrectable fails if the base supports a block in a false layer, which no valid ballot can correct (spec 06 §7.5
+// step 2).
+func checkCorrectable(votes *wire.Votes) error {
+	supported := make(map[wire.BlockID]bool, len(votes.Support))
+	for _, v := range votes.Support {
+		supported[v.ID] = true
+	}
+	for _, against := range votes.Against {
+		if supported[against.ID] {
+			return violation(RuleDuplicateVote, "for and against %s", against.ID)
 		}
 	}
+	return nil
+}
+
+// opinionOn returns the opinion that the encoder's votes make of a base.
+func (e *encoder) opinionOn(base *opinion) (*wire.Opinion, error) {
 	d, err := e.t.decodeVotes(base, &e.votes, e.current, e.t.evicted+1)
 	if err != nil {
 		return nil, err
@@ -257,7 +269,11 @@ func (e *encoder) localVote(b *block) (int8, bool) {
 	if b.layer <= t.verified && b.validity != neutral {
 		return b.validity, true
 	}
-	if vote := t.lead(t.layers.get(b.layer), b.margin); vote != neutral {
+	l := t.layers.get(b.layer)
+	if t.keepsVerdict(l) {
+		return cmp.Or(b.validity, against), true
+	}
+	if vote := t.lead(l, b.margin); vote != neutral {
 		return vote, true
 	}
 	return t.tieBreak(b, e.current)

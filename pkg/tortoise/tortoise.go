@@ -30,6 +30,8 @@ type Tortoise struct {
 	index  ATXIndex
 
 	last, processed, verified, evicted wire.LayerID
+	// everVerified is the highest value that verified has had.
+	everVerified wire.LayerID
 	// pending is the lowest layer whose result is not applied; 0 is none.
 	pending        wire.LayerID
 	localThreshold fixed.Num

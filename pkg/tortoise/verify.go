@@ -29,6 +29,7 @@ func (t *Tortoise) verifyLayers() {
 		t.markPending(changed)
 		t.recomputeOpinions(changed, false)
 	}
+	t.everVerified = max(t.everVerified, t.verified, verified)
 	t.verified = verified
 }
 
