@@ -18,7 +18,7 @@ func (t *Tortoise) evict() {
 	if t.verified < window {
 		return
 	}
-	start := t.verified - window
+	start := min(t.verified-window, t.firstNeeded(window))
 	evictsPendingLayer := t.pending != 0 && t.pending < start
 	if start <= t.evicted || evictsPendingLayer {
 		return

@@ -39,9 +39,12 @@ func (h *History) covers(id wire.LayerID) bool { return h.After < id && id <= h.
 
 // blocksOf returns the valid blocks of a layer.
 func (h *History) blocksOf(id wire.LayerID) []wire.Vote {
-	first := sort.Search(len(h.Blocks), func(i int) bool { return h.Blocks[i].LayerID >= id })
-	end := sort.Search(len(h.Blocks), func(i int) bool { return h.Blocks[i].LayerID > id })
-	return h.Blocks[first:end]
+	return h.Blocks[h.countUpTo(id-1):h.countUpTo(id)]
+}
+
+// countUpTo returns the number of blocks in a layer and in all before it.
+func (h *History) countUpTo(id wire.LayerID) int {
+	return sort.Search(len(h.Blocks), func(i int) bool { return h.Blocks[i].LayerID > id })
 }
 
 // hashAt returns the aggregated hash of a layer from After to Last.
@@ -132,4 +135,19 @@ func (t *Tortoise) verifyByTrust(l *layer) (ok, changed bool) {
 		t.decisions = append(t.decisions, decision)
 	}
 	return decide(l.blocks, t.decisions)
+}
+
+// firstNeeded returns the oldest layer that must stay while trust verifies the layers. The nodes of that time verified
+// them later, above all after a pause, so their ballots may build on older layers than the window has. Two windows of
+// blocks therefore stay, however many empty layers lie between them.
+func (t *Tortoise) firstNeeded(window wire.LayerID) wire.LayerID {
+	trusted := &t.params.Trusted
+	if !trusted.covers(t.verified) {
+		return t.verified
+	}
+	oldest := trusted.countUpTo(t.verified) - 2*int(window)
+	if oldest < 0 {
+		return trusted.After
+	}
+	return trusted.Blocks[oldest].LayerID
 }

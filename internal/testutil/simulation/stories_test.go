@@ -135,3 +135,20 @@ func TestBallots_HaveABaseAfterHareHasFailedForLong(t *testing.T) {
 		w.awaitOneLedger(w.epoch())
 	})
 }
+
+// The first ballot after the pause builds on one that is more than two windows old. The newcomer first finds only a
+// peer without a bootstrap server.
+func TestJoin_AfterAPauseOfSeveralWindows(t *testing.T) {
+	story(t, shortEpoch, func(w *network) {
+		w.launch(1, 1, 8)
+		w.pass(w.epoch())
+		w.outage(3*w.window(), w.nodes...)
+		w.awaitPayments(3 * w.epoch())
+		w.pass(w.window() + 2*w.epoch())
+		w.stop(w.nodes[0], w.nodes[1])
+		w.resume(w.newcomer())
+		w.pass(w.epoch() / 2)
+		w.resume(w.nodes[0], w.nodes[1])
+		w.awaitOneLedger(2 * w.epoch())
+	})
+}

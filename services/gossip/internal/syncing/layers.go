@@ -22,6 +22,12 @@ func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error 
 	if line.listed >= line.end {
 		return s.process(ctx, p)
 	}
+	// Consensus ignores ballots that are far ahead of it, so nothing more is fetched while it fails to process layers.
+	if p.Processed < p.LastSynced && !s.Status().Synced {
+		if err := s.process(ctx, p); err != nil {
+			return err
+		}
+	}
 	for line.hasWork() {
 		if err := s.advance(ctx, &line, p); err != nil {
 			return err
