@@ -28,8 +28,9 @@ type allowances struct {
 	mu    sync.Mutex
 	epoch wire.EpochID
 	spent map[wire.ATXID]int
-	// paid keeps a peer from spending the allowance of others with invalid copies of their ballots.
-	paid map[wire.BallotID]bool
+	// paid keeps a peer from spending the allowance of others with invalid copies of their ballots. Copies of one
+	// ballot may differ in their size.
+	paid map[wire.BallotID]int
 }
 
 // pay charges the first payer that has any allowance left, so that no ballot is too large for ever. It reports whether
@@ -40,15 +41,16 @@ func (a *allowances) pay(now wire.EpochID, ballot wire.BallotID, size int, payer
 	if a.spent == nil || now > a.epoch {
 		a.epoch = now
 		a.spent = make(map[wire.ATXID]int)
-		a.paid = make(map[wire.BallotID]bool)
+		a.paid = make(map[wire.BallotID]int)
 	}
-	if a.paid[ballot] {
+	due := size - a.paid[ballot]
+	if due <= 0 {
 		return true
 	}
 	for _, p := range payers {
 		if a.spent[p.atx] < p.allowance {
-			a.spent[p.atx] += size
-			a.paid[ballot] = true
+			a.spent[p.atx] += due
+			a.paid[ballot] = size
 			return true
 		}
 	}

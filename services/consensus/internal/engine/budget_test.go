@@ -61,3 +61,13 @@ func TestBudget_LimitsEquivocations(t *testing.T) {
 	require.True(t, b.spendOnEquivocation(1, surplus), "an honest ballot depends on it")
 	require.True(t, b.spendOnEquivocation(2, naming(1, 1, perLayer+1)))
 }
+
+func TestAllowances_ChargeTheLargestCopyOfABallotOnce(t *testing.T) {
+	var a allowances
+	payers := []payer{{atx: wire.ATXID{1}, allowance: 100}}
+	for _, size := range []int{10, 60, 60, 10} {
+		require.True(t, a.pay(1, wire.BallotID{1}, size, payers))
+	}
+	require.True(t, a.pay(1, wire.BallotID{2}, 40, payers))
+	require.False(t, a.pay(1, wire.BallotID{3}, 1, payers))
+}
