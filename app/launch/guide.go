@@ -109,7 +109,7 @@ func (g *guide) step(text string, lines ...string) {
 // Guide returns the commands that start and join the network, whose directory they name as dir.
 func (n *Network) Guide(dir string) string {
 	g := &guide{Network: n, from: dir}
-	fmt.Fprintf(g, "Publish %s. The directory %s is private: back it up, and give it to no member.\n\n",
+	fmt.Fprintf(g, "Publish %s. The directory %s is private: back it up, and keep it from other members.\n\n",
 		g.in(ConfigFile), g.in(KeysDir))
 	if len(n.vaults) > 0 {
 		fmt.Fprintf(g, "Give %s to the owners of the vaults. They cannot spend the coins without it.\n\n",

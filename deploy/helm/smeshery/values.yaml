@@ -306,7 +306,7 @@ networkServices:
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
     # As api.ingress.
     ingress: {host: "", ingressClassName: "", tlsSecret: "", annotations: {}}
-  # The bootstrap server publishes beacons and active sets. It is a service of the node, whose ATXs it reads.
+  # The bootstrap server publishes beacons and a trusted layer. It is a service of the node, whose history it reads.
   bootstrap:
     # Runs it: in mode single in the node's pod, and in mode split as services.bootstrap.
     enabled: false

@@ -57,7 +57,8 @@ var (
 		CanCause: []string{"BeaconMissing"},
 		Logs:     []string{"bootstrap update failed; retrying"},
 		Meaning: "The beacon of an epoch comes from the beacon protocol or from the bootstrap server, and one of " +
-			"them has failed. Mainnet has only the server. An epoch without a beacon has no rewards.",
+			"them has failed. Mainnet and networks with the strict rules have only the server. An epoch without a " +
+			"beacon has no rewards.",
 		Diagnosis: "Logs of consensus for `bootstrap update failed; retrying` and `beacon message not published`.",
 		Resolution: "Make sure before the epoch ends that nodes get its document from `bootstrap-url`, or notify " +
 			"that server's operator. If your network has no such server, set `bootstrap-url` to an empty text.",
