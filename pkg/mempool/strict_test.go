@@ -1,6 +1,7 @@
 package mempool
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -23,7 +24,7 @@ func TestReceive_StrictGossipMustBePaidFor(t *testing.T) {
 		for i := range uint64(sent) {
 			to := wire.Address{4: byte(i), byte(i >> 8)}
 			unsigned := vm.Spend(payer, vm.SpendArgs{To: to}, vm.Payload{Nonce: i % nonces, GasPrice: 1})
-			msg.Raw = append(unsigned, make([]byte, 64)...)
+			msg.Raw = slices.Concat(unsigned, make([]byte, 64))
 			msg.Verified = true
 			outcome, err := Check(machine, msg, db)
 			require.NoError(t, err)

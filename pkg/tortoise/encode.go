@@ -43,15 +43,8 @@ func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID)
 		return nil, violation(RuleNoBase, "layer %d, evicted %d", current, t.evicted)
 	}
 	e := &encoder{t: t, current: current, local: make([]localVote, current-t.evicted-1)}
-	for _, id := range preferred {
-		// An old base makes a ballot large, and peers may have evicted it.
-		b, ok := (&Trial{t: t}).ballot(&id)
-		canBeBase := ok && !b.malicious && b.layer < current && within(t.params.Hdist, b.layer, current)
-		if canBeBase {
-			if opinion, err := e.encode(b.opinion, id); err == nil {
-				return opinion, nil
-			}
-		}
+	if opinion := e.tryPreferred(preferred); opinion != nil {
+		return opinion, nil
 	}
 	err := violation(RuleNoBase, "layer %d", current)
 	for id := current - 1; id > t.evicted; id-- {
@@ -67,6 +60,22 @@ func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID)
 		return e.approach()
 	}
 	return nil, err
+}
+
+// tryPreferred returns nil if none of the ballots is a suitable base.
+func (e *encoder) tryPreferred(preferred []wire.BallotID) *wire.Opinion {
+	for _, id := range preferred {
+		// An old base makes a ballot large, and peers may have evicted it.
+		b, ok := (&Trial{t: e.t}).ballot(&id)
+		canBeBase := ok && !b.malicious && b.layer < e.current && within(e.t.params.Hdist, b.layer, e.current)
+		if !canBeBase {
+			continue
+		}
+		if opinion, err := e.encode(b.opinion, id); err == nil {
+			return opinion
+		}
+	}
+	return nil
 }
 
 // approach corrects as many layers of the closest base as a ballot can, the newest first. After a long partition, the
