@@ -70,14 +70,14 @@ func TestNetworkCreate_AsksUntilTheRepliesWork(t *testing.T) {
 	account := address.Text("sm", wire.Address{9: 1})
 	replies := []string{
 		"", "Demo", "demo", "", // the name three times, the preset
-		"2h", "soon", "1m", "60", "", "", // the genesis, the layer twice, the epoch, the gap, the unit
+		"2h", "soon", "1m", "30", "", "", // the genesis, the layer twice, the epoch, the gap, the unit
 		account + "=2SMH", "", "", // accounts, vaults
 		"", "", "", "", "1MiB", // a unit of 64 GiB does not fit
 	}
 	in := strings.NewReader(strings.Join(replies, "\n") + "\n")
 	require.Equal(t, exitOK, run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out, Keyboard: in}, args), &out)
 	require.Contains(t, out.String(), "proofs do not fit the gap")
-	require.Contains(t, out.String(), "Layers in an epoch [60]: ")
+	require.Contains(t, out.String(), "Layers in an epoch [30]: ")
 	cfg := createdConfig(t, dir)
 	require.Equal(t, time.Minute, cfg.Main.LayerDuration)
 	require.Equal(t, config.Accounts{account: 2e9}, cfg.Genesis.Accounts)

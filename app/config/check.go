@@ -191,11 +191,13 @@ func (c *checker) counts() {
 	}
 }
 
-const mirrorsPath = "smeshery.bootstrap-mirrors"
+const (
+	mirrorsPath = "smeshery.bootstrap-mirrors"
+	trustedPath = "smeshery.trusted-layer"
+)
 
 // bootstrapServers checks where the node gets its bootstrap documents.
 func (c *checker) bootstrapServers() {
-	const trustedPath = "smeshery.trusted-layer"
 	const needsKey = "it needs a bootstrap-url that names a key, as in the file of smeshery network create"
 	key, err := bootstrap.KeyOf(c.Bootstrap.URL)
 	if err != nil {

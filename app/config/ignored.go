@@ -44,6 +44,8 @@ func (c *Config) differsFromDefault(l leaf) bool { return l.String() != c.preset
 // disabled reports whether other settings turn off what a setting configures.
 func (c *Config) disabled(s Setting) bool {
 	switch section := s.Section(); {
+	case c.Main.Standalone && (s.Path == mirrorsPath || s.Path == trustedPath):
+		return true
 	case c.Main.Standalone && slices.Contains([]string{"bootstrap", "fetch", "p2p", "syncer", "time"}, section):
 		return true
 	case s.Path == "smeshery.serve-bandwidth", s.Path == "smeshery.p2p-key-file":
