@@ -30,12 +30,11 @@ const (
 	preround       = 5 * time.Second
 )
 
-// parameters leave each step much time, so that a busy machine is no finding. With such a large committee, a silent
-// tenth empties no layer by chance.
+// parameters leave each step much time, so that a busy machine is no finding.
 var parameters = map[string]any{
 	"main": map[string]any{"atx-grade-delay": "1s", "tick-size": 200},
 	"hare3": map[string]any{
-		"preround-delay": preround.String(), "round-duration": "600ms", "iterations-limit": 2, "committee": 800,
+		"preround-delay": preround.String(), "round-duration": "600ms", "iterations-limit": 2,
 	},
 	"smeshing": map[string]any{"smeshing-opts": map[string]any{"smeshing-opts-scrypt": map[string]any{"n": 2}}},
 }
