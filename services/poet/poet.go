@@ -270,7 +270,7 @@ func (s *Service) startWorker(ctx context.Context, group *actor.Group, identity 
 	}
 	w := worker.New(worker.Config{
 		Schedule: s.schedule, Dir: s.cfg.Dir, StoredLayer: s.cfg.StoredLayer, Nice: s.cfg.Nice,
-		EnoughLeaves: s.cfg.EnoughLeaves, Paused: s.deps.Paused,
+		EnoughLeaves: s.cfg.EnoughLeaves, TickLeaves: s.cfg.Network.TickSize, Paused: s.deps.Paused,
 	}, identity.Key.Public().(ed25519.PublicKey), s.deps.DB, s.deps.Log, s.deps.Now, func() {
 		s.metrics.proved.Inc()
 		proved.Notify()

@@ -231,9 +231,10 @@ func TestWorker_ResumesARound(t *testing.T) {
 	before := w.begin(first, 0)
 	stop()
 	w.clock.Set(first.schedule.RoundEnd(0))
-	_, _ = w.start(func(c *Config) { c.Listen = "" })
+	tick := before + 200_000
+	_, _ = w.start(func(c *Config) { c.Listen, c.Network.TickSize = "", tick })
 	proof := w.proof(front, registered.RoundID)
-	require.Greater(t, proof.Proof.LeafCount, before)
+	require.GreaterOrEqual(t, proof.Proof.LeafCount, tick, "a shorter proof would give no weight")
 	w.check(registered.RoundID, proof, 7)
 }
 

@@ -35,6 +35,8 @@ type Config struct {
 	Nice int
 	// EnoughLeaves is the number of leaves after which the worker only waits for the round's end; 0 is no limit.
 	EnoughLeaves uint64
+	// TickLeaves is the number of leaves in a tick. A proof with fewer gives its members no weight.
+	TickLeaves uint64
 	// Paused reports whether the clock may be wrong. Then no round is closed, skipped or ended, but work continues.
 	Paused func() bool
 }
@@ -240,11 +242,16 @@ func (w *Worker) work(ctx context.Context, term lease.Leadership, number uint32)
 	return w.publish(ctx, term, number, round)
 }
 
-// workUntil adds leaves to a round, and returns when the round has ended.
+// workUntil adds leaves to a round, and returns when the round has ended. A round that resumes after its end first
+// completes one tick, or a network with one PoET would have no weight for an epoch.
 func (w *Worker) workUntil(ctx context.Context, round *roundstore.Round, end time.Time) error {
 	hasEnded := func() bool { return !w.now().Before(end) && !w.cfg.Paused() }
+	resumesLate := hasEnded()
 	err := round.Work(ctx, func() bool {
 		w.leaves.Store(round.Leaves())
+		if resumesLate && round.Leaves() < w.cfg.TickLeaves {
+			return false
+		}
 		hasEnough := w.cfg.EnoughLeaves > 0 && round.Leaves() >= w.cfg.EnoughLeaves
 		return hasEnough || hasEnded()
 	})
