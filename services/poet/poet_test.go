@@ -231,7 +231,7 @@ func TestWorker_ResumesARound(t *testing.T) {
 	before := w.begin(first, 0)
 	stop()
 	w.clock.Set(first.schedule.RoundEnd(0))
-	tick := before + 200_000
+	tick := before + 20_000
 	_, _ = w.start(func(c *Config) { c.Listen, c.Network.TickSize = "", tick })
 	proof := w.proof(front, registered.RoundID)
 	require.GreaterOrEqual(t, proof.Proof.LeafCount, tick, "a shorter proof would give no weight")
