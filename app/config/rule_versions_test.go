@@ -61,7 +61,8 @@ func TestRuleVersions_OutlastAnOutdatedFile(t *testing.T) {
 	outdated := resolve(t, withRules(""))
 	resumed, err := outdated.Resume(save(t, saved), mainnetEpoch(5))
 	require.NoError(t, err)
-	require.Equal(t, network.StrictRulesFrom(3), resumed.Smeshery.RuleVersions.Schedule())
+	schedule := network.RuleSchedule{{Epoch: 3, Version: network.StrictRules}}
+	require.Equal(t, schedule, resumed.Smeshery.RuleVersions.Schedule())
 	require.ErrorContains(t, outdated.CheckRules(saved.Rules(), mainnetEpoch(5)), "has already passed")
 }
 
@@ -79,7 +80,8 @@ func TestRuleVersions_AreReadFromEachSource(t *testing.T) {
 	} {
 		c, _, err := Resolve(in)
 		require.NoError(t, err)
-		require.Equal(t, network.StrictRulesFrom(5), c.Smeshery.RuleVersions.Schedule())
+		schedule := network.RuleSchedule{{Epoch: 5, Version: network.StrictRules}}
+		require.Equal(t, schedule, c.Smeshery.RuleVersions.Schedule())
 	}
 	for _, invalid := range []string{`"0":1`, `"5":0`, `"5":257`, `"5":2,"6":1`} {
 		_, _, err := Resolve(Input{File: []byte(withRules(invalid))})

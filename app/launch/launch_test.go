@@ -86,7 +86,7 @@ func TestCreate_InheritsNothingOfMainnetButItsRules(t *testing.T) {
 	expected.Tortoise.MinimalActiveSetWeight = []network.EpochWeight{{}}
 	expected.ATXVersions = []network.ATXVersion{{Epoch: 45, Version: 1}, {Epoch: 14913080, Version: 2}}
 	expected.Post.K3 = 37
-	expected.RuleVersions = network.StrictRulesFrom(1)
+	expected.RuleVersions = network.RuleSchedule{{Epoch: 1, Version: network.StrictRules}}
 	require.Equal(t, expected, n.Params)
 	require.Equal(t, "demo", member.NetworkName())
 	require.Equal(t, []string{"http://127.0.0.1:10010"}, member.PoetURLs())

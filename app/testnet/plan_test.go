@@ -46,7 +46,7 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	expected.Genesis.Time, expected.Genesis.Accounts = p.Genesis, p.params.Genesis.Accounts
 	expected.ATXVersions = []network.ATXVersion{{Epoch: 2, Version: 1}, {Epoch: 1<<30 - 1, Version: 2}}
 	expected.Post.K3 = expected.Post.K2
-	expected.RuleVersions = network.StrictRulesFrom(1)
+	expected.RuleVersions = network.RuleSchedule{{Epoch: 1, Version: network.StrictRules}}
 	expected.Beacon.RoundsNumber = 0
 	expected.Poet.GracePeriod, expected.Poet.PositioningATXSelectionTimeout = 28*time.Second, 22*time.Second
 	require.Equal(t, expected, p.params)

@@ -37,14 +37,6 @@ type RuleSwitch struct {
 // RuleSchedule has the switches of a network, ascending. Before the first one, the network has the OriginalRules.
 type RuleSchedule []RuleSwitch
 
-// StrictRulesFrom returns the schedule that switches to the strict rules in an epoch; 0 is never.
-func StrictRulesFrom(epoch wire.EpochID) RuleSchedule {
-	if epoch == 0 {
-		return nil
-	}
-	return RuleSchedule{{Epoch: epoch, Version: StrictRules}}
-}
-
 // Validate returns ErrRuleSchedule unless both the epochs and the versions rise from 1 on. So two schedules that mean
 // the same are equal.
 func (s RuleSchedule) Validate() error {

@@ -14,7 +14,7 @@ func TestRuleSchedule_AppliesEachVersionFromItsEpoch(t *testing.T) {
 		require.Equal(t, version, schedule.At(epoch), "epoch %d", epoch)
 	}
 	require.EqualValues(t, 5, schedule.StrictFrom())
-	require.Zero(t, StrictRulesFrom(0).StrictFrom())
+	require.Zero(t, RuleSchedule{}.StrictFrom())
 }
 
 func TestRuleSchedule_MustRise(t *testing.T) {

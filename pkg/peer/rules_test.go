@@ -58,12 +58,12 @@ func TestRules_ReadyNeedsTheScheduleAndTheRelease(t *testing.T) {
 }
 
 func TestLackedSwitch_BelievesNoStranger(t *testing.T) {
-	in9 := network.StrictRulesFrom(9)
+	in9 := network.RuleSchedule{{Epoch: 9, Version: network.StrictRules}}
 	named := Announcer{Schedule: in9, Named: true}
 	updated := Announcer{Schedule: in9, Dialled: true}
 	outdated := Announcer{Dialled: true}
-	liar := Announcer{Schedule: network.StrictRulesFrom(1), Dialled: true}
-	sybils := slices.Repeat([]Announcer{{Schedule: network.StrictRulesFrom(1)}}, 50)
+	liar := Announcer{Schedule: network.RuleSchedule{{Epoch: 1, Version: network.StrictRules}}, Dialled: true}
+	sybils := slices.Repeat([]Announcer{{Schedule: network.RuleSchedule{{Epoch: 1, Version: network.StrictRules}}}}, 50)
 	for name, c := range map[string]struct {
 		peers    []Announcer
 		expected wire.EpochID

@@ -123,7 +123,9 @@ type simulation struct {
 // simulate returns the attacker's rewards, divided by its share of the weight.
 func simulate(t *testing.T, strictFrom wire.EpochID, attackers int, s strategy) float64 {
 	n := network.Mainnet()
-	n.RuleVersions = network.StrictRulesFrom(strictFrom)
+	if strictFrom > 0 {
+		n.RuleVersions = network.RuleSchedule{{Epoch: strictFrom, Version: network.StrictRules}}
+	}
 	n.Tortoise.MinimalActiveSetWeight = nil
 	sim := &simulation{t: t, rules: strict.Of(&n), opinion: tortoise.OpinionHash(nil, false, nil)}
 	sim.current = firstLayer + 3*layers // so that no slot count is checked against a set, which favours the attacker

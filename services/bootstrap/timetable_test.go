@@ -34,7 +34,7 @@ func TestTimetable_ProtocolNeedsAWholeEpoch(t *testing.T) {
 
 func TestTimetable_ProtocolEndsWithTheStrictRules(t *testing.T) {
 	p := network.Fastnet()
-	p.RuleVersions = network.StrictRulesFrom(5)
+	p.RuleVersions = network.RuleSchedule{{Epoch: 5, Version: network.StrictRules}}
 	require.True(t, timetable{&p}.hasProtocol(4))
 	require.False(t, timetable{&p}.hasProtocol(5))
 }

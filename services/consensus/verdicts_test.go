@@ -196,7 +196,7 @@ func TestRestart_InventedSlotsMakeNoBeacon(t *testing.T) {
 
 func TestBeacon_StrictRulesCountAnEquivocatorOnce(t *testing.T) {
 	params := voterParams()
-	params.RuleVersions = network.StrictRulesFrom(1)
+	params.RuleVersions = network.RuleSchedule{{Epoch: 1, Version: network.StrictRules}}
 	params.Beacon.SyncWeightUnits = 1
 	v := voterOf(newWorld(t, params))
 	v.w.at(v.w.params.FirstLayer(3) - 1)

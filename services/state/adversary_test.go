@@ -62,7 +62,7 @@ func TestTransactions_ThatNeverPayAreDeleted(t *testing.T) {
 func TestLink_StrictRulesNeedAVerifiedTransaction(t *testing.T) {
 	t.Parallel()
 	net, _ := testNet(t, 0)
-	net.RuleVersions = network.StrictRulesFrom(3)
+	net.RuleVersions = network.RuleSchedule{{Epoch: 3, Version: network.StrictRules}}
 	w := newWorld(t, net)
 	w.start()
 	garbage := []byte("no transaction")

@@ -36,7 +36,9 @@ func TestSimulation(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			params := networkParams()
-			params.RuleVersions = netparams.StrictRulesFrom(strictFrom[seed%uint64(len(strictFrom))])
+			if from := strictFrom[seed%uint64(len(strictFrom))]; from > 0 {
+				params.RuleVersions = netparams.RuleSchedule{{Epoch: from, Version: netparams.StrictRules}}
+			}
 			if len(params.RuleVersions) > 0 {
 				params.Beacon.RoundsNumber = 0
 			}

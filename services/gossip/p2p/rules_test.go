@@ -9,7 +9,8 @@ import (
 )
 
 func TestDescribe_HasTheRulesThatAPeerAnnounces(t *testing.T) {
-	client, _ := pair(t, func(c *Config) { c.Network.RuleVersions = network.StrictRulesFrom(5) }, nil)
+	schedule := network.RuleSchedule{{Epoch: 5, Version: network.StrictRules}}
+	client, _ := pair(t, func(c *Config) { c.Network.RuleVersions = schedule }, nil)
 	announced := func() bool { return client.Describe().Peers[0].Rules == "smeshery-rules/1 5:1" }
 	require.Eventually(t, announced, patience, tick)
 }

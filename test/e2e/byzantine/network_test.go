@@ -139,7 +139,7 @@ func (n *honestNetwork) switchToStrictRules(from wire.EpochID) {
 	raw, err = json.Marshal(sections)
 	require.NoError(n.t, err)
 	require.NoError(n.t, os.WriteFile(n.file, raw, 0o600))
-	n.params.RuleVersions = network.StrictRulesFrom(from)
+	n.params.RuleVersions = network.RuleSchedule{{Epoch: from, Version: network.StrictRules}}
 	for _, node := range []*harness.Node{n.founder, n.member, n.follower} {
 		node.Interrupt()
 		node.Start()

@@ -15,7 +15,8 @@ func TestPeers_ShowWhoIsReadyForASwitch(t *testing.T) {
 	c := &Console{Options: Options{Node: &node.Node{Network: network.Mainnet()}}}
 	require.NoError(t, c.parseTemplates())
 	peers := []contract.HostPeer{{ID: "a", Rules: "smeshery-rules/1 5:1"}, {ID: "b"}}
-	view := peersView{HostReply: contract.HostReply{ID: "self", Peers: peers}, Schedule: network.StrictRulesFrom(5)}
+	schedule := network.RuleSchedule{{Epoch: 5, Version: network.StrictRules}}
+	view := peersView{HostReply: contract.HostReply{ID: "self", Peers: peers}, Schedule: schedule}
 	var html strings.Builder
 	require.NoError(t, c.templates["peers"].ExecuteTemplate(&html, "view", &frame{Data: view}))
 	require.Contains(t, html.String(), "Rules: version 1 from epoch 5. Peers that claim to be ready: 1 of 2.")

@@ -35,12 +35,13 @@ func TestCheckRules_NamesTheDeadlineAndOnlyWarns(t *testing.T) {
 		require.Equal(t, problems.Warning, found[0].Severity)
 		require.Empty(t, found[0].CanCause)
 	}
-	require.Empty(t, new(nodeHealth).checkRules(&network.Params{RuleVersions: network.StrictRulesFrom(9)}))
+	schedule := network.RuleSchedule{{Epoch: 9, Version: network.StrictRules}}
+	require.Empty(t, new(nodeHealth).checkRules(&network.Params{RuleVersions: schedule}))
 }
 
 func TestListPeers_CountsThePeersThatAreReady(t *testing.T) {
 	host := &contract.HostReply{Peers: []contract.HostPeer{{ID: "a", Rules: "smeshery-rules/1 5:1"}, {ID: "b"}}}
-	list := describeHost(host, network.StrictRulesFrom(5))
+	list := describeHost(host, network.RuleSchedule{{Epoch: 5, Version: network.StrictRules}})
 	require.EqualValues(t, 1, list.ReadyPeers)
 	require.Equal(t, map[uint32]uint32{5: 1}, list.RuleVersions)
 	require.Equal(t, list.RuleVersions, list.Peers[0].RuleVersions)

@@ -79,7 +79,7 @@ func BenchmarkActiveSet_Mainnet(b *testing.B) {
 // the slots of local identities would be concentrated.
 func TestActiveSet_StrictRulesIgnoreTheFirstBlock(t *testing.T) {
 	params := network.Standalone()
-	params.RuleVersions = network.StrictRulesFrom(1)
+	params.RuleVersions = network.RuleSchedule{{Epoch: 1, Version: network.StrictRules}}
 	w := newWorld(t, params, 0)
 	w.activate(wire.NodeID{1}, 2, time.Hour)
 	w.activate(wire.NodeID{2}, 2, time.Hour)
