@@ -1,6 +1,8 @@
 package diskwatch
 
 import (
+	"container/list"
+	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,22 +15,26 @@ import (
 type call struct {
 	dir   string
 	began time.Time
-	// mounts returns what was mounted at dir when the call was first found to be slow.
+	// mounts returns what was mounted at dir when the call became slow.
 	mounts func() string
 	read   bool
-	// late is set when a Run has seen the call take a timeout, and queued when it has seen it wait behind a read.
+	// late is set when a Run has seen the call take a timeout, and queued when it has waited behind a read.
 	late, queued atomic.Bool
 	detached     atomic.Bool
+
+	entry *list.Element
+	slow  *time.Timer
 }
 
 // readTimeouts is the patience with a bad sector. A desktop drive retries it until Linux has reset the drive six times,
 // after 30 seconds each.
 const readTimeouts = 8
 
-var calls = struct {
+// calls has the oldest call first. Thousands of Runs look at it at each poll, and need only its overdue calls.
+var calls struct {
 	sync.Mutex
-	all map[*call]struct{}
-}{all: make(map[*call]struct{})}
+	all list.List
+}
 
 // Call marks a system call on a directory or its files, or a few of them, until done is called.
 func Call(dir string) (done func()) { return begin(dir, false).end }
@@ -46,9 +52,7 @@ func Read(dir string) (done func() (late bool)) {
 // MarkDetached records that the running calls on a directory belong to a file system that is gone. Run notices that by
 // itself only for calls that were slow before the unmount.
 func MarkDetached(dir string) {
-	calls.Lock()
-	defer calls.Unlock()
-	for c := range calls.all {
+	for _, c := range olderThan(0) {
 		if within(c.dir, dir) {
 			c.detached.Store(true)
 		}
@@ -56,21 +60,28 @@ func MarkDetached(dir string) {
 }
 
 func begin(dir string, read bool) *call {
-	c := &call{dir: filepath.Clean(dir), began: time.Now(), read: read}
+	c := &call{dir: filepath.Clean(dir), read: read}
 	c.mounts = sync.OnceValue(func() string { return mountsOf(c.dir) })
 	calls.Lock()
 	defer calls.Unlock()
-	calls.all[c] = struct{}{}
+	c.began = time.Now()
+	c.entry = calls.all.PushBack(c)
+	c.slow = time.AfterFunc(poll, c.becomeSlow)
 	return c
 }
 
-// allowedTimeouts returns how many timeouts a slow call may take. A drive does nothing else while it retries a sector,
-// so calls that began behind a read of their file system may take as long as that.
-func (c *call) allowedTimeouts() int {
-	ahead := slowCalls(func(other *call) bool { return other.read && other.began.Sub(c.began) < poll })
-	if slices.ContainsFunc(ahead, func(other *call) bool { return other.mounts() == c.mounts() }) {
-		c.queued.Store(true)
+// becomeSlow records what a later verdict about the call needs. A drive does nothing else while it retries a sector, so
+// a call that waits behind a read of its file system may take as long as that.
+func (c *call) becomeSlow() {
+	mounts := c.mounts()
+	isReadAhead := func(other *call) bool {
+		return other.read && other.began.Sub(c.began) < poll && other.mounts() == mounts
 	}
+	c.queued.Store(slices.ContainsFunc(olderThan(0), isReadAhead))
+}
+
+// allowedTimeouts returns how many timeouts the call may take.
+func (c *call) allowedTimeouts() int {
 	if c.read || c.queued.Load() {
 		return readTimeouts
 	}
@@ -78,33 +89,48 @@ func (c *call) allowedTimeouts() int {
 }
 
 func (c *call) end() {
+	c.slow.Stop()
 	calls.Lock()
 	defer calls.Unlock()
-	delete(calls.all, c)
+	calls.all.Remove(c.entry)
 }
 
-// slow returns the slow calls on the directory or above it, the oldest first. Calls from before the Run are ignored
-// if their file system was detached, as by umount -l: they may hang for ever, and the path leads elsewhere now.
-func (w *watch) slow() []*call {
-	slow := slices.DeleteFunc(slowCalls(func(c *call) bool { return within(w.dir, c.dir) }), func(c *call) bool {
-		then := c.mounts()
-		isDetached := c.detached.Load() || then != mountsOf(c.dir)
-		return !c.began.After(w.began) && isDetached
-	})
-	slices.SortFunc(slow, func(a, b *call) int { return a.began.Compare(b.began) })
-	return slow
-}
-
-func slowCalls(selected func(*call) bool) (slow []*call) {
+// olderThan returns the calls that have taken at least some time, the oldest first.
+func olderThan(age time.Duration) (old []*call) {
 	calls.Lock()
 	defer calls.Unlock()
-	for c := range calls.all {
-		if selected(c) && time.Since(c.began) >= poll {
-			slow = append(slow, c)
+	now := time.Now()
+	for entry := calls.all.Front(); entry != nil; entry = entry.Next() {
+		c := entry.Value.(*call)
+		if now.Sub(c.began) < age {
+			break
+		}
+		old = append(old, c)
+	}
+	return old
+}
+
+// overdue yields the calls on the directory or above it that have taken at least some time, the oldest first. Calls
+// from before the Run are ignored if their file system was detached, as by umount -l: they may hang for ever, and the
+// path leads elsewhere now.
+func (w *watch) overdue(age time.Duration) iter.Seq[*call] {
+	return func(yield func(*call) bool) {
+		for _, c := range olderThan(age) {
+			if !within(w.dir, c.dir) {
+				continue
+			}
+			isFromBefore := !c.began.After(w.began)
+			if isFromBefore && c.isDetached() {
+				continue
+			}
+			if !yield(c) {
+				return
+			}
 		}
 	}
-	return slow
 }
+
+func (c *call) isDetached() bool { return c.detached.Load() || c.mounts() != mountsOf(c.dir) }
 
 // within reports whether a clean path is dir or below it.
 func within(path, dir string) bool {

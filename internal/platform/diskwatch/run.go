@@ -69,22 +69,32 @@ type watch struct {
 // admit waits while a call is about to hang: more work would only hang, too.
 func (w *watch) admit(ctx context.Context) error {
 	for {
-		slow := w.slow()
-		if len(slow) == 0 || time.Since(slow[0].began) < min(w.timeout, stopTimeout) {
+		stalled := w.oldestStalled()
+		if stalled == nil {
 			return nil
 		}
 		if err := w.check(ctx); err != nil {
 			return err
 		}
 		if actor.Sleep(ctx, poll) != nil {
-			return hung(slow[0].dir)
+			return hung(stalled.dir)
 		}
 	}
 }
 
+// oldestStalled returns a call that is about to hang, or nil.
+func (w *watch) oldestStalled() *call {
+	for c := range w.overdue(min(w.timeout, stopTimeout)) {
+		return c
+	}
+	return nil
+}
+
 // check returns an error if the work must be abandoned.
 func (w *watch) check(ctx context.Context) error {
+	patience := w.timeout
 	if ctx.Err() != nil {
+		patience = min(w.timeout, stopTimeout)
 		if w.stopped.IsZero() {
 			w.stopped = time.Now()
 		}
@@ -92,7 +102,7 @@ func (w *watch) check(ctx context.Context) error {
 			return hung(w.dir)
 		}
 	}
-	for _, c := range w.slow() {
+	for c := range w.overdue(patience) {
 		took := time.Since(c.began)
 		if took >= w.timeout {
 			c.late.Store(true)

@@ -4,10 +4,12 @@ import (
 	"context"
 	"os"
 	"runtime"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
@@ -68,6 +70,21 @@ func TestRun_StopsWithinASecond(t *testing.T) {
 		require.ErrorIs(t, err, diskwatch.ErrHung)
 		require.Equal(t, time.Second, waited)
 		time.Sleep(time.Minute)
+	})
+}
+
+// A worker begins all proofs of a gap at once. If each Run looked at each slow call, they would use all cores, and so
+// keep the calls slow. This test would then take hours.
+func TestRun_ThousandsWaitForOneSlowDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var runs sync.WaitGroup
+		for range 2000 {
+			runs.Go(func() {
+				_, err := call(t.Context(), "/mnt/disk1", timeout/2)
+				assert.NoError(t, err)
+			})
+		}
+		runs.Wait()
 	})
 }
 
