@@ -25,8 +25,6 @@ type preparation struct {
 	identities []wire.NodeID
 	stop       context.CancelFunc
 
-	// mayCount is closed once seats may be counted.
-	mayCount chan struct{}
 	// lastIteration is the last iteration to prepare; extended notifies that it grew.
 	lastIteration atomic.Uint32
 	extended      actor.Signal
@@ -34,10 +32,9 @@ type preparation struct {
 	nextSendRound atomic.Uint32
 
 	// What follows belongs to the driver's goroutine.
-	mayCountClosed bool // mayCount is closed
-	decided        bool // the session ends with its iteration
-	ready          map[wire.IterRound]*prepared
-	requested      map[wire.IterRound]bool
+	decided   bool // the session ends with its iteration
+	ready     map[wire.IterRound]*prepared
+	requested map[wire.IterRound]bool
 }
 
 // prepared has the seats of a round.
@@ -66,8 +63,7 @@ func (d *Driver) prepare(v *version, layer wire.LayerID, beacon wire.Beacon, ide
 	ctx, stop := context.WithCancel(d.ctx)
 	prep := &preparation{
 		version: v, layer: layer, beacon: beacon, identities: slices.Clone(identities), stop: stop,
-		mayCount: make(chan struct{}),
-		ready:    make(map[wire.IterRound]*prepared), requested: make(map[wire.IterRound]bool),
+		ready: make(map[wire.IterRound]*prepared), requested: make(map[wire.IterRound]bool),
 	}
 	prep.lastIteration.Store(1) // one ahead of the session, which begins with iteration 0
 	v.preparations[layer] = prep
@@ -89,10 +85,11 @@ func (v *version) cancelPreparation(layer wire.LayerID) {
 }
 
 // prepareNext starts the preparation of the layer after one that is over, unless it has
-// started.
+// started. A layer with a new active set waits for its session: without that set no draw is known to lose.
 func (d *Driver) prepareNext(over wire.LayerID) {
 	layer := over + 1
-	if !d.deps.Now().Before(d.layers.Start(layer)) {
+	hasStarted := !d.deps.Now().Before(d.layers.Start(layer))
+	if hasStarted || !d.sameActiveSet(over, layer) {
 		return
 	}
 	beacon, ok := d.deps.Node.BeaconOf(d.epoch(layer))
@@ -103,10 +100,7 @@ func (d *Driver) prepareNext(over wire.LayerID) {
 	}
 	for _, v := range d.versions {
 		if v.core.Params().Runs(layer) && v.preparations[layer] == nil {
-			a := d.prepare(v, layer, beacon, identities)
-			if d.sameActiveSet(over, layer) {
-				a.allowCounting()
-			}
+			d.prepare(v, layer, beacon, identities)
 		}
 	}
 }
@@ -117,14 +111,6 @@ func (d *Driver) sameActiveSet(a, b wire.LayerID) bool {
 	one, err := d.seats.TargetEpoch(a)
 	other, e := d.seats.TargetEpoch(b)
 	return err == nil && e == nil && one == other
-}
-
-// allowCounting allows the counting of seats.
-func (a *preparation) allowCounting() {
-	if !a.mayCountClosed {
-		a.mayCountClosed = true
-		close(a.mayCount)
-	}
 }
 
 // extend continues the preparation up to an iteration.
@@ -143,7 +129,6 @@ func (d *Driver) provideSeats(v *version, request protocol.Prove) {
 	if !usable {
 		prep = d.prepare(v, request.Layer, request.Beacon, request.Identities)
 	}
-	prep.allowCounting()
 	prep.nextSendRound.Store(request.At.Absolute())
 	if !prep.decided {
 		prep.extend(uint32(request.At.Iter) + 1)
@@ -182,12 +167,8 @@ func (d *Driver) deliverSeats(prep *preparation, at wire.IterRound, round *prepa
 		if isPreround && len(proofs) > 0 {
 			d.awaitActiveSet(ctx, prep, proofs[0])
 		}
-		seats := round.seats
-		for _, proof := range proofs {
-			if seat, err := d.countSeats(prep, at, proof); err == nil && seat.Eligibility.Count > 0 {
-				seats = append(seats, seat)
-			}
-		}
+		won, _ := d.countAll(prep, at, proofs)
+		seats := append(round.seats, won...)
 		_ = d.runInDriver(ctx, func() { d.applyEffects(prep.version, prep.version.core.Seats(prep.layer, at, seats)) })
 	})
 }
@@ -204,6 +185,7 @@ type chunk struct {
 func (d *Driver) proveAhead(ctx context.Context, prep *preparation, out chan<- chunk) {
 	limit := prep.version.core.Params().IterationsLimit
 	for at := (wire.IterRound{}); at.Iter < limit && prep.awaitIter(ctx, at.Iter); at = protocol.NextSendRound(at) {
+		committee := prep.version.core.Params().Seat(prep.layer, at, wire.NodeID{}, wire.VrfSignature{})
 		left := len(prep.identities)
 		for ids := range slices.Chunk(prep.identities, proveChunk) {
 			if prep.isObsolete(at) {
@@ -211,7 +193,8 @@ func (d *Driver) proveAhead(ctx context.Context, prep *preparation, out chan<- c
 			}
 			left -= len(ids)
 			c := chunk{at: at, last: left == 0}
-			c.proofs, c.missing = d.requestProofs(ctx, prep, at, d.candidates(ctx, prep, at, ids))
+			candidates := Candidates(ctx, d.deps.Keys, d.deps.Oracle, prep.beacon, committee, ids)
+			c.proofs, c.missing = d.requestProofs(ctx, prep, at, candidates)
 			select {
 			case out <- c:
 			case <-ctx.Done():
@@ -264,9 +247,7 @@ func (d *Driver) countAhead(ctx context.Context, prep *preparation, in <-chan ch
 	var round *prepared
 	var roundAt wire.IterRound
 	for c := range in {
-		select {
-		case <-prep.mayCount:
-		case <-ctx.Done():
+		if ctx.Err() != nil {
 			return
 		}
 		if round == nil || roundAt != c.at { // a round that the session has passed ends without its last chunk
@@ -287,16 +268,27 @@ func (d *Driver) countChunk(ctx context.Context, prep *preparation, c chunk, rou
 	if len(c.proofs) > 0 {
 		d.awaitActiveSet(ctx, prep, c.proofs[0])
 	}
+	won, uncounted := d.countAll(prep, c.at, c.proofs)
+	round.seats = append(round.seats, won...)
+	round.uncounted = append(round.uncounted, uncounted...)
 	round.missing = append(round.missing, c.missing...)
-	for _, proof := range c.proofs {
-		seat, err := d.countSeats(prep, c.at, proof)
-		switch {
-		case activeSetUnknown(err):
-			round.uncounted = append(round.uncounted, proof)
-		case err == nil && seat.Eligibility.Count > 0:
-			round.seats = append(round.seats, seat)
+}
+
+// countAll returns the seats that some proofs win. Without an active set it leaves the rest uncounted, because each
+// attempt to build that set costs queries.
+func (d *Driver) countAll(
+	prep *preparation, at wire.IterRound, proofs []protocol.Proof,
+) (won []protocol.Seated, uncounted []protocol.Proof) {
+	for i, proof := range proofs {
+		seat, err := d.countSeats(prep, at, proof)
+		if activeSetUnknown(err) {
+			return won, proofs[i:]
+		}
+		if err == nil && seat.Eligibility.Count > 0 {
+			won = append(won, seat)
 		}
 	}
+	return won, nil
 }
 
 func (d *Driver) countSeats(a *preparation, at wire.IterRound, p protocol.Proof) (protocol.Seated, error) {

@@ -19,7 +19,7 @@
 // Invariants:
 //   - Only Run's goroutine calls the cores. It never waits for I/O.
 //   - Proofs and seats are prepared ahead of their rounds, from the end of the
-//     previous session on, so that a round costs one request for signatures. What
+//     previous session on if both have one active set, so that a round costs one request for signatures. What
 //     failed is requested again when the session needs it.
 //   - Seats that were counted here are not validated again when the local message is
 //     signed. Its signature is verified after hare accepted it, on the way to gossip.

@@ -42,14 +42,3 @@ func Candidates(
 	}
 	return candidates
 }
-
-// candidates returns all identities as long as seats may not be counted.
-func (d *Driver) candidates(ctx context.Context, a *preparation, at wire.IterRound, ids []wire.NodeID) []wire.NodeID {
-	select {
-	case <-a.mayCount:
-		seat := a.version.core.Params().Seat(a.layer, at, wire.NodeID{}, wire.VrfSignature{})
-		return Candidates(ctx, d.deps.Keys, d.deps.Oracle, a.beacon, seat, ids)
-	default:
-		return ids
-	}
-}
