@@ -34,7 +34,7 @@ type Config struct {
 	Workers, MinWorkers int
 	// Proving, if set, reports whether proofs of this process need the cores.
 	Proving func() bool
-	// Verified, if set, is called after each batch of a worker.
+	// Verified, if set, is called after each batch of a worker, with its CPU time.
 	Verified func(proofs int, took time.Duration)
 }
 
@@ -141,17 +141,17 @@ func (p *Pool) verify(jobs []job) {
 	for i := range jobs {
 		tasks[i] = jobs[i].task
 	}
-	began := time.Now()
 	var errs []error
+	var took time.Duration
 	panicked := actor.Safely(func() error {
-		errs = p.verifier.VerifyBatch(tasks)
+		took = cpuTimeOf(func() { errs = p.verifier.VerifyBatch(tasks) })
 		return nil
 	})
 	if panicked != nil {
 		errs = slices.Repeat([]error{panicked}, len(jobs))
 	}
 	if p.cfg.Verified != nil {
-		p.cfg.Verified(len(jobs), time.Since(began))
+		p.cfg.Verified(len(jobs), took)
 	}
 	for i := range jobs {
 		jobs[i].result <- errs[i]
