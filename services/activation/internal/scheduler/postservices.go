@@ -26,7 +26,7 @@ func (s *Scheduler) listen() (err error) {
 		return nil
 	}
 	s.listeners, err = postservice.New(s.cfg.PostServices, postservice.Deps{
-		Queue: s.tasks, Verifier: s.deps.Posts.Verifier, Log: s.deps.Log, Registry: s.deps.Registry,
+		Queue: s.tasks, Verifier: s.deps.Posts.Pool.Local(), Log: s.deps.Log, Registry: s.deps.Registry,
 		Holder: s.deps.Keys.HolderID(), Allowed: s.hasCoinbase, Identities: s.named, Unknown: s.withoutKey,
 		ReportUnknown: s.reportUnknown, ReportUnproven: s.reportUnproven,
 	})

@@ -89,7 +89,7 @@ type Scheduler struct {
 // New returns a Scheduler; it does no I/O.
 func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 	s := &Scheduler{cfg: cfg, deps: deps}
-	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Verifier, tasks.Config{
+	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Pool.Local(), tasks.Config{
 		WorkerTimeout: cfg.WorkerTimeout, Activation: cfg.Activation, Timer: cfg.LeaseTimer(),
 		Epoch: cfg.Network.LayerDuration * time.Duration(cfg.Network.LayersPerEpoch),
 		Now:   deps.Clock.Now, Registration: s.registration, Paused: deps.ClockWrong, NotifyOutbox: deps.NotifyOutbox,

@@ -68,7 +68,7 @@ func New(cfg *config.Config, deps Deps) (*Validator, error) {
 		}, freeMemoryAfter)
 		pow = v.pow
 	}
-	verifier, err := post.NewVerifier(atx.PostParams(&cfg.Network), pow, cfg.Workers)
+	verifier, err := post.NewVerifier(atx.PostParams(&cfg.Network), verifying.Remembering(pow), cfg.Workers)
 	if err != nil {
 		return nil, err
 	}

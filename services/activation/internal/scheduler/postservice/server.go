@@ -22,7 +22,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
-	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
@@ -63,7 +62,7 @@ type Identity struct {
 // Deps are the dependencies of a Server; Queue, Verifier, Log and Holder are required.
 type Deps struct {
 	Queue    *tasks.Queue
-	Verifier *post.Verifier
+	Verifier tasks.Verifier
 	Log      *slog.Logger
 	Registry prometheus.Registerer
 	// Holder names the heartbeat of this process, with which its registrations expire.

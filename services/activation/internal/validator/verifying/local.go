@@ -1,0 +1,48 @@
+package verifying
+
+import (
+	"context"
+
+	"github.com/smeshery/smeshery/internal/platform/cache"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// LocalVerifier is a post.Verifier whose proofs go through a pool, before those of other nodes.
+type LocalVerifier struct {
+	*post.Verifier
+	pool *Pool
+}
+
+// Local returns the verifier for the proofs that workers and post-services return.
+func (p *Pool) Local() LocalVerifier { return LocalVerifier{p.verifier, p} }
+
+// Verify is post.Verifier.Verify. It waits for at most one batch of each worker, and for other local proofs.
+func (v LocalVerifier) Verify(task *post.Task) error {
+	return v.pool.Verify(context.Background(), Local, []post.Task{*task})[0]
+}
+
+// rememberedHashes suffices for the proofs that a large farm makes at once.
+const rememberedHashes = 1 << 14
+
+// Remembering returns a hasher that computes recent hashes only once. A local proof is verified when its worker returns
+// it, before its identity uses it, and as a part of the ATX. Its hash is most of that work.
+func Remembering(hasher post.PowHasher) post.PowHasher {
+	return rememberingHasher{hasher, cache.New[string, [32]byte](rememberedHashes)}
+}
+
+type rememberingHasher struct {
+	hasher post.PowHasher
+	hashes cache.LRU[string, [32]byte]
+}
+
+// Hash implements post.PowHasher.
+func (r rememberingHasher) Hash(input []byte) ([32]byte, error) {
+	if hash, ok := r.hashes.Get(string(input)); ok {
+		return hash, nil
+	}
+	hash, err := r.hasher.Hash(input)
+	if err == nil {
+		r.hashes.Add(string(input), hash)
+	}
+	return hash, err
+}
