@@ -89,6 +89,10 @@ func (q *Queue) notifyWaiters() {
 	}
 }
 
+// pauseForEachWaiter separates the queries for results. Each reads the tasks of all waiters, so a query for each result
+// would cost the square of their number.
+const pauseForEachWaiter = 200 * time.Microsecond
+
 // deliver passes results to waiters until ctx ends.
 func (q *Queue) deliver(ctx context.Context) {
 	interval := func() time.Duration { return contract.ScanInterval(q.cfg.Poll, q.waiters.count()) }
@@ -98,6 +102,7 @@ func (q *Queue) deliver(ctx context.Context) {
 			_ = actor.Sleep(ctx, q.cfg.Poll) // the loop checks ctx
 			q.waiters.notified.Notify()
 		}
+		_ = actor.Sleep(ctx, time.Duration(q.waiters.count())*pauseForEachWaiter)
 	}
 }
 
