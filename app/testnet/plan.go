@@ -88,6 +88,8 @@ type Options struct {
 	GoSpacemesh string
 	// Checkpoint is a checkpoint or a state.sql of the network of Config, which is restarted; optional.
 	Checkpoint string
+	// Preparation is added to the time until the first layer.
+	Preparation time.Duration
 
 	// now is the clock; nil is time.Now.
 	now func() time.Time
@@ -182,7 +184,8 @@ func (p *Plan) launch(ctx context.Context, name string, o Options) error {
 	}
 	first := &p.Nodes[0]
 	options := launch.Options{
-		Name: cmp.Or(cfg.Preset, "testnet"), Config: cfg, Start: launch.When{Delay: genesisDelay}, Now: time.Now,
+		Name: cmp.Or(cfg.Preset, "testnet"), Config: cfg,
+		Start: launch.When{Delay: genesisDelay + o.Preparation}, Now: time.Now,
 		Checkpoint: o.Checkpoint, TrustPost: true, // no node of the old network joins
 		GoSpacemesh: p.GoSpacemesh != "", Test: true,
 		Services: launch.Services{

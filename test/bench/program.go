@@ -142,6 +142,12 @@ func listen(ctx context.Context) (net.Listener, error) {
 	return new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 }
 
+// accepts reports whether a server listens at an address.
+func accepts(ctx context.Context, address string) bool {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	return err == nil && conn.Close() == nil
+}
+
 // freeAddress returns an address for a child process to listen at, which is reserved until ctx ends.
 func freeAddress(ctx context.Context) (string, error) {
 	address, release, err := ports.Reserve(ctx)

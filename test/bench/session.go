@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -22,6 +23,7 @@ import (
 const (
 	nodeDir    = "node"
 	configFile = "config.json"
+	natsConfig = "nats.conf"
 	// patience limits each wait for the node. It is far above all targets.
 	patience = 15 * time.Minute
 )
@@ -177,22 +179,24 @@ func serveHTTP(ctx context.Context, l net.Listener, h http.Handler) error {
 
 // startNATS starts a server without messages.
 func (s *session) startNATS(ctx context.Context, all settings) error {
-	address, err := freeAddress(ctx)
+	address, err := writeNATSConfig(ctx, s.run.Dir)
 	if err != nil {
 		return err
 	}
-	file := s.run.in("nats.conf")
-	dir := s.run.in("nats")
-	text := fmt.Sprintf("listen: %q\njetstream { store_dir: %q }\n", address, dir)
-	if err := errors.Join(os.RemoveAll(dir), atomicfile.Replace(file, []byte(text), 0o600)); err != nil {
-		return err
-	}
-	s.programs = append(s.programs, s.run.spawn(ctx, "nats", s.fail, "run", "nats-server", file))
+	s.programs = append(s.programs, s.run.spawn(ctx, "nats", s.fail, "run", "nats-server", s.run.in(natsConfig)))
 	all["smeshery.nats"] = "nats://" + address
-	return s.await(ctx, "NATS", func() (bool, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
-		return err == nil && conn.Close() == nil, nil
-	})
+	return s.await(ctx, "NATS", func() (bool, error) { return accepts(ctx, address), nil })
+}
+
+// writeNATSConfig prepares a directory for a server without messages, and returns the server's address.
+func writeNATSConfig(ctx context.Context, dir string) (address string, err error) {
+	if address, err = freeAddress(ctx); err != nil {
+		return "", err
+	}
+	streams := filepath.Join(dir, "nats")
+	text := fmt.Sprintf("listen: %q\njetstream { store_dir: %q }\n", address, streams)
+	err = atomicfile.Replace(filepath.Join(dir, natsConfig), []byte(text), 0o600)
+	return address, errors.Join(err, os.RemoveAll(streams))
 }
 
 // configure writes the configuration file.

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -124,5 +125,5 @@ func (m *meter) since(from time.Time) (steady, peak sample) {
 // repeats is the number of measurements of each program, where a result is their median.
 const repeats = 3
 
-// median returns the middle one of some durations.
-func median(all []time.Duration) time.Duration { return slices.Sorted(slices.Values(all))[len(all)/2] }
+// median returns the middle one of some values.
+func median[T cmp.Ordered](all []T) T { return slices.Sorted(slices.Values(all))[len(all)/2] }

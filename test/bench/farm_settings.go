@@ -1,0 +1,120 @@
+package bench
+
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+const (
+	farmLayersPerEpoch = 8
+	// farmUnits is the size of each identity's PoST data.
+	farmUnits = 2
+	// farmNonces is the number of nonces in a pass. It is the smallest, and fastnet's.
+	farmNonces = 16
+	// datasetIdentities is the size of a farm from which on RandomX's dataset saves more time than it takes to build.
+	datasetIdentities = 1000
+
+	verifyingFlags = "smeshing.smeshing-verifying-opts.smeshing-opts-verifying-powflags"
+)
+
+// shortestLayer returns a duration of layers in which two cores do the work of a farm, with either program.
+func (s farmSetup) shortestLayer() time.Duration {
+	const withoutIdentities = 6 * time.Second
+	eachIdentity := 25 * time.Millisecond
+	if s.usesDataset() {
+		eachIdentity = 8 * time.Millisecond
+	}
+	return withoutIdentities + (time.Duration(s.identities) * eachIdentity).Truncate(time.Second)
+}
+
+// preparation returns the time that a farm needs before the genesis, for its data, its initial proofs and the datasets.
+func (s farmSetup) preparation() time.Duration {
+	const eachIdentity, datasets = 30 * time.Millisecond, time.Minute
+	needed := time.Duration(s.identities) * eachIdentity
+	if s.usesDataset() {
+		needed += datasets
+	}
+	return needed
+}
+
+func (s farmSetup) usesDataset() bool { return s.identities >= datasetIdentities }
+
+// networkSettings returns the settings for all nodes. They have mainnet's committees, and like mainnet no beacon
+// protocol. Nearly the whole epoch is the cycle gap, so that the PoET leaves the cores to the farm.
+func (s farmSetup) networkSettings() settings {
+	mainnet := network.Mainnet()
+	epoch := farmLayersPerEpoch * s.layer
+	return settings{
+		"preset": network.FastnetName,
+
+		"main.layer-duration":   s.layer,
+		"main.layers-per-epoch": farmLayersPerEpoch,
+		"main.tick-size":        1000,
+
+		"hare3.committee":             mainnet.Hare3.Upgrade.Size,
+		"hare3.leaders":               mainnet.Hare3.Leaders,
+		"hare3.preround-delay":        s.layer / 4,
+		"hare3.round-duration":        s.layer / 15,
+		"certificate.committee-size":  mainnet.Certificate.CommitteeSize,
+		"beacon.beacon-rounds-number": 0,
+
+		"poet.phase-shift":          epoch * 15 / 16,
+		"poet.cycle-gap":            epoch * 7 / 8,
+		"poet.grace-period":         epoch * 5 / 16,
+		"poet.poet-request-timeout": epoch / 2,
+
+		"active-set-preparation.window":         s.layer / 2,
+		"active-set-preparation.retry-interval": s.layer / 10,
+
+		// As on mainnet, these happen at most once in a layer, or a few times in an epoch.
+		"syncer.interval":                             s.layer / 2,
+		"syncer.gossipduration":                       time.Second,
+		"syncer.disable-mesh-agreement":               true,
+		"syncer.atx-sync.epoch-info-request-interval": epoch,
+		"syncer.malfeasance-sync.id-request-interval": epoch,
+		"main.regossip-atx-interval":                  "0s",
+		"fetch.request-timeout":                       s.layer,
+
+		verifyingDisabled: true, // this is for the hub; each program of a farm sets it again
+	}
+}
+
+// smesherySettings returns what differs from Smeshery's defaults. It verifies its proofs, whatever its settings.
+func (s farmSetup) smesherySettings() settings {
+	// Any flags without the dataset keep the node from building it in the middle of a measurement.
+	flags := randomx.FlagJIT
+	if s.usesDataset() {
+		flags = randomx.FlagFullMem
+	}
+	return settings{
+		verifyingDisabled: false, verifyingFlags: flags,
+		"smeshing.smeshing-start": true,
+		"smeshery.disks":          []string{"none"}, "smeshery.post-init-keys": []string{"none"},
+		"smeshery.console-listener": "", "main.pprof-server": true,
+		"smeshing.smeshing-proving-opts.smeshing-opts-proving-randomx-mode": s.provingMode(),
+	}
+}
+
+// goSpacemeshSettings returns the cheapest settings of go-spacemesh: it verifies no proofs, and logs only warnings.
+func goSpacemeshSettings() settings {
+	all := settings{verifyingDisabled: true, "p2p.p2p-reachability": "public"}
+	for _, module := range []string{
+		"app", "atxBuilder", "atxHandler", "beacon", "blockCert", "blockGenerator", "blockHandler", "bootstrap",
+		"cachedDb", "clock", "conState", "executor", "fetcher", "grpc", "hare", "hareOracle", "malfeasance", "mesh",
+		"nipostBuilder", "nipostValidator", "p2p", "poetDb", "post", "postService", "proposalBuilder",
+		"proposalListener", "proposalStore", "stateDb", "sync", "timesync", "trtl", "txHandler", "vm",
+	} {
+		all["logging."+module] = "warn"
+	}
+	return all
+}
+
+// provingMode returns the mode of RandomX for the proofs of work.
+func (s farmSetup) provingMode() string {
+	if s.usesDataset() {
+		return "fast"
+	}
+	return "light"
+}
