@@ -67,6 +67,18 @@ func New(params network.Params, epochs, identities int) *History {
 	return h
 }
 
+// WithMainnetProofs returns a fastnet whose PoST proofs cost as much to verify as those of mainnet. Its units are so
+// small that New can compute them.
+func WithMainnetProofs(fastnet network.Params) network.Params {
+	mainnet := network.Mainnet().Post
+	fastnet.Post.ScryptN = mainnet.ScryptN
+	fastnet.Post.K2 = mainnet.K2
+	fastnet.Post.K3 = mainnet.K3
+	fastnet.Post.LabelsPerUnit = 64
+	fastnet.Post.K1 = 48 // so that one of the first nonces has K2 good labels
+	return fastnet
+}
+
 // must panics on an error, which is a fault of the generator.
 func must(err error) {
 	if err != nil {
@@ -76,6 +88,12 @@ func must(err error) {
 
 // Decided returns the last layer on which enough ballots vote.
 func (h *History) Decided() wire.LayerID { return h.Last - wire.LayerID(2*h.Params.LayersPerEpoch) }
+
+// Published returns the ATXs that were published in an epoch.
+func (h *History) Published(publish wire.EpochID) []wire.ATXID { return h.atxs[publish] }
+
+// Object returns the bytes of an object, as a peer would send them.
+func (h *History) Object(hash wire.Hash32) []byte { return h.objects[hash] }
 
 // CountBallots returns the number of all ballots.
 func (h *History) CountBallots() (count int) {
