@@ -278,6 +278,23 @@ func TestHandle_ConcurrentWriters(t *testing.T) {
 	require.Equal(t, []int64{5}, texts[int64](t, database, "SELECT count(*) FROM malicious"))
 }
 
+// prepare validates a batch of one segment, and returns what stores it. Other replicas may store theirs in between.
+func prepare(t testing.TB, in *Intake, items []Item, current wire.EpochID) (commit func() []atx.Outcome) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	entries, err := in.decodeAndVerifySignatures(t.Context(), items)
+	require.NoError(t, err)
+	pending := dependencyOrder(entries, in.rules.Params.Golden)
+	validated, err := in.prepareSegment(t.Context(), nil, pending, current)
+	require.NoError(t, err)
+	return func() []atx.Outcome {
+		stored, err := in.commitSegment(t.Context(), validated, pending, current)
+		require.NoError(t, err)
+		require.Len(t, pending, stored)
+		return outcomesOf(entries)
+	}
+}
+
 // slowSync reports on paused that it has proofs of sync, and continues when it receives from it.
 type slowSync struct {
 	anything

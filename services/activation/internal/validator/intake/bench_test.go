@@ -1,10 +1,10 @@
 package intake
 
 import (
+	"fmt"
 	"os"
 	"runtime"
 	"strconv"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -70,17 +70,20 @@ func cpu(b *testing.B) time.Duration {
 }
 
 // postgresCPU is the CPU time that the connections of the pool used.
-func postgresCPU(b *testing.B, database *store.DB) (sum time.Duration) {
-	for _, pid := range texts[int32](b, database,
-		"SELECT pid FROM pg_stat_activity WHERE datname = current_database()") {
-		stat, err := os.ReadFile("/proc/" + strconv.Itoa(int(pid)) + "/stat")
+func postgresCPU(b *testing.B, database *store.DB) time.Duration {
+	return backendsCPU(b, texts[int32](b, database,
+		"SELECT pid FROM pg_stat_activity WHERE datname = current_database()"))
+}
+
+// backendsCPU is the CPU time that processes of Postgres used. Unlike stat, schedstat has it in nanoseconds.
+func backendsCPU(b *testing.B, pids []int32) (sum time.Duration) {
+	for _, pid := range pids {
+		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/schedstat", pid))
 		require.NoError(b, err)
-		fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+2:]))
-		for _, ticks := range fields[11:13] {
-			n, err := strconv.ParseInt(ticks, 10, 64)
-			require.NoError(b, err)
-			sum += time.Duration(n) * 10 * time.Millisecond
-		}
+		var running time.Duration
+		_, err = fmt.Sscan(string(stat), &running)
+		require.NoError(b, err)
+		sum += running
 	}
 	return sum
 }

@@ -24,6 +24,8 @@ const maxPasses = 64
 
 // segment is the result of validating the first entries of a batch.
 type segment struct {
+	// view is what they were validated against.
+	view *View
 	// length is the number of these entries.
 	length   int
 	changes  *db.Changes
@@ -38,29 +40,42 @@ type verifyFunc func(*deferredProofs) (allValid bool, err error)
 func (in *Intake) handleSegment(
 	ctx context.Context, preloaded *View, pending []*entry, current wire.EpochID,
 ) (int, error) {
-	view, err := in.loadUnlessFresh(ctx, preloaded, pending)
+	validated, err := in.prepareSegment(ctx, preloaded, pending, current)
 	if err != nil {
 		return 0, err
 	}
-	validated, err := in.validateSegment(view, pending, current, func(deferred *deferredProofs) (bool, error) {
+	return in.commitSegment(ctx, validated, pending, current)
+}
+
+// prepareSegment does the work on a segment that replicas can do at the same time. The caller holds in.mu.
+func (in *Intake) prepareSegment(
+	ctx context.Context, preloaded *View, pending []*entry, current wire.EpochID,
+) (*segment, error) {
+	view, err := in.loadUnlessFresh(ctx, preloaded, pending)
+	if err != nil {
+		return nil, err
+	}
+	return in.validateSegment(view, pending, current, func(deferred *deferredProofs) (bool, error) {
 		// Proofs take seconds, so a more urgent batch may be stored meanwhile. The check of the heads notices that.
 		in.mu.Unlock()
 		defer in.mu.Lock()
 		return in.verifyDeferred(ctx, priorityOf(pending), deferred)
 	})
-	if err != nil {
-		return 0, err
-	}
+}
+
+// commitSegment stores a prepared segment under the lock of the feeds, and returns the number of its entries.
+func (in *Intake) commitSegment(
+	ctx context.Context, validated *segment, pending []*entry, current wire.EpochID,
+) (int, error) {
 	if validated.changes.Empty() {
 		return validated.length, nil
 	}
-
-	err = store.InTx(ctx, in.db, func(tx pgx.Tx) error {
+	err := store.InTx(ctx, in.db, func(tx pgx.Tx) error {
 		heads, err := db.LockTx(ctx, tx)
 		if err != nil {
 			return err
 		}
-		if heads != view.heads { // rows were stored since the view was loaded
+		if heads != validated.view.heads { // rows were stored since the view was loaded
 			in.metrics.Conflict()
 			if validated, err = in.revalidateTx(ctx, tx, pending, current); err != nil {
 				return err
@@ -114,7 +129,7 @@ func (in *Intake) validateSegment(
 	if err != nil {
 		return nil, err
 	}
-	return in.collect(pending[:length])
+	return in.collect(view, pending[:length])
 }
 
 // load reads the rows that validation needs.
@@ -172,7 +187,7 @@ func (in *Intake) applyRules(view *View, deferred *deferredProofs, pending []*en
 }
 
 // collect returns the rows and messages that result from validated entries. Seq is not set yet.
-func (in *Intake) collect(validated []*entry) (*segment, error) {
+func (in *Intake) collect(view *View, validated []*entry) (*segment, error) {
 	changes := &db.Changes{ATXs: make([]db.ATX, 0, len(validated))}
 	var messages []contract.Outgoing
 	for _, e := range validated {
@@ -199,7 +214,7 @@ func (in *Intake) collect(validated []*entry) (*segment, error) {
 			messages = append(messages, m)
 		}
 	}
-	return &segment{length: len(validated), changes: changes, messages: messages}, nil
+	return &segment{view: view, length: len(validated), changes: changes, messages: messages}, nil
 }
 
 // collectRow adds an accepted ATX to the changes, with its marriage, and the identities that it shows to be malicious.
