@@ -14,8 +14,9 @@ Smeshery from Smeshery, and with --go-spacemesh also both programs from go-space
 table in Markdown.`
 
 const proofsText = `Generates the history of a fastnet whose PoST proofs cost as much to verify as those of mainnet, and
-has new nodes sync it. Prints a table in Markdown with the CPU time for a first ATX, a later ATX and a
-ballot; with --go-spacemesh for both programs.`
+has new nodes sync it with RandomX's dataset. Prints a table in Markdown with the time and the CPU
+time of the whole sync, and the CPU time for a first ATX, a later ATX and a ballot; with
+--go-spacemesh for both programs, and their ratios.`
 
 func syncCommand(program *string) *cobra.Command {
 	c := &cobra.Command{Use: "bench-sync", Short: "measure how fast new nodes sync", Long: syncText}

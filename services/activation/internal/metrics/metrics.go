@@ -29,12 +29,13 @@ type Metrics struct {
 	waits     *prometheus.CounterVec
 	objects   *prometheus.CounterVec
 	batches   *prometheus.HistogramVec
-	conflicts prometheus.Counter
 	Signing   *prometheus.CounterVec // by slot kind and outcome
 	Audited   prometheus.Counter
 	WeakPosts prometheus.Counter
 	Attacks   *attacks.Reporter
 	Held      prometheus.Gauge
+	// Conflicts counts the batches that are validated again, because one that was stored first concerns them.
+	Conflicts prometheus.Counter
 	// States counts the identities that entered a signing state, by the code of its signing.Reason.
 	States *prometheus.CounterVec
 	// Repairs counts signing records that were behind their other copy, by Database or File.
@@ -66,7 +67,7 @@ func New(r prometheus.Registerer) *Metrics {
 			"object", "result", "reason"),
 		batches: metric.HistogramVec(r, prefix+"batch_objects", "Objects validated together.",
 			prometheus.ExponentialBuckets(1, 4, 7), "object"),
-		conflicts: metric.Counter(r, prefix+"batch_conflicts_total",
+		Conflicts: metric.Counter(r, prefix+"batch_conflicts_total",
 			"Batches validated again because another one was stored first."),
 		Signing: counter("signatures_total", "Signatures requested, by kind of slot and outcome.", "slot", "outcome"),
 		WeakPosts: metric.Counter(r, prefix+"weak_posts_total",
@@ -120,6 +121,3 @@ func (m *Metrics) Validated(object, result, reason string) {
 
 // Batch records the size of a batch.
 func (m *Metrics) Batch(object string, n int) { m.batches.WithLabelValues(object).Observe(float64(n)) }
-
-// Conflict counts a batch that is validated again because another one was stored first.
-func (m *Metrics) Conflict() { m.conflicts.Inc() }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
@@ -293,6 +294,29 @@ func prepare(t testing.TB, in *Intake, items []Item, current wire.EpochID) (comm
 		require.Len(t, pending, stored)
 		return outcomesOf(entries)
 	}
+}
+
+func TestHandle_ValidatesAgainOnlyWhatAnotherReplicaHasChanged(t *testing.T) {
+	t.Parallel()
+	database := storetest.DB(t, schema)
+	c := newChain(5)
+	items := epochs(t, database, c, 1)
+	in, other := c.intake(t, database, anything{}), c.intake(t, database, anything{})
+	validatedAgain := func(own, meanwhile Item) bool {
+		conflicts := testutil.ToFloat64(in.metrics.Conflicts)
+		commit := prepare(t, in, []Item{own}, 10)
+		_, err := other.Handle(t.Context(), []Item{meanwhile}, 10)
+		require.NoError(t, err)
+		require.Equal(t, validation.Accept, commit()[0].Action)
+		return testutil.ToFloat64(in.metrics.Conflicts) > conflicts
+	}
+	require.False(t, validatedAgain(items[0], items[1]), "an ATX of another identity")
+	require.True(t, validatedAgain(items[2], c.twist(t, items[2], 1)), "a rival")
+	require.Equal(t, []string{c.keys[2].NodeID().String()},
+		texts[string](t, database, "SELECT encode(node_id, 'hex') FROM malicious"))
+	require.True(t, validatedAgain(items[3], items[3]), "the same ATX")
+	require.True(t, validatedAgain(items[4], c.twist(t, items[1], 1)), "a proof of malfeasance")
+	require.Equal(t, []int64{1, 2, 3, 4, 5, 6, 7}, texts[int64](t, database, "SELECT seq FROM atxs ORDER BY seq"))
 }
 
 // slowSync reports on paused that it has proofs of sync, and continues when it receives from it.

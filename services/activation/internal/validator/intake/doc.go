@@ -15,11 +15,13 @@
 // batch is stored in segments: a segment ends after an ATX that marries identities, because that changes their sets.
 //
 // A segment is committed under the lock of the feeds (package db). If the heads of the feeds have moved since it was
-// loaded, another process or batch has written meanwhile. The segment is then loaded and validated again under the
-// lock; its proofs stay verified.
+// loaded, another process or batch has written meanwhile. If those rows concern the segment, it is loaded and validated
+// again under the lock; its proofs stay verified. A new ATX concerns a segment that names it, or that has an ATX of the
+// same identity. A new proof of malfeasance concerns every segment, and so does any row where version 2 is involved.
+// BenchmarkReplicas measures the work under the lock, which more replicas cannot share.
 //
-// A Pipeline loads the next batches while one is written. Before such a batch is validated, it is loaded again if
-// the rows that were stored meanwhile concern it.
+// A Pipeline loads the next batches while one is written. Before such a batch is validated, the same check decides
+// whether it is loaded again.
 //
 // What costs an adversary nothing is kept only within limits: a proof of malfeasance against a key without an ATX (an
 // accusation), and a PoET proof that no stored ATX has claimed.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -114,26 +115,31 @@ func (c *handlerCase) world(t testing.TB, database, admin *store.DB) *world {
 	}
 	require.NoError(t, db.StorePoets(ctx, database, poets))
 	for i := range c.Setup {
-		s := &c.Setup[i]
-		switch s.Kind {
-		case "atx":
-			out := w.sync(t, s.Encoded, c.Current)
-			require.NoError(t, out.Err)
-			require.Equal(t, validation.Accept, out.Action)
-		case "checkpoint_atx":
-			w.write(t, &db.Changes{ATXs: []db.ATX{checkpoint(t, &s.Stored)}})
-		case "malicious":
-			w.write(t, &db.Changes{Malicious: []db.Malicious{{Node: wire.NodeID(s.Node), Received: 1, Proof: s.Proof}}})
-		case "malicious_v2":
-			w.write(t, &db.Changes{
-				Suspects: []db.Suspect{{Nodes: []wire.NodeID{wire.NodeID(s.Node)}, Set: 1 << 40, ATX: wire.ATXID{1}}},
-			})
-		default:
-			t.Fatal(s.Kind)
-		}
+		w.setUp(t, c, i)
 	}
 	w.Intake = c.intake(t, database, uint64(c.TickSize))
 	return w
+}
+
+// setUp stores one step of the setup of a case.
+func (w *world) setUp(t testing.TB, c *handlerCase, step int) {
+	s := &c.Setup[step]
+	switch s.Kind {
+	case "atx":
+		out := w.sync(t, s.Encoded, c.Current)
+		require.NoError(t, out.Err)
+		require.Equal(t, validation.Accept, out.Action)
+	case "checkpoint_atx":
+		w.write(t, &db.Changes{ATXs: []db.ATX{checkpoint(t, &s.Stored)}})
+	case "malicious":
+		w.write(t, &db.Changes{Malicious: []db.Malicious{{Node: wire.NodeID(s.Node), Received: 1, Proof: s.Proof}}})
+	case "malicious_v2":
+		w.write(t, &db.Changes{
+			Suspects: []db.Suspect{{Nodes: []wire.NodeID{wire.NodeID(s.Node)}, Set: 1 << 40, ATX: wire.ATXID{1}}},
+		})
+	default:
+		t.Fatal(s.Kind)
+	}
 }
 
 func checkpoint(t testing.TB, s *atxtest.Stored) db.ATX {
@@ -214,20 +220,24 @@ func positioningOf(m *atx.Message) wire.ATXID {
 	return m.V2.PositioningATX
 }
 
-// validate processes the input as the service does.
-func (w *world) validate(t testing.TB, c *handlerCase) atx.Outcome {
+func (w *world) input(c *handlerCase) []Item {
 	src := atx.Source{Sync: c.Via == "sync", Local: c.FromSelf}
 	if src.Sync {
 		src.Expected = wire.Hash32(c.Want.Array32())
 	}
-	out, err := w.Handle(t.Context(), []Item{{Blob: c.Input, Source: src, Received: w.at}}, c.Current)
+	return []Item{{Blob: c.Input, Source: src, Received: w.at}}
+}
+
+// handleInput processes the input as the service does.
+func (w *world) handleInput(t testing.TB, c *handlerCase) []atx.Outcome {
+	out, err := w.Handle(t.Context(), w.input(c), c.Current)
 	require.NoError(t, err)
 	if !out[0].Missing.Empty() {
 		reply, err := validation.Of(out[0].Action, out[0].Err, out[0].Missing.Objects()...)
 		require.NoError(t, err)
 		out[0].Action = reply.Action
 	}
-	return out[0]
+	return out
 }
 
 func errorClass(out atx.Outcome) string {
@@ -261,13 +271,58 @@ func TestHandle_Vectors(t *testing.T) {
 	url := storetest.URL(t, schema)
 	database, admin := storetest.Open(t, url, "activation"), storetest.Open(t, url, "")
 	for _, file := range []string{"activation/atx_handler_v1", "activation/atx_handler_v2"} {
-		vectors.Run(t, file, func(t *testing.T, c handlerCase) { c.check(t, c.world(t, database, admin)) })
+		vectors.Run(t, file, func(t *testing.T, c handlerCase) {
+			w := c.world(t, database, admin)
+			c.check(t, w, func() []atx.Outcome { return w.handleInput(t, &c) })
+		})
 	}
 }
 
-func (c *handlerCase) check(t *testing.T, w *world) {
+// The last step of each setup is stored between the validation of the input and its commit, as by another replica.
+func TestHandle_VectorsWithAnotherReplica(t *testing.T) {
+	needs.Time(t)
+	url := storetest.URL(t, schema)
+	database, admin := storetest.Open(t, url, "activation"), storetest.Open(t, url, "")
+	for _, file := range []string{"activation/atx_handler_v1", "activation/atx_handler_v2"} {
+		vectors.Run(t, file, func(t *testing.T, c handlerCase) {
+			if !c.canRace(t) {
+				return
+			}
+			last := len(c.Setup) - 1
+			earlier := c
+			earlier.Setup = c.Setup[:last]
+			w := earlier.world(t, database, admin)
+			commit := prepare(t, w.Intake, w.input(&c), c.Current)
+			w.setUp(t, &c, last)
+			c.check(t, w, func() []atx.Outcome {
+				outcomes := commit()
+				needsLastStep := outcomes[0].Effects == nil
+				if needsLastStep {
+					return w.handleInput(t, &c)
+				}
+				if outcomes[0].Effects.Version == atx.Version2 {
+					require.NotZero(t, testutil.ToFloat64(w.metrics.Conflicts), "any row may concern version 2")
+				}
+				return outcomes
+			})
+		})
+	}
+}
+
+// canRace reports whether the last step of the setup could be stored while the input is validated, and count as
+// earlier. A refused input stores nothing, and so has no order. Only an ATX adds suspects, and with it a feed moves.
+func (c *handlerCase) canRace(t testing.TB) bool {
+	if len(c.Setup) == 0 || c.Expected.Stored == nil {
+		return false
+	}
+	isBareSuspect := c.Setup[len(c.Setup)-1].Kind == "malicious_v2"
+	return !isBareSuspect && c.setupTickSize(t) == uint64(c.TickSize)
+}
+
+// check compares what handle returns and stores with the expectations of the case.
+func (c *handlerCase) check(t *testing.T, w *world, handle func() []atx.Outcome) {
 	before := w.count(t)
-	out := w.validate(t, c)
+	out := handle()[0]
 	want := c.Expected
 	wantError := ""
 	if want.Error != nil {

@@ -42,10 +42,8 @@ func (p *Pipeline) Handle(ctx context.Context, items []Item, current wire.EpochI
 
 	entries, err := p.intake.decodeAndVerifySignatures(ctx, items)
 	pending := dependencyOrder(entries, p.intake.rules.Params.Golden)
-	// Only for version 1 can loadUnlessFresh tell later whether the preloaded rows are still current.
-	onlyVersion1 := !slices.ContainsFunc(pending, func(e *entry) bool { return e.msg.V1 == nil })
 	var preloaded *View
-	if err == nil && onlyVersion1 {
+	if err == nil && isOnlyVersion1(pending) {
 		preloaded, err = p.intake.load(ctx, p.intake.db, pending)
 	}
 
@@ -60,23 +58,29 @@ func (p *Pipeline) Handle(ctx context.Context, items []Item, current wire.EpochI
 }
 
 // loadUnlessFresh returns the preloaded view if nothing that was stored since then concerns its ATXs, and otherwise
-// loads a new view. ATXs of version 1 depend only on the rows of their own identities, and on the ATXs that they name.
-func (in *Intake) loadUnlessFresh(ctx context.Context, preloaded *View, pending []*entry) (*View, error) {
-	if preloaded == nil {
-		return in.load(ctx, in.db, pending)
+// loads a new view.
+func (in *Intake) loadUnlessFresh(ctx context.Context, q db.Batcher, preloaded *View, pending []*entry) (*View, error) {
+	if preloaded == nil || !isOnlyVersion1(pending) {
+		return in.load(ctx, q, pending)
 	}
 	ids := slices.Collect(maps.Keys(preloaded.rows.atxs))
 	nodes := slicesx.Map(pending, func(e **entry) wire.NodeID { return (*e).msg.NodeID() })
 	touched := false
 	loader := db.NewLoader()
 	loader.Touched(preloaded.heads, ids, nodes, func() { touched = true })
-	heads, err := loader.Run(ctx, in.db)
+	heads, err := loader.Run(ctx, q)
 	if err != nil {
 		return nil, err
 	}
 	if touched || heads.Malicious != preloaded.heads.Malicious {
-		return in.load(ctx, in.db, pending)
+		return in.load(ctx, q, pending)
 	}
 	preloaded.heads = heads
 	return preloaded, nil
+}
+
+// isOnlyVersion1 reports whether loadUnlessFresh can tell which rows concern the entries. ATXs of version 1 depend only
+// on the rows of their own identities, and on the ATXs that they name.
+func isOnlyVersion1(entries []*entry) bool {
+	return !slices.ContainsFunc(entries, func(e *entry) bool { return e.msg.V1 == nil })
 }

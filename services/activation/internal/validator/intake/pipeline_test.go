@@ -52,7 +52,7 @@ func TestPipeline_ReadsAgainWhatWasChanged(t *testing.T) {
 		require.NoError(t, err)
 		out, err := in.Handle(t.Context(), meanwhile, 10)
 		require.NoError(t, errors.Join(err, out[0].Err))
-		later, err := in.loadUnlessFresh(t.Context(), view, pending)
+		later, err := in.loadUnlessFresh(t.Context(), database, view, pending)
 		require.NoError(t, err)
 		require.Equal(t, texts[int64](t, database, "SELECT max(seq) FROM atxs")[0], later.heads.ATXs)
 		return later == view

@@ -51,7 +51,7 @@ func (in *Intake) handleSegment(
 func (in *Intake) prepareSegment(
 	ctx context.Context, preloaded *View, pending []*entry, current wire.EpochID,
 ) (*segment, error) {
-	view, err := in.loadUnlessFresh(ctx, preloaded, pending)
+	view, err := in.loadUnlessFresh(ctx, in.db, preloaded, pending)
 	if err != nil {
 		return nil, err
 	}
@@ -76,8 +76,7 @@ func (in *Intake) commitSegment(
 			return err
 		}
 		if heads != validated.view.heads { // rows were stored since the view was loaded
-			in.metrics.Conflict()
-			if validated, err = in.revalidateTx(ctx, tx, pending, current); err != nil {
+			if validated, err = in.revalidateTx(ctx, tx, validated, pending, current); err != nil {
 				return err
 			}
 		}
@@ -90,15 +89,20 @@ func (in *Intake) commitSegment(
 	return validated.length, nil
 }
 
-// revalidateTx loads and validates a segment again, under the lock of the feeds. All other batches wait for that lock,
-// so the proofs get the highest priority.
+// revalidateTx returns the segment as it is, unless rows that were stored since its validation concern it. Then it
+// validates the entries again. All other batches wait for the lock of the feeds, so the proofs get the highest
+// priority.
 func (in *Intake) revalidateTx(
-	ctx context.Context, tx pgx.Tx, pending []*entry, current wire.EpochID,
+	ctx context.Context, tx pgx.Tx, validated *segment, pending []*entry, current wire.EpochID,
 ) (*segment, error) {
-	view, err := in.load(ctx, tx, pending)
+	view, err := in.loadUnlessFresh(ctx, tx, validated.view, pending)
 	if err != nil {
 		return nil, err
 	}
+	if view == validated.view {
+		return validated, nil
+	}
+	in.metrics.Conflicts.Inc()
 	return in.validateSegment(view, pending, current, func(deferred *deferredProofs) (bool, error) {
 		return in.verifyDeferred(ctx, verifying.Local, deferred)
 	})
