@@ -37,8 +37,8 @@ const (
 // The replicas take turns, so that all CPU time during a transaction is its own, on any number of cores. Each prepares
 // a batch, and then each commits. So all replicas but the first find that the feeds have moved.
 //
-// The share is an upper bound, because the whole lacks the other services and the ballots. Gossip fetches 1,000 ATXs
-// at a time, of which each replica makes a few batches.
+// The whole lacks the other services and the ballots, so the share in a node is smaller. A replica that receives 250
+// of the 1,000 ATXs that gossip fetches together makes about four batches of them, with a mean size near 64.
 func BenchmarkReplicas(b *testing.B) {
 	params := signedhistory.WithMainnetProofs(network.Fastnet())
 	params.Post.MinNumUnits = 1
