@@ -2,7 +2,6 @@ package diskwatch
 
 import (
 	"container/list"
-	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,10 +16,12 @@ type call struct {
 	began time.Time
 	// mounts returns what was mounted at dir when the call became slow.
 	mounts func() string
+	// queued returns whether the call waited behind a read when it became slow.
+	queued func() bool
 	read   bool
-	// late is set when a Run has seen the call take a timeout, and queued when it has waited behind a read.
-	late, queued atomic.Bool
-	detached     atomic.Bool
+	// late is set when a Run has seen the call take a timeout.
+	late     atomic.Bool
+	detached atomic.Bool
 
 	entry *list.Element
 	slow  *time.Timer
@@ -62,27 +63,33 @@ func MarkDetached(dir string) {
 func begin(dir string, read bool) *call {
 	c := &call{dir: filepath.Clean(dir), read: read}
 	c.mounts = sync.OnceValue(func() string { return mountsOf(c.dir) })
+	c.queued = sync.OnceValue(c.isBehindRead)
 	calls.Lock()
 	defer calls.Unlock()
 	c.began = time.Now()
 	c.entry = calls.all.PushBack(c)
-	c.slow = time.AfterFunc(poll, c.becomeSlow)
+	// By then a read that began together with the call is slow, too.
+	c.slow = time.AfterFunc(2*poll, c.becomeSlow)
 	return c
 }
 
-// becomeSlow records what a later verdict about the call needs. A drive does nothing else while it retries a sector, so
-// a call that waits behind a read of its file system may take as long as that.
+// becomeSlow records what a later verdict about the call needs.
 func (c *call) becomeSlow() {
-	mounts := c.mounts()
-	isReadAhead := func(other *call) bool {
-		return other.read && other.began.Sub(c.began) < poll && other.mounts() == mounts
-	}
-	c.queued.Store(slices.ContainsFunc(olderThan(0), isReadAhead))
+	c.mounts()
+	c.queued()
+}
+
+// isBehindRead reports whether a slow read of the call's file system has begun before it. A drive does nothing else
+// while it retries a sector, so the call may take as long as that.
+func (c *call) isBehindRead() bool {
+	return slices.ContainsFunc(olderThan(poll), func(other *call) bool {
+		return other.read && other.began.Sub(c.began) < poll && other.mounts() == c.mounts()
+	})
 }
 
 // allowedTimeouts returns how many timeouts the call may take.
 func (c *call) allowedTimeouts() int {
-	if c.read || c.queued.Load() {
+	if c.read || c.queued() {
 		return readTimeouts
 	}
 	return 1
@@ -110,27 +117,19 @@ func olderThan(age time.Duration) (old []*call) {
 	return old
 }
 
-// overdue yields the calls on the directory or above it that have taken at least some time, the oldest first. Calls
-// from before the Run are ignored if their file system was detached, as by umount -l: they may hang for ever, and the
-// path leads elsewhere now.
-func (w *watch) overdue(age time.Duration) iter.Seq[*call] {
-	return func(yield func(*call) bool) {
-		for _, c := range olderThan(age) {
-			if !within(w.dir, c.dir) {
-				continue
-			}
-			isFromBefore := !c.began.After(w.began)
-			if isFromBefore && c.isDetached() {
-				continue
-			}
-			if !yield(c) {
-				return
-			}
-		}
-	}
+// overdue returns the calls on the directory or above it that have taken at least some time, the oldest first.
+func (w *watch) overdue(age time.Duration) []*call {
+	return slices.DeleteFunc(olderThan(age), func(c *call) bool { return !within(w.dir, c.dir) })
 }
 
-func (c *call) isDetached() bool { return c.detached.Load() || c.mounts() != mountsOf(c.dir) }
+// ignores reports whether a call is from before the Run, on a file system that was detached, as by umount -l. It may
+// hang for ever, and the path leads elsewhere now. This reads the table of mounts, so ask it last.
+func (w *watch) ignores(c *call) bool {
+	if c.began.After(w.began) {
+		return false
+	}
+	return c.detached.Load() || c.mounts() != mountsOf(c.dir)
+}
 
 // within reports whether a clean path is dir or below it.
 func within(path, dir string) bool {

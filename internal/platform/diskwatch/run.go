@@ -84,8 +84,10 @@ func (w *watch) admit(ctx context.Context) error {
 
 // oldestStalled returns a call that is about to hang, or nil.
 func (w *watch) oldestStalled() *call {
-	for c := range w.overdue(min(w.timeout, stopTimeout)) {
-		return c
+	for _, c := range w.overdue(min(w.timeout, stopTimeout)) {
+		if !w.ignores(c) {
+			return c
+		}
 	}
 	return nil
 }
@@ -102,14 +104,14 @@ func (w *watch) check(ctx context.Context) error {
 			return hung(w.dir)
 		}
 	}
-	for c := range w.overdue(patience) {
+	for _, c := range w.overdue(patience) {
 		took := time.Since(c.began)
 		if took >= w.timeout {
 			c.late.Store(true)
 		}
 		timedOut := took >= time.Duration(c.allowedTimeouts())*w.timeout
 		delaysStop := ctx.Err() != nil && took >= stopTimeout
-		if timedOut || delaysStop {
+		if (timedOut || delaysStop) && !w.ignores(c) {
 			return hung(c.dir)
 		}
 	}

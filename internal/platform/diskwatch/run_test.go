@@ -88,12 +88,35 @@ func TestRun_ThousandsWaitForOneSlowDisk(t *testing.T) {
 	})
 }
 
+// Reads that succeed do not excuse a call that hangs, as on a dead branch of a pool of disks.
+func TestRun_FastReadsGiveNoPatience(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var reader sync.WaitGroup
+		reader.Go(func() {
+			for range 100 {
+				done := diskwatch.Read("/mnt/disk1/a")
+				time.Sleep(110 * time.Millisecond)
+				done()
+			}
+		})
+		waited, err := call(t.Context(), "/mnt/disk1/b", 2*timeout)
+		require.ErrorIs(t, err, diskwatch.ErrHung)
+		require.Equal(t, timeout, waited)
+		reader.Wait()
+		time.Sleep(2 * timeout)
+	})
+}
+
 // The calls of a mount that was detached with umount -l still hang.
 func TestRun_UsesNewMountAtOnce(t *testing.T) {
 	needs.Root(t)
 	dir := t.TempDir()
+	var lists sync.WaitGroup
+	t.Cleanup(lists.Wait) // a call with the real time would hide those of a later test with a virtual clock
 	list := func() error {
 		_, err := diskwatch.Run(t.Context(), dir, 2*time.Second, func(context.Context) ([]os.DirEntry, error) {
+			lists.Add(1)
+			defer lists.Done()
 			defer diskwatch.Call(dir)()
 			return os.ReadDir(dir)
 		})
