@@ -1,13 +1,11 @@
 package verifying
 
 import (
-	"context"
-
 	"github.com/smeshery/smeshery/internal/platform/cache"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// LocalVerifier is a post.Verifier whose proofs go through a pool, before those of other nodes.
+// LocalVerifier is a post.Verifier whose proofs count in the metrics of a pool.
 type LocalVerifier struct {
 	*post.Verifier
 	pool *Pool
@@ -16,9 +14,12 @@ type LocalVerifier struct {
 // Local returns the verifier for the proofs that workers and post-services return.
 func (p *Pool) Local() LocalVerifier { return LocalVerifier{p.verifier, p} }
 
-// Verify is post.Verifier.Verify. It waits for at most one batch of each worker, and for other local proofs.
+// Verify is post.Verifier.Verify. It does not wait for a worker of the pool: its callers are few, and a backlog of
+// other proofs would hold up the results of all tasks behind them.
 func (v LocalVerifier) Verify(task *post.Task) error {
-	return v.pool.Verify(context.Background(), Local, []post.Task{*task})[0]
+	result := make(chan error, 1)
+	v.pool.verify([]job{{task: *task, result: result}})
+	return <-result
 }
 
 // rememberedHashes suffices for the proofs that a large farm makes at once.
