@@ -129,7 +129,7 @@ vuln: ## look for known vulnerabilities in the functions that we call
 bench: setup ## run Go's benchmarks
 	go test -run '^$$' -bench . -benchmem ./...
 
-lab: build ## build bin/smeshery-lab, which measures whole nodes; see docs/benchmarks.md
+lab: build ## build bin/smeshery-lab, which measures whole nodes; see docs/development/benchmarks.md
 	@go build -ldflags "$(GO_LDFLAGS)" -o $(BIN)/smeshery-lab ./test/cmd/smeshery-lab
 
 ##@ Kubernetes

@@ -1,4 +1,5 @@
-// Package bench measures a real node in a generated network of a chosen size (docs/benchmarks.md, ADR 0049).
+// Package bench measures a real node in a generated network of a chosen size (ADR 0049).
+// docs/development/benchmarks.md has the commands.
 //
 //	history ─► snapshot.Load ─► Postgres ◄─ consensus, other services, nats-server   (child processes)
 //	   └─────► peer, bootstrap server, PoET ◄──────┘                                 (this process, on loopback)
@@ -10,6 +11,9 @@
 // that was played. So no layer passes between two sessions, and a kept history can be used on any later day.
 //
 // Sync is a benchmark of its own, in which whole nodes of both programs sync a history of package signedhistory.
+//
+// Farm is another one, without a generated history. In each of its trials, a node of either program runs real
+// identities in a new network. A prover has their PoST data, and the hub is the only other node.
 //
 // Invariants:
 //   - No layer is played twice, and no ATX is offered twice: the plan file records both before they are sent.

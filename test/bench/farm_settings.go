@@ -24,20 +24,23 @@ func (s farmSetup) shortestLayer() time.Duration {
 	const withoutIdentities = 6 * time.Second
 	eachIdentity := 25 * time.Millisecond
 	if s.usesDataset() {
-		eachIdentity = 8 * time.Millisecond
+		eachIdentity = 9 * time.Millisecond
 	}
 	return withoutIdentities + (time.Duration(s.identities) * eachIdentity).Truncate(time.Second)
 }
 
-// preparation returns the time that a farm needs before the genesis, for its data, its initial proofs and the datasets.
+// preparation returns the time before the genesis that a farm needs for its data, the datasets and its initial proofs.
+// The rest of that work is done in the first half of epoch 0.
 func (s farmSetup) preparation() time.Duration {
-	const eachIdentity, datasets = 30 * time.Millisecond, time.Minute
+	const eachIdentity, datasets = 50 * time.Millisecond, 70 * time.Second
 	needed := time.Duration(s.identities) * eachIdentity
 	if s.usesDataset() {
 		needed += datasets
 	}
-	return needed
+	return max(needed-s.epoch()/2, 0)
 }
+
+func (s farmSetup) epoch() time.Duration { return farmLayersPerEpoch * s.layer }
 
 func (s farmSetup) usesDataset() bool { return s.identities >= datasetIdentities }
 
@@ -45,7 +48,7 @@ func (s farmSetup) usesDataset() bool { return s.identities >= datasetIdentities
 // protocol. Nearly the whole epoch is the cycle gap, so that the PoET leaves the cores to the farm.
 func (s farmSetup) networkSettings() settings {
 	mainnet := network.Mainnet()
-	epoch := farmLayersPerEpoch * s.layer
+	epoch := s.epoch()
 	return settings{
 		"preset": network.FastnetName,
 
