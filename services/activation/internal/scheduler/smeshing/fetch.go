@@ -69,7 +69,12 @@ func (w *worker) fetchPoetProof(ctx context.Context, challenge *challenge, regis
 	}
 	group.Stop()
 
-	if err := w.store.savePoetProof(ctx, challenge.Publish, &best, collector.fetched); err != nil {
+	// All identities get their proofs at the same moment. Throttling this step paces those after it, too. Otherwise the
+	// renewal of the leases and each signature would wait for a connection behind all identities.
+	err = w.throttled(ctx, "PoET proof", func(ctx context.Context) error {
+		return w.store.savePoetProof(ctx, challenge.Publish, &best, collector.fetched)
+	})
+	if err != nil {
 		return err
 	}
 	challenge.Ref = new(best.Ref)

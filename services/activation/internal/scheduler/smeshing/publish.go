@@ -65,7 +65,12 @@ func (w *worker) evidenceDeadline(publish wire.EpochID) time.Time {
 // signAndSubmit validates an ATX, signs it, stores it, and submits it to gossip. It is idempotent. The stored challenge
 // is the ATX's own, or its successor's if the ATX was withheld, or nil.
 func (w *worker) signAndSubmit(ctx context.Context, local *localATX, stored *challenge) error {
-	record, err := guard.Stored(ctx, w.deps.DB, w.id)
+	// All identities that have waited for their epoch or for the sync arrive here at the same moment.
+	var record *signing.Record
+	err := w.throttled(ctx, "signing record", func(ctx context.Context) (err error) {
+		record, err = guard.Stored(ctx, w.deps.DB, w.id)
+		return err
+	})
 	if err != nil {
 		return err
 	}
