@@ -81,7 +81,7 @@ func (w *worker) completeProgress(ctx context.Context, progress *progress) (err 
 
 	// The work is aborted when the time to publish is over, or when the sync brings a newer ATX of the identity.
 	challenge := progress.challenge
-	ctx, cancel := w.deps.Clock.WithDeadline(ctx, w.times().PublishEnds(challenge.Publish))
+	ctx, cancel := w.sharedTimers.WithDeadline(ctx, w.deps.Clock, w.times().PublishEnds(challenge.Publish))
 	defer cancel()
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()

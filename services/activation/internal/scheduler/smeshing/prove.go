@@ -110,14 +110,9 @@ func (w *worker) checkDataMatches(ctx context.Context, progress *progress, data 
 }
 
 // provePost requests a PoST proof, validates it, and emits events for its start and its end. due only orders the proofs
-// of a disk. At the deadline, unless that is zero, the proof is aborted.
+// of a disk. The deadline is that of ctx by the protocol's clock, or zero.
 func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, due, deadline time.Time) (PostProof, error) {
 	w.status.emit(ctx, challenge.String(), &events.PostStart{Node: w.id, Challenge: challenge})
-	if !deadline.IsZero() {
-		var cancel context.CancelFunc
-		ctx, cancel = w.deps.Clock.WithDeadline(ctx, deadline)
-		defer cancel()
-	}
 	began := w.now()
 	proof, err := w.deps.PostProvider.Prove(ctx, w.id, challenge, due, deadline)
 	if err == nil {
