@@ -40,6 +40,18 @@ func (l *lane) notify() {
 	l.notified.Notify()
 }
 
+// noteJobEnded makes the lane ask for the task that may have waited for that job. No proof waits for another one,
+// unless the lane is full. Each request makes the queue read all proofs that workers hold, so a request after each
+// proof would cost the square of their number.
+func (l *lane) noteJobEnded() {
+	hasAllProofs := l.kind == contract.PostProve && l.idle.Load()
+	if hasAllProofs {
+		l.expectTask()
+		return
+	}
+	l.notify()
+}
+
 // pollPause returns the time until a lane asks for tasks without a notification. An announced task may have to wait for
 // its retry, or for room on a disk, so the lane asks often for a while.
 func (s *Service) pollPause(l *lane) time.Duration {
@@ -102,7 +114,7 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 			jobs.Spawn(func() {
 				s.runJob(background, j)
 				j.returned.Store(true)
-				l.notify()
+				l.noteJobEnded()
 			})
 		}
 		_ = l.notified.Sleep(ctx, actor.OnBeat(time.Now(), s.pollPause(l))) // the loop checks ctx
