@@ -71,7 +71,8 @@ func farmTables(results []farmResult) string {
 	fmt.Fprintf(&b, "CPU time and peak memory in an epoch of %d layers, on %d cores; medians of %d epochs.\n\n",
 		farmLayersPerEpoch, runtime.NumCPU(), repeats)
 	b.WriteString("| identities | node | layer | the node | of which Postgres | for each identity " +
-		"| its quietest layer | the proofs | memory of the node | of the prover |\n|---|---|---|---|---|---|---|---|---|---|\n")
+		"| its quietest layer | the proofs | memory of the node | of the prover |\n" +
+		"|---|---|---|---|---|---|---|---|---|---|\n")
 	for i := range results {
 		r := &results[i]
 		postgres := medianOf(r, func(c *epochCost) time.Duration { return c.postgres })

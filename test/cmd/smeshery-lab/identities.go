@@ -10,10 +10,10 @@ import (
 	"github.com/smeshery/smeshery/test/bench"
 )
 
-const identitiesText = `Lets a node run many identities through three epochs, with registrations, proofs of tiny PoST data,
-ATXs, proposals and votes. With --go-spacemesh, that program then runs the same identities. Prints
-tables in Markdown with the CPU time and the memory of all processes. Fails unless each identity has
-published an ATX and has earned in each epoch.`
+const identitiesText = `Lets a node run many identities through three epochs, with registrations, proofs of
+tiny PoST data, ATXs, proposals and votes. With --go-spacemesh, that program then runs the same
+identities. Prints tables in Markdown with the CPU time and the memory of all processes. Fails unless
+each identity has published an ATX and has earned in each epoch.`
 
 func identitiesCommand(program *string) *cobra.Command {
 	c := &cobra.Command{

@@ -168,7 +168,7 @@ func (d *Driver) deliverSeats(prep *preparation, at wire.IterRound, round *prepa
 			d.awaitActiveSet(ctx, prep, proofs[0])
 		}
 		won, _ := d.countAll(prep, at, proofs)
-		seats := append(round.seats, won...)
+		seats := slices.Concat(round.seats, won)
 		_ = d.runInDriver(ctx, func() { d.applyEffects(prep.version, prep.version.core.Seats(prep.layer, at, seats)) })
 	})
 }
