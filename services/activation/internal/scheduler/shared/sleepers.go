@@ -1,12 +1,10 @@
 package shared
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 )
 
@@ -26,14 +24,4 @@ func (s *Sleepers) Sleep(ctx context.Context, c clock.Clock, at time.Time) error
 		return struct{}{}, c.Sleep(ctx, at)
 	})
 	return err
-}
-
-// WithDeadline is c.WithDeadline. All callers must pass the same clock.
-func (s *Sleepers) WithDeadline(ctx context.Context, c clock.Clock, at time.Time) (context.Context, func()) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	if !c.Now().Before(at) {
-		cancel(context.DeadlineExceeded)
-	}
-	actor.Detach(func() error { return cmp.Or(s.Sleep(ctx, c, at), context.DeadlineExceeded) }, cancel)
-	return ctx, func() { cancel(context.Canceled) }
 }

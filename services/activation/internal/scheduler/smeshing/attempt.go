@@ -81,10 +81,12 @@ func (w *worker) completeProgress(ctx context.Context, progress *progress) (err 
 
 	// The work is aborted when the time to publish is over, or when the sync brings a newer ATX of the identity.
 	challenge := progress.challenge
-	ctx, cancel := w.sharedTimers.WithDeadline(ctx, w.deps.Clock, w.times().PublishEnds(challenge.Publish))
-	defer cancel()
+	publishEnds := w.times().PublishEnds(challenge.Publish)
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
+	group.Go(func() error {
+		return cmp.Or(w.sharedTimers.Sleep(ctx, w.deps.Clock, publishEnds), context.DeadlineExceeded)
+	})
 	if !hasCurrentATXs {
 		group.Go(func() error { return w.checkPreviousAfterSync(ctx, challenge) })
 	}
