@@ -32,10 +32,11 @@ func (s farmSetup) shortestLayer() time.Duration {
 // preparation returns the time before the genesis that a farm needs for its data, the datasets and its initial proofs.
 // The rest of that work is done in the first half of epoch 0.
 func (s farmSetup) preparation() time.Duration {
-	const eachIdentity, datasets = 50 * time.Millisecond, 70 * time.Second
+	const eachIdentity, eachDataset = 50 * time.Millisecond, 40 * time.Second
 	needed := time.Duration(s.identities) * eachIdentity
 	if s.usesDataset() {
-		needed += datasets
+		datasets := 1 + max(s.replicas, 1) // for the prover, and for each process of activation
+		needed += time.Duration(datasets) * eachDataset
 	}
 	return max(needed-s.epoch()/2, 0)
 }
