@@ -209,3 +209,18 @@ func TestServe_InvalidBody(t *testing.T) {
 	_, err = bus.Request(t.Context(), gossip, bus.Garbled(contract.Execute(), []byte{1, 2}), contract.ExecuteRequest{})
 	require.ErrorIs(t, err, bus.BadRequest)
 }
+
+// A dropped message would make the status report an overload.
+func TestWake_DropsNothingInABurst(t *testing.T) {
+	t.Parallel()
+	const burst = 5000
+	s := server(t)
+	activation, worker := connect(t, s, contract.ActivationService), connect(t, s, contract.PostWorkerService)
+	var woken atomic.Int64
+	_, err := bus.Wake(t.Context(), worker, contract.Work("PostProve"), func() { woken.Add(1) })
+	require.NoError(t, err)
+	for range burst {
+		require.NoError(t, bus.Notify(activation, contract.Work("PostProve"), contract.None{}))
+	}
+	require.Eventually(t, func() bool { return woken.Load() >= burst }, 10*time.Second, time.Millisecond)
+}

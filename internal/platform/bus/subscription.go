@@ -39,6 +39,8 @@ type Subscription struct {
 	senders []string
 	box     *mailbox
 	process func(context.Context, []*inbound)
+	// wake, if set, is called for each message in place of the queue.
+	wake func()
 
 	ctx      context.Context //nolint:containedctx // of handlers; ends with the context of Serve or Drain
 	abort    context.CancelFunc
@@ -96,6 +98,11 @@ func (s *Subscription) receive(m *nats.Msg) {
 			s.conn.log.Error("message dropped: its sender may not use the subject; further ones are only counted",
 				telemetry.KeySubject, s.subject, "reply", m.Reply)
 		})
+		return
+	}
+	if s.wake != nil {
+		s.wake()
+		s.conn.metrics.handled(s.subject, "ok", 0)
 		return
 	}
 	if s.isCopy(m) {

@@ -40,15 +40,21 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 	return nil
 }
 
+// noQueueGroup lets every subscriber get each notification.
+const noQueueGroup = ""
+
 // Wake calls notify for each notification of a topic. A lost connection loses none for good: a subscriber that
-// reconnects is notified, and a sender that reconnects repeats its own.
+// reconnects is notified, and a sender that reconnects repeats its own. notify must not block. It is called without
+// a queue, so a burst drops nothing.
 func Wake(ctx context.Context, c *Conn, t contract.Topic[contract.None], notify func()) (*Subscription, error) {
-	s, err := Subscribe(ctx, c, t, Queue{Length: 16}, func(context.Context, contract.None) { notify() })
-	if err == nil {
-		c.repeats.Store(s, notify)
-		context.AfterFunc(s.ctx, func() { c.repeats.Delete(s) })
+	s := newSubscription(ctx, c, t.Subject(), Queue{})
+	s.wake = notify
+	if err := s.start(noQueueGroup); err != nil {
+		return nil, err
 	}
-	return s, err
+	c.repeats.Store(s, notify)
+	context.AfterFunc(s.ctx, func() { c.repeats.Delete(s) })
+	return s, nil
 }
 
 // Subscribe calls h for each notification of a topic, until ctx ends or the subscription is
@@ -70,7 +76,6 @@ func Subscribe[M any](
 			})
 		}
 	}
-	const noQueueGroup = "" // so every subscriber gets each notification
 	if err := s.start(noQueueGroup); err != nil {
 		return nil, err
 	}
