@@ -24,19 +24,27 @@ import (
 var ErrOtherNode = errclass.New(errclass.OtherNode,
 	"its certificate is not from the node that has invited this worker")
 
+// sentPerSubject is how many requests of a subject a client has open. All subjects together stay below the 250 streams
+// of a connection. For more, the client would open further connections, for which the server closes the older ones.
+const sentPerSubject = 4 * turnsPerSubject
+
 // Client connects a worker with its node. It implements bus.Proxy.
-type Client struct{ *connection }
+type Client struct {
+	*connection
+	turns *turns
+}
 
 // NewClient returns a client for the addresses of a node's replicas, which are separated by commas. For each
 // connection, it reads the credentials in a worker's data directory.
 func NewClient(addresses, dir string) *Client {
-	return &Client{connect(addresses, func() (*tls.Config, error) {
+	currentTLS := func() (*tls.Config, error) {
 		credentials, err := enrollment.LoadCredentials(dir)
 		if err != nil {
 			return nil, err
 		}
 		return clientTLS(credentials.Certificate, enrollment.CAName(credentials.CA)), nil
-	})}
+	}
+	return &Client{connection: connect(addresses, currentTLS), turns: newTurns(sentPerSubject)}
 }
 
 // Settings returns the network's settings.
@@ -46,6 +54,11 @@ func (c *Client) Settings(ctx context.Context) ([]byte, error) {
 
 // Request implements bus.Proxy.
 func (c *Client) Request(ctx context.Context, subject string, body []byte) ([]byte, error) {
+	turns := c.turns.of(subject)
+	if err := turns.Acquire(ctx, 1); err != nil {
+		return nil, c.unavailable(err)
+	}
+	defer turns.Release(1)
 	return c.exchange(ctx, http.MethodPost, pathRequests+subject, body)
 }
 

@@ -17,6 +17,7 @@
 //   - Each request is authenticated anew, so a revocation takes effect at once.
 //   - Each worker has limits of its own for connections, for the rate and the size of its requests, and for unread
 //     notifications. So it can neither exhaust the node's memory, nor take the place of other workers.
+//   - A client needs one connection, however many requests wait: it sends only a few of each subject at a time.
 //   - A replica that cannot serve its workers ends their connections, so that they try another replica.
 //   - The connections of unknown clients give way to those of workers.
 package workerport

@@ -204,7 +204,7 @@ func (s *Server) request(w http.ResponseWriter, r *http.Request, worker *session
 	if err := worker.bandwidth.WaitN(ctx, len(body)); err != nil {
 		return bus.Errorf(bus.Busy, "the worker sends too much")
 	}
-	turns := worker.turnsOf(subject)
+	turns := worker.turns.of(subject)
 	if err := turns.Acquire(ctx, 1); err != nil {
 		return bus.Errorf(bus.Busy, "the worker has too many open requests")
 	}

@@ -66,7 +66,7 @@ func (s *Server) join(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Server) renew(w http.ResponseWriter, r *http.Request, worker *session) error {
-	turns := worker.turnsOf(pathRenew) // each renewal may write the list
+	turns := worker.turns.of(pathRenew) // each renewal may write the list
 	if !turns.TryAcquire(1) {
 		return bus.Errorf(bus.Busy, "the worker has too many open requests")
 	}

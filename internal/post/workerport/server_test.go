@@ -275,6 +275,25 @@ func TestServer_LimitsEachWorkerAlone(t *testing.T) {
 	n.hang(t.Context(), other, 1)
 }
 
+// Each further 250 open requests made the client dial again, and the server closed an older connection for that. With
+// 3,826 results to deliver, a worker never reached its node again.
+func TestClient_KeepsItsConnectionWithManyRequests(t *testing.T) {
+	n := newNode(t)
+	busy := n.worker("busy")
+	following := n.follow(busy)
+	brief, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	var requests actor.Group
+	for range 2000 {
+		requests.Spawn(func() { _, _ = busy.Request(brief, "hang", nil) })
+	}
+	<-n.hanging
+	n.requireName("busy", busy)
+	requests.Join()
+	require.EqualValues(t, 1, busy.dials.Load())
+	require.Empty(t, following)
+}
+
 func TestServer_LimitsTheRateOfEachWorker(t *testing.T) {
 	n := newNode(t)
 	greedy, other := n.worker("greedy"), n.worker("other")

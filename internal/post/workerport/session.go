@@ -37,9 +37,9 @@ type session struct {
 	bandwidth *rate.Limiter
 	traces    *rate.Limiter
 	bytes     *semaphore.Weighted
+	turns     *turns
 
-	mu    sync.Mutex
-	turns map[string]*semaphore.Weighted
+	mu sync.Mutex
 	// connections has the least recently used first, and followers the oldest. The first gives way to a new one.
 	connections []workerConn
 	followers   []chan []byte
@@ -56,7 +56,7 @@ func newSession(worker enrollment.Worker) *session {
 		Worker: worker, rate: rate.NewLimiter(requestsPerSecond, requestBurst),
 		bandwidth: rate.NewLimiter(bytesPerSecond, openRequestBytes),
 		traces:    rate.NewLimiter(tracesPerSecond, traceBurst),
-		bytes:     semaphore.NewWeighted(openRequestBytes), turns: make(map[string]*semaphore.Weighted),
+		bytes:     semaphore.NewWeighted(openRequestBytes), turns: newTurns(turnsPerSubject),
 	}
 }
 
@@ -73,15 +73,6 @@ func (s *session) addConnection(c workerConn) {
 		_ = s.connections[0].Close() // it may be closed already
 		s.connections = s.connections[1:]
 	}
-}
-
-func (s *session) turnsOf(subject string) *semaphore.Weighted {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.turns[subject] == nil {
-		s.turns[subject] = semaphore.NewWeighted(turnsPerSubject)
-	}
-	return s.turns[subject]
 }
 
 // follow returns a queue that gets the notifications until leave is called. It is closed if it must give way.
