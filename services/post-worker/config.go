@@ -118,6 +118,8 @@ type Service struct {
 	reportErr atomic.Pointer[error]
 	// One copy and one repair at a time may use an engine beside the initializations.
 	gapSlot, repairSlot *semaphore.Weighted
+	// finishSlots has maxOpenFinishes.
+	finishSlots *semaphore.Weighted
 }
 
 // New validates the configuration; it uses neither disk nor bus.
@@ -133,6 +135,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		cfg: cfg, deps: deps, params: atx.PostParams(&cfg.Network), pow: deps.Pow, running: newRunning(),
 		worker:  contract.Worker{Label: cfg.Name, Secret: rand.Text()},
 		gapSlot: semaphore.NewWeighted(1), repairSlot: semaphore.NewWeighted(1),
+		finishSlots: semaphore.NewWeighted(maxOpenFinishes),
 	}
 	s.disks = new(diskSet)
 	s.permits = newPermits()

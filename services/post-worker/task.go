@@ -81,7 +81,7 @@ func (s *Service) runJob(ctx context.Context, j *job) {
 			j.disk.markOutdated(j.task.Node)
 		}
 	}
-	s.finish(tracing.WithTraceparent(ctx, j.task.Traceparent), j, end)
+	s.finish(tracing.WithTraceparent(ctx, j.task.Traceparent), workCtx, j, end)
 }
 
 // runAndLog runs a task, and counts and logs its outcome. It returns the request that finishes the task, or nil.
@@ -232,7 +232,7 @@ func (s *Service) inDir(
 
 // finish sends the end of a task until the queue replies, or the worker stops. Without a reply, the queue later
 // considers the worker lost, and assigns the task again.
-func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishRequest) {
+func (s *Service) finish(ctx, workCtx context.Context, j *job, end *contract.FinishRequest) {
 	interruptedByStop := end.Outcome == contract.TaskRetry && end.Text == errStopping.Error()
 	if interruptedByStop { // the stop must not wait long for the queue
 		var cancel context.CancelFunc
@@ -247,7 +247,7 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 	}
 	for failures := 1; ; failures++ {
 		end.Attempt = j.attempt.Load()
-		_, err := bus.Request(ctx, s.deps.Bus, contract.FinishTask(), *end)
+		err := s.sendEnd(ctx, workCtx, end)
 		switch {
 		case err == nil:
 			return
@@ -264,6 +264,19 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 		s.deps.Log.Warn("finishing task failed; retrying", "task", j.task.ID, "err", err)
 		_ = requestBackoff.Sleep(ctx, failures)
 	}
+}
+
+// maxOpenFinishes is how many ends of tasks a worker sends at a time. If thousands waited in a node that is slower than
+// the worker, each would time out just as its turn came, and heartbeats would wait behind them.
+const maxOpenFinishes = 4
+
+// sendEnd sends the end of a task once. It waits for its turn only until workCtx ends, so that it delays no stop.
+func (s *Service) sendEnd(ctx, workCtx context.Context, end *contract.FinishRequest) error {
+	if s.finishSlots.Acquire(workCtx, 1) == nil {
+		defer s.finishSlots.Release(1)
+	}
+	_, err := bus.Request(ctx, s.deps.Bus, contract.FinishTask(), *end)
+	return err
 }
 
 func (s *Service) stopping() bool {
