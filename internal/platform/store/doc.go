@@ -26,7 +26,8 @@
 // a write (ADR 0037).
 //
 // Connections. Each new connection reads the files of the URL and resolves its hosts again, tries each password that
-// may be the current one, and sets what our statements depend on (ADR 0107).
+// may be the current one, and sets what our statements depend on (ADR 0107). Statements of a crowd
+// of workers let all others pass in the queue for a connection (WithLowPriority).
 //
 // Frozen parties. A replica that is frozen inside a transaction loses its sessions to the replica that it blocks
 // (TerminateFrozen). Disconnect leaves a server that is frozen. Neither limits the time of a statement (ADR 0069).

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 )
 
 // Config configures a pool.
@@ -72,12 +73,14 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	pc.AfterConnect = session.start
 	pc.ShouldPing = shouldPing
 	service := cmp.Or(cfg.Service, cfg.Schema)
-	pc.ConnConfig.Tracer = spans{service}
+	tracer := multitracer.New(spans{service})
 	var measured *metrics
 	if cfg.Registry != nil {
 		measured = newMetrics(service)
-		pc.ConnConfig.Tracer = multitracer.New(pc.ConnConfig.Tracer, measured)
+		tracer = multitracer.New(spans{service}, measured)
 	}
+	tracer.PoolAcquireTracers = []pgxpool.AcquireTracer{admission{semaphore.NewWeighted(int64(pc.MaxConns))}}
+	pc.ConnConfig.Tracer = tracer
 	pool, err := pgxpool.NewWithConfig(ctx, pc)
 	if err != nil {
 		return nil, fmt.Errorf("open database: %w", err)

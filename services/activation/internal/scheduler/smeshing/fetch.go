@@ -69,8 +69,7 @@ func (w *worker) fetchPoetProof(ctx context.Context, challenge *challenge, regis
 	}
 	group.Stop()
 
-	// All identities get their proofs at the same moment. Throttling this step paces those after it, too. Otherwise the
-	// renewal of the leases and each signature would wait for a connection behind all identities.
+	// All identities get their proofs at the same moment. Throttling this step paces those after it, too.
 	err = w.throttled(ctx, "PoET proof", func(ctx context.Context) error {
 		return w.store.savePoetProof(ctx, challenge.Publish, &best, collector.fetched)
 	})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -113,7 +114,7 @@ func (s *Smesher) stopStaleWorkers(held map[wire.NodeID]lease.Term) (stopped int
 
 // startWorker runs a worker in a new goroutine. After a panic, the supervisor runs a new worker under the same handle.
 func (s *Smesher) startWorker(ctx context.Context, id wire.NodeID, term lease.Term) *workerHandle {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(store.WithLowPriority(ctx)) // all identities have the same deadlines
 	handle := &workerHandle{term: term, cancel: cancel, done: make(chan struct{})}
 	s.goroutines.Spawn(func() {
 		defer s.Notify() // a successor may be waiting to start
