@@ -76,14 +76,19 @@ WHERE t.kind = 'PostProve'
 -- name: heartbeat
 -- Renews a worker's tasks, and returns the ids that are not assigned to it. Most proofs of a gap wait for their disk.
 -- To save writes, one row of held_proofs renews all proofs that have not advanced.
+-- OFFSET 0 and the cast of the state make the planner find each task by its id. At the start of a gap it believes that
+-- no task runs, and would compare each running task with each heartbeat.
 WITH sent AS (
 	SELECT *
 	FROM unnest(@ids::bigint[], @attempts::integer[], @done::bigint[], @total::bigint[]) AS h (id, attempt, done, total)
 ), assigned AS (
 	SELECT sent.*, t.kind = 'PostProve' AND t.done = sent.done AND t.total = sent.total AND t.error = '' AS held
 	FROM sent
-	JOIN tasks AS t ON t.id = sent.id AND t.attempts = sent.attempt
+	CROSS JOIN LATERAL (
+		SELECT kind, state, worker, attempts, deadline, done, total, error FROM tasks WHERE id = sent.id OFFSET 0
+	) AS t
 	WHERE t.worker = @worker
+		AND t.attempts = sent.attempt
 		AND t.state = 'running'
 		AND t.deadline > clock.clock_timestamp()
 ), renewed AS (
@@ -102,7 +107,7 @@ WITH sent AS (
 		AND NOT a.held
 		AND t.worker = @worker
 		AND t.attempts = a.attempt
-		AND t.state = 'running'
+		AND t.state::text = 'running'
 ), held AS (
 	INSERT INTO held_proofs (worker, tasks, heartbeat)
 	SELECT @worker, array_agg(DISTINCT id), clock.clock_timestamp()
