@@ -16,8 +16,8 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-// maxStatements is what a layer may cost on average, with its share of the epoch's work. docs/benchmarks.md says what
-// the statements are for.
+// maxStatements is what a layer may cost on average, with its share of the epoch's work. Most statements are for the
+// signing records, the leases and the outbox.
 const maxStatements = 275
 
 // Postgres itself counts, so BEGIN, COMMIT and each statement of a batch are included. The node has the times of its
