@@ -210,17 +210,25 @@ func TestServe_InvalidBody(t *testing.T) {
 	require.ErrorIs(t, err, bus.BadRequest)
 }
 
-// A dropped message would make the status report an overload.
+// A dropped message would make the status report an overload. The whole burst arrives before the subscriber handles
+// its first message, as on a busy machine.
 func TestWake_DropsNothingInABurst(t *testing.T) {
 	t.Parallel()
 	const burst = 5000
 	s := server(t)
 	activation, worker := connect(t, s, contract.ActivationService), connect(t, s, contract.PostWorkerService)
 	var woken atomic.Int64
-	_, err := bus.Wake(t.Context(), worker, contract.Work("PostProve"), func() { woken.Add(1) })
+	arrived := make(chan struct{})
+	_, err := bus.Wake(t.Context(), worker, contract.Work("PostProve"), func() {
+		<-arrived
+		woken.Add(1)
+	})
 	require.NoError(t, err)
 	for range burst {
 		require.NoError(t, bus.Notify(activation, contract.Work("PostProve"), contract.None{}))
 	}
+	require.NoError(t, activation.Client().Flush())
+	require.NoError(t, worker.Client().Flush())
+	close(arrived)
 	require.Eventually(t, func() bool { return woken.Load() >= burst }, 10*time.Second, time.Millisecond)
 }

@@ -43,11 +43,15 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 // noQueueGroup lets every subscriber get each notification.
 const noQueueGroup = ""
 
+// maxPendingWakeUps is how many notifications the client of NATS keeps for a subscriber that gets no CPU: one for each
+// identity of the largest node. It drops further ones with a warning, and those that it has kept still wake.
+const maxPendingWakeUps = 100_000
+
 // Wake calls notify for each notification of a topic. A lost connection loses none for good: a subscriber that
 // reconnects is notified, and a sender that reconnects repeats its own. notify must not block. It is called without
-// a queue, so a burst drops nothing.
+// a queue, so a burst is no overload.
 func Wake(ctx context.Context, c *Conn, t contract.Topic[contract.None], notify func()) (*Subscription, error) {
-	s := newSubscription(ctx, c, t.Subject(), Queue{})
+	s := newSubscription(ctx, c, t.Subject(), Queue{Length: maxPendingWakeUps})
 	s.wake = notify
 	if err := s.start(noQueueGroup); err != nil {
 		return nil, err
