@@ -14,8 +14,9 @@ type (
 )
 
 // WithLowPriority marks the statements of one of many workers that may all wake at the same moment. A pool hands out
-// its connections in the order of arrival, but only a few such statements stand in that queue at a time. So the renewal
-// of a lease, or a signature, never waits behind thousands of them.
+// its connections in the order of arrival, but only a few such statements stand in that queue at a time. So an unmarked
+// statement, such as the renewal of a lease or the signature of a vote, never waits behind thousands of them. What a
+// worker signs itself, such as its ATX, is marked too.
 func WithLowPriority(ctx context.Context) context.Context {
 	return context.WithValue(ctx, lowPriorityKey{}, true)
 }
