@@ -84,7 +84,8 @@ func (s *Smesher) reconcile(ctx context.Context) int {
 	}
 	stopped := s.stopStaleWorkers(held)
 	if stopped > 0 && running {
-		s.deps.Log.Warn("identity workers stopped: leases not trusted", "identities", stopped)
+		// This is no warning, because replicas hand identities over routinely. The holder warns of a failed renewal.
+		s.deps.Log.Info("identity workers stopped: leases handed over or not trusted", "identities", stopped)
 	}
 	for id, term := range held {
 		if _, hasWorker := s.workers[id]; hasWorker {
