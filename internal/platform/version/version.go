@@ -13,7 +13,7 @@ import (
 )
 
 // next is the next release. The commit that names a release in CHANGELOG.md raises it.
-const next = "v0.4.0"
+const next = "v0.5.0"
 
 // Set by the linker (-X), in the Makefile.
 var linkedRelease, linkedCommit string
