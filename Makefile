@@ -96,7 +96,7 @@ verify: generate ## fail if a generated file is stale
 
 compatibility: setup ## compare messages, schemas, settings and resources with the last release
 	@scripts/tools buf
-	@[[ $$(scripts/last-release version) == 0.0.0 ]] || buf breaking api --against "$$(scripts/last-release tree)/api"
+	buf breaking api --against "$$(scripts/last-release tree)/api"
 	go test -vet=off -count=1 -v -tags history ./internal/testutil/compatibility
 
 ##@ Slow checks

@@ -27,18 +27,9 @@ func lastRelease(what string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// noRelease is the version that scripts/last-release prints before the first release.
-const noRelease = "0.0.0"
-
-// released returns the files of the last release, or the working tree if there is none.
+// released returns the files of the last release.
 func released(t *testing.T) fs.FS {
 	t.Helper()
-	version, err := lastRelease("version")
-	require.NoError(t, err)
-	if version == noRelease {
-		t.Log("no baseline: CHANGELOG.md names no published release, so every change is permitted")
-		return working
-	}
 	dir, err := extract()
 	require.NoError(t, err)
 	return os.DirFS(dir)

@@ -37,11 +37,6 @@ func TestLastRelease_FollowsTheChangelog(t *testing.T) {
 	r := newRepository(t, "last-release")
 	const uncommitted = "## 1.1.0 - 2027-01-31\n"
 	first := r.commit(uncommitted)
-	_, notice, err := r.run(lastRelease, "tree")
-	require.NoError(t, err)
-	require.Contains(t, notice, "using HEAD")
-	require.Equal(t, "0.0.0", r.succeeds(lastRelease, "version"))
-	require.Equal(t, first, r.succeeds(lastRelease, "commit"))
 
 	// The commit of a release does not have its own hash, and is compared with the release before.
 	changelog := "## 1.2.0 - 2027-02-28\n\n" + entry("1.1.0", first)
@@ -71,6 +66,7 @@ func TestLastRelease_ExplainsWhatIsMissing(t *testing.T) {
 		entry("1.1.0", strings.Repeat("1", 40)): "the history lacks release 1.1.0",
 		entry("1.1.0", first[:12]):              "expected 40 digits",
 		entry("v1.1", first):                    "expected a heading",
+		"## 1.1.0 - 2027-01-31\n":               "names the commit of no release",
 	} {
 		r.write("CHANGELOG.md", changelog)
 		require.Contains(t, r.fails(lastRelease, "commit"), message)
