@@ -46,12 +46,18 @@ type farmSetup struct {
 	layer    time.Duration
 }
 
-// setups returns all that are to be measured, those of one size in a row.
+// setups returns all that are to be measured, those of one size in a row. go-spacemesh is the first of them, so that a
+// size that is too large for it shows before Smeshery has run for an hour.
 func (o *FarmOptions) setups() (all []farmSetup) {
 	for _, identities := range o.Identities {
 		ours := farmSetup{program: smeshery, identities: identities, layer: o.Layer}
 		if o.Layer == 0 {
 			ours.layer = ours.shortestLayer()
+		}
+		if o.GoSpacemesh != "" {
+			theirs := ours
+			theirs.program = goSpacemesh
+			all = append(all, theirs)
 		}
 		if len(o.Replicas) == 0 {
 			all = append(all, ours)
@@ -60,11 +66,6 @@ func (o *FarmOptions) setups() (all []farmSetup) {
 			split := ours
 			split.replicas = replicas
 			all = append(all, split)
-		}
-		if o.GoSpacemesh != "" {
-			theirs := ours
-			theirs.program = goSpacemesh
-			all = append(all, theirs)
 		}
 	}
 	return all
@@ -157,7 +158,7 @@ func (t *trial) stop() {
 // startHub creates the network, which go-spacemesh can join.
 func (t *trial) startHub(ctx context.Context) error {
 	file := t.in("network.json")
-	if err := errors.Join(os.MkdirAll(t.dir, 0o711), writeJSON(file, t.networkSettings())); err != nil {
+	if err := errors.Join(os.MkdirAll(t.dir, 0o711), writeJSON(file, t.hubSettings())); err != nil {
 		return err
 	}
 	// With only one node, the path of go-spacemesh merely selects its rules.

@@ -85,6 +85,13 @@ func (s farmSetup) networkSettings() settings {
 	}
 }
 
+// hubSettings lifts the PoET's rate limit. Otherwise a large farm would also be measured for its repeated requests,
+// which go-spacemesh sends every second or two with fastnet's settings.
+func (s farmSetup) hubSettings() settings {
+	const noLimit = 0
+	return s.networkSettings().add(settings{"smeshery.poet-registrations": noLimit})
+}
+
 // smesherySettings returns what differs from Smeshery's defaults. It verifies its proofs, whatever its settings.
 func (s farmSetup) smesherySettings() settings {
 	// Any flags without the dataset keep the node from building it in the middle of a measurement.
