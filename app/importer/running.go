@@ -79,6 +79,6 @@ func OnThisMachine() (path string, runs bool) {
 	if err != nil {
 		return path, false
 	}
-	defer f.Close()
+	defer func() { _ = hostos.Release(f) }()
 	return path, errors.Is(hostos.Lock(f), hostos.ErrLocked)
 }

@@ -72,7 +72,7 @@ func (w *workspace) open() (err error) {
 
 func (w *workspace) close() {
 	if w.lock != nil {
-		_ = w.lock.Close()
+		_ = hostos.Release(w.lock)
 	}
 }
 

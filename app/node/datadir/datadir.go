@@ -69,7 +69,7 @@ func (d *Dir) In(name string) string { return filepath.Join(d.Path, name) }
 // Close releases the lock.
 func (d *Dir) Close() {
 	if d.lock != nil {
-		_ = d.lock.Close()
+		_ = hostos.Release(d.lock)
 	}
 }
 

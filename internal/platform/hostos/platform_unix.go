@@ -15,11 +15,18 @@ const (
 	Resume = syscall.SIGUSR2
 )
 
-// Lock locks a file until it is closed or the process ends. It fails with ErrLocked rather than wait.
+// Lock locks a file until Release or the end of the process. It fails with ErrLocked rather than wait.
 func Lock(f *os.File) error { return flock(f, syscall.LOCK_EX) }
 
 // LockShared is Lock for one of several holders, which only exclude Lock.
 func LockShared(f *os.File) error { return flock(f, syscall.LOCK_SH) }
+
+// Release ends the lock of a file, if it has one, and closes the file. Closing alone leaves the lock with any child
+// that this process is just starting, because a child has copies of all open files until its exec.
+func Release(f *os.File) error {
+	_ = flock(f, syscall.LOCK_UN) // if this fails, the lock ends with the last copy
+	return f.Close()
+}
 
 func flock(f *os.File, how int) error {
 	err := syscall.Flock(int(f.Fd()), how|syscall.LOCK_NB)

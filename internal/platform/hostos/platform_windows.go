@@ -15,11 +15,14 @@ const (
 	Resume = syscall.Signal(31)
 )
 
-// Lock locks a file until it is closed or the process ends. It fails with ErrLocked rather than wait.
+// Lock locks a file until Release or the end of the process. It fails with ErrLocked rather than wait.
 func Lock(f *os.File) error { return lock(f, windows.LOCKFILE_EXCLUSIVE_LOCK) }
 
 // LockShared is Lock for one of several holders, which only exclude Lock.
 func LockShared(f *os.File) error { return lock(f, 0) }
+
+// Release closes a file, which ends its lock: children do not inherit it.
+func Release(f *os.File) error { return f.Close() }
 
 // lock locks a byte beyond the end of any file, since Windows refuses to read locked bytes.
 func lock(f *os.File, flags uint32) error {

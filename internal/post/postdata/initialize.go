@@ -125,7 +125,7 @@ func (s *Session) fillFile(ctx context.Context, k uint64, isLastOfRun bool) (err
 	}
 	defer func() {
 		defer s.folder.watchCall()()
-		if closeErr := f.Close(); closeErr != nil {
+		if closeErr := hostos.Release(f); closeErr != nil {
 			err = errors.Join(err, diskError(closeErr))
 		}
 	}()

@@ -34,7 +34,7 @@ func (f *folder) lockWith(lock func(*os.File) error) (unlock func(), err error) 
 		_ = dir.Close()
 		return nil, lockError(f.path, err)
 	}
-	return func() { _ = dir.Close() }, nil
+	return func() { _ = hostos.Release(dir) }, nil
 }
 
 func lockError(path string, err error) error {
@@ -89,6 +89,6 @@ func (f *folder) tryLockMetadata() (unlock func(), err error) {
 	}
 	return func() {
 		_ = f.root.Remove(metadataLock) // one that stays is used again
-		_ = file.Close()
+		_ = hostos.Release(file)
 	}, nil
 }

@@ -1,7 +1,9 @@
 package postdata
 
 import (
+	"os/exec"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -43,6 +45,25 @@ func TestLock_ProofProtectsTheLabelsThatItReads(t *testing.T) {
 	require.NoError(t, err)
 	once.Do(func() { t.Error("no progress was reported") })
 	require.NoError(t, Reset(opts.Dir, anyBytes))
+}
+
+// A child has copies of all open files from its fork until its exec.
+func TestLock_EndsWhileTheProcessStartsAChild(t *testing.T) {
+	const children = 200
+	_, opts := initialized(t)
+	var hasStartedAll atomic.Bool
+	var starter sync.WaitGroup
+	defer starter.Wait()
+	starter.Go(func() {
+		defer hasStartedAll.Store(true)
+		for range children {
+			assert.NoError(t, exec.CommandContext(t.Context(), "true").Run())
+		}
+	})
+	for !hasStartedAll.Load() {
+		_, err := Open(opts)
+		require.NoError(t, err)
+	}
 }
 
 // Other runs begin and end inside the first, which then stores its nonces.

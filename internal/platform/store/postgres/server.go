@@ -289,7 +289,7 @@ func (s *Server) terminate(ctx context.Context) {
 }
 
 func (s *Server) unlock() {
-	if err := s.lock.Close(); err != nil && !errors.Is(err, os.ErrClosed) {
+	if err := hostos.Release(s.lock); err != nil && !errors.Is(err, os.ErrClosed) {
 		s.log.Error("unlocking the postgres directory failed", "dir", s.layout.dir, telemetry.KeyErr, err)
 	}
 }
