@@ -5,11 +5,12 @@ import (
 	"errors"
 	"math"
 	"math/bits"
-	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/smeshery/smeshery/internal/testutil/heaptest"
 )
 
 // everything has one field for each method and helper of the coder.
@@ -188,17 +189,10 @@ func TestDecode_DeclaredLengthsAllocateNothing(t *testing.T) {
 	} {
 		input := AppendCompact(nil, declared)
 		input = append(input, 1, 2, 3)
-		// The least of several runs, because the runtime allocates, too.
-		least := uint64(math.MaxUint64)
-		for range 5 {
-			var before, after runtime.MemStats
-			runtime.ReadMemStats(&before)
-			err := Decode(input, one{code})
-			runtime.ReadMemStats(&after)
-			require.ErrorIs(t, err, ErrEOF, name)
-			least = min(least, after.TotalAlloc-before.TotalAlloc)
-		}
-		require.Less(t, least, uint64(4096), name)
+		var err error
+		used := heaptest.Allocated(func() { err = Decode(input, one{code}) })
+		require.ErrorIs(t, err, ErrEOF, name)
+		require.Less(t, used, uint64(4096), name)
 	}
 	// If elements are larger than the input, room is reserved for only a few.
 	large := makeBounded[hungry](declared, 1000)

@@ -2,13 +2,12 @@ package wire
 
 import (
 	"bytes"
-	"math"
-	"runtime"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/heaptest"
 	"github.com/smeshery/smeshery/pkg/codec"
 )
 
@@ -20,22 +19,6 @@ const (
 	allocMultiple = 80
 )
 
-// allocated returns how many bytes f allocates: the least of several runs, because the
-// runtime allocates, too.
-func allocated(f func()) (least uint64) {
-	least = math.MaxUint64
-	for range 4 {
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		f()
-		runtime.ReadMemStats(&after)
-		if least = min(least, after.TotalAlloc-before.TotalAlloc); least <= allocBase {
-			break
-		}
-	}
-	return least
-}
-
 // requireHarmless checks the properties of any input: decoding returns a value or an
 // error, in bounded memory, without touching the input; a value has one canonical form,
 // which decodes to the same value, and shares nothing with the input.
@@ -43,7 +26,7 @@ func requireHarmless(t *testing.T, name string, input []byte) {
 	t.Helper()
 	message, copied := every[name](), slices.Clone(input)
 	var err error
-	used := allocated(func() { err = codec.Decode(input, message) })
+	used := heaptest.Allocated(func() { err = codec.Decode(input, message) })
 	require.LessOrEqual(t, used, uint64(allocBase+allocMultiple*len(input)), "%s of %d bytes", name, len(input))
 	require.True(t, bytes.Equal(copied, input), "the input changed")
 	if err != nil {
@@ -162,7 +145,7 @@ func TestDecode_DeclaredLengthsAllocateNothing(t *testing.T) {
 			input := codec.AppendCompact(slices.Clone(h.before), limit)
 			var err error
 			message := every[h.name]()
-			used := allocated(func() { err = codec.Decode(input, message) })
+			used := heaptest.Allocated(func() { err = codec.Decode(input, message) })
 			require.ErrorIs(t, err, class, "%s of %d", h.name, limit)
 			require.Less(t, used, uint64(4<<10), "%s of %d", h.name, limit)
 		}

@@ -6,15 +6,16 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"io"
-	"runtime"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/heaptest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // storeNodes writes the stored layer of a round, and returns its checkpoint. The nodes after the worked ones are
@@ -73,18 +74,19 @@ func finishLong(t testing.TB, path string, leaves uint64) (allocated uint64) {
 	t.Helper()
 	dir, err := Dir(path)
 	require.NoError(t, err)
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	r, err := Open(dir, Config{Statement: make([]byte, statementSize), SecurityParam: 1})
-	require.NoError(t, err)
-	require.Equal(t, leaves, r.Leaves())
-	proof, err := r.Prove(context.Background(), 1)
-	require.NoError(t, err)
-	runtime.ReadMemStats(&after)
+	var r *Round
+	var proof wire.PoetProof
+	allocated = heaptest.Allocated(func() {
+		r, err = Open(dir, Config{Statement: make([]byte, statementSize), SecurityParam: 1})
+		require.NoError(t, err)
+		require.Equal(t, leaves, r.Leaves())
+		proof, err = r.Prove(context.Background(), 1)
+		require.NoError(t, err)
+	})
 	require.NoError(t, r.Close())
 	require.Equal(t, leaves, proof.LeafCount)
 	require.Equal(t, diskOfWork(leaves, poet.DefaultStoredLayer)+diskOfProof(&proof), onDisk(t, path))
-	return after.TotalAlloc - before.TotalAlloc
+	return allocated
 }
 
 // mostMemory limits the memory for opening and proving a round of any length.

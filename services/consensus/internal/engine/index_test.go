@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"runtime"
 	"sync"
 	"testing"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/testutil/heaptest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/eligibility"
@@ -160,18 +160,17 @@ func (e *Engine) lastLayerOfTestEpoch() wire.LayerID { return e.params.FirstLaye
 func checkFirstBlockSet(t *testing.T, atxs int) {
 	g := &generated{atxs: atxs}
 	e := indexOnly(t, g)
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	set, err := e.FirstBlockSet(t.Context(), testEpoch)
-	require.NoError(t, err)
-	require.Equal(t, atxs, set.Len())
-	require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
-	weight, err := e.SetWeight(t.Context(), testEpoch, wire.Hash32{1})
-	require.NoError(t, err)
-	require.EqualValues(t, atxs-1, weight)
-	runtime.ReadMemStats(&after)
+	used := heaptest.Allocated(func() {
+		set, err := e.FirstBlockSet(t.Context(), testEpoch)
+		require.NoError(t, err)
+		require.Equal(t, atxs, set.Len())
+		require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
+		weight, err := e.SetWeight(t.Context(), testEpoch, wire.Hash32{1})
+		require.NoError(t, err)
+		require.EqualValues(t, atxs-1, weight)
+	})
 	require.Equal(t, blockSets, g.sets, "each set is read once")
-	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(16<<20+6*atxs), "a number for each ATX, and bitmaps")
+	require.Less(t, used, uint64(16<<20+6*atxs), "a number for each ATX, and bitmaps")
 }
 
 func TestFirstBlockSet_ReadsEachSetOnce(t *testing.T) { checkFirstBlockSet(t, 50_000) }
