@@ -14,7 +14,7 @@
 // Invariants:
 //   - Emit never blocks. A subscription whose reader is slow overflows, and its stream
 //     ends; others are not affected.
-//   - Rows are read only for kinds that have subscriptions.
+//   - Rows are read only for kinds that have subscriptions. One that has ended does not count, even before Close.
 //   - A subscription gets every event, or ends with an error. A short outage of Postgres or NATS only delays
 //     events. After a long outage, or when NATS has lost events, subscriptions end with ErrInterrupted.
 //   - A subscription and its copy of the ring are made under one lock, so that no event

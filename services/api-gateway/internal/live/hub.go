@@ -99,6 +99,12 @@ func (h *Hub) subscribe(size int, match func(Event) bool, of []Kind) *Subscripti
 func (h *Hub) remove(s *Subscription) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	h.unsubscribe(s)
+}
+
+// unsubscribe is called as soon as a subscription has ended. Its reader may close it much later, because it can be
+// waiting for a client that reads nothing.
+func (h *Hub) unsubscribe(s *Subscription) {
 	for k := range h.subs {
 		delete(h.subs[k], s)
 	}
@@ -115,7 +121,9 @@ func (h *Hub) Emit(e Event) {
 		h.ring = append(h.ring, u)
 	}
 	for s := range h.subs[e.Kind()] {
-		s.push(e)
+		if overflowed := s.push(e); overflowed {
+			h.unsubscribe(s)
+		}
 	}
 }
 
@@ -129,6 +137,7 @@ func (h *Hub) interrupt() {
 		}
 		for s := range h.subs[kind] {
 			s.interrupt()
+			h.unsubscribe(s)
 		}
 	}
 }
@@ -148,7 +157,7 @@ func (h *Hub) hasSubscribers(of ...Kind) bool {
 	return slices.ContainsFunc(of, func(k Kind) bool { return len(h.subs[k]) > 0 })
 }
 
-// Subscriptions returns the number of open subscriptions.
+// Subscriptions returns the number of subscriptions that still get events.
 func (h *Hub) Subscriptions() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -65,6 +65,17 @@ func TestSubscription_MatchesModel(t *testing.T) {
 	})
 }
 
+// The reader of such a subscription may be waiting for a client that reads nothing, and then cannot close it.
+func TestEmit_ForgetsSubscriptionThatOverflowed(t *testing.T) {
+	hub := live.New(live.Deps{})
+	sub := hub.Subscribe(1, nil, live.KindLayers, live.KindStatus)
+	defer sub.Close()
+	hub.Emit(live.Layer{Layer: 1})
+	require.Equal(t, 1, hub.Subscriptions())
+	hub.Emit(live.Layer{Layer: 2})
+	require.Zero(t, hub.Subscriptions())
+}
+
 func TestNext_WaitsForAnEvent(t *testing.T) {
 	hub := live.New(live.Deps{})
 	sub := hub.Subscribe(1, nil, live.KindStatus)

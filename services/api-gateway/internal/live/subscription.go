@@ -44,18 +44,16 @@ func (s *Subscription) Close() { s.hub.remove(s) }
 
 // push queues a matching event. If its kind then has more items than its limit, the subscription overflows for good,
 // and drops its queue. But the only queued event of a kind may have any size.
-func (s *Subscription) push(e Event) {
+func (s *Subscription) push(e Event) (overflowed bool) {
 	if s.match != nil && !s.match(e) {
-		return
+		return false
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.err != nil {
-		return
-	}
 	kind := e.Kind()
 	items := e.Items()
-	if s.queuedItems[kind] > 0 && s.queuedItems[kind]+items > s.limit[kind] {
+	overflowed = s.queuedItems[kind] > 0 && s.queuedItems[kind]+items > s.limit[kind]
+	if overflowed {
 		s.err = &Overflow{kind}
 		s.queue = nil
 		s.head = 0
@@ -64,15 +62,14 @@ func (s *Subscription) push(e Event) {
 		s.queue = append(s.queue, e)
 	}
 	s.ready.Notify()
+	return overflowed
 }
 
 // interrupt ends the subscription after the events that it has queued.
 func (s *Subscription) interrupt() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.err == nil {
-		s.err = ErrInterrupted
-	}
+	s.err = ErrInterrupted
 	s.ready.Notify()
 }
 
