@@ -57,6 +57,17 @@ func (r *farmResult) quietestLayer() time.Duration {
 
 func (r *farmResult) total() time.Duration { return medianOf(r, (*epochCost).total) }
 
+func (r *farmResult) busiestActivation() time.Duration {
+	return medianOf(r, (*epochCost).busiestActivation)
+}
+
+// proverAgainst returns the prover's CPU time as a multiple of that in another trial of Smeshery with as many
+// identities. That work is the same, so a ratio far from 1 shows that the speed of the machine has changed.
+func (r *farmResult) proverAgainst(other *farmResult) float64 {
+	prover := func(c *epochCost) time.Duration { return c.prover }
+	return medianOf(r, prover).Seconds() / medianOf(other, prover).Seconds()
+}
+
 func (r *farmResult) nodeMemory() float64 {
 	return medianOf(r, func(c *epochCost) float64 { return c.memory.node })
 }
@@ -115,19 +126,22 @@ func ratioTable(results []farmResult) string {
 // empty without split nodes.
 func replicaTable(results []farmResult) string {
 	var rows strings.Builder
-	first := make(map[int]time.Duration)
+	firstOfSize := make(map[int]*farmResult)
 	for _, r := range results {
 		if r.replicas == 0 {
 			continue
 		}
-		busiest := medianOf(&r, (*epochCost).busiestActivation)
-		first[r.identities] = cmp.Or(first[r.identities], busiest)
-		fmt.Fprintf(&rows, "| %s | %d | %s | %.0f %% |\n", countText(r.identities), r.replicas, durationText(busiest),
-			100*busiest.Seconds()/first[r.identities].Seconds())
+		first := cmp.Or(firstOfSize[r.identities], &r)
+		firstOfSize[r.identities] = first
+		busiest := r.busiestActivation()
+		fmt.Fprintf(&rows, "| %s | %d | %s | %.0f %% | %.2f |\n",
+			countText(r.identities), r.replicas, durationText(busiest),
+			100*busiest.Seconds()/first.busiestActivation().Seconds(), r.proverAgainst(first))
 	}
 	if rows.Len() == 0 {
 		return ""
 	}
 	return "\nThe replicas of activation, without verifying proofs:\n\n" +
-		"| identities | replicas | the busiest | against the first row |\n|---|---|---|---|\n" + rows.String()
+		"| identities | replicas | the busiest | against the first row | control: the prover |\n" +
+		"|---|---|---|---|---|\n" + rows.String()
 }
