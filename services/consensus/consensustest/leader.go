@@ -77,3 +77,16 @@ func (tx *transaction) Emit(_ context.Context, messages ...contract.Outgoing) er
 func (term) FeedEnds(context.Context) (db.FeedEnds, error) {
 	return db.FeedEnds{ATXs: math.MaxInt64, Malicious: math.MaxInt64, Blocks: math.MaxInt64}, nil
 }
+
+// AppliedEnds implements db.Tables. It reads the mark first, or a layer that is applied between the two reads would
+// look lost.
+func (t term) AppliedEnds(ctx context.Context) (ends db.AppliedEnds, err error) {
+	if ends.Marked, err = t.LastFollowed(ctx); err != nil {
+		return ends, err
+	}
+	last, isStarted, err := t.LastApplied(ctx)
+	if isStarted {
+		ends.InState = &last
+	}
+	return ends, err
+}

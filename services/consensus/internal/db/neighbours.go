@@ -83,3 +83,15 @@ type FeedEnds struct{ ATXs, Malicious, Blocks int64 }
 func (q queries) FeedEnds(ctx context.Context) (FeedEnds, error) {
 	return store.Query[FeedEnds](ctx, q, statement("feed_ends")).One()
 }
+
+// AppliedEnds has the last applied layer according to both services, at one moment.
+type AppliedEnds struct {
+	// Marked is the last layer that consensus has marked as applied; 0 if there is none.
+	Marked wire.LayerID
+	// InState is nil if the state has not been started.
+	InState *wire.LayerID
+}
+
+func (q queries) AppliedEnds(ctx context.Context) (AppliedEnds, error) {
+	return store.Query[AppliedEnds](ctx, q, statement("applied_ends")).One()
+}

@@ -23,6 +23,8 @@ type Tables interface {
 	State
 	// FeedEnds saves reading the feeds that have no new rows.
 	FeedEnds(ctx context.Context) (FeedEnds, error)
+	// AppliedEnds shows whether the state has lost layers.
+	AppliedEnds(ctx context.Context) (AppliedEnds, error)
 	// Write runs f in a transaction that fails if this process has lost its leadership. It may run f
 	// several times.
 	Write(ctx context.Context, f func(tx Queries) error) error

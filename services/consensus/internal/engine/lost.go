@@ -33,17 +33,11 @@ func (e *Engine) StateLost(ctx context.Context) (bool, error) {
 }
 
 func (e *Engine) readLost(ctx context.Context) (lost, error) {
-	// Read the mark first, or a layer that is applied between the two reads would look lost. A revert between them
-	// still does, but applyLost reads again under the processing lock.
-	marked, err := e.deps.DB.LastFollowed(ctx)
-	if err != nil {
+	ends, err := e.deps.DB.AppliedEnds(ctx)
+	if err != nil || ends.InState == nil {
 		return lost{first: 1}, err
 	}
-	last, ok, err := e.deps.DB.LastApplied(ctx)
-	if err != nil || !ok { // without a row the state has not been started
-		return lost{first: 1}, err
-	}
-	return lost{first: last + 1, last: marked}, nil
+	return lost{first: *ends.InState + 1, last: ends.Marked}, nil
 }
 
 // applyLost applies lost layers again, with the blocks that consensus's rows name, and

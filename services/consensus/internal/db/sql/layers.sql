@@ -16,6 +16,10 @@ LIMIT 1
 -- name: last_followed
 SELECT max(layer) FROM layers WHERE aggregated_hash IS NOT NULL
 
+-- name: applied_ends
+SELECT coalesce((SELECT max(layer) FROM layers WHERE aggregated_hash IS NOT NULL), 0) AS marked,
+	(SELECT max(layer) FROM state.layers) AS in_state
+
 -- name: last_processed
 SELECT coalesce(max(layer), 0) FROM layers WHERE processed
 
