@@ -2,6 +2,7 @@ package state_test
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -77,9 +78,9 @@ func (w *world) addATX(id wire.ATXID, publish wire.EpochID, node wire.NodeID, co
 // running is a started service.
 type running struct {
 	*state.Service
-	db   *store.DB
-	end  context.CancelFunc
-	done chan error
+	db *store.DB
+	// end stops the service, and returns the result of its Run. It may be called again.
+	end func() error
 }
 
 // start runs a service until stop or the end of the test, and waits until it is ready.
@@ -96,10 +97,16 @@ func (w *world) start(change ...func(*state.Config)) *running {
 	service, err := state.New(cfg, state.Deps{DB: db, Bus: w.connect(contract.StateService), Now: w.now})
 	require.NoError(w.tb, err)
 	ctx, cancel := context.WithCancel(context.Background())
-	r := &running{Service: service, db: db, end: cancel, done: make(chan error, 1)}
-	go func() { r.done <- service.Run(ctx) }()
-	w.tb.Cleanup(func() { cancel() })
-	require.Eventually(w.tb, func() bool { return service.Ready() == nil || len(r.done) > 0 }, 20*time.Second,
+	done := make(chan error, 1)
+	go func() { done <- service.Run(ctx) }()
+	r := &running{Service: service, db: db}
+	r.end = sync.OnceValue(func() error {
+		cancel()
+		return <-done
+	})
+	// The service must end before its connections are closed.
+	w.tb.Cleanup(func() { r.stop(w.tb) })
+	require.Eventually(w.tb, func() bool { return service.Ready() == nil || len(done) > 0 }, 20*time.Second,
 		5*time.Millisecond)
 	require.NoError(w.tb, service.Ready())
 	return r
@@ -107,8 +114,7 @@ func (w *world) start(change ...func(*state.Config)) *running {
 
 func (r *running) stop(tb testing.TB) {
 	tb.Helper()
-	r.end()
-	require.NoError(tb, <-r.done)
+	require.NoError(tb, r.end())
 	r.db.Close()
 }
 
