@@ -24,6 +24,8 @@ const (
 	readBackShare = 1.0 / 16
 	// fastestHardDisk tells the read rate of a disk that seeks from that of an SSD.
 	fastestHardDisk = 400e6
+	// mostSeeks is what the fastest hard disk makes in a second, with half a rotation at 15,000 rpm for each.
+	mostSeeks = 500
 )
 
 // Machine is a storage worker.
@@ -162,17 +164,20 @@ func (m *Model) CheckTime(checks []Check, share float64) time.Duration {
 	return duration(max(devices.longest(), cores.longest()))
 }
 
+// Seeks reports whether the device behaves like a hard disk. Its samples then do not show the speed of the core.
+func (c *Check) Seeks() bool {
+	return c.On.Rate < fastestHardDisk && c.SampleRate < mostSeeks
+}
+
 // secondsPerLabel divides the time of a sample between the core and the disk.
 func (c *Check) secondsPerLabel() (computing, seeking float64) {
 	computing = post.LabelSize / AssumedCoreLabels
-	seeks := c.On.Rate < fastestHardDisk
 	switch {
-	case c.SampleRate > 0 && seeks:
-		computing = min(computing, 1/c.SampleRate)
+	case c.SampleRate > 0 && c.Seeks():
 		return computing, 1/c.SampleRate - computing
 	case c.SampleRate > 0:
 		return 1 / c.SampleRate, 0
-	case seeks:
+	case c.Seeks():
 		return computing, assumedSeek
 	default:
 		return computing, 0

@@ -2,6 +2,7 @@ package emptying
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,7 +16,8 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-// The labels cost as much as mainnet's. No cycle gap opens during the test.
+// The labels cost as much as mainnet's. No cycle gap opens during the test. By default, new data would get its first
+// sample after a day.
 var costlyLabels = map[string]any{
 	"main": map[string]any{"layer-duration": "30s", "layers-per-epoch": 120, "tick-size": 1},
 	"poet": map[string]any{"phase-shift": "3000s", "cycle-gap": "150s", "grace-period": "60s"},
@@ -25,6 +27,7 @@ var costlyLabels = map[string]any{
 	"smeshing": map[string]any{"smeshing-opts": map[string]any{
 		"smeshing-opts-numunits": 1, "smeshing-opts-scrypt": map[string]any{"n": 8192},
 	}},
+	"smeshery": map[string]any{"post-check-interval": "1m"},
 }
 
 func TestDryRun_OfFillAndCheck(t *testing.T) {
@@ -43,8 +46,16 @@ func TestDryRun_OfFillAndCheck(t *testing.T) {
 	s.cli.Run("disk", "fill", "old:d1", "--units", "3", "--count", "1", "--yes")
 	s.awaitTasks(contract.PostInit)
 	s.compareWithDryRun(contract.PostInit, "disk", "fill", "old:d2", "--units", "4", "--count", "1", "--yes")
-	s.Await("the new data is proved and sampled", func() bool { return len(s.work().Queue) == 0 })
-	s.compareWithDryRun(contract.PostCheck, "identity", "check-data", "old-d2*", "--percent", "100")
+
+	check := []string{"identity", "check-data", "old-d2*", "--percent", "100"}
+	s.Await("a sample has shown the speed of the machine", func() bool { return s.isMeasured(check) })
+	s.compareWithDryRun(contract.PostCheck, check...)
+}
+
+// isMeasured reports whether the dry run of a command names no assumption.
+func (s *site) isMeasured(command []string) bool {
+	args := slices.Concat(command, []string{"--dry-run", "--data-dir", s.node.Dir})
+	return !strings.Contains(harness.Stdout(s.T, args...), "assumes")
 }
 
 // compareWithDryRun runs a command, and waits for its tasks.

@@ -81,6 +81,8 @@ func (v *FarmView) describeChecking(datasets []activation.Dataset, share float64
 		check := forecast.Check{On: h.deviceWithData(disk.row), Units: data.Units, SampleRate: speeds[data.Disk]}
 		if check.SampleRate == 0 {
 			h.assume("typical seeks and cores where no sample was timed")
+		} else if check.Seeks() {
+			h.assume("typical cores for hard disks")
 		}
 		checks = append(checks, check)
 	}

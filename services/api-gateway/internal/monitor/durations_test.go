@@ -71,6 +71,24 @@ func TestDryRun_OfACheckFollowsTheSamples(t *testing.T) {
 	require.InEpsilon(t, share*labelsPerDisk/200/3600, hoursIn(t, v.describeChecking(data, share, speeds)), 0.01)
 }
 
+// A dense check is bound by the core. Its speed is known only where a sample had no seeks.
+func TestDryRun_OfADenseCheckFollowsTheCore(t *testing.T) {
+	f, data := fullServer()
+	v := newFarmView(f)
+	const share, labelsPerDisk = 0.001, 19.8e12 / 16
+	const slowCore, seekingDisk = 1000, 200 // labels a second
+	describe := func(sampleRate float64) string {
+		speeds := make(map[string]float64)
+		for i := range f.disks {
+			speeds[f.disks[i].Name] = sampleRate
+		}
+		return v.describeChecking(data, share, speeds)
+	}
+	require.InEpsilon(t, share*labelsPerDisk/slowCore/3600, hoursIn(t, describe(slowCore)), 0.01)
+	require.NotContains(t, describe(slowCore), "assumes")
+	require.Contains(t, describe(seekingDisk), "That assumes typical cores for hard disks.")
+}
+
 func TestDryRun_OfAFillingNamesItsSpeed(t *testing.T) {
 	v := newFarmView(emptyDisks(1, 1, 20e12))
 	require.InEpsilon(t, 50, hoursIn(t, v.describeComputing("rack0", 18e12, 100e6)), 0.01)
