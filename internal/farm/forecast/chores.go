@@ -24,8 +24,8 @@ const (
 	readBackShare = 1.0 / 16
 	// fastestHardDisk tells the read rate of a disk that seeks from that of an SSD.
 	fastestHardDisk = 400e6
-	// mostSeeks is what the fastest hard disk makes in a second, with half a rotation at 15,000 rpm for each.
-	mostSeeks = 500
+	// maxSeeksPerSecond is the limit of a hard disk: each seek takes half a rotation, at up to 15,000 rpm.
+	maxSeeksPerSecond = 500
 )
 
 // Machine is a storage worker.
@@ -164,9 +164,10 @@ func (m *Model) CheckTime(checks []Check, share float64) time.Duration {
 	return duration(max(devices.longest(), cores.longest()))
 }
 
-// Seeks reports whether the device behaves like a hard disk. Its samples then do not show the speed of the core.
+// Seeks reports whether the device is taken for a hard disk, whose samples do not show the speed of the core. Without
+// a sample, its read rate alone decides.
 func (c *Check) Seeks() bool {
-	return c.On.Rate < fastestHardDisk && c.SampleRate < mostSeeks
+	return c.On.Rate < fastestHardDisk && c.SampleRate < maxSeeksPerSecond
 }
 
 // secondsPerLabel divides the time of a sample between the core and the disk.
