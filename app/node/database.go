@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -25,7 +26,7 @@ func (n *Node) prepareDatabase(ctx context.Context) (err error) {
 	if err := n.openDatabase(starting); err != nil {
 		return err
 	}
-	// A process with some services may start beside others of an older release.
+	// A process with some services cannot know whether the operator has stopped all others for an upgrade.
 	if ownsDatabase := n.database != nil || len(n.cfg.Targets) == 0; ownsDatabase && n.cfg.AdminURL != "" {
 		if err := store.Migrate(starting, n.cfg.AdminURL, Schemas()...); err != nil {
 			return n.cfg.flagError("--database-admin", n.cfg.DatabaseURL, err)
@@ -34,13 +35,9 @@ func (n *Node) prepareDatabase(ctx context.Context) (err error) {
 	if n.reader, err = store.Open(starting, store.Config{URL: n.url, ReadOnly: true}); err != nil {
 		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
 	}
-	// Services read each other's tables, so all schemas must be compatible.
-	newer, err := store.Newer(starting, n.reader, Schemas()...)
-	if err != nil {
+	// Services read each other's tables, so each process checks all schemas.
+	if err := store.CheckAll(starting, n.reader, Schemas()...); err != nil {
 		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
-	}
-	if len(newer) > 0 {
-		n.log.Info("database was migrated by a newer release that is compatible with this one", "schemas", newer)
 	}
 	if err := bulk.CheckComplete(starting, n.reader); err != nil {
 		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
@@ -53,6 +50,20 @@ func (n *Node) prepareDatabase(ctx context.Context) (err error) {
 		return n.skipPause(ctx)
 	}
 	return nil
+}
+
+// refuseNewerSchema checks a new connection of a service, and ends the node if the database was migrated while this
+// process had no connection. The service's own statements report all other errors.
+func (n *Node) refuseNewerSchema(ctx context.Context, conn store.Querier) error {
+	if n.database != nil {
+		return nil // no other process can open a private Postgres
+	}
+	err := store.CheckAll(ctx, conn, Schemas()...)
+	if !errors.Is(err, store.ErrSchemaTooNew) {
+		return nil
+	}
+	n.fail(err)
+	return err
 }
 
 // openDatabase starts a private Postgres, or waits for an external one that is starting.

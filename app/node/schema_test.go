@@ -1,10 +1,9 @@
 package node_test
 
 import (
-	"bytes"
 	"context"
-	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
@@ -16,36 +15,34 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// A process starts on a schema of a newer release only if that is compatible, even if the
-// schema belongs to another service.
+const nextMigration = `INSERT INTO activation.schema_version (part, version, name, sum, oldest)
+	SELECT part, max(version) + 1, 'next', '', 1 FROM activation.schema_version GROUP BY part`
+
+// A process refuses a newer schema, even that of another service. One that was cut off during the migration ends when
+// it connects again.
 func TestStart_NewerSchema(t *testing.T) {
 	t.Parallel()
 	url := storetest.URL(t, node.Schemas()...)
 	owner, err := pgx.Connect(t.Context(), url)
 	require.NoError(t, err)
 	defer func() { _ = owner.Close(context.Background()) }()
-	var log bytes.Buffer
-	start := func() error {
-		n, err := node.Start(t.Context(), node.Config{
-			DatabaseURL: storetest.Services(t, url),
-			Network:     network.Fastnet(), Targets: []string{contract.StateService},
-			Log: slog.New(slog.NewTextHandler(&log, nil)),
-		})
-		if err == nil {
-			n.Stop(t.Context())
-		}
-		return err
+	cfg := node.Config{
+		DatabaseURL: storetest.Services(t, url), Network: network.Fastnet(), Targets: []string{contract.StateService},
 	}
-	_, err = owner.Exec(t.Context(), `INSERT INTO activation.schema_version (part, version, name, sum, oldest)
-		SELECT part, max(version) + 1, 'next', '', 1 FROM activation.schema_version GROUP BY part`)
+	running, err := node.Start(t.Context(), cfg)
 	require.NoError(t, err)
-	require.NoError(t, start())
-	require.Equal(t, 1, bytes.Count(log.Bytes(), []byte("migrated by a newer release")), log.String())
-	require.Contains(t, log.String(), "schemas=[activation]")
+	defer running.Stop(t.Context())
 
-	_, err = owner.Exec(t.Context(), "UPDATE activation.schema_version SET oldest = version WHERE name = 'next'")
+	_, err = owner.Exec(t.Context(), nextMigration)
 	require.NoError(t, err)
-	require.ErrorIs(t, start(), store.ErrSchemaTooNew)
+	_, err = node.Start(t.Context(), cfg)
+	require.ErrorIs(t, err, store.ErrSchemaTooNew)
+
+	_, err = owner.Exec(t.Context(), `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+		WHERE datname = current_database() AND pid <> pg_backend_pid()`)
+	require.NoError(t, err)
+	require.Eventually(t, func() bool { return running.Err() != nil }, time.Minute, 20*time.Millisecond)
+	require.ErrorIs(t, running.Err(), store.ErrSchemaTooNew)
 }
 
 func TestStart_SomeServicesDoNotMigrate(t *testing.T) {

@@ -75,7 +75,9 @@ func (n *Node) run(ctx context.Context, m module) error {
 		database := n.watch.database()
 		replaced = database.replaced
 		conns := n.poolConfig(m, deps.registry)
-		conns.Admit = database.check
+		conns.Admit = func(ctx context.Context, conn store.Querier) error {
+			return cmp.Or(n.refuseNewerSchema(ctx, conn), database.check(ctx, conn))
+		}
 		if deps.db, err = store.Open(ctx, conns); err != nil {
 			return err
 		}

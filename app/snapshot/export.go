@@ -102,7 +102,7 @@ func export(ctx context.Context, url, path string, write writeFunc, progress Pro
 
 // openHistory counts the rows of a database. It refuses a history that is missing, pruned or partly imported.
 func openHistory(ctx context.Context, tx pgx.Tx) (*storedHistory, error) {
-	if _, err := store.Newer(ctx, tx, node.Schemas()...); err != nil {
+	if err := store.CheckAll(ctx, tx, node.Schemas()...); err != nil {
 		return nil, err
 	}
 	if err := bulk.CheckComplete(ctx, tx); err != nil {

@@ -56,7 +56,7 @@ func checkStopped(ctx context.Context, url string, private bool) error {
 		return err
 	}
 	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
-	if _, err := store.Newer(ctx, conn, node.Schemas()...); err != nil || private {
+	if err := store.CheckAll(ctx, conn, node.Schemas()...); err != nil || private {
 		return err // a private Postgres was not running, whatever leases a killed node has left
 	}
 	replicas, err := read.Replicas(ctx, conn)

@@ -30,7 +30,7 @@ func TestMigrate_WaitsUntilIncompatibleServicesHaveStopped(t *testing.T) {
 	require.NoError(t, err)
 	defer service.Close()
 
-	files["0002_drop.up.sql"] = &fstest.MapFile{Data: []byte("-- compatible from: 0002\nDROP TABLE thing")}
+	files["0002_drop.up.sql"] = &fstest.MapFile{Data: []byte("DROP TABLE thing")}
 	out := &operator{service: service}
 	require.NoError(t, migrateWhenStopped(t.Context(), out, url, []store.Schema{schema}))
 	require.Contains(t, out.read, "waiting: "+store.ErrServicesRunning.Error())

@@ -117,7 +117,7 @@ func probeDatabase(ctx context.Context, u *url.URL) error {
 		return err
 	}
 	defer db.Close()
-	if _, err := store.Newer(ctx, db, node.Schemas()...); err != nil {
+	if err := store.CheckAll(ctx, db, node.Schemas()...); err != nil {
 		return err
 	}
 	return bulk.CheckComplete(ctx, db)

@@ -27,12 +27,8 @@ func (s Schema) archiveTx(ctx context.Context, tx pgx.Tx, archive string, keep f
 		return err
 	}
 	// The kept tables must have the same version as the new ones.
-	newer, err := s.check(ctx, tx)
-	if err != nil {
+	if err := Check(ctx, tx, s); err != nil {
 		return err
-	}
-	if newer {
-		return ErrSchemaTooNew
 	}
 	if _, err := tx.Exec(ctx, "ALTER SCHEMA "+s.Name+" RENAME TO "+archive); err != nil {
 		return err

@@ -15,11 +15,8 @@
 // the leases), each with its own numbers. Services call Check at start, which fails if
 // migrations are missing.
 //
-// Rolling upgrades. Programs run with a newer schema, unless a migration has
-// "-- compatible from: 0010" as its first line: programs that do not know 0010 exit then.
-// Migrations that only add tables, indexes, or columns that are nullable or have a default do
-// not need that line. A migration that excludes the running release is refused while any service
-// is connected.
+// Upgrades. A program runs only on exactly its own migrations, and changes nothing in a database that has others.
+// A migration is refused while any service is connected.
 //
 // Locks. Services lock rows of their own tables. They use neither advisory locks, which every
 // login can take, nor LOCK TABLE: every login can hold ROW EXCLUSIVE on any table by preparing

@@ -27,7 +27,7 @@ func TestMigrate_ReaderBlocksNoWriter(t *testing.T) {
 	require.NoError(t, err)
 
 	files["0002_b.up.sql"] = &fstest.MapFile{Data: []byte("ALTER TABLE thing ADD m int")}
-	migrated, writer := make(chan error, 1), storetest.Open(t, url, schema.Name)
+	migrated, writer := make(chan error, 1), openService(t, url, store.Config{Schema: schema.Name, Probe: true})
 	go func() { migrated <- store.Migrate(ctx, url, schema) }()
 	require.Eventually(t, func() (waits bool) {
 		_ = writer.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_locks WHERE relation = 'thing'::regclass "+

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -69,7 +69,11 @@ func TestCheck_ComparesMigrations(t *testing.T) {
 	db := storetest.Open(t, url, "alpha")
 	require.NoError(t, store.Check(t.Context(), db, alpha))
 	require.ErrorIs(t, store.Check(t.Context(), db, alpha2), store.ErrSchemaTooOld)
-	require.NoError(t, store.Migrate(t.Context(), url, alpha2))
+	db.Close() // the server ends its sessions a moment later
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		assert.NoError(c, store.Migrate(t.Context(), url, alpha2))
+	}, time.Minute, 20*time.Millisecond)
+	db = storetest.Open(t, url, "alpha")
 
 	edited := schema("alpha", fstest.MapFS{
 		"0001_init.up.sql": file("CREATE TABLE other (id int)"), "0002_note.up.sql": second,
@@ -77,48 +81,32 @@ func TestCheck_ComparesMigrations(t *testing.T) {
 	require.ErrorIs(t, store.Check(t.Context(), db, edited), store.ErrMigrationEdited)
 }
 
-// releases has the schemas of four releases, each with one more migration. The third is
-// incompatible with the first.
-func releases() []store.Schema {
-	files := fstest.MapFS{}
-	var out []store.Schema
-	for i, f := range []*fstest.MapFile{
-		first, second,
-		file("-- compatible from: 0002\nALTER TABLE thing DROP COLUMN layer"),
-		file("CREATE TABLE history (n int)"),
-	} {
-		files[fmt.Sprintf("%04d_step.up.sql", i+1)] = f
-		out = append(out, schema("alpha", maps.Clone(files)))
+func TestCheck_RefusesEachNewerSchema(t *testing.T) {
+	t.Parallel()
+	withPart := alpha
+	withPart.Parts = append([]store.Part{{Name: "extra", Files: fstest.MapFS{"0001_a.up.sql": file("SELECT")}}},
+		alpha.Parts...)
+	for name, newer := range map[string]store.Schema{"a column": alpha2, "a part": withPart} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			url := storetest.URL(t, alpha, beta)
+			require.NoError(t, store.Migrate(t.Context(), url, newer))
+			require.ErrorIs(t, store.Migrate(t.Context(), url, beta2, alpha), store.ErrSchemaTooNew)
+			db := storetest.Open(t, url, "alpha")
+			require.ErrorIs(t, store.Check(t.Context(), db, alpha), store.ErrSchemaTooNew)
+			require.NoError(t, store.CheckAll(t.Context(), db, newer, beta), "the refused program has migrated nothing")
+			require.ErrorIs(t, store.CheckAll(t.Context(), db, newer), store.ErrSchemaTooNew, "beta is unknown")
+		})
 	}
-	out[3].AppendOnly = []string{"history"}
-	return out
 }
 
-func TestCheck_OlderPrograms(t *testing.T) {
+// Release 0.4.0 refuses a schema only if the column oldest names a migration that it lacks.
+func TestMigrate_ExcludesRelease040(t *testing.T) {
 	t.Parallel()
-	url, program := storetest.URL(t, beta), releases()
-	require.NoError(t, store.Migrate(t.Context(), url, program[0]))
-	db := storetest.Open(t, url, "alpha")
-
-	require.NoError(t, store.Migrate(t.Context(), url, program[1]))
-	newer, err := store.Newer(t.Context(), db, program[0], beta)
+	db := storetest.DB(t, alpha2)
+	oldest, err := store.Query[int](t.Context(), db, "SELECT oldest FROM schema_version ORDER BY version").All()
 	require.NoError(t, err)
-	require.Equal(t, []string{"alpha"}, newer)
-
-	require.NoError(t, store.Migrate(t.Context(), url, program[3]))
-	for _, check := range []func(store.Schema) error{
-		func(s store.Schema) error { return store.Check(t.Context(), db, s) },
-		func(s store.Schema) error { return store.Migrate(t.Context(), url, s) },
-	} {
-		require.ErrorIs(t, check(program[0]), store.ErrSchemaTooNew)
-		require.ErrorContains(t, check(program[0]),
-			"alpha is at 0004, compatible from 0002, and this program knows 0001")
-		for _, s := range program[1:] {
-			require.NoError(t, check(s))
-		}
-	}
-	_, err = db.Exec(t.Context(), "DELETE FROM history")
-	require.Equal(t, "42501", store.Code(err), "an older program does not change permissions")
+	require.Equal(t, []int{1, 2}, oldest)
 }
 
 func TestCheck_EmptyDatabase(t *testing.T) {
@@ -141,10 +129,6 @@ func TestMigrate_InvalidFiles(t *testing.T) {
 	gap := schema("alpha", fstest.MapFS{"0001_init.up.sql": first, "0003_gap.up.sql": second})
 	require.ErrorContains(t, store.Migrate(t.Context(), url, gap), "expected 0002")
 	require.ErrorContains(t, store.Migrate(t.Context(), url, schema("alpha", fstest.MapFS{})), "no NNNN")
-	for _, from := range []string{"0000", "0002"} {
-		wrong := schema("alpha", fstest.MapFS{"0001_init.up.sql": file("-- compatible from: " + from + "\nSELECT 1")})
-		require.ErrorContains(t, store.Migrate(t.Context(), url, wrong), "expected 0001 to 0001")
-	}
 	require.ErrorContains(t, store.Migrate(t.Context(), url, schema("Al;pha", nil)), "schema name")
 }
 

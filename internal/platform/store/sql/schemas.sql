@@ -18,4 +18,4 @@ WHERE c.relnamespace = $1::regnamespace AND p.pronamespace = $2::regnamespace
 
 -- name: insert_version
 INSERT INTO schema_version (part, version, name, sum, oldest)
-VALUES (@part, @version, @name, @sum, @oldest)
+VALUES (@part, @version, @name, @sum, @version)

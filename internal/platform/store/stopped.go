@@ -5,8 +5,6 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
-
-	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // checkMigratable checks all schemas before the first one is migrated, so that a refusal changes nothing.
@@ -28,7 +26,7 @@ func checkMigratable(ctx context.Context, conn *pgx.Conn, schemas []Schema) erro
 	return requireStopped(ctx, conn, schemas)
 }
 
-// excludeServicesTx keeps the services of all schemas away from an incompatible migration of s. Each process reads
+// excludeServicesTx keeps the services of all schemas away from a migration of s. Each process reads
 // schema_version when it starts. So it either is connected already, or waits for the lock and then refuses the schema.
 func (s Schema) excludeServicesTx(ctx context.Context, tx pgx.Tx, all []Schema) error {
 	needsStop, err := s.needsStop(ctx, tx)
@@ -41,34 +39,19 @@ func (s Schema) excludeServicesTx(ctx context.Context, tx pgx.Tx, all []Schema) 
 	return requireStopped(ctx, tx, all)
 }
 
-// needsStop reports whether a pending migration excludes the release that has migrated the schema last.
+// needsStop reports whether the schema exists, and lacks a migration.
 func (s Schema) needsStop(ctx context.Context, db Querier) (bool, error) {
 	exists, err := Query[bool](ctx, db, statement("has_version_table"), s.Name).One()
 	if err != nil || !exists {
 		return false, err
 	}
-	for _, part := range s.Parts {
-		c, err := part.compare(ctx, db, s.Name)
-		if err != nil {
-			return false, err
-		}
-		if len(c.pending) == 0 {
-			continue
-		}
-		applied := c.pending[0].version - 1
-		// A program must know this version to run after the last pending migration.
-		required := c.pending[len(c.pending)-1].oldest
-		if applied > 0 && applied < required { // no running release uses a part that is new
-			return true, nil
-		}
-	}
-	return false, nil
+	pending, err := s.pending(ctx, db)
+	return len(pending) > 0, err
 }
 
 // requireStopped returns ErrServicesRunning if any service has a session in the database.
 func requireStopped(ctx context.Context, db Querier, schemas []Schema) error {
-	names := slicesx.Map(schemas, func(s *Schema) string { return s.Name })
-	connected, err := Query[string](ctx, db, statement("connected_services"), names).All()
+	connected, err := Query[string](ctx, db, statement("connected_services"), namesOf(schemas)).All()
 	if err != nil {
 		return err
 	}

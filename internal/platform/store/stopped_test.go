@@ -13,10 +13,10 @@ import (
 )
 
 var (
-	beta2             = schema("beta", fstest.MapFS{"0001_init.up.sql": first, "0002_note.up.sql": second})
-	incompatibleAlpha = schema("alpha", fstest.MapFS{
+	beta2        = schema("beta", fstest.MapFS{"0001_init.up.sql": first, "0002_note.up.sql": second})
+	renamedAlpha = schema("alpha", fstest.MapFS{
 		"0001_init.up.sql":   first,
-		"0002_rename.up.sql": file("-- compatible from: 0002\nALTER TABLE thing RENAME layer TO epoch"),
+		"0002_rename.up.sql": file("ALTER TABLE thing RENAME layer TO epoch"),
 	})
 )
 
@@ -29,7 +29,7 @@ func openService(t *testing.T, url string, cfg store.Config) *store.DB {
 	return db
 }
 
-func TestMigrate_IncompatibleOnlyWithoutServices(t *testing.T) {
+func TestMigrate_OnlyWithoutServices(t *testing.T) {
 	t.Parallel()
 	for name, cfg := range map[string]store.Config{
 		"the schema's service":         {Schema: "alpha"},
@@ -42,24 +42,23 @@ func TestMigrate_IncompatibleOnlyWithoutServices(t *testing.T) {
 			service := openService(t, url, cfg)
 			probe := openService(t, url, store.Config{ReadOnly: true, Probe: true})
 
-			require.ErrorIs(t, store.Migrate(t.Context(), url, beta2, incompatibleAlpha), store.ErrServicesRunning)
-			migrated, err := store.Newer(t.Context(), service, alpha, beta)
-			require.NoError(t, err)
-			require.Empty(t, migrated)
+			require.ErrorIs(t, store.Migrate(t.Context(), url, beta2, renamedAlpha), store.ErrServicesRunning)
+			require.ErrorIs(t, store.Migrate(t.Context(), url, alpha, beta2), store.ErrServicesRunning, "it only adds")
+			require.NoError(t, store.CheckAll(t.Context(), service, alpha, beta))
 
 			service.Close() // the server ends its sessions a moment later
 			require.EventuallyWithT(t, func(c *assert.CollectT) {
-				assert.NoError(c, store.Migrate(t.Context(), url, beta2, incompatibleAlpha))
+				assert.NoError(c, store.Migrate(t.Context(), url, beta2, renamedAlpha))
 			}, time.Minute, 20*time.Millisecond)
 			require.ErrorIs(t, store.Check(t.Context(), probe, alpha), store.ErrSchemaTooNew)
 
 			openService(t, url, cfg)
-			require.NoError(t, store.Migrate(t.Context(), url, beta2, incompatibleAlpha), "nothing is pending")
+			require.NoError(t, store.Migrate(t.Context(), url, beta2, renamedAlpha), "nothing is pending")
 		})
 	}
 }
 
-func TestMigrate_IncompatibleNoticesAServiceThatStartsMeanwhile(t *testing.T) {
+func TestMigrate_NoticesAServiceThatStartsMeanwhile(t *testing.T) {
 	t.Parallel()
 	url := storetest.URL(t, alpha, beta)
 	owner, err := store.Connect(t.Context(), url)
@@ -70,7 +69,7 @@ func TestMigrate_IncompatibleNoticesAServiceThatStartsMeanwhile(t *testing.T) {
 	require.NoError(t, store.LockSchemasTx(t.Context(), delay))
 
 	result := make(chan error, 1)
-	go func() { result <- store.Migrate(t.Context(), url, incompatibleAlpha) }()
+	go func() { result <- store.Migrate(t.Context(), url, renamedAlpha) }()
 	require.Eventually(t, func() bool {
 		waits, err := store.Query[bool](t.Context(), delay, `SELECT EXISTS (
 			SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))`).One()

@@ -1,0 +1,2 @@
+-- This changes no table. Release 0.4.0 overlooks the parts and schemas that it does not know, but it has the part
+-- "lease" in the schema of each service that signs. So the row of this migration makes it refuse the database.
