@@ -46,6 +46,8 @@ type visitor struct {
 	client *http.Client
 	// tokenFile has the operator's token.
 	tokenFile string
+	// key is that of the last session. Like a browser, the visitor adds it to its actions.
+	key string
 }
 
 func visit(t testing.TB, g *gateway, c settings.Console, change ...func(*apigateway.Config)) *visitor {
@@ -65,12 +67,15 @@ func visit(t testing.TB, g *gateway, c settings.Console, change ...func(*apigate
 		}
 	}), &http.Client{
 		Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}, c.OperatorTokenFile}
+	}, c.OperatorTokenFile, ""}
 }
 
 // send takes "METHOD PATH [FORM]", and names and values of headers.
 func (v *visitor) send(line string, headers ...string) (*http.Response, string) {
 	parts := append(strings.Fields(line), "")
+	if v.key != "" && strings.HasPrefix(line, "POST /actions/") {
+		parts[2] = "credential=" + v.key + "&" + parts[2]
+	}
 	r, err := http.NewRequest(parts[0], "http://"+v.service.Addr(apigateway.Console).String()+parts[1],
 		strings.NewReader(parts[2]))
 	require.NoError(v.t, err)
@@ -84,6 +89,9 @@ func (v *visitor) send(line string, headers ...string) (*http.Response, string) 
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
 	require.NoError(v.t, err)
+	if _, key, found := strings.Cut(resp.Header.Get("Location"), "#session-key="); found {
+		v.key = key
+	}
 	return resp, string(body)
 }
 
@@ -269,7 +277,7 @@ func FuzzConsole_Addresses(f *testing.F) {
 	}
 	v := visit(f, nil, settings.Console{Auth: "forwarded"})
 	f.Fuzz(func(t *testing.T, path uint8, text string) {
-		resp, body := (&visitor{t, v.gateway, v.client, v.tokenFile}).send("GET " + paths[int(path)%len(paths)] +
+		resp, body := (&visitor{t, v.gateway, v.client, v.tokenFile, ""}).send("GET " + paths[int(path)%len(paths)] +
 			url.QueryEscape(text[:min(len(text), 1000)]))
 		require.Less(t, resp.StatusCode, 500, body)
 		require.NotContains(t, body, "<injected")

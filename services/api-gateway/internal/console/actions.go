@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"net/http"
@@ -55,6 +56,8 @@ func (c *Console) formOf(r *request) (form, error) {
 type formView struct {
 	form
 	Failure string
+	// LacksCredential is set if the last attempt had neither the key of the session nor the token.
+	LacksCredential bool
 	// Result is that of a preview, or has a secret that the audit must not show; nil if there is none.
 	Result *pb.Change
 	// AwaitsPreview is set while a form has nothing to confirm yet.
@@ -68,6 +71,7 @@ func (c *Console) actionPage(result *pb.Change, failure error) page {
 	return page{"action", "Confirm", "Actions", func(_ context.Context, r *request) (any, error) {
 		f, err := c.formOf(r)
 		view := formView{form: f, Failure: status.Convert(failure).Message()}
+		view.LacksCredential = errors.Is(failure, errNoCredential)
 		if failure == nil {
 			view.Result = result
 		}
@@ -100,6 +104,9 @@ func (c *Console) action(w http.ResponseWriter, r *request) {
 	c.write(w, f)
 }
 
+var errNoCredential = status.Error(codes.PermissionDenied,
+	"nothing was done: a cookie alone allows no action; enter the operator's token, or sign in again")
+
 // perform runs the action of a submitted form in the user's name, if the user is an operator.
 func (c *Console) perform(r *request) (*pb.Change, error) {
 	if !r.user.Operator() {
@@ -109,6 +116,10 @@ func (c *Console) perform(r *request) (*pb.Change, error) {
 	// A field that was dropped would have its default, such as all identities instead of one.
 	if err := r.ParseForm(); err != nil {
 		return nil, status.Errorf(codes.InvalidArgument, "form: %v", err)
+	}
+	if r.user.Session && !c.hasCredential(r.Request) {
+		c.refused.WithLabelValues("token").Inc()
+		return nil, errNoCredential
 	}
 	f, err := c.formOf(r)
 	if err != nil {

@@ -27,7 +27,7 @@ func FuzzGate_Session(f *testing.F) {
 	f.Add(cookie(operator, 100))
 	f.Add(cookie("a role without a token", 101))
 	f.Fuzz(func(t *testing.T, cookie string) {
-		s, ok := g.decode(cookie, now)
+		s, ok := g.decode(cookie, "", now)
 		require.Equal(t, valid[cookie] != "", ok)
 		require.True(t, !ok || s.role == valid[cookie])
 	})

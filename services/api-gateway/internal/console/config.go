@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/url"
 
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/loopback"
 )
 
 // How users authenticate.
@@ -54,7 +54,7 @@ func (c *Config) Validate() error {
 		return nil
 	case !c.readsWithoutSession():
 		return fmt.Errorf("console-auth is local, forwarded, session or proxy, not %q", c.Auth)
-	case !isLoopback(c.Listener):
+	case !loopback.Is(c.Listener):
 		return fmt.Errorf("console-listener: everyone who reaches %s could read the console; use a loopback address, "+
 			"--console-auth=session or --console-auth=proxy", c.Listener)
 	}
@@ -80,11 +80,4 @@ func (c *Config) proxies() (connlimit.Proxies, error) {
 		return nil, fmt.Errorf("console-proxies: %w", err)
 	}
 	return proxies, nil
-}
-
-// isLoopback reports whether host[:port] names this machine. It resolves no name: others control
-// their addresses.
-func isLoopback(hostport string) bool {
-	host := (&url.URL{Host: hostport}).Hostname()
-	return host == "localhost" || net.ParseIP(host).IsLoopback()
 }

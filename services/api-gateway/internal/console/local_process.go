@@ -11,20 +11,30 @@ import (
 	"github.com/prometheus/procfs"
 )
 
-// comesFromPureClient reports whether the process at the other end of a connection is known, and serves no TCP port.
-// Unless the node runs as root, Linux shows it only the processes of its own user, who can read the token anyway.
-func comesFromPureClient(conn net.Conn) bool {
+// localClient is the other end of a connection. It is the zero value if that is unknown.
+type localClient struct {
+	// user is the number of the socket's owner.
+	user string
+	// servesNobody is set if the process is known, and serves no TCP port. Unless the node runs as root, Linux shows
+	// it only the processes of its own user, who can read the token anyway.
+	servesNobody bool
+}
+
+func findClient(conn net.Conn) localClient {
 	sockets, err := tcpSockets()
 	if err != nil {
-		return false
+		return localClient{}
 	}
-	client, ok := otherEnd(sockets, conn)
+	socket, user, ok := otherEnd(sockets, conn)
 	if !ok {
-		return false
+		return localClient{}
 	}
-	files, ok := filesOfHolder(client)
+	files, ok := filesOfHolder(socket)
 	serving := servingSockets(sockets)
-	return ok && !slices.ContainsFunc(files, func(file string) bool { return serving[file] })
+	return localClient{
+		user:         strconv.FormatUint(user, 10),
+		servesNobody: ok && !slices.ContainsFunc(files, func(file string) bool { return serving[file] }),
+	}
 }
 
 // tcpSockets returns the sockets of all processes in our network namespace.
@@ -49,8 +59,8 @@ func tcpSockets() (procfs.NetTCP, error) {
 // socketName returns the name of a socket among the open files of a process.
 func socketName(inode uint64) string { return fmt.Sprintf("socket:[%d]", inode) }
 
-// otherEnd returns the name of the socket to which conn is connected.
-func otherEnd(sockets procfs.NetTCP, conn net.Conn) (name string, ok bool) {
+// otherEnd returns the name and the owner of the socket to which conn is connected.
+func otherEnd(sockets procfs.NetTCP, conn net.Conn) (name string, user uint64, ok bool) {
 	address := func(ip net.IP, port uint64) string {
 		return net.JoinHostPort(ip.String(), strconv.FormatUint(port, 10))
 	}
@@ -58,10 +68,10 @@ func otherEnd(sockets procfs.NetTCP, conn net.Conn) (name string, ok bool) {
 	theirs := conn.RemoteAddr().String()
 	for _, s := range sockets {
 		if address(s.LocalAddr, s.LocalPort) == theirs && address(s.RemAddr, s.RemPort) == ours {
-			return socketName(s.Inode), true
+			return socketName(s.Inode), s.UID, true
 		}
 	}
-	return "", false
+	return "", 0, false
 }
 
 // servingSockets returns the names of the listeners, and of the connections that they have accepted. The child of a

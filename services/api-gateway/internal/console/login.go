@@ -51,10 +51,13 @@ func (c *Console) login(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c.Log.Info("console session started", "role", role, "address", r.RemoteAddr)
-	s := session{role: role, id: rand.Text(), expires: time.Now().Add(sessionTTL)}
+	s := session{role: role, id: rand.Text(), expires: time.Now().Add(sessionTTL), client: c.Config.clientOf(r)}
 	g.setCookie(w, r, g.encode(s), sessionTTL)
 	if !localPath.MatchString(next) {
 		next = "/"
+	}
+	if role == operator {
+		next += "#session-key=" + g.key(s) // for session.js
 	}
 	http.Redirect(w, r, next, http.StatusSeeOther)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/loopback"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/tracing/listeners"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
@@ -129,7 +130,7 @@ func (c *Console) protect(next http.Handler) http.Handler {
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
 		h.Set("Cache-Control", "no-store")
 		switch {
-		case c.Config.readsWithoutSession() && !isLoopback(r.Host): // DNS rebinding
+		case c.Config.readsWithoutSession() && !loopback.Is(r.Host): // DNS rebinding
 			c.refused.WithLabelValues("host").Inc()
 			http.Error(w, "Open the console as localhost. Other names need --console-auth=session or proxy.",
 				http.StatusForbidden)

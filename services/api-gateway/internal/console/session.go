@@ -31,22 +31,37 @@ const (
 type session struct {
 	role, id string
 	expires  time.Time
+	// client is the user of this machine for whom alone the cookie is valid; empty if it is valid for all.
+	client string
 }
 
 // encode returns a cookie's value.
 func (g *gate) encode(s session) string {
 	text := fmt.Sprintf("%s.%s.%d", s.role, s.id, s.expires.UnixMicro())
-	return text + "." + g.sign(s.role, text)
+	return text + "." + g.sign(s.role, text+" "+s.client)
+}
+
+// key returns the secret that the actions of a session need. Only the reply to the sign-in has it, so a server on
+// another port of this host, to which the browser sends the cookie too, cannot learn it.
+func (g *gate) key(s session) string { return g.sign(s.role, "key "+s.id) }
+
+// hasCredential reports whether a submitted form has the key of the request's session, or the operator's token.
+func (c *Console) hasCredential(r *http.Request) bool {
+	g := c.currentGate()
+	credential := strings.TrimSpace(r.PostFormValue("credential"))
+	s, hasSession := c.sessionOf(r)
+	isKey := hasSession && hmac.Equal([]byte(credential), []byte(g.key(s)))
+	return isKey || g.roleOfToken(credential) == operator
 }
 
 // decode returns false for a cookie that is not valid.
-func (g *gate) decode(value string, now time.Time) (session, bool) {
+func (g *gate) decode(value, client string, now time.Time) (session, bool) {
 	parts := strings.SplitN(value, ".", 4)
 	if len(parts) < 4 {
 		return session{}, false
 	}
 	expires, err := strconv.ParseInt(parts[2], 10, 64)
-	s := session{role: parts[0], id: parts[1], expires: time.UnixMicro(expires)}
+	s := session{role: parts[0], id: parts[1], expires: time.UnixMicro(expires), client: client}
 	if err != nil || g.tokens[s.role] == "" {
 		return s, false
 	}
@@ -61,7 +76,7 @@ func (c *Console) sessionOf(r *http.Request) (session, bool) {
 	if err != nil {
 		return session{}, false
 	}
-	return g.decode(cookie.Value, time.Now())
+	return g.decode(cookie.Value, c.Config.clientOf(r), time.Now())
 }
 
 // endedCopy has the ended sessions for an outage of Postgres.
