@@ -115,6 +115,9 @@ func (h *Host) listen() error {
 	if err != nil {
 		return fmt.Errorf("listen address: %w", err)
 	}
+	if err := checkPortsFree(addresses); err != nil {
+		return err
+	}
 	relays, err := h.relayOptions()
 	if err != nil {
 		return err
