@@ -7,7 +7,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
-	"net/http/pprof"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/loopback"
 )
 
 // NewRegistry returns a registry for one instance of a service.
@@ -52,8 +53,8 @@ type Admin struct {
 	Alive func() error
 	// UntilGracefulShutdown returns the time until a stop costs least; optional.
 	UntilGracefulShutdown func() time.Duration
-	// Profiles enables /debug/pprof: clients can slow down the process and read parts of its
-	// memory.
+	// Profiles enables /debug/pprof for connections over loopback. Its clients can slow down the process and read
+	// its command line.
 	Profiles bool
 	// Log is for internal errors; optional.
 	Log *slog.Logger
@@ -72,11 +73,7 @@ func (a Admin) Handler() http.Handler {
 		mux.HandleFunc("GET /graceful-shutdown", a.awaitGracefulShutdown)
 	}
 	if a.Profiles {
-		mux.HandleFunc("GET /debug/pprof/", pprof.Index)
-		mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
-		mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
-		mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
-		mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
+		mux.Handle("GET /debug/pprof/", overLoopback(profiles()))
 	}
 	return mux
 }
@@ -121,8 +118,26 @@ type limitedListener interface {
 
 // Serve serves on a listener until ctx ends, and closes it. Running requests have two seconds
 // to complete.
-func (a Admin) Serve(ctx context.Context, l net.Listener) error {
-	server := &http.Server{Handler: a.Handler(), ReadHeaderTimeout: 5 * time.Second}
+func (a Admin) Serve(ctx context.Context, l net.Listener) error { return serve(ctx, l, a.Handler()) }
+
+// withoutNames refuses each host name but localhost. A web page could point its own name at this machine, and then let
+// the browser read the replies (DNS rebinding).
+func withoutNames(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		isIP := net.ParseIP((&url.URL{Host: r.Host}).Hostname()) != nil
+		if !isIP && !loopback.Is(r.Host) {
+			http.Error(w, "Use localhost or an IP address as the host.", http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+func serve(ctx context.Context, l net.Listener, handler http.Handler) error {
+	if loopback.Is(l.Addr().String()) {
+		handler = withoutNames(handler)
+	}
+	server := &http.Server{Handler: handler, ReadHeaderTimeout: 5 * time.Second}
 	if limited, ok := l.(limitedListener); ok {
 		server = limited.HTTP(server)
 	}

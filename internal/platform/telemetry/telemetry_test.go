@@ -74,10 +74,10 @@ func TestAdmin(t *testing.T) {
 	code, _ = get(t, base+"/debug/pprof/goroutine?debug=1")
 	require.Equal(t, http.StatusNotFound, code)
 	admin.Profiles = true
-	response := httptest.NewRecorder()
-	admin.Handler().ServeHTTP(response,
-		httptest.NewRequest(http.MethodGet, "/debug/pprof/goroutine?debug=1", http.NoBody))
-	require.Contains(t, response.Body.String(), "goroutine profile")
+	withProfiles := httptest.NewServer(admin.Handler())
+	defer withProfiles.Close()
+	_, body = get(t, withProfiles.URL+"/debug/pprof/goroutine?debug=1")
+	require.Contains(t, body, "goroutine profile")
 	code, _ = get(t, base+"/")
 	require.Equal(t, http.StatusNotFound, code)
 
