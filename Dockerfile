@@ -98,6 +98,7 @@ COPY --from=static-program /out /
 # and to docker exec.
 FROM smeshery-full AS standalone
 ENV SMESHERY_MAIN_DATA_FOLDER=/data/network \
+    SMESHERY_API_GRPC_PUBLIC_LISTENER=0.0.0.0:10092 \
     SMESHERY_CONSOLE_LISTENER=0.0.0.0:10088 \
     SMESHERY_CONSOLE_AUTH=forwarded \
     SMESHERY_METRICS_LISTENER=0.0.0.0:10090

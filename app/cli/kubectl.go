@@ -20,7 +20,7 @@ import (
 var podDataDir = "/data/node"
 
 // localFlags name files or other servers. In a pod they would give a user the credentials of that pod.
-var localFlags = []string{"data-dir", "config", "api", "ca-cert", "cert", "key", "total", "database"}
+var localFlags = []string{"data-dir", "network", "config", "api", "ca-cert", "cert", "key", "total", "database"}
 
 var errNotInKubectl = errors.New("not available through kubectl, which reaches only the node's API; " +
 	"run it with smeshery itself")

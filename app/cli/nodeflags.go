@@ -31,7 +31,7 @@ func withRunCommand(root *cobra.Command, args []string) ([]string, error) {
 		return append([]string{"run"}, args...), nil
 	}
 	return nil, command.Usagef("the command is missing; to start a node, use smeshery run, " +
-		"or add --config FILE or --preset NAME")
+		"or add --network FILE, --config FILE or --preset NAME")
 }
 
 // nodeFlags describes a command line that was read with the flags of a node.
@@ -57,7 +57,7 @@ func scanNodeFlags(args []string) (line nodeFlags) {
 		case "help", "help-all":
 			line.cannotStart = true
 			return nil
-		case "config", "preset":
+		case "network", "config", "preset":
 			line.namesNetwork = line.namesNetwork || value != ""
 		}
 		line.hasSettings = true

@@ -31,12 +31,12 @@ func TestRun_RefusesThePublicServersForAnotherNetwork(t *testing.T) {
 		dir := t.TempDir()
 		file, command := member(t, dir, preset, "demo"), commandsOf(t, "-d", dir)
 		before := logged(t, dir+"/network.json")
-		require.Contains(t, command(exitError, "config", "check"), "give the network's --config")
-		require.Contains(t, command(exitError, "run"), "give the network's --config")
+		require.Contains(t, command(exitError, "config", "check"), "give --network")
+		require.Contains(t, command(exitError, "run"), "give --network")
 		require.Equal(t, before, logged(t, dir+"/network.json"))
-		require.Contains(t, command(exitOK, "config", "check", "-c", file), "unsigned beacons")
-		require.NotContains(t, command(exitOK, "config", "check", "--bootstrap-url=", "--bootnodes=",
-			`--poet-servers=[{"address":"https://poet.example"}]`), "unsigned beacons")
+		command(exitOK, "config", "check", "-c", file)
+		command(exitOK, "config", "check", "--bootstrap-url=", "--bootnodes=",
+			`--poet-servers=[{"address":"https://poet.example"}]`)
 		commandsOf(t, "-d", t.TempDir())(exitOK, "config", "check", "-p", preset)
 	}
 	dir := t.TempDir()

@@ -256,7 +256,8 @@ func (c *checker) smeshing() {
 		// The data directory of a whole standalone network has a wallet.
 		hasWallet := c.Main.Standalone && len(c.Smeshery.Targets) == 0
 		if c.Smeshing.Start && !hasWallet {
-			c.add("smeshing.smeshing-coinbase", "smeshing enabled but no coinbase account provided")
+			c.add("smeshing.smeshing-coinbase", "smeshing enabled but no coinbase account provided; "+
+				"name the address that gets the rewards, such as one from smeshery wallet create --file FILE")
 		}
 		return
 	}

@@ -40,6 +40,7 @@ func (c *checker) listeners() {
 		"smeshery.poet-rpc-listener": s.PoET.ListenRPC, "smeshery.metrics-listener": s.MetricsListener,
 		"smeshery.console-listener": s.Console.Listener, "smeshery.bootstrap-listener": s.BootstrapListener,
 		"smeshery.worker-listener": s.WorkerListener, "smeshery.copy-listener": s.CopyListener,
+		"main.pprof-listener": c.Main.PprofListener,
 	} {
 		if text != "" && !listenable(text) {
 			c.add(path, "%q, expected an address such as 127.0.0.1:9092", text)

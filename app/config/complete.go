@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net"
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -119,10 +121,17 @@ func (c *Config) completeStandalone() {
 	if !c.set["smeshery.retain-epochs"] && c.Main.PruneInterval > 0 {
 		c.Smeshery.RetainEpochs = standaloneEpochs
 	}
+	if _, port, err := net.SplitHostPort(c.API.PublicListener); err == nil && !c.set["api.grpc-public-listener"] {
+		c.API.PublicListener = net.JoinHostPort("127.0.0.1", port)
+	}
 	c.completeLocalPoet()
 }
 
 func (c *Config) completePeers() {
+	// go-spacemesh would also listen at the preset's port, on all addresses, where another node may be.
+	if slices.ContainsFunc(c.listenInstead, func(address string) bool { return strings.Contains(address, "/tcp/") }) {
+		c.P2P.Listen = unique(c.listenInstead)
+	}
 	// A file replaces the whole map, but all protocols are served.
 	servers := maps.Clone(c.preset.Fetch.Servers)
 	maps.Copy(servers, c.Fetch.Servers)

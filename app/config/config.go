@@ -19,6 +19,12 @@ type Config struct {
 	preset Settings
 	// set has the paths that the file, the environment or a flag set.
 	set map[string]bool
+	// sources has the flag, the variable or the file that has set each of those paths last.
+	sources map[string]string
+	// hasFile is set if a file has any setting.
+	hasFile bool
+	// listenInstead has the addresses of --listen, if the only other ones are those of the preset.
+	listenInstead []string
 	// unknown are variables that name no setting: they belong to another program, or have a typo. The settings of a
 	// later go-spacemesh are among them.
 	unknown []string
@@ -31,9 +37,13 @@ type Config struct {
 // there is no such setting.
 func (c *Config) IsSet(path string) bool { return c.set[setting(path).Path] }
 
+// Source returns the flag, the environment variable or the file that has set a setting; empty if none has. It panics
+// if there is no such setting.
+func (c *Config) Source(path string) string { return c.sources[setting(path).Path] }
+
 // NamesNetwork reports whether someone has chosen the network, which is mainnet otherwise.
 func (c *Config) NamesNetwork() bool {
-	return c.named != "" || c.in.File != nil || c.set["genesis.genesis-time"] || c.Main.Standalone
+	return c.named != "" || c.hasFile || c.set["genesis.genesis-time"] || c.Main.Standalone
 }
 
 // Notes returns remarks about valid settings, such as those that have no effect.

@@ -6,8 +6,8 @@
 //	cfg.Main.LayerDuration
 //
 // Settings has a field for each setting. Its row in settings.tsv has its flag, its Kind, its help
-// and its one default in each network. The file overrides the defaults, the environment overrides
-// the file, and flags override the environment.
+// and its one default in each network. Each source overrides those before it: the defaults, the file of --network, the
+// file of --config, the environment, and flags.
 //
 // A path such as main.layer-duration names a setting, and a leaf is a path with its field. A preset is the defaults of
 // a network. A checker collects a Problem for each invalid setting. Pinned settings can never change in a data
@@ -17,7 +17,9 @@
 //   - Resolve reads files and flags exactly as go-spacemesh does, with the same libraries, so the
 //     texts of errors are the same. Check refuses a number that is read as another one.
 //   - A resolved configuration is complete: services receive its values unchanged, and do not ask
-//     whether one was set. So the file of Export resolves to the same configuration.
+//     whether one was set. So the values of Export resolve to the same configuration.
+//   - The author of a network's file cannot reach a member's keys. The file of --network has only parameters of the
+//     network, and a file of --config with a genesis has no sensitive setting.
 //   - A setting has an effect, or Ignored reports it.
 //   - Resume refuses what would reinterpret the history in a data directory, and nothing else.
 //

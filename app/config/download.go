@@ -19,31 +19,54 @@ import (
 const downloadTimeout = 20 * time.Second
 
 var (
-	errPlainHTTP = errors.New("expected https, because anyone on the way could change a file that comes over http")
-	errRedirects = errors.New("too many redirects")
-	errLocal     = errors.New("a downloaded file may only describe a network")
+	errPlainHTTP   = errors.New("expected https, because anyone on the way could change a file that comes over http")
+	errRedirects   = errors.New("too many redirects")
+	errTwoNetworks = errors.New("--network and the URL of --config both name a network; leave one out")
 )
 
 func isURL(path string) bool {
 	return strings.HasPrefix(path, "https://") || strings.HasPrefix(path, "http://")
 }
 
-// readFile reads the file, unless the input has its content. dirFlag reports that --data-dir was given.
-func (c *Config) readFile(dataDirIsFlag bool) (err error) {
+// readFiles reads the files whose content the input lacks. dataDirIsFlag reports that --data-dir was given.
+func (c *Config) readFiles(dataDirIsFlag bool) (err error) {
+	in := &c.in
+	if isURL(in.Path) {
+		if in.Network != "" && in.Network != in.Path {
+			return errTwoNetworks
+		}
+		in.Network = in.Path
+	}
 	switch {
-	case c.in.File != nil, c.in.Path == "" && c.in.Optional:
-	case isURL(c.in.Path):
-		c.in.File, err = c.readURL(dataDirIsFlag)
+	case in.NetworkFile != nil, in.Network == "":
+	case isURL(in.Network):
+		in.NetworkFile, err = c.readURL(dataDirIsFlag)
 	default:
-		c.in.File, err = os.ReadFile(c.in.Path)
+		in.NetworkFile, err = readBounded(in.Network)
 	}
 	if err != nil {
+		return fmt.Errorf("opening the network's file: %w", err)
+	}
+	needsNone := in.Path == "" && (in.Optional || in.Network != "")
+	if in.File != nil || needsNone || isURL(in.Path) {
+		return nil
+	}
+	if in.File, err = readBounded(in.Path); err != nil {
 		return fmt.Errorf("opening config file: %w", err)
 	}
 	return nil
 }
 
-// readURL returns the configuration file at a URL. It prefers the copy that SaveDownload has left in the data
+func readBounded(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, maxFile+1)) // parse refuses that size
+}
+
+// readURL returns the network's file at a URL. It prefers the copy that SaveDownload has left in the data
 // directory, so that a server can neither stop nor change a node later (ADR 0078).
 func (c *Config) readURL(dataDirIsFlag bool) ([]byte, error) {
 	dirs := c.in.Place.defaultDirs() // the file's preset selects one of them
@@ -60,20 +83,16 @@ func (c *Config) readURL(dataDirIsFlag bool) ([]byte, error) {
 			return raw, err
 		}
 	}
-	raw, err := c.in.download()
-	if err == nil {
-		err = checkPublic(Input{Path: c.in.Path, File: raw})
-	}
-	return raw, err
+	return c.in.download()
 }
 
 func (c *Config) copyIn(dir string) string {
-	return filepath.Join(dir, fmt.Sprintf("config-%.8x", sha256.Sum256([]byte(c.in.Path))))
+	return filepath.Join(dir, fmt.Sprintf("config-%.8x", sha256.Sum256([]byte(c.in.Network))))
 }
 
 // SaveDownload stores the file of a URL in the data directory, and returns its path; empty if there is no URL.
 func (c *Config) SaveDownload() (string, error) {
-	if !isURL(c.in.Path) {
+	if !isURL(c.in.Network) {
 		return "", nil
 	}
 	path := c.copyIn(c.Main.DataFolder)
@@ -83,11 +102,11 @@ func (c *Config) SaveDownload() (string, error) {
 	if err := os.MkdirAll(c.Main.DataFolder, 0o711); err != nil {
 		return "", err
 	}
-	return path, atomicfile.Replace(path, c.in.File, 0o600)
+	return path, atomicfile.Replace(path, c.in.NetworkFile, 0o600)
 }
 
 func (in *Input) download() ([]byte, error) {
-	request, err := http.NewRequestWithContext(context.Background(), http.MethodGet, in.Path, http.NoBody)
+	request, err := http.NewRequestWithContext(context.Background(), http.MethodGet, in.Network, http.NoBody)
 	if err != nil {
 		return nil, err
 	}
@@ -113,22 +132,6 @@ func checkRequest(r *http.Request, before []*http.Request) error {
 		return errPlainHTTP
 	case len(before) > 10:
 		return errRedirects
-	}
-	return nil
-}
-
-// checkPublic refuses a file that sets something of a single node, such as its coinbase, a path or a listener.
-func checkPublic(in Input) error {
-	c, _, err := read(in, table(), Presets())
-	if err != nil {
-		return err
-	}
-	for _, l := range c.leaves() {
-		isLocal := hasEffect(l) && !public(setting(l.path))
-		isGiven := c.set[l.path] || c.differsFromDefault(l)
-		if isLocal && isGiven {
-			return fmt.Errorf("%w, but this one sets %s; download it, read it, and give its path", errLocal, l.path)
-		}
 	}
 	return nil
 }

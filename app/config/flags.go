@@ -34,7 +34,7 @@ func (s Setting) Names() (name, short, other string) {
 // arguments to Resolve.
 func Flags() *pflag.FlagSet {
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
-	all := new(Config).flags(new(string))
+	all := new(Config).flags()
 	for name, other := range aliases {
 		f := *all.Lookup(other)
 		f.Name = name
@@ -47,12 +47,13 @@ func Flags() *pflag.FlagSet {
 
 // flags returns flags that set the configuration. When a flag of a list is parsed for the
 // first time it replaces the list, after that it appends, as in go-spacemesh.
-func (c *Config) flags(file *string) *pflag.FlagSet {
+func (c *Config) flags() *pflag.FlagSet {
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	set.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		return pflag.NormalizedName(cmp.Or(aliases[name], name))
 	})
-	set.StringVarP(file, "config", "c", *file, "")
+	set.StringVar(&c.in.Network, "network", c.in.Network, "")
+	set.StringVarP(&c.in.Path, "config", "c", c.in.Path, "")
 	for _, l := range c.leaves() {
 		if name := setting(l.path).Flag; name != "" {
 			declare(set, name, shorts[name], l.value.Addr().Interface())

@@ -56,6 +56,8 @@ func (c *Config) disabled(s Setting) bool {
 		return !c.Main.Metrics || c.Smeshery.MetricsListener != c.publicMetrics()
 	case strings.HasPrefix(s.Path, "smeshery.copy-"): // no other worker could read from this one
 		return c.Smeshery.NATS == "" && c.Smeshery.WorkerListener == ""
+	case s.Path == "main.pprof-listener":
+		return !c.Main.PprofServer
 	case s.Path == "p2p.autoscale-peers":
 		return c.P2P.DisableResourceManager
 	case s.Path == "p2p.p2p-metrics":

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math/big"
 	"net/http"
 	"path/filepath"
@@ -37,7 +38,12 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // Input has the sources of a configuration.
 type Input struct {
-	// Path or https URL of the file, unless --config names another. Empty for none, or with File.
+	// Network is the path or the https URL of a network's file, unless --network names another. It may be empty.
+	Network string
+	// NetworkFile is the content of that file, instead of a Network.
+	NetworkFile []byte
+	// Path of the file with the node's settings, unless --config names another. Empty for none, or with File.
+	// A URL stands for Network.
 	Path string
 	// File is the content of the file, instead of a Path.
 	File []byte
@@ -65,6 +71,9 @@ func Resolve(in Input) (*Config, []string, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := c.checkFiles(); err != nil {
+		return nil, nil, &Error{StageLoad, err}
+	}
 	if err := c.complete(); err != nil {
 		return nil, nil, &Error{StageLoad, err}
 	}
@@ -76,39 +85,47 @@ func read(in Input, rows []Setting, presets []string) (*Config, []string, error)
 	if in.Place == nil {
 		in.Place = machine()
 	}
-	c := &Config{in: in, set: make(map[string]bool)}
-	base := cmp.Or(in.Preset, network.MainnetName)
+	c := &Config{in: in, set: make(map[string]bool), sources: make(map[string]string)}
 	var err error
-	if c.Settings, err = defaults(rows, base, in.Place); err != nil {
+	if c.Settings, err = defaults(rows, c.presetName(), in.Place); err != nil {
 		return nil, nil, &Error{StageLoad, err}
 	}
-	// Flags are parsed twice: they name the file, and they override it.
-	flags := c.flags(&c.in.Path)
+	// Flags are parsed twice: they name the files, and they override them.
+	flags := c.flags()
 	if err := flags.Parse(in.Args); err != nil {
 		return nil, nil, &Error{StageFlags, err}
 	}
-	if err := c.readFile(flags.Changed("data-folder")); err != nil {
+	listen := slices.Clone(c.P2P.Listen)
+	if err := c.readFiles(flags.Changed("data-folder")); err != nil {
 		return nil, nil, &Error{StageLoad, err}
 	}
 	if err := c.load(rows, presets, flags.Changed("preset")); err != nil {
 		return nil, nil, &Error{StageLoad, err}
+	}
+	if flags.Changed("listen") && !c.set["p2p.listen"] {
+		c.listenInstead = listen
 	}
 	clearOwnLists(flags, rows)
 	if err := flags.Parse(in.Args); err != nil {
 		return nil, nil, &Error{StageFlags, err}
 	}
 	// Decoded again, because the file and flags have changed maps and lists in place.
-	if c.preset, err = defaults(rows, cmp.Or(c.named, base), in.Place); err != nil {
+	if c.preset, err = defaults(rows, c.presetName(), in.Place); err != nil {
 		return nil, nil, &Error{StageLoad, err}
 	}
 	c.Genesis.Time = c.Genesis.Time.UTC()
 	for _, s := range rows {
 		if s.Flag != "" && flags.Changed(s.Flag) {
+			name, _, _ := s.Names()
 			c.set[s.Path] = true
+			c.sources[s.Path] = "--" + name
 		}
 	}
 	return c, flags.Args(), nil
 }
+
+// presetName returns the name of the preset whose defaults apply.
+func (c *Config) presetName() string { return cmp.Or(c.named, c.in.Preset, network.MainnetName) }
 
 // clearOwnLists makes a flag of Smeshery replace the list of the preset or the file. When flags are parsed for the
 // second time they add to lists, which only go-spacemesh's flags must do.
@@ -123,33 +140,75 @@ func clearOwnLists(flags *pflag.FlagSet, rows []Setting) {
 	}
 }
 
-// load applies the preset, the file and the environment.
-func (c *Config) load(rows []Setting, presets []string, presetIsFlag bool) (err error) {
-	values := viper.New()
-	if c.in.File != nil {
-		if values, err = parse(c.in.File, filepath.Ext(c.in.Path)); err != nil {
-			return err
-		}
+// load applies the preset, the network's file, the node's file and the environment.
+func (c *Config) load(rows []Setting, presets []string, presetIsFlag bool) error {
+	shared, err := parseIfAny(c.in.NetworkFile, c.in.Network)
+	if err != nil {
+		return fmt.Errorf("--network %s: %w", c.in.Network, err)
 	}
-	c.environ(values)
-	name := values.GetString("preset")
+	own, err := parseIfAny(c.in.File, c.in.Path)
+	if err != nil {
+		return err
+	}
+	c.hasFile = len(shared.AllKeys())+len(own.AllKeys()) > 0
+	variables := c.environ(own)
+	name := own.GetString("preset")
 	if presetIsFlag {
 		name = c.Preset
 	}
-	c.named = name
-	if name != "" {
-		if !slices.Contains(presets, name) {
-			return fmt.Errorf("preset %s is not registered. select one from the options %v", name, presets)
-		}
-		if c.Settings, err = defaults(rows, name, c.in.Place); err != nil {
-			return err
-		}
+	ofNetwork := shared.GetString("preset")
+	c.named = cmp.Or(name, ofNetwork)
+	if ofNetwork != "" && c.named != ofNetwork {
+		return fmt.Errorf("the preset is %s, but the network of %s is based on %s; leave the preset out",
+			c.named, c.in.Network, ofNetwork)
 	}
-	if err := c.apply(values.AllSettings()); err != nil {
+	if err := c.usePreset(rows, presets); err != nil {
 		return err
 	}
-	c.findInexact("", valuesAsWritten(c.in.File, values), c.nested(func(leaf) bool { return true }))
+	if err := c.applyFile(c.in.Network, c.in.NetworkFile, shared); err != nil {
+		return fmt.Errorf("--network %s: %w", c.in.Network, err)
+	}
+	if err := c.applyFile(c.in.Path, c.in.File, own); err != nil {
+		return err
+	}
+	maps.Copy(c.sources, variables)
 	return nil
+}
+
+// usePreset replaces all settings by the defaults of the preset that the user has named, if any.
+func (c *Config) usePreset(rows []Setting, presets []string) (err error) {
+	if c.named == "" {
+		return nil
+	}
+	if !slices.Contains(presets, c.named) {
+		return fmt.Errorf("preset %s is not registered. select one from the options %v", c.named, presets)
+	}
+	c.Settings, err = defaults(rows, c.named, c.in.Place)
+	return err
+}
+
+// applyFile applies the parsed values of a file with that name and content.
+func (c *Config) applyFile(name string, raw []byte, values *viper.Viper) error {
+	if len(values.AllKeys()) == 0 {
+		return nil
+	}
+	paths, err := c.apply(values.AllSettings())
+	if err != nil {
+		return err
+	}
+	for _, path := range paths {
+		c.sources[path] = name
+	}
+	c.findInexact("", valuesAsWritten(raw, values), c.nested(func(leaf) bool { return true }))
+	return nil
+}
+
+// parseIfAny returns no values if there is no file.
+func parseIfAny(raw []byte, name string) (*viper.Viper, error) {
+	if raw == nil {
+		return viper.New(), nil
+	}
+	return parse(raw, filepath.Ext(name))
 }
 
 // maxFile is the most bytes of a configuration file.
@@ -176,10 +235,10 @@ func withoutBOM(raw []byte) *bytes.Reader {
 	return bytes.NewReader(bytes.TrimPrefix(raw, []byte("\ufeff")))
 }
 
-// apply applies the values of a file.
-func (c *Config) apply(values map[string]any) error {
+// apply applies the values of a file, and returns their paths.
+func (c *Config) apply(values map[string]any) ([]string, error) {
 	if err := refuseStrictFrom(values); err != nil {
-		return err
+		return nil, err
 	}
 	c.dropNewerSettings(values)
 	paths, err := decode(values, &c.Settings)
@@ -192,16 +251,17 @@ func (c *Config) apply(values map[string]any) error {
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("unmarshal config: %w", err)
+		return nil, fmt.Errorf("unmarshal config: %w", err)
 	}
 	for _, path := range paths {
 		c.set[path] = true
 	}
-	return nil
+	return paths, nil
 }
 
-// environ overrides the file with environment variables.
-func (c *Config) environ(v *viper.Viper) {
+// environ overrides the file with environment variables, and returns their names by the paths of their settings.
+func (c *Config) environ(v *viper.Viper) map[string]string {
+	names := make(map[string]string)
 	for _, entry := range c.in.Environ {
 		name, value, _ := strings.Cut(entry, "=")
 		if !strings.HasPrefix(name, "SMESHERY_") {
@@ -214,8 +274,10 @@ func (c *Config) environ(v *viper.Viper) {
 			c.unknown = append(c.unknown, "$"+name)
 		case value != "":
 			v.Set(table()[i].Path, value)
+			names[table()[i].Path] = "$" + name
 		}
 	}
+	return names
 }
 
 // valuesAsWritten returns the values of a file, with JSON's numbers as they are written.

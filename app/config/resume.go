@@ -69,7 +69,7 @@ func readSaved(file []byte) (*Config, error) {
 		return nil, err
 	}
 	saved := &Config{set: make(map[string]bool)}
-	if err := saved.apply(v.AllSettings()); err != nil {
+	if _, err := saved.apply(v.AllSettings()); err != nil {
 		return nil, err
 	}
 	if saved.Main.LayerDuration <= 0 || saved.Main.LayersPerEpoch == 0 {
@@ -137,6 +137,7 @@ func pinnedProblem(now, was leaf, set bool) Problem {
 func (r *resumption) restoreUnpinned() {
 	if r.Smeshing.Coinbase == "" {
 		r.Smeshing.Coinbase = r.saved.Smeshing.Coinbase
+		delete(r.sources, coinbasePath)
 	}
 	if !r.saved.Main.Standalone {
 		return

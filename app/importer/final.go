@@ -28,7 +28,7 @@ func (s *signed) finalATX(a *history.ATX, signature wire.EdSignature) error {
 func (p *Plan) CheckRestart(restored wire.LayerID) error {
 	for _, i := range p.Identities {
 		if gospacemesh.IsFinal(i.Last) && p.network.Epoch(restored) <= i.Last.PublishEpoch {
-			return fmt.Errorf("%s: the last ATX of %s: %w; name the file of the restarted network with --config",
+			return fmt.Errorf("%s: the last ATX of %s: %w; name the file of the restarted network with --network",
 				p.Dir, i.Name, gospacemesh.ErrFinal)
 		}
 	}

@@ -90,6 +90,8 @@ func quote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
+const smeshingFlags = " --smeshing-start --coinbase ADDRESS"
+
 // guide is Markdown that is also readable on a terminal.
 type guide struct {
 	strings.Builder
@@ -111,6 +113,8 @@ func (n *Network) Guide(dir string) string {
 	g := &guide{Network: n, from: dir}
 	fmt.Fprintf(g, "Publish %s. The directory %s is private: back it up, and keep it from other members.\n\n",
 		g.in(ConfigFile), g.in(KeysDir))
+	g.step("In the commands below, ADDRESS receives the rewards. If you have none, create a wallet and show its address:",
+		"smeshery wallet create --file wallet.json\n    smeshery wallet address --file wallet.json --hrp "+n.Params.HRP)
 	if len(n.vaults) > 0 {
 		fmt.Fprintf(g, "Give %s to the owners of the vaults. They cannot spend the coins without it.\n\n",
 			g.in(vaultsFile))
@@ -124,7 +128,9 @@ func (n *Network) Guide(dir string) string {
 	g.chart()
 	g.secondMachine()
 	g.step("A member joins with the public file and one command:",
-		"smeshery run --config "+ConfigFile+" --data-dir "+n.Name+"-node --smeshing-start")
+		"smeshery run --network "+ConfigFile+" --data-dir "+n.Name+"-node"+smeshingFlags)
+	g.step("In Kubernetes, a member needs only that file too:",
+		"helm install node deploy/helm/smeshery --set-file networkFile="+ConfigFile+" --set coinbase=ADDRESS")
 	if len(n.services.schedules()) > 0 {
 		g.step("To use the PoETs with other phases, a member also needs "+schedulesFile+", and adds:",
 			`--poet-schedules "$(cat `+schedulesFile+`)" --poet-schedule `+n.services.schedules()[0].Name)
@@ -138,13 +144,12 @@ func (n *Network) Guide(dir string) string {
 
 // run returns the start of the command for a process that has the port of a bootnode; of none if that is negative.
 func (g *guide) run(name string, bootnode int) string {
-	command := fmt.Sprintf("smeshery run --config %s --data-dir %s-%s", g.in(ConfigFile), g.Name, name)
+	command := fmt.Sprintf("smeshery run --network %s --data-dir %s-%s", g.in(ConfigFile), g.Name, name)
 	if bootnode < 0 {
 		return command
 	}
-	// The flag --listen would add to the default address.
 	if _, port, _ := net.SplitHostPort(g.services.Bootnodes[bootnode]); port != strconv.Itoa(bootnodePort) {
-		command = "SMESHERY_P2P_LISTEN=/ip4/0.0.0.0/tcp/" + port + " " + command
+		command += " --listen /ip4/0.0.0.0/tcp/" + port
 	}
 	return command
 }
@@ -168,7 +173,7 @@ func (g *guide) machine() {
 		server += " --checkpoint-file " + g.in(CheckpointFile)
 	}
 	g.step("Start the first node before all others. It is a bootnode, a PoET and the bootstrap server:",
-		g.run("first", 0)+" --smeshing-start", "--p2p-key-file "+quote(BootnodeKey(g.from, 0)), g.poetFlags(0), server)
+		g.run("first", 0)+smeshingFlags, "--p2p-key-file "+quote(BootnodeKey(g.from, 0)), g.poetFlags(0), server)
 	for i := 1; i < s.withoutSecond(len(s.Bootnodes)); i++ {
 		g.step("Start the bootnode "+s.Bootnodes[i]+":", g.run(bootnodeName(i), i),
 			"--p2p-bootnode --p2p-key-file "+quote(BootnodeKey(g.from, i)),
@@ -195,7 +200,7 @@ func (g *guide) secondMachine() {
 	}
 	bootnode := len(s.Bootnodes) - 1
 	g.step("Copy the network's directory to "+s.SecondHost+", and start the second node with services there:",
-		g.run(SecondPoET, bootnode)+" --smeshing-start", "--p2p-key-file "+quote(BootnodeKey(g.from, bootnode)),
+		g.run(SecondPoET, bootnode)+smeshingFlags, "--p2p-key-file "+quote(BootnodeKey(g.from, bootnode)),
 		g.poetFlags(len(s.PoETs)-1), "--bootstrap-listener "+listener(s.mirrors[0], bootstrapPort))
 }
 

@@ -151,7 +151,7 @@ func (n *Network) resolve() (err error) {
 	if n.public, _, err = n.cfg.Public(); err != nil {
 		return err
 	}
-	member, _, err := config.Resolve(config.Input{File: n.public})
+	member, _, err := config.Resolve(config.Input{NetworkFile: n.public, Network: ConfigFile})
 	if err != nil {
 		return fmt.Errorf("%s: %w", ConfigFile, err)
 	}

@@ -43,7 +43,7 @@ type oldNetwork struct {
 // maxAge keeps the times of a restarted network far from the overflow of a duration.
 const maxAge = 100 * 365 * 24 * time.Hour
 
-const describeNetwork = "name the configuration of its nodes with --config, or their --preset"
+const describeNetwork = "name its file with --network, the configuration of a node with --config, or its --preset"
 
 // prepareRestart completes the genesis of the old network. It stays as it is: it is in all signatures and data
 // directories, and it defines the layers in which vaults vest.

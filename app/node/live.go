@@ -16,8 +16,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	readactivation "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/connlimit"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -99,44 +97,6 @@ func live() []module {
 				})
 			}},
 	}
-}
-
-// adminConfig configures the server of metrics and health.
-type adminConfig struct {
-	// listener is empty if there is no such server.
-	listener string
-	profiles bool
-}
-
-func (c *Config) admin() adminConfig {
-	return adminConfig{c.Settings.Smeshery.MetricsListener, c.Settings.Main.PprofServer}
-}
-
-// serveAdmin starts the admin server of the process.
-func (n *Node) serveAdmin(ctx, running context.Context, metrics prometheus.Gatherer) error {
-	cfg := n.cfg.admin()
-	if cfg.listener == "" {
-		return nil
-	}
-	limits := n.cfg.Settings.Smeshery.Limits
-	listen := func(ctx context.Context, _, address string) (net.Listener, error) {
-		return connlimit.Listen(ctx, address, "admin", limits, connlimit.NewMetrics("smeshery_process", nil))
-	}
-	l, err := listen(ctx, "tcp", cfg.listener)
-	if err != nil {
-		return fmt.Errorf("cannot listen for metrics: %w", err)
-	}
-	n.admin = l.Addr()
-	admin := telemetry.Admin{
-		Metrics: metrics,
-		Ready:   make(map[string]func() error), Alive: n.alive, Profiles: cfg.profiles, Log: n.log,
-	}
-	admin.UntilGracefulShutdown = func() time.Duration { return n.cfg.Network.UntilGracefulShutdown(n.cfg.Now()) }
-	for _, m := range n.modules {
-		admin.Ready[m.name] = func() error { return n.ready(m.name) }
-	}
-	n.spawn(func() { n.supervisor.SuperviseListener(running, "admin server", l, listen, admin.Serve) })
-	return nil
 }
 
 // gatherer collects the metrics of the process and of the services that run at the time.

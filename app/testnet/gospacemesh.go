@@ -13,6 +13,7 @@ import (
 func (n *Node) forGoSpacemesh(all map[string]section) {
 	delete(all, "smeshery")
 	delete(all["api"], "publicservices")
+	all["api"]["grpc-post-listener"] = n.Post
 	all["p2p"]["p2p-reachability"] = "public"
 }
 

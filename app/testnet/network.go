@@ -153,8 +153,8 @@ func (n *Network) prepare(i int) (*Member, error) {
 		return nil, err
 	}
 	p := &process.Process{
-		Name: node.Name, Path: n.program, Args: []string{"run", "--config", file, "--data-dir", home},
-		Log: filepath.Join(home, "output.log"),
+		Name: node.Name, Path: n.program, Log: filepath.Join(home, "output.log"),
+		Args: []string{"run", "--network", n.Plan.PublicFile(), "--config", file, "--data-dir", home},
 	}
 	if node.GoSpacemesh {
 		p.Path = n.Plan.GoSpacemesh

@@ -84,6 +84,8 @@ type Options struct {
 	// Config is a configuration file for all nodes. It also replaces the settings of an existing
 	// network; empty changes nothing. With Checkpoint, it only describes the network to restart.
 	Config string
+	// Network is the file or the URL of a network whose parameters a new network gets; optional.
+	Network string
 	// GoSpacemesh is the path of that program. It runs every second node; empty is none.
 	GoSpacemesh string
 	// Checkpoint is a checkpoint or a state.sql of the network of Config, which is restarted; optional.
@@ -96,7 +98,7 @@ type Options struct {
 }
 
 func (o *Options) resolve() (*config.Config, error) {
-	cfg, _, err := config.Resolve(config.Input{Optional: true, Preset: o.Preset, Path: o.Config})
+	cfg, _, err := config.Resolve(config.Input{Optional: true, Preset: o.Preset, Network: o.Network, Path: o.Config})
 	return cfg, err
 }
 
@@ -223,7 +225,7 @@ func (p *Plan) PublicFile() string { return filepath.Join(p.launched(), launch.C
 func (p *Plan) readParams() error {
 	settings, err := p.settings(0)
 	if err == nil {
-		p.params, err = paramsOf(config.Input{File: settings})
+		p.params, err = paramsOf(config.Input{Network: p.PublicFile(), File: settings})
 	}
 	return err
 }

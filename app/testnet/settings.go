@@ -79,6 +79,9 @@ func (p *Plan) settings(i int) ([]byte, error) {
 			maps.Copy(out[name].(section), s)
 		}
 	}
+	if !p.Nodes[i].GoSpacemesh { // it gets the public file as --network
+		delete(out, "genesis")
+	}
 	return json.MarshalIndent(out, "", "  ")
 }
 
@@ -107,7 +110,7 @@ func (p *Plan) local(i int) map[string]section {
 	all := map[string]section{
 		"p2p": peers, "smeshery": smeshery,
 		"api": {
-			"grpc-public-listener": n.Public, "grpc-private-listener": n.Private, "grpc-post-listener": n.Post,
+			"grpc-public-listener": n.Public, "grpc-private-listener": n.Private,
 			"grpc-json-listener": n.JSON, "grpc-tls-listener": "",
 			// With the node's status, the table needs no credentials.
 			"publicservices": slices.Concat(config.Defaults().API.PublicServices, []string{apigateway.StatusAPI}),

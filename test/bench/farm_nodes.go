@@ -104,7 +104,10 @@ func (t *trial) writeConfig(own settings) error {
 		"api.grpc-public-listener":   "127.0.0.1:0", "api.grpc-private-listener": "127.0.0.1:0",
 		"api.grpc-post-listener": "127.0.0.1:0", "api.grpc-json-listener": "", "api.grpc-tls-listener": "",
 	})
-	return writeJSON(t.in(configFile), all.add(own))
+	if t.program == goSpacemesh {
+		return writeJSON(t.in(configFile), all.add(own))
+	}
+	return all.add(own).write(t.in)
 }
 
 // flatten returns the settings of a section of a configuration file.
@@ -143,7 +146,7 @@ func (t *trial) startGoSpacemesh(ctx context.Context) error {
 		return err
 	}
 	t.spawn(ctx, "node", t.GoSpacemesh, "--config", t.in(configFile), "--filelock", filepath.Join(home, "lock"))
-	flags, err := t.command(ctx, "post", "flags", "--config", t.hub.Plan.PublicFile(),
+	flags, err := t.command(ctx, "post", "flags", "--network", t.hub.Plan.PublicFile(),
 		"--smeshing-opts-proving-randomx-mode", t.provingMode())
 	if err != nil {
 		return err
@@ -249,7 +252,7 @@ func (t *trial) startServices(ctx context.Context, name string, flags ...string)
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"run", "--config", t.in(configFile), "--data-dir", t.in(name), "--metrics-listener", admin}
+	args := append(runCommand(t.in), "--data-dir", t.in(name), "--metrics-listener", admin)
 	p := t.spawn(ctx, name, t.Program, append(args, flags...)...)
 	p.admin = admin
 	t.Progress("%s started; its metrics and profiles are at http://%s", name, admin)

@@ -118,7 +118,7 @@ func serveOnce(dir string) http.HandlerFunc {
 func (r *run) recover(ctx context.Context, args ...string) error {
 	running, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	args = append([]string{"run", "--config", r.in(configFile), "--target", contract.StateService}, args...)
+	args = append(append(runCommand(r.in), "--target", contract.StateService), args...)
 	p := r.spawn(running, "recovery", fail, args...)
 	defer p.stop()
 	return poll(ctx, func() (bool, error) {

@@ -21,9 +21,10 @@ import (
 )
 
 const (
-	nodeDir    = "node"
-	configFile = "config.json"
-	natsConfig = "nats.conf"
+	nodeDir     = "node"
+	configFile  = "config.json"
+	networkFile = "shared.json"
+	natsConfig  = "nats.conf"
 	// patience limits each wait for the node. It is far above all targets.
 	patience = 15 * time.Minute
 )
@@ -217,7 +218,7 @@ func (s *session) configure(ctx context.Context, all settings) (err error) {
 	}
 	all["main.data-folder"] = s.run.in(nodeDir)
 	all["main.pprof-server"] = true
-	return writeJSON(s.run.in(configFile), all)
+	return all.write(s.run.in)
 }
 
 func (s *session) startServices(ctx context.Context, name string, services ...string) (*program, error) {
@@ -225,8 +226,8 @@ func (s *session) startServices(ctx context.Context, name string, services ...st
 	if err != nil {
 		return nil, err
 	}
-	p := s.run.spawn(ctx, name, s.fail, "run", "--config", s.run.in(configFile), "--name", name,
-		"--target", strings.Join(services, ","), "--metrics-listener", admin)
+	p := s.run.spawn(ctx, name, s.fail, append(runCommand(s.run.in), "--name", name,
+		"--target", strings.Join(services, ","), "--metrics-listener", admin)...)
 	p.admin = admin
 	s.programs = append(s.programs, p)
 	s.run.Progress("%s started; its metrics and profiles are at http://%s", name, admin)

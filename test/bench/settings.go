@@ -2,6 +2,7 @@ package bench
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -110,13 +111,43 @@ func (s settings) MarshalJSON() ([]byte, error) {
 	return json.Marshal(file)
 }
 
+// split returns the settings for --network, and those for --config, which must have no genesis.
+func (s settings) split() (shared, own settings) {
+	shared = make(settings)
+	own = make(settings)
+	for path, value := range s {
+		if strings.HasPrefix(path, "genesis.") {
+			shared[path] = value
+		} else {
+			own[path] = value
+		}
+	}
+	return shared, own
+}
+
+// write writes the two files of a Smeshery node. in returns the path for a name.
+func (s settings) write(in func(...string) string) error {
+	shared, own := s.split()
+	return errors.Join(writeJSON(in(networkFile), shared), writeJSON(in(configFile), own))
+}
+
+// runCommand returns the start of the command line for the files of write.
+func runCommand(in func(...string) string) []string {
+	return []string{"run", "--network", in(networkFile), "--config", in(configFile)}
+}
+
 // resolve returns the configuration as the node reads it.
 func (s settings) resolve() (*config.Config, error) {
-	file, err := json.Marshal(s)
+	shared, own := s.split()
+	sharedFile, err := json.Marshal(shared)
 	if err != nil {
 		return nil, err
 	}
-	cfg, _, err := config.Resolve(config.Input{File: file})
+	ownFile, err := json.Marshal(own)
+	if err != nil {
+		return nil, err
+	}
+	cfg, _, err := config.Resolve(config.Input{NetworkFile: sharedFile, File: ownFile})
 	if err != nil {
 		return nil, fmt.Errorf("settings of the node: %w", err)
 	}

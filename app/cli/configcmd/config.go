@@ -16,7 +16,7 @@ import (
 )
 
 const configText = `Reads the configuration as a node does: the defaults of --preset (-p; mainnet without
-it), overridden by the file of --config (-c), then by variables such as
+it), overridden by the files of --network and --config (-c), then by variables such as
 SMESHERY_MAIN_LAYER_DURATION, then by flags. The network of an existing data
 directory applies too. If nothing names a node or a network, that is the only one in the usual places.`
 
@@ -58,7 +58,6 @@ func configCheck(ui *terminal.UI, cfg *config.Config) error {
 	if err := cfg.CheckInherited(); err != nil && nodeconfig.IsWholeNode(cfg) {
 		return err
 	}
-	nodeconfig.NoteBootstrap(ui, cfg)
 	if err := node.Check(cfg); err != nil {
 		return err
 	}

@@ -35,7 +35,6 @@ type identityFlags struct {
 	set      *pflag.FlagSet
 	dir      *string
 	database *string
-	config   string
 	args     []string
 	asJSON   *bool
 }
@@ -57,11 +56,10 @@ func (f *identityFlags) withJSON() *identityFlags {
 	return f
 }
 
-// withArgs also sets args, config, and the default of --data-dir.
+// withArgs also sets args, and the default of --data-dir.
 func (f *identityFlags) withArgs(least, most int, run func(context.Context, []string) error) *cobra.Command {
 	f.command.PreRunE = func(_ *cobra.Command, args []string) error {
 		f.args = args
-		f.config = f.set.Lookup("config").Value.String()
 		return nodeconfig.FindDataDir(f.set)
 	}
 	return command.WithArgs(f.command, least, most, run)

@@ -144,7 +144,8 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 // nodeSettings returns the settings with which this node would start.
 func (f *identityFlags) nodeSettings(runFlags ...string) (*config.Config, error) {
 	cfg, _, err := config.Resolve(config.Input{
-		Path: f.config, Optional: true, Environ: os.Environ(), Args: append(runFlags, "--data-dir", *f.dir),
+		Optional: true, Environ: os.Environ(),
+		Args: slices.Concat(runFlags, nodeconfig.Files(f.set), []string{"--data-dir", *f.dir}),
 	})
 	if err != nil {
 		return nil, command.Usage(err)

@@ -43,8 +43,8 @@ const maxWorkerName = 40
 // packFlags are the flags of identity pack.
 type packFlags struct {
 	oldNodeFlags
-	manifest                 importer.Manifest
-	output, config, schedule string
+	manifest         importer.Manifest
+	output, schedule string
 }
 
 func identityPack(ui *terminal.UI) *cobra.Command {
@@ -57,7 +57,8 @@ func identityPack(ui *terminal.UI) *cobra.Command {
 	m := &p.manifest
 	asJSON := command.JSONFlag(set)
 	set.StringVar(&p.output, "out", "", "`file` to write; it has private keys")
-	set.StringVarP(&p.config, "config", "c", "", "configuration `file` of the old nodes")
+	set.StringP("config", "c", "", "configuration `file` of the old nodes")
+	nodeconfig.NetworkFlag(set)
 	set.StringVar(&p.schedule, "schedule", "",
 		"`name` of their PoET schedule on the new node, or auto; default is the one with their phase shift")
 	set.StringVar(&m.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
@@ -68,6 +69,7 @@ func identityPack(ui *terminal.UI) *cobra.Command {
 	p.add(set)
 	nodeconfig.Show(set, network.MainnetName, "disk")
 	return command.WithArgs(c, 1, command.Many, func(ctx context.Context, args []string) error {
+		p.runFlags = append(p.runFlags, nodeconfig.Files(set)...)
 		if err := p.check(); err != nil {
 			return err
 		}
@@ -111,7 +113,7 @@ func (p *packFlags) check() error {
 // run reads the old nodes, finds their disks, and shows what it has found. Then it writes the file, unless this is a
 // dry run or an old node still runs.
 func (p *packFlags) run(ctx context.Context, ui *terminal.UI, dirs []string) error {
-	cfg, _, err := config.Resolve(config.Input{Path: p.config, Optional: true, Environ: os.Environ(), Args: p.runFlags})
+	cfg, _, err := config.Resolve(config.Input{Optional: true, Environ: os.Environ(), Args: p.runFlags})
 	if err != nil {
 		return command.Usage(err)
 	}

@@ -1,7 +1,6 @@
 package identitycmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/database"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/importer"
@@ -43,10 +43,14 @@ func (f *identityFlags) params() (network.Params, error) {
 }
 
 func (f *identityFlags) settings() (*config.Config, error) {
-	path := cmp.Or(f.config, filepath.Join(*f.dir, datadir.NetworkFile))
-	cfg, _, err := config.Resolve(config.Input{Path: path, Args: []string{"--data-dir", *f.dir}})
+	files := nodeconfig.Files(f.set)
+	in := config.Input{Args: append(files, "--data-dir", *f.dir)}
+	if len(files) == 0 {
+		in.Path = filepath.Join(*f.dir, datadir.NetworkFile)
+	}
+	cfg, _, err := config.Resolve(in)
 	if err != nil {
-		return nil, fmt.Errorf("%w; name the network with --data-dir or --config", err)
+		return nil, fmt.Errorf("%w; name the network with --data-dir or --network", err)
 	}
 	return cfg, nil
 }

@@ -36,7 +36,7 @@ func New(ui *terminal.UI) *cobra.Command {
 			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
 			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +
 			"postgres://db/smeshery?passfile=FILE.\n\n" +
-			"With --config it also restores the checkpoint that the section recovery of that file names,\n" +
+			"With --network or --config it also restores the checkpoint that the section recovery names,\n" +
 			"unless the database has it already. All services must be stopped for that.\n\n" +
 			"--upgrade-postgres first converts a private Postgres to a newer major version. It needs the\n" +
 			"programs of both versions, and free space for a copy. The old database remains in postgres/data.old.\n\n" +
@@ -116,7 +116,7 @@ func (f *flags) migrate(ctx context.Context, ui *terminal.UI) error {
 		fmt.Fprintf(ui.Stdout, "schema %s is up to date\n", s.Name)
 	}
 	// It comes before the passwords, so that the services of a new node cannot log in earlier.
-	if err := restoreCheckpoint(ctx, ui, f.set.Lookup("config").Value.String(), *f.dir, url); err != nil {
+	if err := restoreCheckpoint(ctx, ui, nodeconfig.Files(f.set), *f.dir, url); err != nil {
 		return err
 	}
 	if f.passfile == "" {
@@ -164,18 +164,18 @@ func upgradePostgres(ctx context.Context, ui *terminal.UI, url, dir string) erro
 	return nil
 }
 
-// restoreCheckpoint restores the checkpoint of a configuration file. Without a file it does nothing.
-func restoreCheckpoint(ctx context.Context, ui *terminal.UI, file, dir, ownerURL string) error {
-	if file == "" {
+// restoreCheckpoint restores the checkpoint that the flags of some files lead to. Without a file it does nothing.
+func restoreCheckpoint(ctx context.Context, ui *terminal.UI, files []string, dir, ownerURL string) error {
+	if len(files) == 0 {
 		return nil
 	}
-	in := config.Input{Path: file}
+	in := config.Input{Args: files}
 	if dir != "" { // it may have the copy of a URL
-		in.Args = []string{"--data-dir", dir}
+		in.Args = append(in.Args, "--data-dir", dir)
 	}
 	cfg, _, err := config.Resolve(in)
 	if err != nil {
-		return fmt.Errorf("--config: %w", err)
+		return command.Usage(err)
 	}
 	return node.Recover(ctx, cfg, ownerURL, node.NewLog(ui.Stderr, cfg))
 }

@@ -28,8 +28,8 @@ const maxBootnodes = 50
 // launchFlags are the flags of network create.
 type launchFlags struct {
 	launch.Options
-	set                      *pflag.FlagSet
-	out, config, preset, hrp string
+	set                               *pflag.FlagSet
+	out, network, config, preset, hrp string
 	// settings are flags of a node.
 	settings  []string
 	bootnodes int
@@ -49,7 +49,8 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs.Func("genesis-time", "`TIME` of the first layer: such as 2030-01-02T15:00:00Z, or 10m from now (default 1h)",
 		f.setStart)
 	fs.StringVar(&f.preset, "preset", "", "`NAME` of the base parameters: mainnet (default), testnet or fastnet")
-	fs.StringVarP(&f.config, "config", "c", "", "`FILE` with more settings; for a restart, the file of the old network")
+	fs.StringVarP(&f.config, "config", "c", "", "`FILE` with more settings; for a restart, those of an old node")
+	fs.StringVar(&f.network, "network", "", "`FILE` or https URL of the network to restart")
 	f.declareSettings()
 	fs.Func("unit-size", "`SIZE` of a unit of PoST data, such as 64GiB", f.setUnitSize)
 	fs.Func("min-units", "`NUMBER` of units of the smallest identity", f.setting("post-min-numunits"))
@@ -127,7 +128,7 @@ func (f *launchFlags) validate() error {
 	case restart && slices.ContainsFunc(f.pinned, f.set.Changed):
 		return command.Usagef(
 			"--%s: a restarted network keeps this, because its history and its PoST data depend on it; "+
-				"name its configuration with --config", f.pinned[slices.IndexFunc(f.pinned, f.set.Changed)])
+				"name its file with --network", f.pinned[slices.IndexFunc(f.pinned, f.set.Changed)])
 	}
 	return nil
 }

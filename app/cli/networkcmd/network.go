@@ -119,7 +119,7 @@ func (f *launchFlags) create(ctx context.Context, ui *terminal.UI) (_ *launch.Ne
 
 // findOldConfig uses the configuration file beside the checkpoint, unless a flag names the network.
 func (f *launchFlags) findOldConfig(ui *terminal.UI) (err error) {
-	if f.set.Changed("config") || f.set.Changed("preset") {
+	if f.set.Changed("network") || f.set.Changed("config") || f.set.Changed("preset") {
 		return nil
 	}
 	if f.config, err = nodeconfig.FileIn(filepath.Dir(f.Checkpoint)); err != nil {
@@ -134,7 +134,7 @@ func (f *launchFlags) findOldConfig(ui *terminal.UI) (err error) {
 // resolve returns the settings of the preset, the file and the flags. The settings of a node in the environment are
 // ignored.
 func (f *launchFlags) resolve() (*config.Config, error) {
-	in := config.Input{Optional: true, Path: f.config, Args: f.settings}
+	in := config.Input{Optional: true, Network: f.network, Path: f.config, Args: f.settings}
 	if f.preset != "" && f.preset != network.MainnetName { // it must not override the preset of the file
 		in.Args = append([]string{"--preset", f.preset}, in.Args...)
 	}
@@ -149,7 +149,8 @@ func (f *launchFlags) resolve() (*config.Config, error) {
 		return nil, command.Usagef("a standalone network has no other members; use --preset fastnet")
 	}
 	if f.preset == network.MainnetName && cfg.Preset != "" {
-		return nil, command.Usagef("--preset is %s, but %s names the preset %s", f.preset, f.config, cfg.Preset)
+		return nil, command.Usagef("--preset is %s, but %s names the preset %s", f.preset,
+			cmp.Or(f.network, f.config), cfg.Preset)
 	}
 	return cfg, nil
 }

@@ -20,31 +20,29 @@ var PackageDir = "/var/lib/smeshery"
 // The help texts of the flags that name a node.
 const (
 	DataDirText    = "data `directory` of the node; default is the only one in the usual places"
-	ConfigFileText = "configuration `file` of the node, or its https URL"
+	ConfigFileText = "`file` with the settings of the node"
 )
 
 // DataDirFlag adds the flags that FindDataDir reads, and returns the value of --data-dir.
 func DataDirFlag(set *pflag.FlagSet) *string {
+	NetworkFlag(set)
 	set.StringP("config", "c", "", ConfigFileText)
 	return set.StringP("data-dir", "d", "", DataDirText)
 }
 
 // FindDataDir sets an empty --data-dir to the directory of Find. It refuses a directory of another network than
-// the network of --config or --preset.
+// the network of --network, --config or --preset.
 func FindDataDir(set *pflag.FlagSet) error {
 	flag := set.Lookup("data-dir")
 	givenDir := flag.Value.String()
 	if givenDir == "" && flag.Changed { // an unset variable must not select another node
 		return command.Usagef("--data-dir is empty")
 	}
-	namesNetwork := set.Changed("config") || set.Changed("preset")
+	namesNetwork := len(Files(set)) > 0 || set.Changed("preset")
 	if givenDir != "" && !namesNetwork {
 		return nil
 	}
-	args := Recorded(set)
-	if set.Changed("config") {
-		args = append(args, "--config", set.Lookup("config").Value.String())
-	}
+	args := append(Recorded(set), Files(set)...)
 	if givenDir != "" {
 		args = append(args, "--data-dir", givenDir)
 	}

@@ -40,7 +40,8 @@ func Command(
 	c := &cobra.Command{Use: use, Short: summary, Long: text}
 	var args []string
 	c.Flags().AddFlagSet(Record(&args))
-	c.Flag("config").Usage = "`FILE` with settings, as JSON, YAML or TOML; or the https URL of a network's file"
+	c.Flag("config").Usage = "`FILE` with the settings of this node, as JSON, YAML or TOML"
+	c.Flag("network").Usage = NetworkText
 	Show(c.Flags(), preset, "preset", "data-dir")
 	all := c.Flags().Bool("help-all", false, "list the flags of all settings")
 	CompletePresets(c)

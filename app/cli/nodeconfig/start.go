@@ -3,15 +3,12 @@ package nodeconfig
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io/fs"
 	"syscall"
 	"time"
 
-	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/node/datadir"
-	"github.com/smeshery/smeshery/internal/contract"
 )
 
 // IsWholeNode reports whether smeshery run owns the data directory, and with it the servers.
@@ -34,12 +31,4 @@ func AsStarted(cfg *config.Config) (*config.Config, error) {
 // OwnerURL returns the URL with which the schemas of an external Postgres are changed. It is empty for a private one.
 func OwnerURL(cfg *config.Config) string {
 	return cmp.Or(cfg.Smeshery.DatabaseAdmin, cfg.Smeshery.Database)
-}
-
-// NoteBootstrap warns if the node would trust the bootstrap server of a public network.
-func NoteBootstrap(ui *terminal.UI, cfg *config.Config) {
-	if cfg.UsesPublicBootstrap() && cfg.Runs(contract.ConsensusService) {
-		fmt.Fprintf(ui.Stderr, "note: this node accepts unsigned beacons from whoever now owns %s; "+
-			"give your network's --config, or set --bootstrap-url, which may be empty\n", cfg.Bootstrap.URL)
-	}
 }

@@ -80,7 +80,7 @@ type planFlags struct {
 	cores, k2powCores, hashRate, scanSpeed, gpus, gpuSpeed         *quantity
 	// all has those above, in the order of the output.
 	all       []*quantity
-	preset    string
+	network   string
 	schedules []string
 }
 
@@ -105,7 +105,8 @@ func newPlanFlags(set *pflag.FlagSet) *planFlags {
 	f.nonces = add("nonces", "", 0, 0, post.NumNonces, "nonces of a pass; 0 chooses them")
 	f.gpus = add("gpus", "", 8, 0, 1e5, "GPUs of the farm; with 0 the cores of the servers initialize")
 	f.gpuSpeed = add("gpu-speed", "B/s", 3.2e6, 1e3, 1e12, "labels that a GPU computes")
-	set.StringVarP(&f.preset, "preset", "p", network.MainnetName, "`name` of the network")
+	nodeconfig.NetworkFlag(set)
+	set.StringP("preset", "p", network.MainnetName, "`name` of the network, without --network")
 	set.StringSliceVar(&f.schedules, "schedule", nil,
 		"`[NAME=]PHASE/GAP` of each PoET schedule; default is as many as are needed, with the network's gap")
 	return f
@@ -135,10 +136,11 @@ func New(ui *terminal.UI) *cobra.Command {
 // plan reports whether the hardware proves in time with the given schedules. If none is given, it starts with the
 // network's schedule, adds schedules until a plan fits or the epoch is full, and reports each plan that it has tried.
 func (f *planFlags) plan(set *pflag.FlagSet) (*Report, error) {
-	n, err := network.Preset(f.preset)
+	n, err := nodeconfig.Params(set)
 	if err != nil {
-		return nil, fmt.Errorf("--preset: %w", err)
+		return nil, err
 	}
+	f.network = n.Name
 	if !set.Changed("units") {
 		f.units.value = min(f.units.value, uint64(n.Post.MaxNumUnits))
 	}

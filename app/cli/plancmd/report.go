@@ -69,7 +69,7 @@ func (s seconds) exact() string {
 func (f *planFlags) report(set *pflag.FlagSet, h *outlook.Hardware, tried []outlook.Plan) *Report {
 	plan := &tried[len(tried)-1]
 	r := &Report{
-		Network: f.preset, Identities: h.Servers * h.Disks * h.Identities, Bytes: plan.Bytes, LabelRate: h.LabelRate,
+		Network: f.network, Identities: h.Servers * h.Disks * h.Identities, Bytes: plan.Bytes, LabelRate: h.LabelRate,
 		Initializing: secondsOf(plan.Initializing), Fits: plan.Fits(), Schedules: gapsOf(plan), Fewer: []plannedGap{},
 	}
 	for _, q := range f.all {

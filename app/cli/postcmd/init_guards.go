@@ -7,7 +7,6 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/post/postdata"
-	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -39,6 +38,10 @@ func (f *initFlags) concerns(o *postdata.Options, unusual []string) ([]string, e
 		return nil, err
 	}
 	if !hasLabels {
+		if f.guessesNetwork() {
+			return nil, command.Usagef("new data is valid in only one network; name it with --network FILE|URL, " +
+				"or with --preset NAME, such as mainnet")
+		}
 		if o.MaxFileSize%post.LabelSize != 0 {
 			return nil, command.Usagef("--max-file-size: %d, expected a multiple of %d; other tools cannot prove "+
 				"such data", o.MaxFileSize, post.LabelSize)
@@ -52,11 +55,17 @@ func (f *initFlags) concerns(o *postdata.Options, unusual []string) ([]string, e
 	return append(unusual, loss), nil
 }
 
+// guessesNetwork reports whether nothing says which network the data is for. postcli is always for mainnet.
+func (f *initFlags) guessesNetwork() bool {
+	isNamed := f.isSet("network") || f.isSet("preset") || f.isSet("labels-per-unit")
+	return !isNamed && f.command.Name() != PostcliName
+}
+
 // unusualParameters describes the parameters that are not the parameters of the network.
 func (f *initFlags) unusualParameters(o *postdata.Options) (out []string) {
-	n, _ := network.Preset(*f.preset) // parse has checked it
+	n := &f.network
 	add := func(format string, args ...any) {
-		out = append(out, fmt.Sprintf("The network %s rejects this data: it requires %s.", *f.preset,
+		out = append(out, fmt.Sprintf("The network %s rejects this data: it requires %s.", n.Name,
 			fmt.Sprintf(format, args...)))
 	}
 	if o.NumUnits < n.Post.MinNumUnits || o.NumUnits > n.Post.MaxNumUnits {

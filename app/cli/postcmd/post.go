@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/post/postdata"
@@ -41,10 +42,12 @@ func New(ui *terminal.UI, runLine Runner) *cobra.Command {
 type postFlags struct {
 	command       *cobra.Command
 	set           *pflag.FlagSet
-	dir, preset   *string
+	dir           *string
 	labelsPerUnit *uint64
 	scryptN       *uint64
 	json          bool
+	// network is set by parse.
+	network network.Params
 }
 
 func (f *postFlags) jsonFlag() { f.set.BoolVar(&f.json, "json", false, "print the result as JSON") }
@@ -60,9 +63,10 @@ func newPostFlags(use, summary, text string) *postFlags {
 	c := &cobra.Command{Use: use, Short: summary, Long: text}
 	fs := c.Flags()
 	fs.SetNormalizeFunc(postcliNames)
+	nodeconfig.NetworkFlag(fs)
+	fs.String("preset", network.MainnetName, "`network` whose parameters to use without --network")
 	return &postFlags{
 		command: c, set: fs, dir: fs.String("dir", "", "`directory` of the PoST data"),
-		preset:        fs.String("preset", network.MainnetName, "`network` whose parameters to use"),
 		labelsPerUnit: fs.Uint64("labels-per-unit", 0, "`number` of labels per unit; default is the network's"),
 		scryptN:       fs.Uint64("scrypt-n", 0, "scrypt `N` of a label; default is the network's"),
 	}
@@ -87,11 +91,11 @@ func (f *postFlags) parse() (post.Params, error) {
 	if threads, _ := f.set.GetInt("threads"); threads < 0 { // some commands have none
 		return post.Params{}, command.Usagef("--threads: %d is negative", threads)
 	}
-	n, err := network.Preset(*f.preset)
-	if err != nil {
-		return post.Params{}, command.Usage(err)
+	var err error
+	if f.network, err = nodeconfig.Params(f.set); err != nil {
+		return post.Params{}, err
 	}
-	params := atx.PostParams(&n)
+	params := atx.PostParams(&f.network)
 	if *f.labelsPerUnit > 0 {
 		params.LabelsPerUnit = *f.labelsPerUnit
 	}
@@ -117,7 +121,7 @@ func (f *postFlags) cost(meta *post.Metadata, params *post.Params) (post.Scrypt,
 func checkCost(dir string, params *post.Params) error {
 	if meta, _ := postdata.LoadMetadata(postdata.At(dir)); meta != nil {
 		if cost, err := postdata.FindCost(postdata.At(dir), meta); err == nil && cost.N != params.Scrypt.N {
-			return fmt.Errorf("the labels in %s have scrypt N %d, not %d: set --preset or --scrypt-n",
+			return fmt.Errorf("the labels in %s have scrypt N %d, not %d: set --network, --preset or --scrypt-n",
 				dir, cost.N, params.Scrypt.N)
 		}
 	}

@@ -62,8 +62,8 @@ var postcliActions = []struct {
 	{flag: "printProviders", usage: "list the devices, as post providers", command: "providers", passed: "json"},
 	{flag: "printNumFiles", usage: "print the number of label files"},
 	{flag: "printConfig", usage: "print the parameters"},
-	{"verify", "verify the data, as post verify", "verify", "dir preset scrypt-n from-file to-file percent json"},
-	{"searchForNonce", "find a lost VRF nonce, as post nonce", "nonce", "dir preset scrypt-n from-file to-file"},
+	{"verify", "verify the data, as post verify", "verify", "dir network preset scrypt-n from-file to-file percent json"},
+	{"searchForNonce", "find a lost VRF nonce, as post nonce", "nonce", "dir network preset scrypt-n from-file to-file"},
 	{"reset", "delete labels and metadata, as post reset", "reset", "dir yes"},
 }
 
@@ -123,15 +123,18 @@ func (p *postcliFlags) run(ctx context.Context, ui *terminal.UI) error {
 	if err := p.initialize(ctx, ui, params); err != nil || !*p.prove {
 		return err
 	}
-	// This runs post prove, and passes on the four named flags.
-	return p.delegate(ctx, ui, "dir preset scrypt-n threads", "prove", "--nonces=16")
+	// This runs post prove, and passes on the named flags.
+	return p.delegate(ctx, ui, "dir network preset scrypt-n threads", "prove", "--nonces=16")
 }
 
 // delegate runs a command of post with the values that some flags have here.
 func (p *postcliFlags) delegate(ctx context.Context, ui *terminal.UI, passed string, words ...string) error {
 	args := append([]string{"post"}, words...)
 	for name := range strings.FieldsSeq(passed) {
-		args = append(args, "--"+name+"="+p.set.Lookup(name).Value.String())
+		namesNetwork := name == "network" || name == "preset"
+		if !namesNetwork || p.isSet(name) {
+			args = append(args, "--"+name+"="+p.set.Lookup(name).Value.String())
+		}
 	}
 	return command.ExitCode(p.runLine(ctx, ui, args))
 }

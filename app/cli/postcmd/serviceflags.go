@@ -17,8 +17,8 @@ import (
 )
 
 const postFlagsText = `Prints the flags that post-services need for a network, and the node's RandomX mode.
-The network is taken from --data-dir, --config or --preset. Without them it is taken from the only node in the usual
-places, or mainnet if there is none.`
+The network is taken from --data-dir, --network, --config or --preset. Without them it is taken from the only node in
+the usual places, or mainnet if there is none.`
 
 func postServiceFlags(ui *terminal.UI) *cobra.Command {
 	return nodeconfig.Command(ui, "flags", "print the flags that post-services need for a network", postFlagsText,
@@ -30,7 +30,7 @@ func printPostFlags(ui *terminal.UI, cfg *config.Config) error {
 	if cfg.IsSet("main.data-folder") {
 		var err error
 		if cfg, err = datadir.Resume(cfg, time.Now()); errors.Is(err, fs.ErrNotExist) {
-			err = fmt.Errorf("%w; use the node's configuration, with --config instead", err)
+			err = fmt.Errorf("%w; name the network with --network instead", err)
 		}
 		if err != nil {
 			return err

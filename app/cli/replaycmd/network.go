@@ -1,6 +1,7 @@
 package replaycmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,7 +19,7 @@ import (
 // the node's data directory. They are nil for a recording, or if nothing describes the
 // network.
 func (f *replayFlags) network(notice func(string, ...any)) (*network.Params, error) {
-	described := f.preset != "" || f.config != "" || !f.genesisTime.IsZero() || f.genesisExtra != ""
+	described := f.namesNetwork() || !f.genesisTime.IsZero() || f.genesisExtra != ""
 	info, _ := os.Stat(f.source)
 	isFile := info != nil && !info.IsDir()
 	if !described && !isFile {
@@ -52,9 +53,11 @@ func (f *replayFlags) network(notice func(string, ...any)) (*network.Params, err
 	return params, nil
 }
 
+func (f *replayFlags) namesNetwork() bool { return cmp.Or(f.networkFile, f.config, f.preset) != "" }
+
 // findConfig uses the configuration file in a directory, unless a flag names the network.
 func (f *replayFlags) findConfig(dir string, notice func(string, ...any)) (err error) {
-	if f.config != "" || f.preset != "" {
+	if f.namesNetwork() {
 		return nil
 	}
 	if f.config, err = nodeconfig.FileIn(dir); err != nil {
@@ -69,6 +72,9 @@ func (f *replayFlags) findConfig(dir string, notice func(string, ...any)) (err e
 // configured returns the parameters of the configuration file or preset. Without either it
 // returns the parameters of the public network with this genesis, or nil.
 func (f *replayFlags) configured(genesis network.Genesis) (*network.Params, error) {
+	if f.networkFile != "" {
+		return resolveParams(f.networkFile, config.Input{Network: f.networkFile, Path: f.config}, f.preset)
+	}
 	if f.config != "" {
 		return readNetwork(f.config, f.preset)
 	}
@@ -101,7 +107,11 @@ func readNetwork(path, preset string) (*network.Params, error) {
 		p, err := m.Params()
 		return &p, err
 	}
-	in := config.Input{File: raw}
+	return resolveParams(path, config.Input{Path: path, File: raw}, preset)
+}
+
+// resolveParams returns the parameters of an input whose file has that path.
+func resolveParams(path string, in config.Input, preset string) (*network.Params, error) {
 	if preset != "" {
 		in.Args = []string{"--preset", preset}
 	}

@@ -49,6 +49,7 @@ type replayFlags struct {
 	genesisTime       time.Time
 	genesisExtra      string
 	source            string
+	networkFile       string
 }
 
 func (f *replayFlags) declare(fs *pflag.FlagSet) {
@@ -60,6 +61,7 @@ func (f *replayFlags) declare(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.verbose, "verbose", false, "print the services' logs")
 	fs.StringVar(&f.preset,
 		"preset", "", "`NAME` of the network of a state.sql: mainnet, testnet, fastnet or standalone")
+	fs.StringVar(&f.networkFile, "network", "", nodeconfig.NetworkText)
 	fs.StringVarP(&f.config, "config", "c", "",
 		"configuration `FILE` of the state.sql's node, or a file in the format of a recording's manifest.json")
 	fs.Func("genesis-time", "genesis `TIME` of the network of a state.sql", func(text string) (err error) {

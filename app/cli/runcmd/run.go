@@ -21,7 +21,7 @@ import (
 )
 
 const runText = `Runs a node of a network with peers. A new data directory needs a network: name it with
---config or --preset. One process is the whole node, with a private Postgres and an embedded NATS server.
+--network or --preset. One process is the whole node, with a private Postgres and an embedded NATS server.
 
 With --nats and --database it runs some services of a node, and logs to stderr; prepare the database with
 smeshery node migrate. A PoET needs neither server, and post-worker runs only beside activation.
@@ -43,11 +43,12 @@ func New(ui *terminal.UI) *cobra.Command {
 	return c
 }
 
-// saveDownload lets a node whose --config is a URL start again without that server.
+// saveDownload lets a node whose --network is a URL start again without that server.
 func saveDownload(ui *terminal.UI, cfg *config.Config) error {
 	path, err := cfg.SaveDownload()
 	if err == nil && path != "" {
-		fmt.Fprintf(ui.Stderr, "note: each start reads --config from %s; delete that file to download it again\n", path)
+		fmt.Fprintf(ui.Stderr, "note: each start reads the network from %s; delete that file to download it again\n",
+			path)
 	}
 	return err
 }
@@ -64,7 +65,7 @@ func checkServers(cfg *config.Config) error {
 		return command.Usagef("--poet-listener is missing: the address at which identities register")
 	case separatePoet && cfg.Genesis.Time.IsZero():
 		return command.Usagef(
-			"--genesis-time is missing: the rounds of a PoET follow from it; use the network's --config")
+			"--genesis-time is missing: the rounds of a PoET follow from it; name the network with --network")
 	case separatePoet:
 		return nil
 	case only(contract.PostWorkerService) && strings.HasPrefix(own.NATS, workerport.Scheme):
@@ -90,8 +91,7 @@ func runServices(
 	}
 	if nodeconfig.IsWholeNode(cfg) {
 		if dir := cfg.Main.DataFolder; !cfg.NamesNetwork() && !datadir.Exists(dir) {
-			return command.Usagef("%s has no network yet; name one with --config FILE, --config URL or --preset NAME",
-				dir)
+			return command.Usagef("%s has no network yet; name one with --network FILE|URL or --preset NAME", dir)
 		}
 		return prepareNode(ctx, ui, cfg)
 	}
@@ -108,7 +108,6 @@ func runServices(
 	if err := saveDownload(ui, cfg); err != nil {
 		return err
 	}
-	nodeconfig.NoteBootstrap(ui, cfg)
 	log := node.NewLog(ui.Log(), cfg)
 	logWarnings(log, warnings)
 	group, background, ctx := actor.NewBackground(ctx)

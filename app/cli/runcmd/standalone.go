@@ -78,7 +78,6 @@ func prepareNode(ctx context.Context, ui *terminal.UI, cfg *config.Config) error
 	if err := saveDownload(ui, dir.Config); err != nil {
 		return err
 	}
-	nodeconfig.NoteBootstrap(ui, dir.Config)
 	ui.Warn(warnings)
 	err = runWhole(ctx, ui, dir, warnings)
 	for errors.Is(err, node.ErrPaused) {

@@ -25,7 +25,8 @@ func K2pow(ui *terminal.UI) *cobra.Command {
 		Long: "Solves the proofs of work that proofs of space need, for post-services and for post prove --k2pow.\n" +
 			"The RandomX dataset stays in memory between them.",
 	}
-	address := c.Flags().StringP("bind-address", "b", "0.0.0.0:3000", "`address` of the server")
+	address := c.Flags().StringP("bind-address", "b", "127.0.0.1:3000",
+		"`address` of the server, which has no authentication; 0.0.0.0:3000 serves other machines")
 	cores := c.Flags().Uint8("cores", 0, "`number` of cores to use; 0 is all")
 	mode := c.Flags().String("randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB")
 	large := c.Flags().Bool("randomx-large-pages", false, "use large pages if the system has some")

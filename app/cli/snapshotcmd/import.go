@@ -30,7 +30,7 @@ and may be an http or https URL. You trust its author: only the genesis, the cha
 hashes, the ids of all objects and a random sample of signatures are checked.
 
 The node must be stopped, and must have no history yet. Its keys and signing records are not
-changed. Name its network with the settings of smeshery run, such as --config or --preset.
+changed. Name its network with the settings of smeshery run, such as --network or --preset.
 
 If the import is interrupted or killed, the same command resumes it, and also the download. The
 node does not start until the import has finished.
@@ -80,7 +80,7 @@ func importSnapshot(
 		return err
 	}
 	if options.Network.Genesis.Time.IsZero() {
-		return command.Usagef("the genesis time is missing; name the network with --config, as for smeshery run")
+		return command.Usagef("the genesis time is missing; name the network with --network, as for smeshery run")
 	}
 	dir := cfg.Main.DataFolder
 	options.WorkDir = cmp.Or(options.WorkDir, dir)

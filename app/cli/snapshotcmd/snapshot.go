@@ -29,7 +29,7 @@ func snapshotNode(c *cobra.Command, database string) func() (*config.Config, err
 	var args []string
 	shown := map[string]string{
 		"data-dir": nodeconfig.DataDirText, "config": nodeconfig.ConfigFileText,
-		"preset": "`NAME` of the network", "database": database,
+		"network": nodeconfig.NetworkText, "preset": "`NAME` of the network", "database": database,
 	}
 	nodeconfig.Record(&args).VisitAll(func(s *pflag.Flag) {
 		s.Usage = shown[s.Name]

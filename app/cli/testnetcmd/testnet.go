@@ -37,8 +37,9 @@ func New(ui *terminal.UI) *cobra.Command {
 	preset := c.Flags().String("preset", "fastnet", "`name` of the parameters of a new network")
 	file := c.Flags().StringP("config", "c", "",
 		"`file` with settings for all nodes, instead of the settings of the last start")
+	networkFile := c.Flags().String("network", "", nodeconfig.NetworkText)
 	checkpoint := c.Flags().String("from-checkpoint", "",
-		"restart the network of --config from this checkpoint or state.sql `file`, with new identities")
+		"restart the network of --network from this checkpoint or state.sql `file`, with new identities")
 	nodeconfig.CompletePresets(c)
 	c.AddCommand(
 		testnetStatus(ui, dir), testnetCompare(ui, dir),
@@ -58,7 +59,8 @@ func New(ui *terminal.UI) *cobra.Command {
 			return command.Usagef("--identities: %d, expected 1 to %d", *identities, config.MaxIdentities)
 		}
 		o := testnet.Options{
-			Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file, Checkpoint: *checkpoint,
+			Preset: *preset, Nodes: *nodes, Identities: *identities, Network: *networkFile, Config: *file,
+			Checkpoint: *checkpoint,
 		}
 		return command.Finished(ui, runTestnet(ctx, ui, *dir, o))
 	})

@@ -58,7 +58,9 @@ func newWalletFlags(use, summary, text string) *walletFlags {
 }
 
 // namesNode reports whether a flag selects a data directory.
-func (f *walletFlags) namesNode() bool { return f.set.Changed("data-dir") || f.set.Changed("config") }
+func (f *walletFlags) namesNode() bool {
+	return f.set.Changed("data-dir") || len(nodeconfig.Files(f.set)) > 0
+}
 
 // path returns the path of the wallet that the flags select.
 func (f *walletFlags) path() (string, error) {

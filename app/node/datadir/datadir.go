@@ -189,13 +189,13 @@ func (p *preparation) checkGenesisTime(example time.Time, restores bool) error {
 	return config.Problems{{Path: "genesis.genesis-time", Text: text}}
 }
 
-// coinbase creates a wallet for the coinbase, if none is configured or saved. A node that is to have no identities
-// gets none: a later identity must wait for a coinbase, and not earn into a wallet that nobody backs up.
+// coinbase creates a wallet for a standalone network, if no coinbase is configured or saved. Other nodes get none:
+// their identities must wait for a coinbase, and not earn into a wallet that nobody backs up.
 func (p *preparation) coinbase() error {
 	if _, err := os.Stat(p.In(WalletFile)); err == nil {
 		p.Wallet = p.In(WalletFile)
 	}
-	if p.Config.Smeshing.Coinbase != "" || p.Config.Smeshery.Identities == 0 {
+	if p.Config.Smeshing.Coinbase != "" || !p.Config.Main.Standalone {
 		return nil
 	}
 	secrets, err := p.wallet()

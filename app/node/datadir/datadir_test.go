@@ -324,14 +324,15 @@ func TestPrepare_OnAFullDisk(t *testing.T) {
 	require.Len(t, prepare(t, dir, "--identities", "4").Identities, 4)
 }
 
-func TestPrepare_NodeWithoutIdentitiesGetsNoWallet(t *testing.T) {
+func TestPrepare_NodeWithPeersGetsNoWallet(t *testing.T) {
 	dir := t.TempDir()
-	for range 2 {
-		d := prepare(t, dir, "--preset", "testnet", "--identities", "0")
-		require.Empty(t, d.Config.Smeshing.Coinbase)
-		require.NoFileExists(t, d.In(datadir.WalletFile))
-	}
-	later := prepare(t, dir)
-	require.FileExists(t, later.Wallet)
-	require.Equal(t, later.Coinbase, prepare(t, dir, "--identities", "0").Coinbase)
+	d := prepare(t, dir, "--preset", "testnet")
+	require.Empty(t, d.Config.Smeshing.Coinbase)
+	_, err := datadir.Prepare(resolve(t, dir, "--smeshing-start"), now, rand.Reader)
+	require.ErrorContains(t, err, "smeshing.smeshing-coinbase")
+	require.NoFileExists(t, d.In(datadir.WalletFile))
+
+	const coinbase = "stest1qqqqqqxq3nddx2xwn4xv3g2d528y47386lpjd8qk344s7"
+	prepare(t, dir, "--smeshing-start", "--coinbase", coinbase)
+	require.Equal(t, coinbase, prepare(t, dir, "--smeshing-start").Config.Smeshing.Coinbase)
 }

@@ -65,6 +65,8 @@ func (w *world) configureAs(path string) {
 		delete(settings, "smeshing") // its coinbase is of another network
 		require.NoError(w.t, json.Unmarshal(raw, &settings))
 	}
+	w.file(networkFile, []byte(`{"genesis": `+string(settings["genesis"])+"}"))
+	delete(settings, "genesis")
 	raw, err := json.Marshal(settings)
 	require.NoError(w.t, err)
 	w.file("config.json", raw)

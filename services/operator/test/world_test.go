@@ -176,19 +176,23 @@ func (w *world) startScheduler() {
 	w.remove(pod)
 }
 
+const networkFile = "genesis-of-network.json"
+
 // configure writes the settings of a standalone network; more are further sections.
 func (w *world) configure(genesis time.Time, more string) {
-	w.config = w.file("config.json", fmt.Appendf(nil, `{"preset": "standalone", "genesis": {"genesis-time": %q}, %s
+	w.file(networkFile, fmt.Appendf(nil, `{"genesis": {"genesis-time": %q}}`, genesis.UTC().Format(time.RFC3339)))
+	w.config = w.file("config.json", fmt.Appendf(nil, `{"preset": "standalone", %s
 		"smeshing": {"smeshing-coinbase": "standalone1qqqqqqp3qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqvqtwcg"},
 		"smeshery": {"database": %q, "nats": %q, "nats-credentials": %q, "metrics-listener": "127.0.0.1:0",
 			"key-transfer-secret-file": %q}}`,
-		genesis.UTC().Format(time.RFC3339), more, w.database, w.nats.URL, w.nats.Credentials, w.dir+"/key-transfer"))
+		more, w.database, w.nats.URL, w.nats.Credentials, w.dir+"/key-transfer"))
 }
 
 // startServices starts a process of the node with a data directory of that name.
 func (w *world) startServices(targets, dir string, flags ...string) *process {
 	return w.start(bin+"smeshery", append([]string{
-		"run", "--config", w.config, "--target", targets, "--data-dir", filepath.Join(w.dir, dir),
+		"run", "--network", filepath.Join(w.dir, networkFile), "--config", w.config,
+		"--target", targets, "--data-dir", filepath.Join(w.dir, dir),
 	}, flags...)...)
 }
 

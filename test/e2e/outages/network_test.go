@@ -98,7 +98,6 @@ func (n *launched) start(name string, units int, flags ...string) *harness.Node 
 		"--smeshing-opts-numunits", fmt.Sprint(units), "--smeshing-opts-proving-randomx-mode", "light",
 		"--smeshing-opts-proving-nonces", "16",
 	}, flags)
-	node.Env = []string{"SMESHERY_P2P_LISTEN=/ip4/127.0.0.1/tcp/0"} // the default has the port of the first bootnode
 	node.Start()
 	return node
 }

@@ -29,7 +29,7 @@ var untested = []string{
 	// It would wait for two more epochs. make kind waits for the rewards of identities that are made in the same way.
 	"farm: kubectl smeshery --release mine reward summary",
 	// It needs a GPU and a terabyte.
-	"joining: bin/smeshery run --config config.json --data-dir ~/.local/share/smeshery/node --smeshing-start " +
+	"joining: bin/smeshery run --network config.json --data-dir ~/.local/share/smeshery/node --smeshing-start " +
 		"--coinbase YOUR-ADDRESS \\",
 }
 

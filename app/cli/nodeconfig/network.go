@@ -1,0 +1,54 @@
+package nodeconfig
+
+import (
+	"fmt"
+
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// NetworkText is the help text of --network.
+const NetworkText = "`FILE` or https URL with the parameters of the network"
+
+// Files returns the flags --network and --config, as far as they are given.
+func Files(set *pflag.FlagSet) (args []string) {
+	for _, name := range []string{"network", "config"} {
+		if f := set.Lookup(name); f != nil && f.Value.String() != "" {
+			args = append(args, "--"+name+"="+f.Value.String())
+		}
+	}
+	return args
+}
+
+// NetworkFlag adds --network to a command that needs only the parameters of a network, and that has --preset.
+func NetworkFlag(set *pflag.FlagSet) { set.String("network", "", NetworkText) }
+
+// Params returns the parameters of --network, or without it those of --preset.
+func Params(set *pflag.FlagSet) (network.Params, error) {
+	preset := set.Lookup("preset")
+	file := set.Lookup("network")
+	if !file.Changed {
+		params, err := network.Preset(preset.Value.String())
+		if err != nil {
+			return params, command.Usage(fmt.Errorf("--preset: %w", err))
+		}
+		return params, nil
+	}
+	if file.Value.String() == "" { // an unset variable must not select mainnet
+		return network.Params{}, command.Usagef("--network is empty")
+	}
+	in := config.Input{Network: file.Value.String()}
+	if preset.Changed {
+		in.Args = []string{"--preset", preset.Value.String()}
+	}
+	cfg, _, err := config.Resolve(in)
+	if err != nil {
+		return network.Params{}, command.Usage(err)
+	}
+	params, err := cfg.Params()
+	params.Name = cfg.NetworkName()
+	return params, err
+}

@@ -1,0 +1,120 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/internal/platform/loopback"
+)
+
+var (
+	// ErrNotNetwork is returned for a file of --network that has a setting of a single node.
+	ErrNotNetwork = errors.New("a network's file may only have parameters of the network")
+	// ErrCombined is returned for a file of --config that has both a genesis and a sensitive setting.
+	ErrCombined = errors.New("a file that defines a genesis must not say where keys or secrets go, or who has access")
+)
+
+const notNetworkAdvice = `If the file is from somebody else, ask for one without these settings. If you have written
+them, move them to a file of their own, and give that to --config.`
+
+const combinedAdvice = `A network's file comes from its founders, who could take your keys with such settings. If you have
+not written them yourself, do not use this file. Otherwise split it:
+
+  1. Move %s to a file of your own, such as node.json.
+  2. Run the command with --network %s --config node.json instead of --config %[2]s.`
+
+// checkFiles refuses the files with which the author of a network could reach into a member's node. Each file is judged
+// alone, so that no flag or variable can hide one of its settings.
+func (c *Config) checkFiles() error {
+	if name := c.in.Network; c.in.NetworkFile != nil {
+		file, err := c.alone(name, c.in.NetworkFile)
+		if err != nil {
+			return fmt.Errorf("--network %s: %w", name, err)
+		}
+		if own := file.nodeSettings(); len(own) > 0 {
+			return fmt.Errorf("%w, but %s sets %s.\n%s", ErrNotNetwork, name, strings.Join(own, ", "), notNetworkAdvice)
+		}
+	}
+	if c.in.File == nil {
+		return nil
+	}
+	file, err := c.alone(c.in.Path, c.in.File)
+	if err != nil {
+		return err
+	}
+	sensitive := file.sensitiveSettings()
+	if !file.definesGenesis() || len(sensitive) == 0 {
+		return nil
+	}
+	advice := fmt.Sprintf(combinedAdvice, strings.Join(file.nodeSettings(), ", "), c.in.Path)
+	return fmt.Errorf("%w, but %s sets %s.\n%s", ErrCombined, c.in.Path, strings.Join(sensitive, ", "), advice)
+}
+
+// alone returns what one file sets on top of the configuration's preset.
+func (c *Config) alone(name string, raw []byte) (*Config, error) {
+	values, err := parseIfAny(raw, name)
+	if err != nil {
+		return nil, err
+	}
+	file := &Config{preset: c.preset, set: make(map[string]bool)}
+	if file.Settings, err = defaults(table(), c.presetName(), c.in.Place); err != nil {
+		return nil, err
+	}
+	_, err = file.apply(values.AllSettings())
+	return file, err
+}
+
+func (c *Config) definesGenesis() bool {
+	return slices.ContainsFunc(c.section("genesis"), func(l leaf) bool { return c.set[l.path] })
+}
+
+// nodeSettings returns the paths of the given settings that concern a single node, such as a coinbase or a listener.
+func (c *Config) nodeSettings() (paths []string) {
+	for _, l := range c.leaves() {
+		isLocal := hasEffect(l) && !public(setting(l.path))
+		isGiven := c.set[l.path] || c.differsFromDefault(l)
+		if isLocal && isGiven {
+			paths = append(paths, l.path)
+		}
+	}
+	return paths
+}
+
+// sensitiveSettings returns the paths of the settings whose values say where keys or secrets go, or who has access.
+func (c *Config) sensitiveSettings() (paths []string) {
+	for _, l := range c.leaves() {
+		if c.differsFromDefault(l) && c.isSensitive(l) {
+			paths = append(paths, l.path)
+		}
+	}
+	return paths
+}
+
+// harmless are the prefixes of the settings in the section smeshery that are not sensitive. All others are, so a new
+// setting is sensitive until it is listed here.
+var harmless = []string{
+	"allow-system-disk", "api-", "backup-interval", "bootstrap-bandwidth", "bootstrap-listener", "bootstrap-mirrors",
+	"connections", "copy-", "disk",
+	"gpu-workers", "identities", "lease-ttl", "log-level", "metrics-listener", "name", "nats-replicas",
+	"poet-certifier-url", "poet-listener", "poet-max-members", "poet-pow-difficulty", "poet-registrations",
+	"poet-rpc-listener", "poet-schedule", "post-check-interval", "post-init-keys", "remote-k2pow", "request-timeout",
+	"retain-epochs", "rule-versions", "serve-bandwidth", "targets", "trusted-layer", "webhook-heartbeat",
+	"worker-",
+}
+
+// isSensitive judges a value that is not the default.
+func (c *Config) isSensitive(l leaf) bool {
+	switch l.path {
+	case "api.grpc-post-listener", "main.pprof-listener", "smeshery.console-listener":
+		address := l.value.String()
+		return address != "" && !loopback.Is(address)
+	case "api.grpc-tls-services":
+		return slices.ContainsFunc(c.API.TLSServices, func(name string) bool {
+			return slices.Contains([]string{"admin", "debug", "smesher", "smeshery"}, name)
+		})
+	}
+	name, isOurs := strings.CutPrefix(l.path, "smeshery.")
+	return isOurs && !slices.ContainsFunc(harmless, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
