@@ -80,9 +80,9 @@ nfpms:
       - {src: deploy/release/debian/smeshery.service, dst: /lib/systemd/system/smeshery.service, file_info: {mode: 0644}}
       - {src: deploy/release/debian/default, dst: /etc/default/smeshery, type: config|noreplace, file_info: {mode: 0644}}
       - {src: deploy/release/debian/smeshery-storage-worker.service, dst: /lib/systemd/system/smeshery-storage-worker.service, file_info: {mode: 0644}}
-      - {src: deploy/release/debian/default-storage-worker, dst: /etc/default/smeshery-storage-worker, type: config|noreplace, file_info: {mode: 0644}}
+      - {src: deploy/release/debian/default-storage-worker, dst: /etc/default/smeshery-storage-worker, type: config|noreplace, file_info: {mode: 0600}}
       - {src: deploy/release/debian/smeshery-gpu-worker.service, dst: /lib/systemd/system/smeshery-gpu-worker.service, file_info: {mode: 0644}}
-      - {src: deploy/release/debian/default-gpu-worker, dst: /etc/default/smeshery-gpu-worker, type: config|noreplace, file_info: {mode: 0644}}
+      - {src: deploy/release/debian/default-gpu-worker, dst: /etc/default/smeshery-gpu-worker, type: config|noreplace, file_info: {mode: 0600}}
       - {dst: /etc/smeshery, type: dir, file_info: {mode: 0755}}
       - {src: LICENSE, dst: /usr/share/doc/smeshery/copyright, file_info: {mode: 0644}}
     scripts:

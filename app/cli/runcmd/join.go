@@ -30,7 +30,8 @@ type joinFlags struct {
 
 func newJoinFlags(set *pflag.FlagSet, role string) *joinFlags {
 	f := &joinFlags{role: role}
-	set.StringVar(&f.token, "token", "", "`token` of the invitation; it is ignored once it has been used")
+	set.StringVar(&f.token, "token", "",
+		"`token` of the invitation, unless the file of --token-file exists; it is ignored once it has been used")
 	set.StringVar(&f.tokenFile, "token-file", "",
 		"`file` with the token; the worker waits for it, and joins again when it has a new token")
 	return f
@@ -45,9 +46,6 @@ func (f *joinFlags) validate(addresses string) error {
 	if f.token == "" {
 		return nil
 	}
-	if f.tokenFile != "" {
-		return command.Usagef("--token and --token-file exclude each other")
-	}
 	if _, err := enrollment.ParseToken(f.token); err != nil {
 		return command.Usagef("--token: %v", err)
 	}
@@ -60,7 +58,7 @@ func (f *joinFlags) readToken() (string, error) {
 	}
 	text, err := os.ReadFile(f.tokenFile)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil
+		return f.token, nil
 	}
 	return strings.TrimSpace(string(text)), err
 }
