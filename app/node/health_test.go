@@ -115,3 +115,23 @@ func TestDatabaseCheck_KeepsReplicasOnOneDatabase(t *testing.T) {
 		return errors.Is(first.stopped(), ErrTwoDatabases) && errors.Is(second.stopped(), ErrTwoDatabases)
 	}, time.Minute, 10*time.Millisecond)
 }
+
+func TestDatabaseCheck_WaitsForTheServicesOfAnotherRelease(t *testing.T) {
+	t.Parallel()
+	connect := connector(t)
+	db := storetest.Open(t, storetest.URL(t), "")
+	old := connect(contract.StateService)
+	_, err := bus.Subscribe(t.Context(), old, contract.Databases(), bus.Queue{Length: 8},
+		func(_ context.Context, newcomer contract.DatabaseInUse) {
+			if newcomer.Starting {
+				_ = bus.Notify(old, contract.Databases(),
+					contract.DatabaseInUse{User: "state of old", Database: newcomer.Database, Protocol: "v0.4.1-1"})
+			}
+		})
+	require.NoError(t, err)
+	ctx, stop := context.WithCancelCause(t.Context())
+	check := &databaseCheck{db: db, bus: connect(contract.ActivationService), user: "activation of new", stop: stop}
+	err = check.join(ctx)
+	require.ErrorIs(t, err, bus.OtherProtocol)
+	require.ErrorContains(t, err, "state of old")
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/version"
 )
 
 // ErrTwoDatabases is why a service does not run beside replicas that use another database. Each database would grant
@@ -32,6 +33,8 @@ const (
 //   - A service that starts announces its database, and does not start if a running replica objects.
 //   - A running service objects to each announcement of another database, by announcing its own.
 //   - If two running services meet with different databases, both stop, and start again. Only the first one succeeds.
+//
+// Another protocol is treated like another database, so a service waits until those of another release have stopped.
 type databaseCheck struct {
 	db   *store.DB
 	bus  *bus.Conn
@@ -100,12 +103,17 @@ func (c *databaseCheck) read(ctx context.Context) (string, error) {
 }
 
 func (c *databaseCheck) send(database string) error {
-	return bus.Notify(c.bus, contract.Databases(),
-		contract.DatabaseInUse{User: c.user, Database: database, Starting: !c.running.Load()})
+	return bus.Notify(c.bus, contract.Databases(), contract.DatabaseInUse{
+		User: c.user, Database: database, Starting: !c.running.Load(), Protocol: version.Protocol(),
+	})
 }
 
 // compare handles the announcement of any replica.
 func (c *databaseCheck) compare(ctx context.Context, other contract.DatabaseInUse) {
+	if other.Protocol != version.Protocol() {
+		c.object(other, bus.ProtocolError(other.Protocol, other.User, c.user))
+		return
+	}
 	if last := c.last.Load(); last != nil && *last == other.Database {
 		return
 	}
@@ -113,11 +121,17 @@ func (c *databaseCheck) compare(ctx context.Context, other contract.DatabaseInUs
 	if err != nil || own == other.Database {
 		return
 	}
-	if c.running.Load() {
-		_ = c.send(own) // run repeats it
+	c.object(other, fmt.Errorf(
+		"%w: %s uses %s, but this process uses %s; stop all services before you move a database",
+		ErrTwoDatabases, other.User, other.Database, own))
+}
+
+// object keeps another replica from running beside this one, which stops itself if the other one runs already.
+func (c *databaseCheck) object(other contract.DatabaseInUse, reason error) {
+	if own := c.last.Load(); own != nil && c.running.Load() {
+		_ = c.send(*own) // run repeats it
 	}
 	if !other.Starting {
-		c.stop(fmt.Errorf("%w: %s uses %s, but this process uses %s; stop all services before you move a database",
-			ErrTwoDatabases, other.User, other.Database, own))
+		c.stop(reason)
 	}
 }

@@ -33,7 +33,8 @@ var errExited = errors.New("service exited unexpectedly")
 
 // supervise runs a service until ctx ends, and restarts it when it fails or panics. An error before
 // it was ever ready stops the node, unless the service is optional, Postgres, NATS or another service is
-// unavailable, its login is refused, or the database was replaced or is not that of the other replicas.
+// unavailable, its login is refused, the database was replaced, or the other replicas have another database or
+// release.
 func (n *Node) supervise(ctx context.Context, m module) {
 	supervisor := n.supervisor
 	supervisor.Log = n.logOf(m.name) // the status looks for the error of a service in its own log
@@ -43,7 +44,8 @@ func (n *Node) supervise(ctx context.Context, m module) {
 			err = errExited
 		}
 		transient := unavailable(err) || bus.Unreachable(err) || errors.Is(err, bus.Unavailable) ||
-			errors.Is(err, store.ErrReplaced) || errors.Is(err, ErrTwoDatabases) || store.LoginRefused(err)
+			errors.Is(err, store.ErrReplaced) || errors.Is(err, ErrTwoDatabases) || store.LoginRefused(err) ||
+			errors.Is(err, bus.OtherProtocol)
 		neverReady := n.markFailed(m.name, err)
 		cannotStart := neverReady && !transient && !n.dispensable(m)
 		isFatal := permanent(err) || cannotStart

@@ -209,6 +209,8 @@ type Enrollment struct {
 	Joined       time.Time `json:"joined,omitzero"`
 	InvitedUntil time.Time `json:"invited_until,omitzero"`
 	Role         string    `json:"role,omitzero"`
+	// OtherProtocol: the listener has just refused it, because it runs another release.
+	OtherProtocol bool `json:"other_protocol,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -217,6 +219,7 @@ func (m *Enrollment) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "joined"}, &m.Joined, protobuf.Time)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "invited_until"}, &m.InvitedUntil, protobuf.Time)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "role", MaxLen: 64}, &m.Role, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "other_protocol"}, &m.OtherProtocol, protobuf.Bool)
 }
 
 // LogLevel has the arguments of telemetry.Levels.Set.

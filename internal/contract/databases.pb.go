@@ -14,6 +14,8 @@ type DatabaseInUse struct {
 	Database string `json:"database,omitzero"`
 	// Starting: the replica does not work yet, and asks whether it may.
 	Starting bool `json:"starting,omitzero"`
+	// Protocol is its version.Protocol. All releases read this message, so its fields must not change.
+	Protocol string `json:"protocol,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -21,4 +23,5 @@ func (m *DatabaseInUse) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "user", MaxLen: 512}, &m.User, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "database", MaxLen: 256}, &m.Database, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "starting"}, &m.Starting, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "protocol", MaxLen: 64}, &m.Protocol, protobuf.String)
 }

@@ -10,8 +10,8 @@
 //   - Messages that must survive a crash are published to a stream (streams.go), from the
 //     outbox of the service that committed them. All others may be lost, and are repeated.
 //   - Handlers are idempotent; each subject describes why.
-//   - Messages may get new fields, and services new subjects: each release must be able to
-//     run beside the previous one. Decoders skip the fields that they do not know.
+//   - All processes of a node run the same release (version.Protocol). Only the messages that are stored, such as
+//     events and the inputs of tasks, must stay readable for later releases.
 package contract
 
 //go:generate go run ../../tools/busgen

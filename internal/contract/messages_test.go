@@ -145,7 +145,7 @@ func TestMessages_MatchTheSchema(t *testing.T) {
 	})
 }
 
-// A newer release adds fields of every wire type, to every message in a message.
+// A stored message may have fields that were removed since, of every wire type, in every message in a message.
 func TestMessages_UnknownFieldsAreIgnored(t *testing.T) {
 	added := slices.Concat(
 		protowire.AppendVarint(protowire.AppendTag(nil, 100, protowire.VarintType), 1),
@@ -163,7 +163,7 @@ func TestMessages_UnknownFieldsAreIgnored(t *testing.T) {
 	})
 }
 
-// An older release sends only some of the fields.
+// An older release has stored only some of the fields.
 func TestMessages_MissingFieldsAreZero(t *testing.T) {
 	for name := range messages {
 		m := full(name)

@@ -3,6 +3,7 @@ package contract
 import (
 	"cmp"
 	"database/sql/driver"
+	"fmt"
 	"maps"
 	"slices"
 )
@@ -24,7 +25,7 @@ var taskKindNames = map[TaskKind]string{
 // TaskKinds returns all kinds.
 func TaskKinds() []TaskKind { return slices.Sorted(maps.Keys(taskKindNames)) }
 
-// Known reports whether this release has the kind.
+// Known reports whether the number is that of a kind.
 func (k TaskKind) Known() bool { return taskKindNames[k] != "" }
 
 // OnDisk reports whether the task needs the identity's PoST data.
@@ -36,16 +37,19 @@ func (k TaskKind) String() string { return cmp.Or(taskKindNames[k], "unknown") }
 // Value implements driver.Valuer.
 func (k TaskKind) Value() (driver.Value, error) { return k.String(), nil }
 
-// Scan implements sql.Scanner. NULL and the kinds of newer releases become a kind that is not Known, so that a release
-// can read the queue while a newer release runs beside it.
+// Scan implements sql.Scanner. NULL becomes 0, which is no kind.
 func (k *TaskKind) Scan(column any) error {
 	*k = 0
+	if column == nil {
+		return nil
+	}
 	for kind, name := range taskKindNames {
 		if column == name {
 			*k = kind
+			return nil
 		}
 	}
-	return nil
+	return fmt.Errorf("unknown kind of task %q", column)
 }
 
 // TaskState is a value of the Postgres enum task_state. Activation's package tasks describes the transitions.

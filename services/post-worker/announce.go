@@ -63,7 +63,7 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 			continue
 		}
 		failures++
-		if isLoggedElsewhere := errors.Is(err, bus.Conflict) || errors.Is(err, bus.Forbidden); !isLoggedElsewhere {
+		if isLoggedElsewhere := errors.Is(err, bus.Conflict) || bus.IsRefusal(err); !isLoggedElsewhere {
 			w.log.Warn("announcing PoST data failed; retrying", "err", err)
 		}
 		_ = requestBackoff.Sleep(ctx, failures)

@@ -2179,7 +2179,9 @@ type Enrollment struct {
 	// When it has last joined with a token. Not set if it has no certificate.
 	Joined *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=joined,proto3" json:"joined,omitempty"`
 	// When its open invitation expires. Not set if it has none.
-	InvitedUntil  *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=invited_until,json=invitedUntil,proto3" json:"invited_until,omitempty"`
+	InvitedUntil *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=invited_until,json=invitedUntil,proto3" json:"invited_until,omitempty"`
+	// The node refuses it, because it runs a release with another internal protocol.
+	OtherProtocol bool `protobuf:"varint,5,opt,name=other_protocol,json=otherProtocol,proto3" json:"other_protocol,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2240,6 +2242,13 @@ func (x *Enrollment) GetInvitedUntil() *timestamppb.Timestamp {
 		return x.InvitedUntil
 	}
 	return nil
+}
+
+func (x *Enrollment) GetOtherProtocol() bool {
+	if x != nil {
+		return x.OtherProtocol
+	}
+	return false
 }
 
 type ImportKeyRequest struct {
@@ -2986,13 +2995,14 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x13ListWorkersResponse\x124\n" +
 	"\aworkers\x18\x01 \x03(\v2\x1a.smeshery.v1.StorageWorkerR\aworkers\x129\n" +
 	"\venrollments\x18\x02 \x03(\v2\x17.smeshery.v1.EnrollmentR\venrollments\x12\x18\n" +
-	"\arevoked\x18\x03 \x03(\tR\arevoked\"\xc2\x01\n" +
+	"\arevoked\x18\x03 \x03(\tR\arevoked\"\xe9\x01\n" +
 	"\n" +
 	"Enrollment\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12+\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x17.smeshery.v1.WorkerRoleR\x04role\x122\n" +
 	"\x06joined\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x06joined\x12?\n" +
-	"\rinvited_until\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\finvitedUntil\"\xa4\x01\n" +
+	"\rinvited_until\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\finvitedUntil\x12%\n" +
+	"\x0eother_protocol\x18\x05 \x01(\bR\rotherProtocol\"\xa4\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\a \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x124\n" +

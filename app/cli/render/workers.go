@@ -17,6 +17,9 @@ func Workers(t *terminal.Table, r *pb.ListWorkersResponse) {
 		if e.Joined != nil && e.Role != pb.WorkerRole_WORKER_ROLE_STORAGE {
 			rows = append(rows, []any{e.Name, e.Role.Name(), "joined " + Time(e.Joined)})
 		}
+		if e.OtherProtocol {
+			rows = append(rows, []any{e.Name, e.Role.Name(), "refused: it runs another release than the node"})
+		}
 		if e.InvitedUntil != nil {
 			rows = append(rows, []any{e.Name, e.Role.Name(), "invited until " + Time(e.InvitedUntil)})
 		}

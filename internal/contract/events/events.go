@@ -30,7 +30,7 @@ func New(service string, at time.Time, id string, body Body) (contract.Outgoing,
 	})
 }
 
-// Decode returns the body of an event; nil for unknown kinds, which newer releases may publish.
+// Decode returns the body of an event; nil for a kind that was removed since the event was stored.
 func Decode(e contract.Event) (Body, error) {
 	empty, ok := kinds[e.Kind]
 	if !ok {

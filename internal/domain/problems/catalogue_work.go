@@ -103,11 +103,12 @@ var (
 		Name: "WorkerCertificateRefused", For: 40 * time.Second, Severity: Warning, Partial: true,
 		Check: rises(metric("activation_worker_refusals_total").by("worker"), 0, 30*time.Second),
 		// A certificate can expire while its worker is off.
-		Latency:    mainnetEpoch,
-		CanCause:   []string{"WorkerLost"},
-		Logs:       []string{"worker refused"},
-		Summary:    "The node refuses the worker {subject}",
-		Meaning:    "The node does not accept the worker's certificate, or has no listener for it. So it gets no work.",
+		Latency:  mainnetEpoch,
+		CanCause: []string{"WorkerLost"},
+		Logs:     []string{"worker refused"},
+		Summary:  "The node refuses the worker {subject}",
+		Meaning: "The node does not accept the worker's certificate or its release, or has no listener for it. So it " +
+			"gets no work.",
 		Diagnosis:  "Activation's log `worker refused` has the reason.",
 		Resolution: errclass.WorkerCertificate.Advice(),
 	}

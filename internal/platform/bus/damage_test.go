@@ -15,6 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
 // deliver runs a server until it has delivered a new message. It returns those that came before.
@@ -44,17 +45,28 @@ func deliver(t *testing.T, dir string) (before []string) {
 	}
 }
 
+func zeroed(b []byte) []byte { return make([]byte, len(b)) }
+
+func TestServer_StartsWithAZeroedStream(t *testing.T) {
+	startDamaged(t, contract.GossipOutStream, map[string]func([]byte) []byte{"zeroed": zeroed})
+}
+
 func TestServer_StartsWithAnyFileDamaged(t *testing.T) {
+	needs.Time(t)
+	startDamaged(t, "", map[string]func([]byte) []byte{
+		"zeroed":  zeroed,
+		"empty":   func([]byte) []byte { return nil },
+		"cut":     func(b []byte) []byte { return b[:len(b)/2] },
+		"garbage": func(b []byte) []byte { return bytes.Repeat([]byte{0xa5}, len(b)) },
+	})
+}
+
+// startDamaged starts a server with each damage to each file whose path contains a text.
+func startDamaged(t *testing.T, inPath string, damages map[string]func([]byte) []byte) {
 	healthy := t.TempDir()
 	t.Run("healthy", func(t *testing.T) { deliver(t, healthy) })
-	damages := map[string]func([]byte) []byte{"zeroed": func(b []byte) []byte { return make([]byte, len(b)) }}
-	if !testing.Short() {
-		damages["empty"] = func([]byte) []byte { return nil }
-		damages["cut"] = func(b []byte) []byte { return b[:len(b)/2] }
-		damages["garbage"] = func(b []byte) []byte { return bytes.Repeat([]byte{0xa5}, len(b)) }
-	}
 	require.NoError(t, fs.WalkDir(os.DirFS(healthy), ".", func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || testing.Short() && !strings.Contains(path, contract.GossipOutStream) {
+		if err != nil || e.IsDir() || !strings.Contains(path, inPath) {
 			return err
 		}
 		content, err := os.ReadFile(filepath.Join(healthy, path))

@@ -141,10 +141,10 @@ func TestDeputies_RepliesOnlyToInboxes(t *testing.T) {
 	require.NoError(t, err)
 	defer attacker.Close()
 	for _, reply := range []string{contract.Sign("one").Subject(), "_INBOX." + contract.ConsensusService + ".guessed"} {
-		require.NoError(t, attacker.PublishRequest(offer.Subject(), reply, nil))
+		require.NoError(t, attacker.PublishMsg(bus.WithProtocol(&nats.Msg{Subject: offer.Subject(), Reply: reply})))
 	}
-	require.NoError(t, attacker.Publish(offer.Subject(), nil))
-	_, err = attacker.Request(offer.Subject(), nil, 5*time.Second)
+	require.NoError(t, attacker.PublishMsg(bus.WithProtocol(&nats.Msg{Subject: offer.Subject()})))
+	_, err = attacker.RequestMsg(bus.WithProtocol(&nats.Msg{Subject: offer.Subject()}), 5*time.Second)
 	require.NoError(t, err)
 	require.EqualValues(t, 1, offered.Load())
 }

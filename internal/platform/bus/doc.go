@@ -12,6 +12,7 @@
 //   - The queue group of a subject is the name of the service that owns it.
 //   - The reply subject shows the sender of a message. Messages of services that may not use
 //     the subject are dropped (ADR 0018).
+//   - Requests, replies and notifications name the protocol of their sender. Those of another one are refused.
 //   - Every queue has limits for messages and bytes, and an explicit overflow policy. A full
 //     queue replies Busy. Block is not allowed for gossip.
 //   - An error reply has a code and a text in its headers, and no body. It is never a

@@ -38,6 +38,8 @@ const (
 	// Forbidden: the sender may not use the subject. The message is counted, and gets no
 	// reply.
 	Forbidden Code = "forbidden"
+	// OtherProtocol: the other process runs another release.
+	OtherProtocol Code = "other_protocol"
 	// Internal: the service failed, whatever the request was.
 	Internal Code = "internal"
 )

@@ -30,6 +30,9 @@ func Raw(cfg Config) (*nats.Conn, error) {
 	return cfg.dial(nats.CustomInboxPrefix(contract.InboxOf(cfg.Service)))
 }
 
+// WithProtocol lets a raw connection pass for this release.
+var WithProtocol = withProtocol
+
 // Unacknowledged returns the number of published messages that the client still awaits.
 func (c *Conn) Unacknowledged() int { return c.js.PublishAsyncPending() }
 

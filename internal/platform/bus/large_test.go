@@ -92,10 +92,10 @@ func TestAttack_WithheldPiecesDelayNoOtherRequest(t *testing.T) {
 	require.NoError(t, err)
 	const secret = "AAAAAAAAAAAAAAAAAAAAAAAAAA"
 	claim := func(reference string) *nats.Msg {
-		return &nats.Msg{
+		return bus.WithProtocol(&nats.Msg{
 			Subject: contract.ServeFullList().Subject(), Reply: raw.NewInbox(),
 			Header: nats.Header{"Smeshery-Reference": {reference}},
-		}
+		})
 	}
 	require.NoError(t, raw.PublishMsg(claim("gossip "+secret+" 34000000")))
 	request, err := requests.NextMsg(time.Minute)

@@ -71,11 +71,14 @@ func (t *proxyTransport) follow(ctx context.Context) {
 	}
 }
 
+// IsRefusal reports whether an error means that the node does not accept this process. The connection logs that.
+func IsRefusal(err error) bool { return errors.Is(err, Forbidden) || errors.Is(err, OtherProtocol) }
+
 // logIfNew logs the beginning of an outage, and a refusal, which does not pass by itself.
 func (t *proxyTransport) logIfNew(err error) {
 	last := t.ready()
-	wasRefused := errors.Is(last, Forbidden)
-	switch isRefused := errors.Is(err, Forbidden); {
+	wasRefused := IsRefusal(last)
+	switch isRefused := IsRefusal(err); {
 	case isRefused && !wasRefused:
 		t.conn.log.Error("the node refuses this process", telemetry.KeyErr, err)
 	case last == nil, errors.Is(last, errNotConnected), wasRefused && !isRefused:
@@ -94,8 +97,8 @@ func (t *proxyTransport) deliver(subject string, body []byte) {
 	subscriptions := t.subs[subject]
 	t.Memory.mu.Unlock()
 	for _, s := range subscriptions {
-		// The other side of the proxy has checked the sender.
-		s.receive(&nats.Msg{Subject: subject, Reply: s.senders[0] + noReply[1:], Data: body})
+		// The other side of the proxy has checked the sender, and the proxy has checked the protocol.
+		s.receive(withProtocol(&nats.Msg{Subject: subject, Reply: s.senders[0] + noReply[1:], Data: body}))
 	}
 }
 
@@ -105,7 +108,7 @@ func (t *proxyTransport) request(ctx context.Context, m *nats.Msg) (*nats.Msg, e
 	if err != nil && ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	return &nats.Msg{Data: body}, err
+	return withProtocol(&nats.Msg{Data: body}), err
 }
 
 func (t *proxyTransport) send(m *nats.Msg) error {

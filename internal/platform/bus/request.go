@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/tracing"
+	"github.com/smeshery/smeshery/internal/platform/version"
 )
 
 // budgetHeader has the time until the deadline in microseconds.
@@ -33,7 +34,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 	}
 	ctx, cancel := c.deadline(ctx)
 	defer cancel()
-	m := &nats.Msg{Subject: e.Subject(), Header: make(nats.Header, 1)}
+	m := withProtocol(&nats.Msg{Subject: e.Subject()})
 	putTraceparent(m, tracing.Traceparent(span.Attach(ctx)))
 	if m.Data, err = e.Request.Encode(&req); err != nil {
 		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
@@ -65,6 +66,9 @@ func (c *Conn) exchange(ctx context.Context, owner string, m *nats.Msg, urgent b
 	reply, err := request(ctx, m)
 	if err != nil {
 		return nil, err
+	}
+	if protocolOf(reply) != version.Protocol() {
+		return nil, ProtocolError(protocolOf(reply), owner, c.service)
 	}
 	if e := getError(reply); e != nil {
 		return nil, e

@@ -14,6 +14,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"go.opentelemetry.io/otel/trace"
+	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -56,6 +57,8 @@ type Subscription struct {
 	unanswered sync.Map
 	// forbidden logs only the first message of a service that may not use the subject.
 	forbidden sync.Once
+	// otherProtocol limits the log of the messages of other releases.
+	otherProtocol rate.Sometimes
 }
 
 func newSubscription(ctx context.Context, c *Conn, subject string, q Queue) *Subscription {
@@ -63,6 +66,7 @@ func newSubscription(ctx context.Context, c *Conn, subject string, q Queue) *Sub
 	q.Batch = cmp.Or(q.Batch, 256)
 	q.Workers = max(1, q.Workers)
 	s := &Subscription{conn: c, subject: subject, queue: q, senders: contract.Senders(subject), box: newMailbox(q)}
+	s.otherProtocol.Interval = 20 * time.Second // the status needs several lines
 	s.ctx, s.abort = context.WithCancel(ctx)
 	return s
 }
@@ -98,6 +102,9 @@ func (s *Subscription) receive(m *nats.Msg) {
 			s.conn.log.Error("message dropped: its sender may not use the subject; further ones are only counted",
 				telemetry.KeySubject, s.subject, "reply", m.Reply)
 		})
+		return
+	}
+	if s.refuseOtherProtocol(m) {
 		return
 	}
 	if s.wake != nil {
@@ -238,7 +245,7 @@ func (s *Subscription) send(in *inbound, m *nats.Msg, code Code) {
 	if strings.HasSuffix(m.Subject, noReply) {
 		return
 	}
-	if err := s.conn.link.send(m); err != nil {
+	if err := s.conn.link.send(withProtocol(m)); err != nil {
 		s.conn.log.Warn("sending a reply failed", telemetry.KeySubject, s.subject, telemetry.KeyErr, err)
 	}
 }

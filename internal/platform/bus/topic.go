@@ -30,6 +30,7 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 		return err
 	}
 	msg := &nats.Msg{Subject: out.Subject, Reply: contract.InboxOf(c.account.Service) + noReply, Data: out.Body}
+	withProtocol(msg)
 	// A notification without content only wakes its subscribers, so it is safe to send it again after a reconnect.
 	if _, isWakeUp := any(m).(contract.None); isWakeUp {
 		c.repeats.Store(out.Subject, func() { _ = c.link.send(msg) })

@@ -95,6 +95,8 @@ var advice = map[Class]string{
 	OtherNode: "Another node replies at that address, or something on the way ends TLS. Check the address, and let " +
 		"proxies pass the connection unchanged. If the node has lost its directory `workers`, restore that, or " +
 		"run `smeshery worker invite NAME`, and start the worker with the new token.",
+	OtherProtocol: "All services and workers of a node must run the same release. Install the node's release on the " +
+		"other machine, and restart the process. A worker keeps its certificate and its data.",
 	WorkerRevoked: "If that was a mistake, run `smeshery worker admit NAME` and `smeshery worker invite NAME`, and " +
 		"start the worker with the new token. Otherwise `smeshery worker drain NAME` makes its data again.",
 	NoWorkerListener: "Start each process that runs activation with `--worker-listener`, at the address to which " +

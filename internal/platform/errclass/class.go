@@ -55,6 +55,7 @@ const (
 	WorkerDown           Class = "worker_down"
 	WorkerUnreachable    Class = "worker_unreachable"
 	OtherNode            Class = "other_node"
+	OtherProtocol        Class = "other_protocol"
 	WorkerRevoked        Class = "worker_revoked"
 	NoWorkerListener     Class = "no_worker_listener"
 	Privilege            Class = "privilege"

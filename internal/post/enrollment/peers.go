@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/platform/version"
 )
 
 // peerCheckInterval is how often a connection between two workers checks that its peer is still listed.
@@ -95,9 +96,9 @@ type PeerConn interface {
 	Peer() string
 }
 
-// SecurePeer runs mutual TLS between two workers, with the files in a worker's data directory. The connection closes
-// itself when the peer is no longer listed. After an error, the caller must close raw.
-func SecurePeer(ctx context.Context, raw net.Conn, side Side, dir, protocol string) (PeerConn, error) {
+// SecurePeer runs mutual TLS between two workers of one release, with the files in a worker's data directory. The
+// connection closes itself when the peer is no longer listed. After an error, the caller must close raw.
+func SecurePeer(ctx context.Context, raw net.Conn, side Side, dir string) (PeerConn, error) {
 	own, err := LoadCredentials(dir)
 	if err != nil {
 		return nil, err
@@ -105,7 +106,7 @@ func SecurePeer(ctx context.Context, raw net.Conn, side Side, dir, protocol stri
 	c := &peerConn{dir: dir}
 	c.Conn = side(raw, &tls.Config{
 		Certificates: []tls.Certificate{own.Certificate}, ClientAuth: tls.RequireAnyClientCert,
-		MinVersion: tls.VersionTLS13, NextProtos: []string{protocol}, SessionTicketsDisabled: true,
+		MinVersion: tls.VersionTLS13, NextProtos: []string{version.Protocol()}, SessionTicketsDisabled: true,
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection accepts only listed keys, which is stricter
 		VerifyConnection:   c.identify,
 	})

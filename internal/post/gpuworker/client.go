@@ -85,7 +85,7 @@ func dialTLS(ctx context.Context, certs, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn, err := enrollment.SecurePeer(ctx, raw, tls.Client, certs, protocol)
+	conn, err := enrollment.SecurePeer(ctx, raw, tls.Client, certs)
 	if err != nil {
 		_ = raw.Close()
 	}

@@ -10,12 +10,8 @@ import (
 	"time"
 )
 
-const (
-	// Port is the default port of servers.
-	Port = "9096"
-	// protocol is negotiated by TLS, so that two versions do not misread each other.
-	protocol = "smeshery-labels/1"
-)
+// Port is the default port of servers.
+const Port = "9096"
 
 // Limits of the protocol.
 const (

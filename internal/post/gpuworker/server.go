@@ -96,7 +96,7 @@ func (s *Server) Run(ctx context.Context) error {
 
 func (s *Server) accept(ctx context.Context, raw net.Conn) error {
 	setTimeout(raw, timeout)
-	conn, err := enrollment.SecurePeer(ctx, raw, tls.Server, s.certs, protocol)
+	conn, err := enrollment.SecurePeer(ctx, raw, tls.Server, s.certs)
 	if err != nil {
 		_ = raw.Close()
 		return err

@@ -1,6 +1,7 @@
 package gpuworker
 
 import (
+	"crypto/tls"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/postdata"
@@ -55,6 +57,19 @@ func TestServer_ServesOnlyTheStorageWorkersOfItsNode(t *testing.T) {
 		require.NoError(t, os.Rename(filepath.Join(other, file), filepath.Join(storage, file)))
 		require.ErrorContains(t, newClient(t, storage, address).Probe(t.Context()), "remote error: tls")
 	}
+}
+
+func TestServer_RefusesAStorageWorkerOfRelease040(t *testing.T) {
+	farm := workertest.New(t)
+	address := listen(t, farm.Join("gpu1", contract.GPURole), new(card))
+	own, err := enrollment.LoadCredentials(farm.Join("rack1", contract.StorageRole))
+	require.NoError(t, err)
+	old := tls.Dialer{Config: &tls.Config{
+		Certificates: []tls.Certificate{own.Certificate}, NextProtos: []string{"smeshery-labels/1"},
+		InsecureSkipVerify: true, //nolint:gosec // the test has started the server
+	}}
+	_, err = old.DialContext(t.Context(), "tcp", address)
+	require.Equal(t, errclass.TLSRefused, errclass.Of(err), "%v", err)
 }
 
 func TestServer_RefusesAnotherCostThanItsNodes(t *testing.T) {

@@ -83,13 +83,15 @@ func (c *Client) Follow(ctx context.Context, connected func(), receive func(subj
 // connection is the HTTP client for one node.
 type connection struct {
 	addresses []string
+	// root names the protocol at the beginning of each path.
+	root      string
 	tls       func() (*tls.Config, error)
 	transport *http.Transport
 	dials     atomic.Uint64
 }
 
 func connect(addresses string, config func() (*tls.Config, error)) *connection {
-	c := &connection{addresses: strings.Split(addresses, ","), tls: config}
+	c := &connection{addresses: strings.Split(addresses, ","), root: ownRoot(), tls: config}
 	c.transport = &http.Transport{
 		DialTLSContext: c.dial, Protocols: http2Only(), HTTP2: http2Config(), MaxConnsPerHost: 1,
 	}
@@ -163,7 +165,8 @@ func (c *connection) exchange(ctx context.Context, method, path string, body []b
 
 // open sends a request, and returns the body of its reply. Each error is a *bus.Error.
 func (c *connection) open(ctx context.Context, method, path string, body []byte) (io.ReadCloser, error) {
-	request, err := http.NewRequestWithContext(ctx, method, "https://"+enrollment.NodeName+path, bytes.NewReader(body))
+	url := "https://" + enrollment.NodeName + c.root + path
+	request, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
 	if err != nil {
 		return nil, c.unavailable(err)
 	}
@@ -178,12 +181,22 @@ func (c *connection) open(ctx context.Context, method, path string, body []byte)
 		return response.Body, nil
 	}
 	defer response.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(response.Body, maxNotification)) // the code is enough
+	return nil, errorIn(response)
+}
+
+// errorIn returns the error of a reply that is not OK.
+func errorIn(response *http.Response) error {
+	body, _ := io.ReadAll(io.LimitReader(response.Body, maxNotification)) // the code is enough
+	text := strings.TrimSpace(string(body))
 	code := bus.Code(response.Header.Get(codeHeader))
-	if code == "" { // the node has an older release
-		return nil, c.unavailable(fmt.Errorf("%s: %s", path, response.Status))
+	switch {
+	case code == "": // no listener of this protocol or of a later one omits it
+		return bus.ProtocolError("", "the node", "this worker")
+	case response.StatusCode == http.StatusNotFound:
+		return bus.Errorf(bus.OtherProtocol, "%v", errclass.New(errclass.OtherProtocol, text))
+	default:
+		return &bus.Error{Code: code, Text: text}
 	}
-	return nil, &bus.Error{Code: code, Text: strings.TrimSpace(string(text))}
 }
 
 func (c *connection) unavailable(err error) error {

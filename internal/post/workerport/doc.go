@@ -11,6 +11,9 @@
 //	POST /requests/SUBJECT  a request or a notification for the bus; the reply is that of the bus
 //	GET  /notifications     an endless reply with the notifications for workers
 //
+// Each path begins with /protocol/ and the client's version.Protocol. So the listener of another release, even of one
+// that knows nothing of protocols, handles no request, and replies with the status 404.
+//
 // An error reply has a code of package bus in a header, and its text as the body.
 //
 // Invariants:

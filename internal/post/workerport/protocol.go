@@ -7,12 +7,17 @@ import (
 	"io"
 	"net/http"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/version"
 )
 
 // Scheme begins the address of a worker listener, where a process otherwise has the URL of NATS.
 const Scheme = "node://"
 
 const (
+	// pathProtocol and the protocol of the client precede each of the other paths.
+	pathProtocol = "/protocol/"
+
 	pathJoin          = "/join/"
 	pathTrust         = "/trust"
 	pathRenew         = "/renew"
@@ -33,6 +38,9 @@ const (
 	handshakeTimeout = 5 * time.Second
 	requestTimeout   = 30 * time.Second
 )
+
+// ownRoot returns what precedes the paths of this program.
+func ownRoot() string { return pathProtocol + version.Protocol() }
 
 // http2Only returns the protocols of both sides.
 func http2Only() *http.Protocols {

@@ -105,12 +105,16 @@ func (s *Server) Close() {
 
 func (s *Server) routes() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("POST "+pathJoin, s.join)
-	mux.HandleFunc("POST "+pathRenew, s.forWorker(s.renew))
-	mux.HandleFunc("GET "+pathTrust, s.forWorker(s.trust))
-	mux.HandleFunc("GET "+pathSettings, s.forWorker(s.settings))
-	mux.HandleFunc("POST "+pathRequests, s.forWorker(s.request))
-	mux.HandleFunc("GET "+pathNotifications, s.forWorker(s.notifications))
+	route := func(method, path string, handler http.HandlerFunc) {
+		mux.Handle(method+" "+ownRoot()+path, http.StripPrefix(ownRoot(), handler))
+	}
+	route(http.MethodPost, pathJoin, s.join)
+	route(http.MethodPost, pathRenew, s.forWorker(s.renew))
+	route(http.MethodGet, pathTrust, s.forWorker(s.trust))
+	route(http.MethodGet, pathSettings, s.forWorker(s.settings))
+	route(http.MethodPost, pathRequests, s.forWorker(s.request))
+	route(http.MethodGet, pathNotifications, s.forWorker(s.notifications))
+	mux.HandleFunc("/", s.refuseProtocol)
 	return mux
 }
 
@@ -124,6 +128,7 @@ func (s *Server) forWorker(handle func(http.ResponseWriter, *http.Request, *sess
 			turnAway(w, err)
 			return
 		}
+		worker.refusedAt.Store(nil)
 		if err := worker.rate.Wait(r.Context()); err != nil {
 			return // the client has left
 		}

@@ -5,6 +5,8 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
@@ -38,6 +40,9 @@ type session struct {
 	traces    *rate.Limiter
 	bytes     *semaphore.Weighted
 	turns     *turns
+	// refusedAt is when its last request was refused for its protocol; nil if it was not.
+	refusedAt atomic.Pointer[time.Time]
+	refusals  rate.Sometimes
 
 	mu sync.Mutex
 	// connections has the least recently used first, and followers the oldest. The first gives way to a new one.
@@ -53,7 +58,8 @@ type workerConn struct {
 
 func newSession(worker enrollment.Worker) *session {
 	return &session{
-		Worker: worker, rate: rate.NewLimiter(requestsPerSecond, requestBurst),
+		refusals: rate.Sometimes{Interval: refusalInterval},
+		Worker:   worker, rate: rate.NewLimiter(requestsPerSecond, requestBurst),
 		bandwidth: rate.NewLimiter(bytesPerSecond, openRequestBytes),
 		traces:    rate.NewLimiter(tracesPerSecond, traceBurst),
 		bytes:     semaphore.NewWeighted(openRequestBytes), turns: newTurns(turnsPerSubject),

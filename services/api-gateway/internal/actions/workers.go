@@ -91,7 +91,7 @@ func (s *Server) ListWorkers(ctx context.Context, _ *pb.ListWorkersRequest) (*pb
 	out := &pb.ListWorkersResponse{Workers: slices.Clone(snapshot.Work(0).StorageWorkers), Revoked: enrolled.Revoked}
 	for _, entry := range enrolled.Workers {
 		out.Enrollments = append(out.Enrollments, &pb.Enrollment{
-			Name: entry.Name, Role: pb.WorkerRoleNamed(entry.Role),
+			Name: entry.Name, Role: pb.WorkerRoleNamed(entry.Role), OtherProtocol: entry.OtherProtocol,
 			Joined: timestampUnlessZero(entry.Joined), InvitedUntil: timestampUnlessZero(entry.InvitedUntil),
 		})
 		hasDisks := slices.ContainsFunc(out.Workers, func(w *pb.StorageWorker) bool { return w.Name == entry.Name })

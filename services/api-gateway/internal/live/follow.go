@@ -17,8 +17,7 @@ const (
 	maxHistory = 20_000
 	// retryDelay is the pause before an operation is retried.
 	retryDelay = time.Second
-	// readyLimit is how long catching up may delay readiness. This release may be unable to
-	// read the last of the old events.
+	// readyLimit is how long catching up may delay readiness. The last of the old events may be unreadable.
 	readyLimit = 15 * time.Second
 	// eventLimit is how long an event may wait for Postgres. After that, clients should try another gateway.
 	eventLimit = 30 * time.Second

@@ -74,7 +74,8 @@ func (r *reports) add(now time.Time, service string, received contract.ProblemRe
 	}
 }
 
-// problemsIn converts a report. It skips the problems of newer releases, and the problems that only the gateway raises.
+// problemsIn converts a report. It skips unknown names, and the problems that only the gateway raises: a worker may
+// send anything.
 func problemsIn(received contract.ProblemReport, service string) (found []reportedProblem) {
 	for i, reported := range slices.Concat(received.Findings, received.Pending) {
 		cause := problems.Named(reported.Problem)

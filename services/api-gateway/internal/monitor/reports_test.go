@@ -28,7 +28,7 @@ func TestReports_EndOrExpire(t *testing.T) {
 	var r reports
 	now := time.Now()
 	r.add(now, contract.StateService, reportOf("state-2", "Overloaded"))
-	r.add(now, contract.StateService, reportOf("state-1", "Overloaded", "OfANewerRelease", "LayersBehind"))
+	r.add(now, contract.StateService, reportOf("state-1", "Overloaded", "MadeUp", "LayersBehind"))
 	found := shown(&r, now)
 	require.Len(t, found, 1)
 	require.Equal(t, "A message has waited 20s", found[0].String())

@@ -51,6 +51,13 @@ func (s *Snapshot) IsEnrolled(server string, role pb.WorkerRole) bool {
 	})
 }
 
+// HasOtherProtocol reports whether the node refuses a worker, because that runs another release.
+func (s *Snapshot) HasOtherProtocol(server string, role pb.WorkerRole) bool {
+	return slices.ContainsFunc(s.Workers.GetEnrollments(), func(e *pb.Enrollment) bool {
+		return e.Name == server && e.Role == role && e.OtherProtocol
+	})
+}
+
 // NATSError returns why NATS does not store messages on all of its servers; empty if it does.
 func (s *Snapshot) NATSError() string { return service(s.Status, nats).GetError() }
 

@@ -12,6 +12,7 @@
 //   - No pod has an fsGroup, with which the kubelet would change the owner of every file on a disk.
 //   - A server has at most one worker of each role, and none while it is revoked. Only that pod gets its token.
 //   - A storage worker that works is not upgraded while its proofs are due, or while that is unknown.
+//     One that the node refuses for its release does not work, and is replaced at once.
 //   - A disruption budget begins even if the node is unavailable, because the pool's status has the next period.
 //   - A disruption budget ends with its cycle gap, even if neither the node nor the operator runs.
 //   - While the node's API or database is unavailable, no worker of a WorkerPool is started or stopped.

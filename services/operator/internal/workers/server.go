@@ -96,6 +96,9 @@ func (s *server) mayBeProving() bool {
 	if s.snapshot.Available() != nil { // an upgrade restarts the node too, and a new pod would get no token
 		return true
 	}
+	if s.snapshot.HasOtherProtocol(s.worker, pb.WorkerRole_WORKER_ROLE_STORAGE) {
+		return false // the node accepts none of its proofs
+	}
 	isBroken := s.failure(s.pod) != nil && !s.reported.GetRunning()
 	return s.hasProofsDue() && !isBroken
 }

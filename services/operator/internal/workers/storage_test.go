@@ -145,3 +145,18 @@ func TestStoragePool_UpgradesABrokenWorkerAtOnce(t *testing.T) {
 	w.run("Starting", both...)
 	require.NotEqual(t, broken.UID, w.podOf("a").UID)
 }
+
+func TestStoragePool_ReplacesARefusedWorkerAtOnce(t *testing.T) {
+	w, _ := newFarm(t)
+	old := w.podOf("a").UID
+	w.setGap(0)
+	for _, enrollment := range w.snapshot.Workers.Enrollments {
+		enrollment.OtherProtocol = enrollment.Name == "a"
+	}
+	w.run(api.Ready, both...)
+	require.Equal(t, old, w.podOf("a").UID, "the same image would be refused again")
+
+	w.customize(roleStorage)
+	w.run("Starting", both...)
+	require.NotEqual(t, old, w.podOf("a").UID)
+}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -62,6 +63,9 @@ func (r *requester) has(disk *read.Disk) bool {
 // Acquire assigns tasks to a worker: waiting tasks first, periodic tasks if it would be idle, and initializations last.
 // A worker whose engine is busy still gets copies, and a more urgent initialization can preempt a running one.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
+	if slices.ContainsFunc(r.Kinds, func(kind contract.TaskKind) bool { return !kind.Known() }) {
+		return nil, bus.Errorf(bus.BadRequest, "the request has an unknown kind of task")
+	}
 	worker := newRequester(&r)
 	tasks, err := q.assign(ctx, worker)
 	if err != nil {

@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -116,7 +117,7 @@ func specOf(kind contract.TaskKind) kindSpec {
 			onFail:     (*completion).storeFailedRead,
 		}
 	}
-	return kindSpec{} // the kind of a newer release
+	panic(fmt.Sprintf("task kind %d has no declaration", kind)) // Acquire refuses the unknown kinds of workers
 }
 
 func inputAsKey(s *submission) []byte { return s.input }
@@ -126,12 +127,10 @@ func kindsWith(property func(kindSpec) bool) []contract.TaskKind {
 	return slices.DeleteFunc(contract.TaskKinds(), func(kind contract.TaskKind) bool { return !property(specOf(kind)) })
 }
 
-// kindNames returns some kinds as the argument of a statement. It leaves out kinds that only a newer worker knows.
+// kindNames returns some kinds as the argument of a statement.
 func kindNames(kinds ...contract.TaskKind) (names []string) {
 	for _, kind := range kinds {
-		if kind.Known() {
-			names = append(names, kind.String())
-		}
+		names = append(names, kind.String())
 	}
 	return names
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -17,11 +18,9 @@ func TestKinds_AreDeclaredInGoAndInPostgres(t *testing.T) {
 	require.Empty(t, kindsWith(func(spec kindSpec) bool { return spec.verify == nil }))
 }
 
-func TestAcquire_IgnoresTheKindsOfANewerWorker(t *testing.T) {
-	const newKind = contract.TaskKind(200)
+func TestAcquire_RefusesAnUnknownKind(t *testing.T) {
 	q := queue(t, Config{})
-	q.announce(t, "w", "a", data(1))
-	q.submit(t, contract.PostProve, challenge(1))
-	require.Nil(t, q.takeOne(t, "w", "w", newKind))
-	require.NotNil(t, q.takeOne(t, "w", "w", newKind, contract.PostProve))
+	kinds := []contract.TaskKind{contract.PostProve, 200}
+	_, err := q.Acquire(t.Context(), contract.AcquireRequest{Kinds: kinds, Max: 1})
+	require.ErrorIs(t, err, bus.BadRequest)
 }

@@ -51,8 +51,6 @@ func lockTask(ctx context.Context, db store.Querier, id uint64) (*task, error) {
 		return nil, err
 	case t == nil:
 		return nil, errSuperseded
-	case !t.kind.Known():
-		return nil, bus.Errorf(bus.Unavailable, "task %d has a kind that only a newer release knows", id)
 	default:
 		return t, nil
 	}

@@ -58,7 +58,7 @@ func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger, met
 		cfg: cfg.WorkerListener, scryptN: uint64(cfg.Network.Post.ScryptN), secret: cfg.TransferSecret,
 		db: db, bus: conn, log: log,
 		refusals: metric.CounterVec(metrics, "smeshery_activation_worker_refusals_total",
-			"Requests that were refused because of the certificate of a worker that has joined.", "worker"),
+			"Requests that were refused because of the certificate or the release of a worker that has joined.", "worker"),
 	}
 }
 
@@ -204,8 +204,11 @@ func (l *Listener) Admit(ctx context.Context, r contract.WorkerName) error {
 
 // List returns the workers that have joined or are invited, and the revoked servers.
 func (l *Listener) List(context.Context, contract.None) (all contract.Enrollments, _ error) {
-	if l.registry != nil {
+	if l.server != nil {
 		all = l.registry.List()
+	}
+	for i, w := range all.Workers {
+		all.Workers[i].OtherProtocol = l.server.HasOtherProtocol(enrollment.Worker{Server: w.Name, Role: w.Role})
 	}
 	return all, nil
 }
