@@ -58,19 +58,25 @@ clean: ## remove what was built, with the networks of make run and make testnet
 fmt: ## format the sources
 	@gofmt -l -w $$($(GIT) ls-files -co --exclude-standard '*.go')
 
-lint: setup ## check the architecture's rules, the messages, the style, and for dead code
+# The scripts that this commit has are older than their linters.
+SCRIPTS_SINCE := 331ef3ceb103394a488e0a4ef2d4372150511582
+lint: setup ## check the architecture's rules, the messages, the style, the scripts, and for dead code
 	@scripts/tools buf golangci-lint
 	go test -vet=off ./internal/testutil/lint
 	buf lint api
 	golangci-lint run ./... ./services/operator/... ./test/...
 	go run ./tools/deadcode . services/operator
+	scripts/lint-scripts $(SCRIPTS_SINCE)
 
 # These tests see only the programs of a bare machine, so their result is the same on a machine that has more.
-TEST := $(THRIFTY) go tool gotestsum --format pkgname --format-hide-empty-pkg --hide-summary skipped -- \
-	-vet=off -timeout 30m -exec "env 'PATH=$(BUILD)/path' OCL_ICD_VENDORS=/nonexistent"
+# The argument names the record of their results.
+TEST = $(THRIFTY) go tool gotestsum --format pkgname --format-hide-empty-pkg --hide-summary skipped \
+	--jsonfile $(BUILD)/tests/$(1).json -- -vet=off -timeout 30m \
+	-exec "env 'PATH=$(BUILD)/path' OCL_ICD_VENDORS=/nonexistent"
 # Many tests wait for servers, so more packages run at once than there are cores.
 TEST_JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 4)))
-PRODUCT := ./app/... ./services/... ./internal/... ./client/... ./pkg/... ./deploy/... ./tools/... ./services/operator/...
+PRODUCT := ./app/... ./services/... ./internal/... ./client/... ./cmd/... ./pkg/... ./deploy/... ./tools/... \
+	./services/operator/... ./test/e2e/commands
 WITHOUT_SERVERS := ./app/config ./app/launch ./app/history/... ./internal/post/... ./internal/poet/... ./internal/farm/... \
 	./internal/testutil/... ./pkg/... ./deploy/... ./tools/... ./services/operator/...
 WITH_SERVERS = $(filter-out $(shell go list $(WITHOUT_SERVERS)),$(shell go list $(PRODUCT)))
@@ -78,14 +84,16 @@ WITH_SERVERS = $(filter-out $(shell go list $(WITHOUT_SERVERS)),$(shell go list 
 # The live network mostly waits for layers. The tests without servers use the time that it leaves.
 test: setup ## run the short tests, and one live network
 	@scripts/confine $(BUILD)/path
+	@mkdir -p $(BUILD)/tests
 	@$(THRIFTY) scripts/compile -test $(PRODUCT) ./test/e2e/smoke
-	@$(TEST) -short -p $(TEST_JOBS) $(WITH_SERVERS)
-	@$(TEST) -short -p 3 ./test/e2e/smoke $(WITHOUT_SERVERS)
+	@$(call TEST,with-servers) -short -p $(TEST_JOBS) $(WITH_SERVERS)
+	@$(call TEST,without-servers) -short -p 3 ./test/e2e/smoke $(WITHOUT_SERVERS)
 
-# The property tests generate as many cases as under -short. Plain go test generates five times as many.
-test-integration: setup ## also run the long tests of those packages, and the commands on a whole node
-	@scripts/confine $(BUILD)/path
-	@RAPID_CHECKS=20 RAPID_STEPS=15 $(TEST) -p $(TEST_JOBS) ./test/e2e/commands $(PRODUCT)
+# The property tests generate as many cases as under -short. Plain go test generates five times as many. The tests of
+# libpost compile all packages again for a shared library, so the suite extended runs them.
+test-integration: test ## also run the long tests of those packages, and the commands on a whole node
+	@scripts/long-tests $(BUILD)/tests/with{,out}-servers.json | grep -v /cmd/libpost >$(BUILD)/tests/long
+	@RAPID_CHECKS=20 RAPID_STEPS=15 $(call TEST,long) -p $(TEST_JOBS) $$(<$(BUILD)/tests/long)
 
 generate: ## rewrite the generated files
 	@scripts/setup protobuf-compiler libprotobuf-dev
@@ -94,10 +102,10 @@ generate: ## rewrite the generated files
 verify: generate ## fail if a generated file is stale
 	@$(GIT) diff --exit-code
 
-compatibility: setup ## compare messages, schemas, settings and resources with the last release
+compatibility: setup ## check that what users see and have stored is compatible with the last release
 	@scripts/tools buf
 	buf breaking api --against "$$(scripts/last-release tree)/api"
-	go test -vet=off -count=1 -v -tags history ./internal/testutil/compatibility
+	go test -vet=off -count=1 -tags history ./internal/testutil/compatibility
 
 ##@ Slow checks
 .PHONY: e2e interop fuzz cover vectors vuln bench lab

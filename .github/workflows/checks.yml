@@ -24,7 +24,6 @@ jobs:
       image: ${{ !contains(matrix.targets, 'kind') && !contains(matrix.targets, 'packages') && !contains(matrix.targets, 'docker') && !contains(matrix.targets, 'bare') && 'golang:1.26-bookworm' || '' }}
       options: --privileged # some tests mount disks and create network namespaces
     env:
-      BUSY_MACHINE: "1"
       RANDOMX_URL: https://deb.debian.org/debian/pool/main/libr/librandomx/librandomx_1.1.10.orig.tar.gz
     steps:
       - uses: actions/checkout@v5

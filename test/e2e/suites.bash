@@ -134,7 +134,7 @@ suite_tutorials() { ## follow the tutorials that need no containers
 	go_test ./test/e2e/tutorials
 }
 
-suite_upgrade() { ## earn with the last release, upgrade, and go back
+suite_upgrade() { ## earn with the last release, upgrade its data directory, and compare the contents
 	make_last_release build
 	go_test ./test/e2e/upgrade -last-release "$(scripts/last-release tree)/bin/smeshery"
 }
@@ -144,10 +144,10 @@ suite_upgrade() { ## earn with the last release, upgrade, and go back
 suite_extended() { ## the tests that need root, further programs or much memory, and 50 simulated networks
 	local packages
 	packages=$(grep -rlE --include='*_test.go' --exclude-dir=operator 'needs\.(Root|Programs|OpenCL|Suite)\(' \
-		./app ./deploy ./internal ./pkg ./services | xargs dirname | sort -u)
+		./app ./cmd ./deploy ./internal ./pkg ./services | xargs dirname | sort -u)
 	install_tools
 	scripts/grafana-libraries
-	go_test_packages -p 2 $packages ./cmd/... ./test/bench/... ./test/interop ./test/e2e/harness ./test/e2e/commands
+	go_test_packages -p 2 $packages ./cmd/libpost ./test/bench/... ./test/interop ./test/e2e/harness ./test/e2e/commands
 	go_test_packages ./internal/testutil/simulation -run TestSimulation -seeds 50
 }
 

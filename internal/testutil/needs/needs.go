@@ -16,7 +16,7 @@ const noSkip = "SMESHERY_TEST_NO_SKIP"
 func Time(tb testing.TB) {
 	tb.Helper()
 	if testing.Short() {
-		tb.Skip("runs only without -short")
+		tb.Skip("runs only without -short") // scripts/long-tests looks for this text
 	}
 }
 
@@ -24,10 +24,10 @@ func Time(tb testing.TB) {
 // memory. The tag is not on the test's file, so that go vet and gopls see that file without any flag.
 func Suite(tb testing.TB) {
 	tb.Helper()
-	Time(tb)
 	if !e2e {
 		tb.Skip("runs only with -tags e2e; see make e2e")
 	}
+	Time(tb)
 }
 
 // Root marks a test that mounts file systems, creates namespaces, or gives files to other users.

@@ -27,7 +27,7 @@ func wordsOf(t *testing.T, pattern, expression string) (words []string) {
 }
 
 func TestWorkflow_RunsTheTargetsOfCI(t *testing.T) {
-	require.Equal(t, wordsOf(t, ".ci/run", `make --keep-going (.*) \|\|`),
+	require.Equal(t, wordsOf(t, ".ci/run", `make --keep-going (.*) \$suite`),
 		wordsOf(t, ".github/workflows/ci.yml", `ALWAYS: '(.*)'`))
 }
 
