@@ -54,10 +54,14 @@ func (p *Plan) qualities(current *Copy) []preference {
 
 // provingPreferences continues the qualities, for a choice among equally good copies.
 func (p *Plan) provingPreferences(current *Copy) []preference {
+	mayStay := func(c *Copy) bool { return !c.Leaving && (c == current || p.isCredible(c)) }
 	return append(p.qualities(current),
 		// The identity leaves its disk for a drain or a move, but not for a copy that only its worker vouches for.
 		// Once it has left, it does not go back while its new copy waits for a sample, as after a repair.
-		prefer(func(c *Copy) bool { return !c.Leaving && (c == current || p.isCredible(c)) }),
+		// Any other copy than a dependable one is only a substitute (adopt.go).
+		prefer(func(c *Copy) bool { return mayStay(c) && p.isDependable(c) }),
+		p.preferDependable(current),
+		prefer(mayStay),
 
 		// A proof or a sample has succeeded on the copy.
 		prefer(func(c *Copy) bool { return c.Preferred }),

@@ -107,7 +107,7 @@ func (p *Plan) releaseUnusedHome() {
 func (p *Plan) whyUnavailable() string {
 	const orInitialize = `, or run "smeshery identity initialize"`
 	isFirstInit := !p.Finished && (p.OpenInit().Running || !p.hasBegun())
-	awaitsInit := isFirstInit || p.Reinitialize || !p.hasChosenDisk()
+	awaitsInit := isFirstInit || p.Reinitialize || !p.hasChosenDisk() && !p.Finished
 	switch {
 	case p.Complete, awaitsInit:
 		return ""

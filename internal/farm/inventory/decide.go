@@ -56,6 +56,8 @@ type Plan struct {
 	ConfirmationSpent bool
 	// MoveEnded is set if the data is where an operator has moved it.
 	MoveEnded bool
+	// Adopts is set if the used copy must be stored as adopted.
+	Adopts bool
 
 	// Verifying is the unused copy without which the used copy is verified now; nil if there is none. If a verification
 	// is open and must end, VerificationFailure may say why it has failed.
@@ -93,6 +95,7 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 		p.chooseTrials()
 		p.explainFallback()
 		p.MoveEnded = p.hasMoveEnded()
+		p.Adopts = p.hasEarnedAdoption()
 	}
 	for _, c := range p.Copies {
 		c.Need, c.NeededBecause = p.needOf(c)

@@ -11,6 +11,8 @@
 //   - The used copy is the copy that the identity proves with, and its disk is the home. The current copy is the copy
 //     that was used before this decision. A replica is any other copy with the same commitment, unless it is a claim:
 //     a copy for which only the word of another worker speaks.
+//   - A copy is dependable if it is where the node writes copies, or is adopted: the identity has proved with it, and
+//     not as a substitute, or an operator has confirmed a request that named it (adopt.go).
 //   - A disk is available if it was readable when it was last announced, reachable if its worker also runs now, and
 //     listed once a scan has found its copies. An operator drains a disk to move all data off it.
 //   - A Plan is the decision for one dataset. It starts as the last choice, and four steps fill it in.
@@ -32,7 +34,7 @@
 //     missing, except for a rival before the first proof.
 //   - No first proof makes a known larger copy with another commitment, a rival, useless (commitment.go). A claim is
 //     no rival if the identity began here: the node has generated its key, and has initialized data for it.
-//   - A copy that was verified or has proved goes before a copy that was not, unless it is too small.
+//   - A copy that was verified or has proved goes before a copy that was not, unless it is too small or a substitute.
 //   - A worker's word takes no identity from another worker, and delays no work (ADR 0037). Only an identity that
 //     did not begin here waits for a claimed rival.
 //   - Labels are not computed if a replica can supply them. Lost labels are computed only on an operator's request, so
@@ -40,6 +42,7 @@
 //   - Every state has a next step: the node does it, or names it in Change, NeededBecause or Removal.Obstacle.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
 //   - A copy is spare only if the used copy was verified while it was out of reach, and neither has changed since.
+//   - No copy is spare or is deleted unless the used copy is dependable.
 //
 // A Plan embeds its choice, so p.Units, p.Disk and p.Commitment describe the used data. Other fields and words:
 //   - FullUnits is the largest size that was proved or initialized since the last shrink. Growing is a larger size for

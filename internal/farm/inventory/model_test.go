@@ -43,6 +43,9 @@ func TestSequences_LoseNoLabel(t *testing.T) {
 	for _, event := range []string{"lose source", "flip bit", "lose new worker", "confirm computing"} {
 		require.Greater(t, events[event], int(*sequences/20), event)
 	}
+	for _, event := range []string{"recycle bin", "restore dump"} {
+		require.Greater(t, events[event], int(*sequences/20), event)
+	}
 }
 
 var commitment = wire.ATXID{2}
@@ -92,6 +95,30 @@ func (m *model) Restore() {
 	}
 }
 
+// Dump withdraws the confirmations of what it restores, as the queue does.
+func (m *model) Dump() (restore func()) {
+	_, dumped := m.Status()
+	return func() {
+		copy(m.datasets[:], dumped)
+		for i := range m.datasets {
+			h := &m.datasets[i]
+			h.Options.Shrink, h.Options.Deletable = false, 0
+			h.MayCompute, h.Reinitialize = false, h.Reinitialize && !h.Finished
+			h.Tasks = nil
+			for k := range h.Copies {
+				h.Copies[k].Deletable = 0
+			}
+		}
+	}
+}
+
+// adopt follows a request for an identity.
+func (m *model) adopt(h *read.Dataset) {
+	if p := m.farm.Decide(h); p.AwaitsAdoption() {
+		p.Used.Adopted = true
+	}
+}
+
 // Drain leaves the liar's disk alone, because the operator does not know that it lies.
 func (m *model) Drain(r contract.DrainRequest) {
 	m.drains[r.Disks[0]] = !r.Cancel && r.Disks[0] != liarsDisk
@@ -109,12 +136,20 @@ func (m *model) Move(r contract.MoveRequest) {
 	m.confirm(r.Deletions)
 	h := m.of(r.Nodes[0])
 	h.MoveTo, h.MovedTo = r.Destination, ""
+	if r.Destination != "" {
+		m.adopt(h)
+	}
 	h.MayCompute = h.MayCompute || slices.Contains(r.MayCompute, h.Node)
 }
 
 func (m *model) FlipBit(f it.Folder, file int) { m.at(dirOf(&f)).Files[file] = it.Wrong }
 
-func (m *model) Prune(r contract.PruneRequest) { m.confirm(r.Deletions) }
+func (m *model) Prune(r contract.PruneRequest) {
+	m.confirm(r.Deletions)
+	for _, deletion := range r.Deletions {
+		m.adopt(m.of(deletion.Node))
+	}
+}
 
 // confirm stores confirmations that no later request withdraws, so the plan alone must keep the labels.
 func (m *model) confirm(deletions []contract.Deletion) {
@@ -164,6 +199,7 @@ func (m *model) Write(f it.Folder, rot bool) {
 // announce stores what a running worker sees at a place.
 func (m *model) announce(disk int) {
 	row := read.Disk{Name: m.Secret[disk], Place: it.Place(disk), Mounted: true, Listed: true, Seen: m.farm.Now}
+	row.Status.Path = strconv.Itoa(disk)
 	if !m.Full[disk] {
 		row.Capacity, row.Status.Free = 1<<30, 1<<30
 	}
@@ -288,6 +324,10 @@ func (m *model) decide(h *read.Dataset) {
 	tasks := p.Tasks(0)
 	m.liar.check(&m.farm, p)
 	h.Choice = p.Choice
+	for _, c := range p.Copies {
+		c.Used = c == p.Used
+		c.Adopted = c.Adopted || c.Used && p.Adopts
+	}
 	if p.MoveEnded {
 		h.MoveTo, h.MovedTo = "", h.Disk
 	}
@@ -406,7 +446,8 @@ func (m *model) work(h *read.Dataset) bool {
 	}
 	if m.at(t.Target.Dir) == nil {
 		m.ids++
-		f := it.Folder{Disk: it.DiskOf(t.Target.Place), Name: fmt.Sprint("new", m.ids), Node: h.Node, Units: t.Units}
+		name := fmt.Sprint(h.Node, "-", 1000+m.ids)
+		f := it.Folder{Disk: it.DiskOf(t.Target.Place), Name: name, Node: h.Node, Units: t.Units}
 		m.folders, t.Target.Dir = append(m.folders, f), dirOf(&f)
 	}
 	f := m.at(t.Target.Dir)

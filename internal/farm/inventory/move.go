@@ -40,7 +40,7 @@ func (p *Plan) canReturnTo(c *Copy) bool {
 		return false
 	}
 	hasAllLabels := c.isHealthy() && c.Commitment == p.Commitment && c.Units >= p.Units
-	isUsable := c.Reachable && !c.On.Draining
+	isUsable := c.Reachable && !c.On.Draining && p.isDependable(c)
 	return hasAllLabels && isUsable && !p.hasFailedTrial(c)
 }
 
@@ -121,7 +121,8 @@ func (p *Plan) arrivedReplica() *Copy {
 	isCandidate := func(c *Copy) bool {
 		isBeingMade := !task.Running || task.Target.Covers(c.Location)
 		isWorthWaiting := p.isCredible(c) || isBeingMade && !p.hasFailedTrial(c)
-		return p.isFullReplica(c) && p.isOnRemainingDisk(c) && isWorthWaiting
+		mayStay := p.isOnRemainingDisk(c) && p.isDependable(c)
+		return p.isFullReplica(c) && mayStay && isWorthWaiting
 	}
 	return p.best(isCandidate, prefer(p.isCredible), preferMost(p.storedBytes))
 }
@@ -148,17 +149,21 @@ func (p *Plan) isOnProtectedDisk(c *Copy) bool {
 	return c.On.Status.System && !read.AllowedBy(destination, p.farm.Disks)(c.On)
 }
 
-// bestRoute prefers finishing a replica to starting a new one.
+// bestRoute prefers finishing a replica to starting a new one. A replica that is not dependable is finished only if its
+// labels would otherwise be computed.
 func (p *Plan) bestRoute() route {
+	source := p.bestSource()
+	mustCompute := source == nil || !source.Complete
 	canBeFinished := func(c *Copy) bool {
-		mayGetLabels := p.isOnRemainingDisk(c) && !p.isOnProtectedDisk(c)
+		isWorthFinishing := mustCompute || p.isDependable(c)
+		mayGetLabels := isWorthFinishing && p.isOnRemainingDisk(c) && !p.isOnProtectedDisk(c)
 		return p.isReplica(c) && mayGetLabels && p.farm.canRestore(c, p.Units)
 	}
 	if replica := p.best(canBeFinished, preferMost(p.storedBytes)); replica != nil {
-		return route{work: restoration(replica, p.Units), source: p.bestSource()}
+		return route{work: restoration(replica, p.Units), source: source}
 	}
 
-	newReplica := route{work: read.Work{Kind: contract.PostInit, Units: p.Units}, source: p.bestSource()}
+	newReplica := route{work: read.Work{Kind: contract.PostInit, Units: p.Units}, source: source}
 	// A worker may have just begun a replica whose directory no scan has found yet.
 	task := p.OpenInit()
 	justBegun := task.Running && task.Target.Dir == ""

@@ -68,6 +68,8 @@ func (p *Plan) needOf(c *Copy) (_ Need, because string) {
 // needOfRedundant is needOf for a copy with labels, all of which the used copy seems to have.
 func (p *Plan) needOfRedundant(c *Copy) (_ Need, because string) {
 	switch used := p.Used; {
+	case !p.isDependable(used):
+		return Unverifiable, p.whyNotDependable(c)
 	case !used.isVerified() || used.Due:
 		because = "the copy in use on " + used.Place + " is not verified yet"
 		if used.Failure != "" {
@@ -168,6 +170,9 @@ func (p *Plan) needsVerification(c *Copy) bool {
 		return false
 	}
 	if len(c.Suspects) > 0 { // the checksums would differ again
+		return false
+	}
+	if !p.isDependable(p.Used) {
 		return false
 	}
 	isToBeDeleted := c.Deletable >= c.Bytes && c.CanBeHidden()

@@ -119,7 +119,9 @@ func (p *Plan) adviseMoveToClaim() {
 }
 
 func (p *Plan) trialPreferences() []preference {
-	return append(p.qualities(p.Used), prefer(func(c *Copy) bool { return !c.Leaving }))
+	return append(p.qualities(p.Used),
+		prefer(func(c *Copy) bool { return !c.Leaving && p.isDependable(c) }),
+		p.preferDependable(p.Used))
 }
 
 // try adds a trial for the best wanted copy of each worker that has no trial yet. So no worker waits for another.

@@ -40,6 +40,7 @@ func NewQueue(t testing.TB, conn *bus.Conn, verifier tasks.Verifier) *Queue {
 
 // SaveOptions replaces the options of an identity.
 func (q *Queue) SaveOptions(t testing.TB, id wire.NodeID, o *contract.IdentityOptions) {
+	require.NoError(t, q.WithdrawRestored(t.Context()))
 	_, err := settings.SaveIdentity(t.Context(), q.DB, id, "", o)
 	require.NoError(t, err)
 }

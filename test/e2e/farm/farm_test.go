@@ -311,3 +311,30 @@ func (f *farm) Restore() {
 		DELETE FROM identity_options; DELETE FROM initializations`)
 	f.Set(was)
 }
+
+// dumpedTables are in an order in which their rows can be inserted.
+var dumpedTables = []string{
+	"disks", "copies", "post_data", "tasks", "verifications", "drains", "identity_options", "initializations",
+}
+
+func (f *farm) Dump() (restore func()) {
+	rows := make(map[string]string)
+	for _, table := range dumpedTables {
+		dumped, err := store.Query[string](f.t.Context(), f.DB,
+			"SELECT coalesce(json_agg(t), '[]')::text FROM "+table+" AS t").One()
+		require.NoError(f.t, err)
+		rows[table] = dumped
+	}
+	return func() {
+		was, off := f.hardware, f.hardware
+		off.Killed = [...]bool{true, true}
+		f.Set(off)
+		for _, table := range dumpedTables {
+			f.exec("DELETE FROM " + table)
+			f.exec(fmt.Sprintf(`INSERT INTO %[1]s OVERRIDING SYSTEM VALUE
+				SELECT * FROM json_populate_recordset(NULL::%[1]s, $1::text::json)`, table), rows[table])
+		}
+		f.exec("UPDATE confirmations_database SET incarnation = 'the server of the dump'")
+		f.Set(was)
+	}
+}

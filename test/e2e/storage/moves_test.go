@@ -52,6 +52,9 @@ func moveBetweenMachines(s *site, choose victim) {
 	}
 	s.Every(glance).Await("files are hidden", func() bool {
 		s.repeatIfAdvised()
+		if killed == s.node { // its crash has withdrawn the confirmation
+			s.pruneIfAdvised()
+		}
 		return len(source.find(hiddenFiles)) > 0
 	})
 	s.killAndStart(killed)

@@ -60,6 +60,8 @@ type Copy struct {
 	Preferred, Used bool
 	// HasProved: it has returned a valid proof at some time, or has succeeded such a copy of its worker or disk.
 	HasProved bool
+	// Adopted: other copies may be given up for it, wherever it is on its disk.
+	Adopted bool
 
 	// Borrowed is as in contract.LabelFiles.
 	Borrowed []string
@@ -208,7 +210,7 @@ func (c *Copy) columns() store.Columns {
 		"unprovable": &c.Unprovable, "preferred": &c.Preferred, "used": &c.Used, "has_proved": &c.HasProved,
 		"borrowed": &c.Borrowed, "deletable": &c.Deletable, "spare_for": &c.SpareFor, "suspects": &c.Suspects,
 		"left_out": &c.LeftOut, "compared_with": &c.ComparedWith,
-		"obstacle": &c.Obstacle, "obstacle_at": &c.ObstacleAt,
+		"obstacle": &c.Obstacle, "obstacle_at": &c.ObstacleAt, "adopted": &c.Adopted,
 	})
 }
 

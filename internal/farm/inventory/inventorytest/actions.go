@@ -1,6 +1,7 @@
 package inventorytest
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -27,6 +28,9 @@ func (s *sequence) randomFolder() Folder {
 func (s *sequence) copyTo(f Folder, disk int) {
 	f.Disk = disk
 	f.Name = s.uniqueName()
+	if s.IntN(2) == 0 { // the node could have written it there
+		f.Name = fmt.Sprint(f.Node, "-", 100+s.names)
+	}
 	rest := []File{Good, Good, Absent, Wrong}[s.IntN(4)]
 	for k := s.IntN(int(f.Units * FilesPerUnit)); k < len(f.Files) && rest != Good; k++ {
 		if f.Files[k] != Absent {

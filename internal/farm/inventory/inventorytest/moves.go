@@ -23,12 +23,18 @@ func (s *sequence) rests(p *inventory.Plan) bool {
 	return isSound && p.Change == "" && p.Work.Kind == 0
 }
 
+// soleRestingFolder returns a random directory, and whether it is the only one of a resting identity.
+func (s *sequence) soleRestingFolder() (Folder, bool) {
+	chosen := s.randomFolder()
+	isSecond := func(f Folder) bool { return f.Node == chosen.Node && f != chosen }
+	return chosen, !slices.ContainsFunc(s.Folders(), isSecond) && s.rests(s.planOf(chosen.Node))
+}
+
 // beginMove sends a resting identity with one directory to another disk. It returns that directory.
 func (s *sequence) beginMove() (old Folder, begun bool) {
 	s.run(plenty, plenty)
-	old = s.randomFolder()
-	isSecond := func(f Folder) bool { return f.Node == old.Node && f != old }
-	if slices.ContainsFunc(s.Folders(), isSecond) || !s.rests(s.planOf(old.Node)) {
+	old, isAlone := s.soleRestingFolder()
+	if !isAlone {
 		return old, false
 	}
 	destination := Place((old.Disk + 1 + s.IntN(Disks-1)) % Disks)

@@ -65,7 +65,7 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 	actions := []func(){
 		s.copy, s.copy, s.clone, s.corrupt, s.corrupt, s.unplug, s.unplug, s.fill, s.kill, s.mend,
 		s.resize, s.resize, s.resize, s.setDefault, s.drain, s.drain, s.drain, s.move, s.move,
-		s.restore, s.export, s.loseSource, s.flipBit, s.loseNewWorker,
+		s.restore, s.export, s.loseSource, s.flipBit, s.loseNewWorker, s.recycle, s.restoreDump,
 	}
 	for range 20 {
 		actions[s.IntN(len(actions))]()

@@ -117,4 +117,6 @@ type World interface {
 	SetSigning(id wire.NodeID, r signing.Reason)
 	// Restore loses all rows about data, options and drains.
 	Restore()
+	// Dump returns a function that sets these rows back to what they are now, in another database.
+	Dump() (restore func())
 }

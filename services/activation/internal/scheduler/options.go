@@ -45,6 +45,9 @@ func (s *Scheduler) SaveOptions(
 	if o == nil {
 		return nil
 	}
+	if err := s.tasks.WithdrawRestored(ctx); err != nil {
+		return err
+	}
 	restart, err := settings.SaveIdentity(ctx, s.deps.DB, id, keyFile, o)
 	if restart {
 		s.StopWorkers(ctx, []wire.NodeID{id}) // its lease is held, so another worker starts

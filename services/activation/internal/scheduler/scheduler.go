@@ -155,6 +155,9 @@ func (s *Scheduler) storePoet(ctx context.Context, ref wire.PoetProofRef, encode
 // Start resumes from the rows, and opens the listeners for post-services. If it succeeds, Run must be
 // called.
 func (s *Scheduler) Start(ctx context.Context) error {
+	if err := s.checkConfirmations(ctx); err != nil {
+		return err
+	}
 	// An earlier process with the same ExclusiveID had the same heartbeat, which must not keep its post-services.
 	if err := s.tasks.ConfirmConnections(ctx, s.deps.Keys.HolderID(), nil); err != nil {
 		return err
@@ -183,6 +186,7 @@ func (s *Scheduler) Start(ctx context.Context) error {
 
 // Run runs the identity workers, the task queue and the listeners until ctx ends.
 func (s *Scheduler) Run(ctx context.Context) error {
+	defer s.recordCleanStop(context.WithoutCancel(ctx))
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return s.tasks.Run(ctx) })
 	group.Go(func() error { return s.storage.Run(ctx) })

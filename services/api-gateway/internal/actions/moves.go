@@ -162,8 +162,12 @@ func checkAllFit(moves *monitor.Moves, destination string) error {
 		return refused("%.512q has free space only on the same physical device; name a disk on another one",
 			destination)
 	}
-	return refused("%.512q has free space for only %d of the %d identities",
-		destination, moves.Copied+moves.Initialized(), moves.Copied+moves.Initialized()+moves.WithoutSpace)
+	hint := ""
+	if len(moves.PassedOver) > 0 {
+		hint = ". " + moves.PassedOver[0]
+	}
+	return refused("%.512q has free space for only %d of the %d identities%s",
+		destination, moves.Copied+moves.Initialized(), moves.Copied+moves.Initialized()+moves.WithoutSpace, hint)
 }
 
 // MoveIdentities implements ActionService.

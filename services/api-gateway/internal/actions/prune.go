@@ -13,9 +13,6 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
 
-// maxListedCopies is how many directories the effects of a change name, of each kind.
-const maxListedCopies = 100
-
 // PruneData implements ActionService. It changes nothing if that would delete more labels than the request confirms.
 func (s *Server) PruneData(ctx context.Context, r *pb.PruneDataRequest) (*pb.Change, error) {
 	snapshot, err := s.Monitor.Complete(ctx)
@@ -59,7 +56,7 @@ func describeDeletions(found []monitor.Prunable, kept []string, adjective string
 		deleted = append(deleted, fmt.Sprintf("Deletes %s in %s.", humanize.IBytes(c.Bytes), c.Text))
 	}
 	d.summary = fmt.Sprintf("%d %s copies with %s", len(found), adjective, humanize.IBytes(d.bytes))
-	d.effects = slices.Concat(listed(kept), listed(deleted), []string{
+	d.effects = slices.Concat(monitor.Listed(kept), monitor.Listed(deleted), []string{
 		d.summary + " are deleted, each after the copy in use was verified without it.",
 	})
 	return d
@@ -169,12 +166,4 @@ func (s *Server) cancelPrune(
 	change := &pb.Change{Effects: []string{effect}}
 	description := fmt.Sprintf("Cancel the deletions on %.512q", r.Disk)
 	return s.apply(ctx, change, r.DryRun, description, send(s, contract.PruneData(), prune))
-}
-
-// listed shortens a list of sentences.
-func listed(sentences []string) []string {
-	if len(sentences) <= maxListedCopies {
-		return sentences
-	}
-	return append(sentences[:maxListedCopies], fmt.Sprintf("%d more are like these.", len(sentences)-maxListedCopies))
 }

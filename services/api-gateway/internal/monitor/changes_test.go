@@ -35,7 +35,7 @@ func (r *farmRows) copyOn(disk int) activation.Copy {
 	at.Dir = "/data"
 	return activation.Copy{
 		Labels: activation.Labels{Location: at, Commitment: wire.ATXID{1}, Units: 4, Complete: true},
-		ID:     int64(1 + disk), Bytes: size, Extent: size, Verified: &r.now,
+		ID:     int64(1 + disk), Bytes: size, Extent: size, Verified: &r.now, Adopted: true,
 	}
 }
 

@@ -178,6 +178,8 @@ func noteOn(plan *inventory.Plan, dataCopy *inventory.Copy) string {
 		return "the node verifies the copy in use without it, and then deletes it"
 	case dataCopy == plan.Verifying:
 		return "the node verifies the copy in use without it"
+	case isConfirmed && plan.AwaitsAdoption():
+		return "keep it: " + dataCopy.NeededBecause
 	case isConfirmed:
 		return "the node deletes it after a verification of the copy in use, which waits for a sample or a proof"
 	default:

@@ -51,19 +51,15 @@ func (v *FarmView) PlanPrune(datasets []activation.Dataset, isChosen CopyChoice)
 			if c.Bytes == 0 || !isChosen(plan, c) {
 				continue
 			}
-			where := withWorker(workerName(c.On.Place.Worker), c.Dir)
+			where := pathOf(c)
 			isConfirmed := c.Deletable > 0
 			if reason := whyKept(plan, c); reason != "" && !isConfirmed {
 				kept = append(kept, fmt.Sprintf("%s is kept: %s.", where, reason))
 				continue
 			}
-			successor := "whose identity uses its copy on " + placeName(plan.Place)
-			if c == plan.Used {
-				successor = "once its identity has moved"
-			}
 			found = append(found, Prunable{
 				Deletion:    contract.Deletion{Node: plan.Observed.Node, Copy: c.ID, Bytes: c.Bytes},
-				Text:        where + ", " + successor,
+				Text:        where + ", " + describeSuccessor(plan, c),
 				IsConfirmed: isConfirmed,
 				verification: route{
 					from: c.On, to: plan.Home, passes: forecast.Move{Units: plan.Units, Compares: true},

@@ -36,13 +36,20 @@ type Moves struct {
 	FitsOnlyOnOwnDevice bool
 	// Time says how long the copies and their verifications take; empty if there are none.
 	Time string
+	// Adopted names the copies that the node has not written, and on which their identities depend from now on.
+	Adopted []string
+	// Arrived names the existing copies to which identities move, and PassedOver those that a move does not use.
+	Arrived, PassedOver []string
 }
 
 // Initialized returns the number of identities whose labels are computed.
 func (m *Moves) Initialized() uint32 { return uint32(len(m.Computed)) }
 
-// NeedsConfirmation reports whether the moves cost days of computing, or rewards.
-func (m *Moves) NeedsConfirmation() bool { return m.Initialized() > 0 || len(m.Late) > 0 }
+// NeedsConfirmation reports whether the moves cost days of computing or rewards, or may cost labels.
+func (m *Moves) NeedsConfirmation() bool {
+	isCostly := m.Initialized() > 0 || len(m.Late) > 0
+	return isCostly || len(m.Adopted) > 0
+}
 
 // Effects describes the moves for people.
 func (m *Moves) Effects() []string {
@@ -63,7 +70,7 @@ func (m *Moves) Effects() []string {
 	if m.Obstacle != "" {
 		effects = append(effects, "This keeps the disk from being removed: "+m.Obstacle)
 	}
-	return effects
+	return slices.Concat(effects, Listed(m.Arrived), Listed(m.PassedOver), Listed(m.Adopted))
 }
 
 // PlanDrain is the dry run of draining some disks. It ignores new data that waits for a disk, because moves go first.
@@ -87,11 +94,13 @@ func (v *FarmView) PlanDrain(
 	for i := range datasets {
 		datasets[i].MayCompute = true // the dry run shows what happens after a confirmation
 	}
+	adopted := adoptUsedCopies(farm, datasets)
 	plans := slicesx.Map(datasets, farm.Decide)
 	leaving := slices.DeleteFunc(slices.Clone(plans), func(p *inventory.Plan) bool {
 		return !slices.Contains(sources, p.Home)
 	})
 	moves := v.countMoves(farm, leaving, moveOptions{rate: options.Rate, compares: true})
+	moves.Adopted = adopted
 	for _, source := range sources {
 		moves.Obstacle = cmp.Or(moves.Obstacle, farm.Removal(source, plans).Obstacle)
 	}
@@ -105,12 +114,17 @@ func (v *FarmView) PlanMove(datasets []activation.Dataset, r *contract.MoveReque
 	var leaving []*inventory.Plan
 	for i := range datasets {
 		datasets[i].MoveTo = r.Destination
+	}
+	adopted := adoptUsedCopies(farm, datasets)
+	for i := range datasets {
 		if plan := farm.Decide(&datasets[i]); plan.Home.MustBeLeft(r.Destination) {
 			leaving = append(leaving, plan)
 		}
 	}
 	options := moveOptions{rate: r.Rate, compares: len(r.Deletions) > 0}
-	return v.countMoves(farm, leaving, options), len(datasets) - len(leaving)
+	moves := v.countMoves(farm, leaving, options)
+	moves.Adopted = adopted
+	return moves, len(datasets) - len(leaving)
 }
 
 type moveOptions struct {
@@ -129,6 +143,7 @@ func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, opt
 		if !needsTask(plan) && !plan.ByCopying {
 			continue
 		}
+		moves.nameExistingCopy(plan)
 		bytes := uint64(plan.Units) * farm.Unit
 		target := targets.reserve(plan)
 		switch {

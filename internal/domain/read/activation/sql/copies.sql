@@ -122,7 +122,7 @@ ORDER BY node_id
 SELECT node_id, id, disk, place, dir, commitment, units, growing, nonce, complete, invalid, flaw, bytes, extent, origin,
 	verified_at, sampled_at = '-infinity' AS due, failure, wrong, unprovable, preferred, used, has_proved,
 	string_to_array(borrowed, ' ') AS borrowed, deletable, coalesce(spare_for, 0) AS spare_for, suspects,
-	left_out, coalesce(compared_with, 0) AS compared_with, obstacle, obstacle_at
+	left_out, coalesce(compared_with, 0) AS compared_with, obstacle, obstacle_at, adopted
 FROM activation.copies
 WHERE node_id = ANY ($1::bytea[])
 ORDER BY id

@@ -40,6 +40,9 @@ func (r *reconciliation) queueChanges(batch *pgx.Batch, plan *inventory.Plan) {
 	if plan.MoveEnded {
 		batch.Queue(statement("end_move"), plan.Observed.Node)
 	}
+	if plan.Adopts {
+		batch.Queue(statement("adopt_copies"), []int64{plan.Used.ID})
+	}
 	if plan.ConfirmationSpent {
 		options := &plan.Observed.Options
 		batch.Queue(statement("spend_confirmation"), plan.Observed.Node, options.Units, options.Deletable)

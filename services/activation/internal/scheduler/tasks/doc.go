@@ -12,6 +12,8 @@
 //     identity, and stores that plan: the copy to use, and the task that repairs, resizes or moves the data (ADR 0072).
 //   - A verification shows that the used copy has all labels of an unused copy, while that one is out of reach. Only
 //     then is the unused copy spare, and only then is it deleted (ADR 0095). verification.go has its stages.
+//   - A confirmation is an operator's permission to delete or compute labels, or to use a disk. It holds only in the
+//     database in which it was given (confirmations.go).
 //
 // A new task is waiting. Only these transitions change its state. Each is a statement in sql/transitions.sql, which is
 // appended to a statement that selects the tasks: statement("select_late") + statement("fail").

@@ -25,6 +25,9 @@ type dataHome struct {
 // Delete permanently deletes the copy that an identity uses, and returns when it is deleted. A second call waits for
 // the same task.
 func (p *Provider) Delete(ctx context.Context, id wire.NodeID) error {
+	if err := p.Queue.WithdrawRestored(ctx); err != nil {
+		return err
+	}
 	data, _, err := p.Queue.describeData(ctx, id)
 	if err != nil {
 		return err

@@ -29,6 +29,14 @@ type reconciliation struct {
 
 // reconcile runs a reconciliation, and returns its plans. It logs and notifies only after the commit.
 func (q *Queue) reconcile(ctx context.Context, change func(*reconciliation) error) ([]*inventory.Plan, error) {
+	if err := q.WithdrawRestored(ctx); err != nil {
+		return nil, err
+	}
+	return q.reconcileUnchecked(ctx, change)
+}
+
+// reconcileUnchecked is reconcile without the check that the stored confirmations hold.
+func (q *Queue) reconcileUnchecked(ctx context.Context, change func(*reconciliation) error) ([]*inventory.Plan, error) {
 	var r *reconciliation
 	err := store.RetryTx(ctx, q.db, func(tx pgx.Tx) error {
 		r = &reconciliation{Tx: tx, queue: q}

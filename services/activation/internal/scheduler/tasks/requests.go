@@ -3,6 +3,7 @@ package tasks
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -32,7 +33,7 @@ func (q *Queue) Drain(ctx context.Context, r contract.DrainRequest) error {
 		all = append(all, ids...)
 		onDisk[disk] = ids
 	}
-	return q.storeRequest(ctx, "drain of disk", all, func(batch *pgx.Batch) {
+	return q.storeRequest(ctx, "drain of disk", all, !r.Cancel, func(batch *pgx.Batch) {
 		for _, disk := range r.Disks {
 			queueDrain(batch, &r, disk, onDisk[disk])
 		}
@@ -56,11 +57,11 @@ func queueDrain(batch *pgx.Batch, r *contract.DrainRequest, disk string, ids []w
 
 // Move starts, changes or cancels the moves of identities. One without data gets its first disk at the destination.
 func (q *Queue) Move(ctx context.Context, r contract.MoveRequest) error {
-	return q.storeRequest(ctx, "move", r.Nodes, func(batch *pgx.Batch) {
+	cancels := r.Destination == ""
+	return q.storeRequest(ctx, "move", r.Nodes, !cancels, func(batch *pgx.Batch) {
 		batch.Queue(statement("add_identities"), r.Nodes)
 		batch.Queue(statement("set_move"), r.Nodes, sanitize(r.Destination), boundedCount(r.Rate))
 		const allDisks = ""
-		cancels := r.Destination == ""
 		queueWithdrawals(batch, r.Nodes, allDisks, cancels)
 		queueConfirmations(batch, r.Deletions)
 		batch.Queue(statement("confirm_computing"), r.MayCompute, r.Nodes)
@@ -69,7 +70,8 @@ func (q *Queue) Move(ctx context.Context, r contract.MoveRequest) error {
 
 // Prune stores or withdraws the confirmations to delete some copies.
 func (q *Queue) Prune(ctx context.Context, r contract.PruneRequest) error {
-	return q.storeRequest(ctx, "deletions", ownersOf(r.Deletions), func(batch *pgx.Batch) {
+	confirms := slices.ContainsFunc(r.Deletions, func(d contract.Deletion) bool { return d.Bytes > 0 })
+	return q.storeRequest(ctx, "deletions", ownersOf(r.Deletions), confirms, func(batch *pgx.Batch) {
 		queueConfirmations(batch, r.Deletions)
 	})
 }
@@ -89,19 +91,46 @@ func queueWithdrawals(batch *pgx.Batch, ids []wire.NodeID, disk string, cancels 
 }
 
 // storeRequest stores what an operator requests for some identities, and replans them. What has failed for them is
-// tried again at once.
-func (q *Queue) storeRequest(ctx context.Context, what string, ids []wire.NodeID, queue func(*pgx.Batch)) error {
-	_, err := q.reconcileIdentities(ctx, ids, func(tx pgx.Tx) error {
+// tried again at once. adopts is set if the operator has confirmed the copies that they use.
+func (q *Queue) storeRequest(
+	ctx context.Context, what string, ids []wire.NodeID, adopts bool, queue func(*pgx.Batch),
+) error {
+	_, err := q.reconcile(ctx, func(r *reconciliation) error {
+		if err := r.lock(ctx, ids...); err != nil {
+			return err
+		}
 		var batch pgx.Batch
 		queue(&batch)
 		batch.Queue(statement("forget_failures"), ids)
-		return tx.SendBatch(ctx, &batch).Close()
+		if err := r.SendBatch(ctx, &batch).Close(); err != nil {
+			return err
+		}
+		if adopts {
+			if err := r.adoptUsedCopies(ctx, ids); err != nil {
+				return err
+			}
+		}
+		return r.replan(ctx, ids...)
 	})
 	if err != nil {
 		return fmt.Errorf("store %s: %w", what, err)
 	}
 	q.notifyWorkers(contract.PostInit) // new data may have another disk now
 	return nil
+}
+
+func (r *reconciliation) adoptUsedCopies(ctx context.Context, ids []wire.NodeID) error {
+	plans, err := r.decide(ctx, ids)
+	if err != nil {
+		return err
+	}
+	var copies []int64
+	for _, plan := range plans {
+		if plan.AwaitsAdoption() {
+			copies = append(copies, plan.Used.ID)
+		}
+	}
+	return store.Exec(ctx, r, statement("adopt_copies"), copies)
 }
 
 // ForgetDisk removes a disk with its copies from the inventory. An identity that has used it waits for it, as it would
@@ -140,9 +169,24 @@ func (q *Queue) ForgetWorker(ctx context.Context, name string) error {
 	return err
 }
 
+// openDiskRequests returns the requests that wait for a worker. Nearly all reports find none, and need no other query.
+func (q *Queue) openDiskRequests(ctx context.Context, worker string) ([]*contract.DiskRequest, error) {
+	requests, err := store.Query[*contract.DiskRequest](ctx, q.db, statement("open_disk_requests"), worker).All()
+	if err != nil || len(requests) == 0 {
+		return nil, err
+	}
+	if err := q.WithdrawRestored(ctx); err != nil {
+		return nil, err
+	}
+	return store.Query[*contract.DiskRequest](ctx, q.db, statement("open_disk_requests"), worker).All()
+}
+
 // ConfigureDisk passes a request to its worker, which fetches it with its next report, and waits for the result. The
 // error is Conflict if the worker refuses it, or does not answer.
 func (q *Queue) ConfigureDisk(ctx context.Context, r contract.DiskRequest) (contract.DiskResult, error) {
+	if err := q.WithdrawRestored(ctx); err != nil {
+		return contract.DiskResult{}, err
+	}
 	worker := contract.ParsePlace(r.Place).Worker
 	r.Traceparent = tracing.Traceparent(ctx)
 	timeout := diskRequestTimeout.Milliseconds()

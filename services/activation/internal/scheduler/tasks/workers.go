@@ -55,7 +55,7 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (rep
 	if err := q.db.SendBatch(ctx, &batch).Close(); err != nil {
 		return reply, fmt.Errorf("store report of worker: %w", err)
 	}
-	requests, err := store.Query[*contract.DiskRequest](ctx, q.db, statement("open_disk_requests"), report.Place).All()
+	requests, err := q.openDiskRequests(ctx, report.Place)
 	if err != nil {
 		return reply, err
 	}

@@ -132,7 +132,9 @@ WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock.clock_timestamp
 		WHERE (c.disk, c.place) = (d.name, d.place)
 			AND c.complete
 			AND in_use.complete
-			AND (c.preferred AND c.disk <> in_use.disk OR c.bytes > in_use.bytes)))
+			AND (c.preferred AND c.disk <> in_use.disk
+				OR c.bytes > in_use.bytes
+				OR c.adopted AND NOT in_use.adopted)))
 ORDER BY name, place
 
 -- name: forget_outdated_disk

@@ -35,6 +35,9 @@ SET used = (id = @copy_id),
 WHERE node_id = @node_id
 	AND used <> (id = @copy_id)
 
+-- name: adopt_copies
+UPDATE copies SET adopted = true WHERE id = ANY ($1::bigint[])
+
 -- name: select_readers_of_used_copy
 WITH chosen AS (
 	SELECT id, error
