@@ -60,6 +60,7 @@ func (c *checker) disks() {
 		c.add(setting, "%d disks, expected at most %d; start another post-worker", n, contract.MaxDisks)
 	}
 	c.storage()
+	c.windowsPaths()
 	seen := make(map[string]bool)
 	for _, d := range c.listedDisks() {
 		switch {

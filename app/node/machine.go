@@ -150,8 +150,8 @@ func (m *machineCheck) checkProvider() {
 	}
 	for _, id := range m.cfg.worker().Providers {
 		if err := provider.Check(id); err != nil {
-			m.warnf("--smeshing-opts-provider: PoST data is initialized on the CPU, which is far slower than a GPU: "+
-				"%v; smeshery post providers lists the devices", err)
+			m.warnf("--smeshing-opts-provider: new PoST data waits for this device: %v; "+
+				"smeshery post providers lists the devices", err)
 		}
 	}
 }

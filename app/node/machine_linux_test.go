@@ -108,7 +108,7 @@ func TestCheckMachine_RequiresTemporaryFilesForPeers(t *testing.T) {
 func TestCheckMachine_WarnsOfAMissingOpenCL(t *testing.T) {
 	confinetest.Run(t, confinetest.ReplaceLibrary(t, nil, "libOpenCL.so.1", "libOpenCL.so"), func() {
 		const gpu = "--smeshing-opts-provider=0"
-		require.Regexp(t, "on the CPU.*OpenCL", machineWarnings(t, gpu))
+		require.Regexp(t, "waits for this device.*OpenCL", machineWarnings(t, gpu))
 		require.NotContains(t, machineWarnings(t), "OpenCL")
 		require.NotContains(t, machineWarnings(t, gpu, "--target=activation"), "OpenCL")
 	})

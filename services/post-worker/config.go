@@ -49,7 +49,7 @@ type Config struct {
 	// GPUCerts is the directory with the credentials for GPU workers (package enrollment).
 	GPUCerts string
 	// Providers are the OpenCL devices that initialize data, by their ids (package provider);
-	// default are the cores, which also replace devices that are missing or fail.
+	// default are the cores. New data waits for devices that are missing or fail.
 	Providers []uint32
 	// MaxFileSize is the size of label files in bytes.
 	MaxFileSize uint64

@@ -96,7 +96,7 @@ func (s *Service) newDisk(configured settings.Disk) *disk {
 	}
 	d.Path, _ = filepath.Abs(d.Path) // it fails only without a working directory
 	d.at = contract.Place{Worker: s.cfg.Place, Disk: cmp.Or(d.Name, d.Path)}
-	d.mayBeOnSystemDisk = d.Create || s.cfg.AllowSystemDisk
+	d.mayBeOnSystemDisk = s.cfg.AllowSystemDisk
 	if s.cfg.StateDir != "" {
 		d.stateDir = filepath.Join(s.cfg.StateDir, contract.DiskName(d.at.Disk))
 		dataDir := filepath.Dir(s.cfg.StateDir)

@@ -136,6 +136,7 @@ func TestDisks_FreeSpaceAllowsForUnfinishedData(t *testing.T) {
 // BenchmarkScan scans a disk of the farm, with cached inodes: 16 identities with 256 files each.
 func BenchmarkScan(b *testing.B) {
 	cfg := Config{Network: small(), Disks: []settings.Disk{{Path: b.TempDir(), Create: true}}, DiskTimeout: time.Minute}
+	cfg.AllowSystemDisk = true
 	cfg.Network.Post.LabelsPerUnit = 8192
 	params := atx.PostParams(&cfg.Network)
 	for n := range byte(16) {

@@ -7,18 +7,15 @@ import (
 
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
-	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// devices is the pool that all tasks share: each of them would use all memory of a device.
-type devices struct {
-	mu   sync.Mutex
-	pool *provider.Pool
-}
-
 // setEngine sets what computes the labels of a task, and its batch size. The caller must call release at the end.
-func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint64) (release func(), err error) {
+func (s *Service) setEngine(ctx context.Context, j *job, o *postdata.Options, rank uint64) (release func(), err error) {
+	if len(s.cfg.Providers) > 0 && !j.task.WithoutEngine {
+		o.Engine, o.BatchSize, release, err = s.awaitDevices(ctx)
+		return release, err
+	}
 	if gpus := s.gpus.current(); gpus != nil {
 		labels, _ := post.NumLabels(o.NumUnits, o.Params.LabelsPerUnit) // the session refuses an overflow
 		o.Engine, o.BatchSize, release, err = s.useGPUs(ctx, gpus, labels, rank)
@@ -94,7 +91,8 @@ func (f *fallback) Labels(job post.LabelJob, out []byte) (post.NonceSearch, erro
 	return f.engine.Labels(job, out)
 }
 
-// engine returns the engine of this machine, its batch size, and a function to call at the end.
+// engine returns the engine of this machine, its batch size, and a function to call at the end. The cores replace
+// devices that are missing or fail, which is good enough for a repair, or for the gaps of a copy.
 func (s *Service) engine(ctx context.Context) (engine post.Engine, batch uint64, release func()) {
 	if s.deps.Engine != nil {
 		return s.deps.Engine(), s.cfg.Batch, func() {}
@@ -108,18 +106,4 @@ func (s *Service) engine(ctx context.Context) (engine post.Engine, batch uint64,
 		s.deps.Log.Warn("PoST provider not available; using the CPU", "err", err)
 	}
 	return cpu.NewNice(s.cfg.Threads, s.nice(cpu.InitializingNice)), s.cfg.Batch, func() {}
-}
-
-func (s *Service) openDevices() (_ *provider.Pool, err error) {
-	s.devices.mu.Lock()
-	defer s.devices.mu.Unlock()
-	if s.devices.pool == nil {
-		s.devices.pool, err = provider.Open(provider.Options{
-			IDs: s.cfg.Providers, Threads: s.cfg.Threads, Nice: s.nice(cpu.InitializingNice),
-			Failed: func(err error, retry time.Duration) {
-				s.deps.Log.Error("PoST provider failed; others compute its labels", "err", err, "retry", retry)
-			},
-		})
-	}
-	return s.devices.pool, err
 }

@@ -76,7 +76,7 @@ func (s *Service) initializeIn(
 		return nil, s.classifyInit(ctx, j, &opts, err)
 	}
 	defer closeSource()
-	release, err := s.setEngine(ctx, &opts, in.Rank)
+	release, err := s.setEngine(ctx, j, &opts, in.Rank)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,8 @@ type metrics struct {
 	labels   prometheus.Counter
 	scanned  prometheus.Counter
 	repaired prometheus.Counter
+
+	providerUnavailable prometheus.Gauge
 }
 
 const prefix = "smeshery_post_worker_"
@@ -30,6 +32,8 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		labels:   metric.Counter(r, prefix+"labels_total", "Labels written."),
 		scanned:  metric.Counter(r, prefix+"scanned_bytes_total", "Bytes of labels read for proofs."),
 		repaired: metric.Counter(r, prefix+"repaired_labels_total", "Wrong labels that were rewritten."),
+		providerUnavailable: metric.Gauge(r, prefix+"provider_unavailable",
+			"1 while the OpenCL device of smeshing-opts-provider is missing or fails."),
 	}
 	m.spaces.WithLabelValues("complete")
 	m.spaces.WithLabelValues("partial")

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
@@ -171,6 +172,32 @@ func TestDisk_BareMountPointAfterARestart(t *testing.T) {
 		smalldisk.New(t, 1).Bind(point)
 		require.True(t, usable(), "a new disk in its place")
 	}
+}
+
+// The mount of --post-dir has failed before the first start, so nothing remembers it.
+func TestDisk_PostDirIsNotCreatedOnTheSystemDisk(t *testing.T) {
+	needs.Root(t)
+	point, dataDir := t.TempDir(), t.TempDir()
+	if onSystemDisk, _ := hostos.OnSystemDisk(point); !onSystemDisk {
+		t.Skip("the temporary directory is not on the disk of the system")
+	}
+	usable := func(dir string) bool {
+		w := start(t, dir, func(c *Config, _ *Deps) {
+			c.AllowSystemDisk = false
+			c.StateDir = filepath.Join(dataDir, "disks")
+		})
+		defer w.stop()
+		return w.disks.list()[0].offeredSecret() != ""
+	}
+	for _, dir := range []string{point, filepath.Join(point, "post"), filepath.Join(point, "d1", "post")} {
+		require.False(t, usable(dir), dir)
+	}
+	left, err := os.ReadDir(point)
+	require.NoError(t, err)
+	require.Empty(t, left)
+	require.True(t, usable(filepath.Join(dataDir, "post")), "the default")
+	smalldisk.New(t, 1).Bind(point)
+	require.True(t, usable(filepath.Join(point, "post")))
 }
 
 // A disk that became read-only still proves. Tasks that write are retried, with the reason.

@@ -62,6 +62,17 @@ func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool)
 	}
 }
 
+// classifyMissing completes the scan of a directory that does not exist. It is blank if it may be created.
+func (d *disk) classifyMissing(ctx context.Context, s *scan) {
+	mayCreate := d.Create && !d.isUnmounted(ctx)
+	if mayCreate && d.wouldFillSystemDisk(ctx) {
+		s.setError(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
+		return
+	}
+	s.blank = mayCreate
+	s.setError(errclass.New(errclass.NotFound, d.Path+": there is no such directory"))
+}
+
 // doubtAbout returns why a file system may have another purpose than PoST data; empty if nothing suggests that.
 func (d *disk) doubtAbout(found *postdata.Candidates) string {
 	switch {
@@ -97,13 +108,18 @@ func (d *disk) notWritableError() error {
 }
 
 // wouldFillSystemDisk reports whether an empty directory is on the disk of the system, and nobody has allowed that.
+// For a missing directory its parent counts. If that is missing too, it is probably the mount point.
 func (d *disk) wouldFillSystemDisk(ctx context.Context) bool {
 	if d.mayBeOnSystemDisk {
 		return false
 	}
 	onSystemDisk, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
 		defer diskwatch.Call(d.Path)()
-		return hostos.OnSystemDisk(d.Path)
+		onSystemDisk, err := hostos.OnSystemDisk(d.Path)
+		if errors.Is(err, fs.ErrNotExist) {
+			return hostos.WouldBeOnSystemDisk(d.Path)
+		}
+		return onSystemDisk, err
 	})
 	return onSystemDisk || err != nil
 }

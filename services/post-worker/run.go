@@ -26,6 +26,7 @@ func (s *Service) Run(ctx context.Context) error {
 		defer s.localPow.Close()
 	}
 	s.lifecycle.Advance(telemetry.Recovering)
+	s.checkDevices()
 	lanes := s.lanes()
 	if err := s.listen(ctx, lanes); err != nil {
 		return fmt.Errorf("post-worker: %w", err)

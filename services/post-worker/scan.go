@@ -93,8 +93,7 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	}
 	root, err := d.measure(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
-		s.blank = d.Create && !d.isUnmounted(ctx)
-		s.setError(errclass.New(errclass.NotFound, d.Path+": there is no such directory"))
+		d.classifyMissing(ctx, s)
 		return nil
 	}
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/hardware"
 	"github.com/smeshery/smeshery/app/cli/progress"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -64,6 +65,9 @@ func newInitFlags(use, summary, text string) *initFlags {
 
 // initialize is post init.
 func (f *initFlags) initialize(ctx context.Context, ui *terminal.UI, params post.Params) error {
+	if config.IsWindowsPath(*f.dir) {
+		return command.Usagef("--dir: %s has a drive letter or a backslash, as on Windows", *f.dir)
+	}
 	if err := f.checkLabels(&params); err != nil {
 		return err
 	}

@@ -74,6 +74,15 @@ func OnSystemDisk(dir string) (bool, error) {
 	return kernel("/").onSystemDisk(dir), nil
 }
 
+// WouldBeOnSystemDisk is OnSystemDisk for a directory that is yet to be created. Its parent must exist.
+func WouldBeOnSystemDisk(dir string) (bool, error) {
+	parent, err := resolve(filepath.Dir(dir))
+	if err != nil {
+		return false, err
+	}
+	return kernel("/").onSystemDisk(filepath.Join(parent, filepath.Base(dir))), nil
+}
+
 func (k kernel) onSystemDisk(dir string) bool {
 	point := k.mountOf(dir).Point
 	isMountedOnPurpose := point == dir && dir != "/"

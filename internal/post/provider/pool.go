@@ -116,29 +116,38 @@ func (p *Pool) Close() {
 // ErrStopped means that the caller of Until no longer needs the labels.
 var ErrStopped = errors.New("stopped")
 
+// ErrAllFailed means that each device has failed, and that none may be tried again yet.
+var ErrAllFailed = errors.New("all devices have failed")
+
 // stoppable is a Pool whose calls end early.
 type stoppable struct {
-	pool *Pool
-	done <-chan struct{}
+	pool         *Pool
+	done         <-chan struct{}
+	withoutCores bool
 }
 
 // Until returns an engine whose calls fail with ErrStopped soon after done is closed. A batch
 // for GPUs would take the cores minutes.
-func (p *Pool) Until(done <-chan struct{}) post.Engine { return stoppable{p, done} }
+func (p *Pool) Until(done <-chan struct{}) post.Engine { return stoppable{pool: p, done: done} }
+
+// OnDevicesUntil is Until for an engine that fails with ErrAllFailed where the cores would replace the devices.
+func (p *Pool) OnDevicesUntil(done <-chan struct{}) post.Engine {
+	return stoppable{pool: p, done: done, withoutCores: len(p.devices) > 0}
+}
 
 // Labels implements post.Engine.
 func (s stoppable) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
-	return s.pool.labels(s.done, job, out)
+	return s.pool.labels(s, job, out)
 }
 
 // Labels implements post.Engine. It fails only if the cores do.
 func (p *Pool) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
-	return p.labels(nil, job, out)
+	return p.labels(stoppable{}, job, out)
 }
 
 // labels divides a job among the devices that work. While none does, the cores compute it in small steps, so that a
 // device can take over when its delay has passed.
-func (p *Pool) labels(done <-chan struct{}, job post.LabelJob, out []byte) (post.NonceSearch, error) {
+func (p *Pool) labels(limits stoppable, job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !(post.Scrypt{N: job.N, R: 1, P: 1}).Valid() {
@@ -147,17 +156,13 @@ func (p *Pool) labels(done <-chan struct{}, job post.LabelJob, out []byte) (post
 	w := newWork(job, out)
 	for w.remaining() > 0 {
 		select {
-		case <-done:
+		case <-limits.done:
 			return post.NonceSearch{}, ErrStopped
 		default:
 		}
 		ready := p.ready()
 		if len(ready) == 0 {
-			step := p.step
-			if len(p.devices) == 0 {
-				step = w.remaining()
-			}
-			if err := w.do(p.cores, w.take(step)); err != nil {
+			if err := p.stepOnCores(limits, w); err != nil {
 				return post.NonceSearch{}, err
 			}
 			continue
@@ -169,6 +174,17 @@ func (p *Pool) labels(done <-chan struct{}, job post.LabelJob, out []byte) (post
 		running.Join()
 	}
 	return w.found, nil
+}
+
+func (p *Pool) stepOnCores(limits stoppable, w *work) error {
+	if limits.withoutCores {
+		return ErrAllFailed
+	}
+	step := p.step
+	if len(p.devices) == 0 {
+		step = w.remaining()
+	}
+	return w.do(p.cores, w.take(step))
 }
 
 // ready returns the devices that work, or whose delay has passed.

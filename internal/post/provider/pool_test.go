@@ -109,6 +109,18 @@ func TestPool_Stops(t *testing.T) {
 	require.ErrorIs(t, err, ErrStopped)
 }
 
+func TestPool_OnDevicesDoesNotUseTheCores(t *testing.T) {
+	now := time.Unix(0, 0)
+	broken := true
+	engine := pool(&now, &unsteady{cores: cpu.New(1), fails: func() bool { return broken }}).OnDevicesUntil(nil)
+	_, err := engine.Labels(post.LabelJob{N: 2}, make([]byte, 200*post.LabelSize))
+	require.ErrorIs(t, err, ErrAllFailed)
+	broken = false
+	now = now.Add(firstRetry)
+	_, err = engine.Labels(post.LabelJob{N: 2}, make([]byte, 200*post.LabelSize))
+	require.NoError(t, err)
+}
+
 func TestPool_RejectsInvalidCost(t *testing.T) {
 	u := &unsteady{cores: cpu.New(1), fails: func() bool { return false }}
 	_, err := pool(new(time.Time), u).Labels(post.LabelJob{N: 3}, make([]byte, 16))

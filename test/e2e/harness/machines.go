@@ -133,7 +133,7 @@ func (m *Machines) start(at *machine, database string, nats *NATS) {
 			"--target", "gossip,activation,post-worker,state,consensus", "--name", at.name,
 			"--database", database + "&application_name=" + at.name, "--metrics-listener", at.metrics,
 			"--smeshing-opts-numunits", "1", "--smeshing-opts-datadir", filepath.Join(m.dir, "post"),
-			"--coinbase", address.Text(m.Network.HRP, wire.Address{23: 7}),
+			"--allow-system-disk", "--coinbase", address.Text(m.Network.HRP, wire.Address{23: 7}),
 		}))
 	cmd.Env = append(cmd.Env, at.clock.Env)
 	cmd.Stderr = m.openLog(at)

@@ -61,7 +61,7 @@ func worker(conn *bus.Conn, dir string, pause time.Duration) (*postworker.Servic
 	}
 	return postworker.New(postworker.Config{
 		Network: smallPost(), Disks: []settings.Disk{{Path: dir, Create: true}}, Batch: 64, MaxFileSize: 4096,
-		Proving:   settings.Proving{Threads: 1},
+		Proving: settings.Proving{Threads: 1}, Storage: settings.Storage{AllowSystemDisk: true},
 		Heartbeat: 50 * time.Millisecond, Poll: 50 * time.Millisecond, Retry: 100 * time.Millisecond,
 	}, deps)
 }
