@@ -17,13 +17,13 @@ var (
 )
 
 const notNetworkAdvice = `If the file is from somebody else, ask for one without these settings. If you have written
-them, move them to a file of their own, and give that to --config.`
+them, move them to a file of their own, and give that to --config`
 
 const combinedAdvice = `A network's file comes from its founders, who could take your keys with such settings. If you have
 not written them yourself, do not use this file. Otherwise split it:
 
   1. Move %s to a file of your own, such as node.json.
-  2. Run the command with --network %s --config node.json instead of --config %[2]s.`
+  2. Run the command with --network %s --config node.json instead of --config %[2]s`
 
 // checkFiles refuses the files with which the author of a network could reach into a member's node. Each file is judged
 // alone, so that no flag or variable can hide one of its settings.

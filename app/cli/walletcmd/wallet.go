@@ -131,7 +131,7 @@ func firstLine(path string) (string, error) {
 
 func walletShow(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("show [flags]", "list the accounts of a wallet", "Lists the accounts of a wallet.")
-	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is the prefix of --data-dir's network, or sm")
+	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --network or --data-dir, or sm")
 	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
 	f.parent = f.set.Bool("parent", false, "show the master key, too")
 	f.json = command.JSONFlag(f.set)
@@ -209,6 +209,16 @@ func (f *walletFlags) prefix() (string, error) {
 	if *f.hrp != "" || withoutNode {
 		return cmp.Or(*f.hrp, "sm"), nil
 	}
+	if files := nodeconfig.Files(f.set); len(files) > 0 && !f.set.Changed("data-dir") {
+		cfg, err := nodeconfig.Find(files)
+		if err == nil {
+			cfg, err = nodeconfig.AsStarted(cfg)
+		}
+		if err != nil {
+			return "", err
+		}
+		return cfg.Main.NetworkHRP, nil
+	}
 	if err := nodeconfig.FindDataDir(f.set); err != nil {
 		return "", err
 	}
@@ -217,7 +227,7 @@ func (f *walletFlags) prefix() (string, error) {
 
 func walletAddress(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("address [flags]", "print the address of an account", "Prints the address of an account.")
-	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is the prefix of --data-dir's network, or sm")
+	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --network or --data-dir, or sm")
 	f.json = command.JSONFlag(f.set)
 	f.withAccount()
 	return command.WithRun(f.command, func(context.Context) error {
