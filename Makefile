@@ -104,7 +104,6 @@ verify: generate ## fail if a generated file is stale
 
 compatibility: setup ## check that what users see and have stored is compatible with the last release
 	@scripts/tools buf
-	buf breaking api --against "$$(scripts/last-release tree)/api"
 	go test -vet=off -count=1 -tags history ./internal/testutil/compatibility
 
 ##@ Slow checks

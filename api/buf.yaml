@@ -9,9 +9,3 @@ lint:
     ENUM_VALUE_PREFIX: [smeshery/v1/node.proto]
     ENUM_VALUE_UPPER_SNAKE_CASE: [smeshery/v1/node.proto]
     ENUM_ZERO_VALUE_SUFFIX: [smeshery/v1/node.proto]
-breaking:
-  use: [PACKAGE, WIRE_JSON]
-  ignore_only:
-    # No other program uses these messages. A field may go if its number and its name are reserved.
-    FIELD_NO_DELETE: [bus]
-    ENUM_VALUE_NO_DELETE: [bus]

@@ -1,5 +1,5 @@
-// Package compatibility compares the working tree with the last release: its migrations, SQL statements, subjects,
-// settings, resources and chart values must still work. docs/releasing.md has the rules.
+// Package compatibility compares the working tree with the last release. What users see must still work, unless the
+// changelog has the break. What they have stored must still open. docs/releasing.md has the rules.
 //
 // The tests need the repository's history, so they have the build tag history. Run them with make compatibility.
 package compatibility

@@ -3,6 +3,7 @@
 package compatibility
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"slices"
@@ -39,19 +40,27 @@ func (j *jsonSchema) UnmarshalYAML(node *yaml.Node) error {
 	return node.Decode((*plain)(j))
 }
 
+// namesOf returns the name of a field as its documents write it, such as spec.units.
+func namesOf(path string) []string {
+	document, field, _ := strings.Cut(strings.NewReplacer("[]", "", ".*", "", ".KEY", "").Replace(path), ".")
+	return []string{cmp.Or(field, document)}
+}
+
 // addSchema adds the fields of a schema at a path. References are to the definitions of top.
 func (s surface) addSchema(path string, j, top *jsonSchema) {
 	if j == nil || j.forbidden {
 		return
 	}
-	s.offers[path] = true
+	names := namesOf(path)
+	s.offer(path, names...)
 	if j.Type != nil {
-		s.offers[fmt.Sprintf("%s of type %v", path, j.Type)] = true
+		s.offer(fmt.Sprintf("%s of type %v", path, j.Type), names...)
 	}
 	for _, value := range j.Enum {
-		s.offers[fmt.Sprintf("%s = %v", path, value)] = true
+		s.offer(fmt.Sprintf("%s = %v", path, value), names...)
 	}
 	for _, name := range j.Required {
+		s.offer(path+"."+name, namesOf(path+"."+name)...)
 		s.requires[path+"."+name] = path
 	}
 	for name, property := range j.Properties {
@@ -73,8 +82,8 @@ func resourcesOf(t *testing.T, tree fs.FS) surface {
 	s := newSurface()
 	for _, path := range paths {
 		var crd struct {
-			Metadata struct{ Name string }
-			Spec     struct {
+			Spec struct {
+				Names    struct{ Kind string }
 				Versions []struct {
 					Name   string
 					Schema map[string]*jsonSchema
@@ -84,7 +93,7 @@ func resourcesOf(t *testing.T, tree fs.FS) surface {
 		require.NoError(t, yaml.Unmarshal([]byte(read(t, tree, path)), &crd))
 		for _, v := range crd.Spec.Versions {
 			top := v.Schema["openAPIV3Schema"]
-			s.addSchema(crd.Metadata.Name+"/"+v.Name, top, top)
+			s.addSchema(crd.Spec.Names.Kind+"/"+v.Name, top, top)
 		}
 	}
 	return s
@@ -119,11 +128,11 @@ properties: {mode: {enum: [a, c]}, new: {required: [x]}, size: {type: string}, d
 	require.Equal(t, []string{
 		"gone: values.disks[].path", "gone: values.mode = b", "gone: values.old", "gone: values.size of type integer",
 		"newly required: values.disks[].name",
-	}, after.breaks(before))
+	}, unannounced(after.breaks(before), nil))
 }
 
 func TestSurface_FollowsAlternativesAndProhibitions(t *testing.T) {
 	before := valuesOf(t, `{additionalProperties: true, propertyNames: {enum: [a, b, c]}}`)
 	after := valuesOf(t, `{additionalProperties: false, propertyNames: {anyOf: [{enum: [a]}, {enum: [b]}]}}`)
-	require.Equal(t, []string{"gone: values.*", "gone: values.KEY = c"}, after.breaks(before))
+	require.Equal(t, []string{"gone: values.*", "gone: values.KEY = c"}, unannounced(after.breaks(before), nil))
 }
