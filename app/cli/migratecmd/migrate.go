@@ -31,8 +31,8 @@ func New(ui *terminal.UI) *cobra.Command {
 		Long: "Migrates the schemas of all services to this release. No other command does, except the\n" +
 			"start of a whole node. With --data-dir the node must be stopped. The role of the URL must be\n" +
 			"allowed to create schemas and roles. Put passwords into PGPASSFILE.\n\n" +
-			"If the running release cannot use the new schemas, the command waits until\n" +
-			"all its services have stopped.\n\n" +
+			"If a migration is pending, the command waits until all services have stopped.\n" +
+			"Afterwards the earlier release refuses the database.\n\n" +
 			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
 			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +
 			"postgres://db/smeshery?passfile=FILE.\n\n" +

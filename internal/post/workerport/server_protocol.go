@@ -13,8 +13,8 @@ import (
 const (
 	// refusalInterval is the least time between two reports of a worker's protocol.
 	refusalInterval = 5 * time.Second
-	// refusalTTL is how long a worker counts as refused. It repeats its requests every few seconds, at any replica.
-	refusalTTL = 30 * time.Second
+	// refusalWindow is how long a worker counts as refused. It repeats its requests every few seconds.
+	refusalWindow = 30 * time.Second
 )
 
 // errStrangersProtocol does not name the node's release, because unknown clients get it.
@@ -60,5 +60,5 @@ func (s *Server) HasOtherProtocol(worker enrollment.Worker) bool {
 		return false
 	}
 	at := known.refusedAt.Load()
-	return at != nil && time.Since(*at) < refusalTTL
+	return at != nil && time.Since(*at) < refusalWindow
 }

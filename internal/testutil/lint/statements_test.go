@@ -9,7 +9,7 @@ import (
 
 func TestSQL_NoStatementInGo(t *testing.T) {
 	// These compute the names of their tables, which cannot be parameters.
-	computed := []string{"internal/platform/store/migrate.go", "services/activation/internal/db/restore.go"}
+	computed := []string{"internal/platform/store/check.go", "services/activation/internal/db/restore.go"}
 	inline := regexp.MustCompile(`^\s*(SELECT|INSERT|UPDATE|DELETE|WITH)\s+[^/\s]`)
 	for _, f := range sources(t) {
 		usesSQLite := under(f.dir(), []string{"app/history", "app/gospacemesh"})

@@ -58,7 +58,7 @@ func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger, met
 		cfg: cfg.WorkerListener, scryptN: uint64(cfg.Network.Post.ScryptN), secret: cfg.TransferSecret,
 		db: db, bus: conn, log: log,
 		refusals: metric.CounterVec(metrics, "smeshery_activation_worker_refusals_total",
-			"Requests that were refused because of the certificate or the release of a worker that has joined.", "worker"),
+			"Refusals of workers that have joined, because of their certificate or their release.", "worker"),
 	}
 }
 
