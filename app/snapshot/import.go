@@ -25,7 +25,7 @@ type Options struct {
 	// WorkDir is for the download and the decompressed file. They are deleted when the import has finished.
 	WorkDir string
 	Network network.Params
-	// SHA256 is the Checksum that the file must have; optional.
+	// SHA256 is the Checksum that the file must have. It is optional, except for a download over plain http.
 	SHA256 download.Checksum
 	// Sample is the number of ATXs, and of ballots, whose signatures are verified.
 	Sample int

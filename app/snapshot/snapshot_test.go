@@ -377,6 +377,8 @@ func TestImport_ResumesCompressedDownload(t *testing.T) {
 	w := newWorld(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	sum := sha256.Sum256(file)
+	w.o.Sample, w.o.SHA256 = 10, sum[:]
 	o, loaded := w.o, int64(0)
 	o.Progress = func(step string, done, _ int64) {
 		if step == Downloading && done > 100_000 {
@@ -388,12 +390,11 @@ func TestImport_ResumesCompressedDownload(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 	require.ErrorContains(t, err, "snapshot discard")
 	require.ErrorIs(t, bulk.CheckComplete(t.Context(), w.admin), bulk.ErrIncomplete, "no node may start now")
-	o.Progress, o.WorkDir = nil, t.TempDir()
+	sumOfShort := sha256.Sum256(file[:len(file)/2])
+	o.Progress, o.WorkDir, o.SHA256 = nil, t.TempDir(), sumOfShort[:]
 	_, err = Import(t.Context(), server.URL+"/short", o)
 	require.ErrorIs(t, err, ErrDamaged)
 
-	sum := sha256.Sum256(file)
-	w.o.Sample, w.o.SHA256 = 10, sum[:]
 	require.Equal(t, 826, w.mustImport(server.URL).Rows[history.Ballots])
 	mu.Lock()
 	defer mu.Unlock()
@@ -416,6 +417,8 @@ func TestImport_RequestsAgainAfterErrorPage(t *testing.T) {
 	}))
 	defer server.Close()
 	close(answers)
+	sum := sha256.Sum256(w.read(w.file))
+	w.o.SHA256 = sum[:]
 	_, err := Import(t.Context(), server.URL, w.o)
 	require.ErrorIs(t, err, ErrDamaged)
 	w.mustImport(server.URL)
@@ -460,7 +463,9 @@ func TestImport_ChecksDiskSpace(t *testing.T) {
 		out.Header().Set("Content-Length", fmt.Sprint(int64(1)<<60))
 	}))
 	defer server.Close()
-	_, err := Import(t.Context(), server.URL, Options{Database: storetest.URL(t), WorkDir: t.TempDir()})
+	_, err := Import(t.Context(), server.URL, Options{
+		Database: storetest.URL(t), WorkDir: t.TempDir(), SHA256: make([]byte, sha256.Size),
+	})
 	require.ErrorIs(t, err, ErrSpace)
 }
 
@@ -481,4 +486,17 @@ func TestImport_ForgedBalancesChangeTheChecksum(t *testing.T) {
 		require.NoError(t, bulk.CheckComplete(t.Context(), w.admin))
 	}
 	require.Equal(t, w.o.SHA256, w.mustImport(server.URL+published).SHA256)
+}
+
+func TestImport_RefusesPlainHTTPWithoutChecksum(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+		http.ServeFile(out, r, w.file)
+	}))
+	defer server.Close()
+	_, err := Import(t.Context(), server.URL, w.o)
+	require.ErrorIs(t, err, download.ErrPlainHTTP)
+	require.ErrorContains(t, err, "--sha256")
+	require.NoError(t, bulk.CheckComplete(t.Context(), w.admin), "the node may still start")
 }

@@ -85,6 +85,9 @@ func (w *workspace) remove() error {
 
 // obtain returns the path of the SQLite file. Nothing parses a file before it has the expected checksum.
 func (w *workspace) obtain(ctx context.Context, from string, expected download.Checksum) (string, error) {
+	if err := download.RequireHTTPS(from); err != nil && len(expected) == 0 { // also if an earlier attempt has a copy
+		return "", needsChecksum(err)
+	}
 	if !isURL(from) {
 		if compressed, err := isCompressed(from); err != nil || !compressed {
 			return w.unpack(ctx, from, expected)
@@ -107,10 +110,19 @@ func (w *workspace) obtain(ctx context.Context, from string, expected download.C
 	return w.downloadAndUnpack(ctx, from, expected)
 }
 
+func needsChecksum(cause error) error {
+	return fmt.Errorf("%w; add --sha256 with the hash that the snapshot's author has given you, or use an https URL",
+		cause)
+}
+
 // downloadAndUnpack is unpack for a URL. It uses a complete download of an earlier attempt.
 func (w *workspace) downloadAndUnpack(ctx context.Context, from string, expected download.Checksum) (string, error) {
 	if !w.has(downloadFile) {
-		if err := w.download(ctx, from); err != nil {
+		err := w.download(ctx, from, len(expected) > 0)
+		if errors.Is(err, download.ErrPlainHTTP) {
+			return "", needsChecksum(err)
+		}
+		if err != nil {
 			return "", fmt.Errorf("%w: %w", errDownload, err)
 		}
 	}
@@ -163,17 +175,21 @@ func isCompressed(path string) (bool, error) {
 }
 
 // download continues a partial download if the server still has the same file.
-func (w *workspace) download(ctx context.Context, url string) error {
+func (w *workspace) download(ctx context.Context, url string, hasChecksum bool) error {
+	open := download.OpenHTTPS
+	if hasChecksum {
+		open = download.Open
+	}
 	var known download.Version
 	offset := int64(0)
 	raw, _ := os.ReadFile(w.in(versionFile)) // without it, the download starts again
 	if file, err := os.Stat(w.in(downloadFile + partial)); err == nil && json.Unmarshal(raw, &known) == nil {
 		offset = file.Size()
 	}
-	body, err := download.Open(ctx, url, offset, known)
+	body, err := open(ctx, url, offset, known)
 	if errors.Is(err, download.ErrChanged) {
 		offset = 0
-		body, err = download.Open(ctx, url, offset, known)
+		body, err = open(ctx, url, offset, known)
 	}
 	if err != nil {
 		return err

@@ -18,6 +18,8 @@ import (
 var (
 	// ErrScheme: the URL's scheme is not http or https.
 	ErrScheme = errors.New("expected an http or https URL")
+	// ErrPlainHTTP: OpenHTTPS was led to a URL with the scheme http.
+	ErrPlainHTTP = errors.New("anybody on the way can change a file that is sent over plain http")
 	// ErrUnavailable: the server cannot be reached, or does not have the file.
 	ErrUnavailable = errors.New("file not available")
 	// ErrChanged: the server has another file than the one whose start was read.
@@ -61,15 +63,48 @@ type Reader struct {
 
 // Open starts to read a file at an offset. Unless that is 0, the file must have the version known.
 func Open(ctx context.Context, address string, offset int64, known Version) (*Reader, error) {
+	return open(ctx, address, offset, known, newTransport())
+}
+
+// OpenHTTPS is Open for a file whose checksum is not known. It sends no request without TLS, also after a redirect.
+func OpenHTTPS(ctx context.Context, address string, offset int64, known Version) (*Reader, error) {
+	return open(ctx, address, offset, known, onlyHTTPS{newTransport()})
+}
+
+// RequireHTTPS returns ErrPlainHTTP for a URL with the scheme http.
+func RequireHTTPS(address string) error {
+	if u, err := url.Parse(address); err == nil && u.Scheme == "http" {
+		return fmt.Errorf("http://%s: %w", u.Host, ErrPlainHTTP)
+	}
+	return nil
+}
+
+type onlyHTTPS struct{ next http.RoundTripper }
+
+// RoundTrip implements http.RoundTripper.
+func (t onlyHTTPS) RoundTrip(request *http.Request) (*http.Response, error) {
+	if request.URL.Scheme != "https" {
+		return nil, ErrPlainHTTP
+	}
+	return t.next.RoundTrip(request)
+}
+
+func newTransport() *http.Transport {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.ResponseHeaderTimeout = stallTimeout
+	transport.DisableCompression = true // offsets must refer to the file
+	transport.DisableKeepAlives = true
+	return transport
+}
+
+func open(
+	ctx context.Context, address string, offset int64, known Version, transport http.RoundTripper,
+) (*Reader, error) {
 	u, err := url.Parse(address)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	if !isHTTP {
 		return nil, ErrScheme
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.ResponseHeaderTimeout = stallTimeout
-	transport.DisableCompression = true // offsets must refer to the file
-	transport.DisableKeepAlives = true
 	r := &Reader{Version: known, ctx: ctx, url: address, client: &http.Client{Transport: transport}, offset: offset}
 	if err := r.request(); err != nil {
 		return nil, err
@@ -111,6 +146,10 @@ func (r *Reader) get(address string) error {
 		request.Header.Set("Range", fmt.Sprintf("bytes=%d-", r.offset-1))
 	}
 	resp, err := r.client.Do(request) //nolint:bodyclose // by Close
+	if errors.Is(err, ErrPlainHTTP) {
+		cancel(nil)
+		return err
+	}
 	if err != nil {
 		cancel(nil)
 		return cmp.Or(context.Cause(r.ctx), fmt.Errorf("%w: %w", ErrUnavailable, err))

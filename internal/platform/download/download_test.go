@@ -117,3 +117,34 @@ func TestReader_StaysWithTheFileThatItBegan(t *testing.T) {
 		require.Equal(t, strings.Repeat("/1", 100), string(got))
 	}
 }
+
+func TestOpenHTTPS_FollowsNoRedirectToPlainHTTP(t *testing.T) {
+	var plainRequests atomic.Int32
+	plain := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { plainRequests.Add(1) }))
+	defer plain.Close()
+	routes := http.NewServeMux()
+	routes.HandleFunc("/file", func(out http.ResponseWriter, _ *http.Request) { _, _ = out.Write([]byte("rows")) })
+	routes.Handle("/secure", http.RedirectHandler("/file", http.StatusFound))
+	routes.Handle("/plain", http.RedirectHandler(plain.URL, http.StatusFound))
+	secure := httptest.NewTLSServer(routes)
+	defer secure.Close()
+	original := http.DefaultTransport
+	http.DefaultTransport = secure.Client().Transport // it trusts the server's certificate
+	defer func() { http.DefaultTransport = original }()
+
+	r, err := download.OpenHTTPS(t.Context(), secure.URL+"/secure", 0, download.Version{})
+	require.NoError(t, err)
+	defer r.Close()
+	content, err := io.ReadAll(r)
+	require.NoError(t, err)
+	require.Equal(t, "rows", string(content))
+
+	for _, address := range []string{plain.URL, secure.URL + "/plain"} {
+		_, err = download.OpenHTTPS(t.Context(), address, 0, download.Version{})
+		require.ErrorIs(t, err, download.ErrPlainHTTP)
+		require.NotErrorIs(t, err, download.ErrUnavailable, "it must not be retried")
+	}
+	_, err = download.OpenHTTPS(t.Context(), secure.URL+"/file", 2, download.Version{Tag: "1", Location: plain.URL})
+	require.ErrorIs(t, err, download.ErrPlainHTTP, "an earlier attempt was redirected")
+	require.Zero(t, plainRequests.Load())
+}
