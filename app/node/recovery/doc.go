@@ -14,9 +14,8 @@
 //     together one recovers while the others wait. If it dies, the next one recovers.
 //   - The restored layer is stored in the database, so a repeat changes nothing.
 //
-// Failure handling: if the server is unavailable, or its status is not 200, the node starts
-// with its history. A new node of an existing network has none, and fails. All other errors
-// stop the start, without any change.
+// Failure handling: every error stops the start, without any change. That includes a server that is unavailable,
+// because the node would sign on a history that its network has left. A node that has recovered needs no server.
 //
 // A Restart is the same step for a standalone network that has paused for long. Its checkpoint is the database itself,
 // so nothing is archived or read: one transaction moves the effective genesis (ADR 0105).

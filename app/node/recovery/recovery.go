@@ -113,11 +113,8 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 		if !hasHistory && deps.Network.Genesis.Time.Before(deps.Now()) {
 			return 0, fmt.Errorf("%w: %w", err, ErrNoHistory)
 		}
-		if sum, _ := download.Pinned(cfg.URI); sum != nil { // a pinned checkpoint exists, so the old history has ended
-			return 0, fmt.Errorf("%w; start again when it is available, or name a copy with --checkpoint-file", err)
-		}
-		deps.Log.Warn("checkpoint not available; continuing with the existing history", "uri", cfg.URI, "err", err)
-		return stored.Restored, nil
+		return 0, fmt.Errorf("--recovery-uri: %w; the node does not continue with the history that it was told to "+
+			"leave: start again when the checkpoint is available, or name a copy with --checkpoint-file", err)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("--recovery-uri %s: %w", cfg.URI, err)

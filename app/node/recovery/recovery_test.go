@@ -242,15 +242,23 @@ func TestRecover_AfterCrash(t *testing.T) {
 func TestRecover_CheckpointNotAvailable(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
+	file := w.handler
 	w.handler = http.NotFound
-	restored, err := Recover(t.Context(), w.cfg, w.deps)
-	require.NoError(t, err)
-	require.Zero(t, restored)
-	w.cfg.URI = "http://127.0.0.1:1/snapshot-1"
-	restored, err = Recover(t.Context(), w.cfg, w.deps)
-	require.NoError(t, err)
-	require.Zero(t, restored)
+	_, err := Recover(t.Context(), w.cfg, w.deps)
+	require.ErrorIs(t, err, download.ErrUnavailable)
+	unreachable := w.cfg
+	unreachable.URI = "http://127.0.0.1:1/snapshot-1"
+	_, err = Recover(t.Context(), unreachable, w.deps)
+	require.ErrorIs(t, err, download.ErrUnavailable)
 	w.checkOld()
+
+	w.handler = file
+	_, err = Recover(t.Context(), w.cfg, w.deps)
+	require.NoError(t, err)
+	restored, err := Recover(t.Context(), unreachable, w.deps)
+	require.NoError(t, err, "a node that has recovered needs no server")
+	require.Equal(t, w.cfg.Layer, restored)
+	w.checkNew()
 }
 
 // A new node of an existing network cannot start without the checkpoint.
