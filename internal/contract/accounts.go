@@ -76,7 +76,7 @@ func contracts() map[string]contract {
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
 				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(), CreateBackup(),
 				DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
-				InviteWorker(), RevokeWorker(), AdmitWorker(), ListEnrollments(),
+				InviteWorker(), RevokeWorker(), AdmitWorker(), ListEnrollments(), ConfirmDeparture(),
 			},
 			publishes: []subject{LogLevels(), DiagnosticsRequests(), WebhookStates()},
 			subscribes: slices.Concat(each(Services(), Problems), each(Services(), Diagnostics),

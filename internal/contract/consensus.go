@@ -16,6 +16,14 @@ func Turnout() Endpoint[TurnoutRequest, TurnoutReply] {
 	}
 }
 
+// ConfirmDeparture lets layers become final without the weight that is silent. A repeat fails with bus.Conflict.
+func ConfirmDeparture() Endpoint[DepartureRequest, None] {
+	return Endpoint[DepartureRequest, None]{
+		subject: "consensus.confirm_departure", owner: ConsensusService,
+		Request: message[DepartureRequest](), Reply: message[None](),
+	}
+}
+
 // LayerTick notifies of a new layer. It may be lost; a service that needs every layer
 // reads the clock.
 func LayerTick() Topic[Tick] {

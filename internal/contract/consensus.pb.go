@@ -44,6 +44,16 @@ func (m *ConsensusReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "bootstrap_failing"}, &m.BootstrapFailing, protobuf.Bool)
 }
 
+// DepartureRequest names a wait for silent weight by the layer in which it began.
+type DepartureRequest struct {
+	Since wire.LayerID `json:"since,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *DepartureRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "since"}, &m.Since, protobuf.Uint)
+}
+
 // TurnoutRequest names the first and the last of a few layers.
 type TurnoutRequest struct {
 	First wire.LayerID `json:"first,omitzero"`

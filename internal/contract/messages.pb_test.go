@@ -41,6 +41,7 @@ var messages = map[string]protobuf.Message{
 	"MissingObjects":           new(contract.MissingObjects),
 	"Event":                    new(contract.Event),
 	"ConsensusReply":           new(contract.ConsensusReply),
+	"DepartureRequest":         new(contract.DepartureRequest),
 	"TurnoutRequest":           new(contract.TurnoutRequest),
 	"TurnoutReply":             new(contract.TurnoutReply),
 	"WeightedBallot":           new(contract.WeightedBallot),

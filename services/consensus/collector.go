@@ -18,6 +18,7 @@ type collector struct {
 	clock, epoch, perEpoch, seconds, genesis *prometheus.Desc
 	leading, beacon, processed, verified     *prometheus.Desc
 	inState, identities, lastBlock, waiting  *prometheus.Desc
+	final                                    *prometheus.Desc
 }
 
 var clockOffset = prometheus.NewDesc("smeshery_consensus_clock_offset_seconds", syncview.OffsetHelp, nil, nil)
@@ -46,6 +47,7 @@ func newCollector(s *Service) *collector {
 		beacon:    desc("beacon_known", "1 if the epoch's beacon is known.", "epoch"),
 		processed: desc("processed_layer", "The highest processed layer."),
 		verified:  desc("verified_layer", "The highest layer that the tortoise verified."),
+		final:     desc("final_layer", "The highest layer that the APIs report as final."),
 		inState:   desc("in_state_layer", "The highest layer that state applied for consensus."),
 		lastBlock: desc("last_block_layer",
 			"The highest layer that was applied with a block; 0 if there was none yet."),
@@ -59,7 +61,7 @@ func newCollector(s *Service) *collector {
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		c.clock, c.epoch, c.perEpoch, c.seconds, c.genesis, c.leading, c.beacon, c.processed, c.verified,
-		c.inState, c.identities, clockOffset,
+		c.final, c.inState, c.identities, clockOffset,
 		c.lastBlock, c.waiting, tortoiseLayers, tortoiseMode,
 	} {
 		ch <- d
@@ -92,6 +94,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	st := e.Status()
 	put(c.processed, float64(st.Processed))
 	put(c.verified, float64(st.Verified))
+	put(c.final, float64(st.Final))
 	put(c.inState, float64(st.InState))
 	put(c.lastBlock, float64(st.LastBlock))
 	put(c.waiting, float64(st.Waiting))

@@ -46,6 +46,7 @@ func (s *Service) serve(
 		e.ImportBallots))
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
 	add(bus.Serve(ctx, c, contract.Turnout(), single, e.Turnout))
+	add(bus.Serve(ctx, c, contract.ConfirmDeparture(), single, e.ConfirmDeparture))
 	add(bus.Serve(ctx, c, contract.ProcessLayer(), single,
 		func(ctx context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
 			if trust.IsAwaited() {

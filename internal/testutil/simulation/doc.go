@@ -26,6 +26,8 @@
 // nodes have a PoET and a bootstrap server, which are models that fail with their nodes. Such a network grows, shrinks,
 // stops and splits, and must keep what docs/concepts/assumptions.md says.
 //
+// TestFinality splits and shrinks such networks, and checks which layers the nodes report as final.
+//
 // A further test checks that the memory of consensus does not grow with the number of layers.
 //
 // A seed determines the network, its rules, its keys, its faults, and the delays and losses of its messages. It does

@@ -71,6 +71,7 @@ func (t *Tables) SetHashes(_ context.Context, steps ...mesh.Step) error {
 // Rewind implements db.Queries.
 func (t *Tables) Rewind(_ context.Context, processed, current wire.LayerID, epoch wire.EpochID) error {
 	defer t.lock()()
+	t.finality.Final = min(t.finality.Final, processed)
 	deleteAfter(t.layers, current)
 	deleteAfter(t.outputs, current)
 	deleteAfter(t.beacons, epoch)
@@ -89,6 +90,7 @@ func deleteAfter[K cmp.Ordered, V any](rows map[K]V, last K) {
 // ClearHashes implements db.Queries.
 func (t *Tables) ClearHashes(_ context.Context, above wire.LayerID) error {
 	defer t.lock()()
+	t.finality.Final = min(t.finality.Final, above)
 	for layer := range t.layers {
 		if layer > above {
 			t.change(layer, func(row *db.Layer) { row.Hash = nil })
@@ -124,6 +126,22 @@ func (t *Tables) LastSettled(ctx context.Context) (last wire.LayerID, _ error) {
 		}
 	}
 	return last, err
+}
+
+// Finality implements db.Queries.
+func (t *Tables) Finality(context.Context) (db.Finality, error) {
+	defer t.lock()()
+	return t.finality, nil
+}
+
+// SetFinality implements db.Queries.
+func (t *Tables) SetFinality(_ context.Context, f db.Finality) error {
+	defer t.lock()()
+	if f.Voters == nil {
+		f.Voters = t.finality.Voters
+	}
+	t.finality = f
+	return nil
 }
 
 // SetTrustedHistory implements db.Queries.

@@ -33,6 +33,7 @@ type Tables struct {
 	layers    map[wire.LayerID]db.Layer
 	validity  map[wire.BlockID]db.Validity
 	trusted   tortoise.History
+	finality  db.Finality
 	executing map[wire.LayerID]bool
 	outputs   map[wire.LayerID][]block.Row // ascending by block
 

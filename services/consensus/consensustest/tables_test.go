@@ -69,6 +69,10 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		func() error { return q.SetProcessed(ctx, layer, d.layer()) },
 		func() error { return q.SetHashes(ctx, steps...) },
 		func() error { return q.SetTrustedHistory(ctx, &tortoise.History{Last: layer, Before: wire.Hash32{n}}) },
+		func() error { return q.SetFinality(ctx, db.Finality{Final: layer, Voters: []byte{n}}) },
+		func() error {
+			return q.SetFinality(ctx, db.Finality{Final: layer, SilentSince: layer, SilentShare: 0.5})
+		},
 		func() error { return q.Rewind(ctx, layer, d.layer(), epoch) },
 		func() error { return q.ClearHashes(ctx, layer) },
 		func() error { return q.SetValidity(ctx, steps) },
@@ -145,6 +149,7 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	r.add(q.AggregatedHash(ctx, from))
 	r.add(q.LastFollowed(ctx))
 	r.add(q.LastSettled(ctx))
+	r.add(q.Finality(ctx))
 	r.add(q.TrustedHistory(ctx, from))
 	r.add(q.LastProcessed(ctx))
 	validity, err := q.ValidityFrom(ctx, from)

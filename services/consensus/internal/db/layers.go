@@ -84,7 +84,7 @@ func (q queries) Rewind(ctx context.Context, processed, current wire.LayerID, ep
 	return store.Exec(ctx, q, statement("rewind"), processed, current, epoch)
 }
 
-// ClearHashes deletes the aggregated hashes of layers above one.
+// ClearHashes deletes the aggregated hashes of layers above one, which are then no longer final.
 func (q queries) ClearHashes(ctx context.Context, above wire.LayerID) error {
 	return store.Exec(ctx, q, statement("clear_hashes"), above)
 }

@@ -76,6 +76,8 @@ type LayerQueries interface {
 	AggregatedHash(ctx context.Context, layer wire.LayerID) (wire.Hash32, error)
 	LastFollowed(ctx context.Context) (wire.LayerID, error)
 	LastSettled(ctx context.Context) (wire.LayerID, error)
+	Finality(ctx context.Context) (Finality, error)
+	SetFinality(ctx context.Context, f Finality) error
 	SetTrustedHistory(ctx context.Context, h *tortoise.History) error
 	TrustedHistory(ctx context.Context, from wire.LayerID) (tortoise.History, error)
 	SetValidity(ctx context.Context, steps []mesh.Step) error

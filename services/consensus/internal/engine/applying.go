@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/mesh"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -84,9 +83,11 @@ func (e *Engine) revert(ctx context.Context, to wire.LayerID) error {
 	}
 	e.mu.Lock()
 	e.mesh.Reverted(to)
+	wasFinal := e.final > to
+	e.final = min(e.final, to)
 	e.lastBlockLayer = min(e.lastBlockLayer, to)
 	e.mu.Unlock()
-	e.deps.Log.Warn("layers reverted", "to", to)
+	e.deps.Log.Warn("layers reverted", "to", to, "were_final", wasFinal)
 	return nil
 }
 
@@ -100,7 +101,7 @@ func (e *Engine) apply(ctx context.Context, steps []mesh.Step) error {
 	if done == 0 {
 		return failure
 	}
-	if err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return e.markTx(ctx, tx, steps[:done]) }); err != nil {
+	if err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return markTx(ctx, tx, steps[:done]) }); err != nil {
 		return errors.Join(failure, err)
 	}
 	e.mu.Lock()
@@ -153,20 +154,11 @@ func executeRequest(steps []mesh.Step) contract.ExecuteRequest {
 }
 
 // markTx stores what was decided about layers that the state has applied.
-func (e *Engine) markTx(ctx context.Context, tx db.Queries, steps []mesh.Step) error {
+func markTx(ctx context.Context, tx db.Queries, steps []mesh.Step) error {
 	if err := tx.SetHashes(ctx, steps...); err != nil {
 		return err
 	}
-	if err := tx.SetValidity(ctx, steps); err != nil {
-		return err
-	}
-	var verified []events.Body
-	for i := range steps {
-		if steps[i].Verified {
-			verified = append(verified, &events.LayerUpdate{Layer: steps[i].Layer, Status: events.LayerApplied})
-		}
-	}
-	return e.emitTx(ctx, tx, verified...)
+	return tx.SetValidity(ctx, steps)
 }
 
 // recordApplied records that the state has a layer. The caller holds mu.

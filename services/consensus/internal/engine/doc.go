@@ -9,6 +9,7 @@
 //     certificate proves that output to nodes that did not take part.
 //   - A layer is processed when its votes were counted, and applied when the state has executed its block. The mesh
 //     plans what to apply or revert. Marks are the rows that record this progress.
+//   - A layer is final when it is verified and applied, unless a third of the weight is silent (package finality).
 //   - The Index has the ATXs of the tortoise's window in memory, by their target epoch.
 //   - A feed is a table of another service that is read in the order of its rows (docs/data.md). The feeds are read to
 //     their ends before a layer is processed, and whenever a ballot refers to an unknown ATX.

@@ -83,6 +83,8 @@ type Engine struct {
 	mesh     *mesh.Mesh
 	// lastBlockLayer is the highest layer with an applied block, or 0.
 	lastBlockLayer wire.LayerID
+	// final is the last layer that is final (nextFinal). It changes only under processing, too.
+	final wire.LayerID
 	// lastAnnounced is the highest layer for which an event has announced that it has ballots.
 	lastAnnounced wire.LayerID
 	// awaited are the certified blocks that are not stored yet. Only a committee can add one.
@@ -95,9 +97,12 @@ type Engine struct {
 	oldNonces recent[uint64]
 
 	// processing serialises the processing and the import of layers. It guards hasLostLayers, which is set while the
-	// state lacks layers that it had applied.
+	// state lacks layers that it had applied, and silence.
 	processing    sync.Mutex
 	hasLostLayers bool
+	silence       silence
+	// evictedAtStart is the last layer before the window that Open has restored.
+	evictedAtStart wire.LayerID
 
 	// feedMu serialises the reading of the feed of blocks. It guards blocksRead, the position in that feed.
 	feedMu     sync.Mutex

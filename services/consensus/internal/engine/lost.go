@@ -123,10 +123,10 @@ func (e *Engine) applyAgain(ctx context.Context, layer wire.LayerID, id wire.Blo
 	}
 	e.deps.Costs.LayersLost.Inc()
 	e.mu.Lock()
-	verified := layer <= e.tortoise.Verified()
+	isFinal := layer <= e.final
 	e.recordApplied(layer, id)
 	e.mu.Unlock()
-	if !verified {
+	if !isFinal {
 		return nil
 	}
 	// Users were told that the layer was reverted, so tell them that it is applied again.

@@ -51,13 +51,14 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 	e.processed.Store(uint32(e.mesh.Processed()))
 	updates := slicesx.Map(e.tortoise.Updates(), (*tortoise.LayerResult).Update)
 	e.mu.Unlock()
+	e.observeVoters()
 	missing, err := e.updateState(ctx, updates)
 	if err != nil {
 		return contract.ProcessReply{}, fmt.Errorf("process layer %d: %w", last, err)
 	}
 	missing = e.blocksToFetch(missing)
 	// The mark is stored last: after a crash a marked layer needs no further work.
-	err = e.deps.DB.Write(ctx, func(tx db.Queries) error {
+	err = e.commitFinal(ctx, e.silence.watch, func(tx db.Queries) error {
 		if err := tx.MergeDigests(ctx, first, last); err != nil {
 			return err
 		}
@@ -79,6 +80,8 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 // Status is the node's progress.
 type Status struct {
 	Current, Processed, Verified, InState wire.LayerID
+	// Final is the last layer that the APIs report as final.
+	Final wire.LayerID
 	// LastBlock is the highest layer with an applied block; 0 if there was none yet.
 	LastBlock wire.LayerID
 	// Waiting is for how many layers a ballot has been waiting for its epoch's beacon,
@@ -92,7 +95,7 @@ func (e *Engine) Status() Status {
 	defer e.mu.RUnlock()
 	status := Status{
 		Current: e.currentLayer(), Processed: e.mesh.Processed(),
-		Verified: e.tortoise.Verified(), InState: e.mesh.InState(), LastBlock: e.lastBlockLayer,
+		Verified: e.tortoise.Verified(), InState: e.mesh.InState(), Final: e.final, LastBlock: e.lastBlockLayer,
 	}
 	if counting := e.tortoise.Status(); counting.Retriable > 0 {
 		status.Waiting = uint32(max(status.Current, counting.RetriableSince)-counting.RetriableSince) + 1

@@ -30,6 +30,9 @@ func (e *Engine) restore(ctx context.Context) error {
 	}
 	e.mesh = mesh.Restore(stored.processed, stored.applied)
 	e.lastBlockLayer = stored.lastBlockLayer
+	if err := e.restoreFinality(ctx); err != nil {
+		return err
+	}
 	seen := min(stored.lastBallot, e.currentLayer())
 	e.lastAnnounced = seen
 	if err := e.adoptInterrupted(ctx, stored); err != nil {

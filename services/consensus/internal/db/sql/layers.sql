@@ -2,6 +2,7 @@
 SELECT aggregated_hash FROM layers WHERE layer = $1 AND aggregated_hash IS NOT NULL
 
 -- name: clear_hashes
+WITH lowered AS (UPDATE finality SET final_layer = $1 WHERE final_layer > $1)
 UPDATE layers SET aggregated_hash = NULL WHERE layer > $1
 
 -- name: first_applied_block
@@ -28,6 +29,7 @@ SELECT layer, weak_coin, processed, aggregated_hash FROM layers WHERE layer >= $
 
 -- name: rewind
 WITH marks AS (UPDATE layers SET processed = false WHERE layer > $1 AND layer <= $2),
+	lowered AS (UPDATE finality SET final_layer = $1 WHERE final_layer > $1),
 	outputs AS (DELETE FROM certificates WHERE layer > $2),
 	attempted AS (DELETE FROM attempts WHERE layer > $2),
 	computed AS (DELETE FROM beacons WHERE epoch > $3),
