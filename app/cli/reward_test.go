@@ -39,6 +39,7 @@ func TestRewardExport_IncludesBothEndsOfItsRange(t *testing.T) {
 		"--from 2027-01-01T02:30:01Z --to 2027-01-01T04:29:59Z":      {3, 3},
 		"--from epoch:2 --to epoch:3":                                {20, 39},
 		"--from layer:7 --to layer:7":                                {7, 7},
+		"--from 2020-01-01 --to layer:7":                             {1, 7},
 		"--from 2020-01-01 --to 2020-12-31":                          {0, 0},
 	} {
 		out := command(exitOK, strings.Fields("reward export "+flags)...)

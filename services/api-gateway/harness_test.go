@@ -169,7 +169,7 @@ func (g *gateway) query(t *testing.T, c query) {
 		return
 	}
 	require.NoError(t, err)
-	expected := decode(t, c.Response, m.response())
+	expected := decode(t, withFinalLayer(c.Response), m.response())
 	if ids, ok := got.(*v1.SmesherIDsResponse); ok { // in any order
 		slices.SortFunc(ids.PublicKeys, bytes.Compare)
 		slices.SortFunc(expected.(*v1.SmesherIDsResponse).PublicKeys, bytes.Compare)

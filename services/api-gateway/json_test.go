@@ -41,7 +41,7 @@ func (g *gateway) exchange(t *testing.T, c exchange) {
 		require.Equal(t, c.Text, string(body))
 		return
 	}
-	require.JSONEq(t, space(string(c.Body)), space(string(body)))
+	require.JSONEq(t, space(string(withFinalLayer(c.Body))), space(string(body)))
 }
 
 // space replaces the spaces that protojson varies between builds on purpose.

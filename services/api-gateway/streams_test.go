@@ -178,7 +178,7 @@ func TestStreams_LiveVectors(t *testing.T) {
 			for i, w := range expected {
 				got := c.method.response()
 				require.NoError(t, c.stream.RecvMsg(got), "%s: message %d", c.Name, i)
-				same(t, decode(t, w, c.method.response()), got)
+				same(t, decode(t, withFinalLayer(w), c.method.response()), got)
 			}
 		}
 		subscribers := g.service.Hub().Subscriptions()

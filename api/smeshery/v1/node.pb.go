@@ -272,10 +272,15 @@ type Status struct {
 	Layer          uint32 `protobuf:"varint,4,opt,name=layer,proto3" json:"layer,omitempty"`
 	ProcessedLayer uint32 `protobuf:"varint,5,opt,name=processed_layer,json=processedLayer,proto3" json:"processed_layer,omitempty"`
 	AppliedLayer   uint32 `protobuf:"varint,6,opt,name=applied_layer,json=appliedLayer,proto3" json:"applied_layer,omitempty"`
-	Synced         bool   `protobuf:"varint,7,opt,name=synced,proto3" json:"synced,omitempty"`
-	Peers          uint32 `protobuf:"varint,8,opt,name=peers,proto3" json:"peers,omitempty"`
-	Smeshing       bool   `protobuf:"varint,9,opt,name=smeshing,proto3" json:"smeshing,omitempty"`
-	Coinbase       string `protobuf:"bytes,10,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	// The last layer that the tortoise has verified and the state has applied, while no third of the weight was silent.
+	// Spacemesh's APIs call exactly these layers verified or confirmed.
+	FinalLayer uint32 `protobuf:"varint,130,opt,name=final_layer,json=finalLayer,proto3" json:"final_layer,omitempty"`
+	// Set while final_layer does not advance, because the network may be partitioned.
+	SilentWeight *SilentWeight `protobuf:"bytes,131,opt,name=silent_weight,json=silentWeight,proto3" json:"silent_weight,omitempty"`
+	Synced       bool          `protobuf:"varint,7,opt,name=synced,proto3" json:"synced,omitempty"`
+	Peers        uint32        `protobuf:"varint,8,opt,name=peers,proto3" json:"peers,omitempty"`
+	Smeshing     bool          `protobuf:"varint,9,opt,name=smeshing,proto3" json:"smeshing,omitempty"`
+	Coinbase     string        `protobuf:"bytes,10,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
 	// The earliest deadline of an identity. If none smeshes, it is the deadline that a new identity would have.
 	NextDeadline *Deadline `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
 	// The causes, the worst first. Each has the problems that it has caused as its consequences.
@@ -310,7 +315,7 @@ type Status struct {
 	StorageWorkers []*StorageWorker `protobuf:"bytes,70,rep,name=storage_workers,json=storageWorkers,proto3" json:"storage_workers,omitempty"`
 	// What the node could not find out in time. A status with such an entry also has a problem or a notice.
 	Unknown []*Unknown `protobuf:"bytes,71,rep,name=unknown,proto3" json:"unknown,omitempty"`
-	// LAYER:HASH of the last verified layer with a block, for the setting trusted-layer of a node that joins. It is empty
+	// LAYER:HASH of the last final layer with a block, for the setting trusted-layer of a node that joins. It is empty
 	// if there is no such layer, or if the node is not synced or has a sign of a fork.
 	TrustedLayer  string `protobuf:"bytes,91,opt,name=trusted_layer,json=trustedLayer,proto3" json:"trusted_layer,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -387,6 +392,20 @@ func (x *Status) GetAppliedLayer() uint32 {
 		return x.AppliedLayer
 	}
 	return 0
+}
+
+func (x *Status) GetFinalLayer() uint32 {
+	if x != nil {
+		return x.FinalLayer
+	}
+	return 0
+}
+
+func (x *Status) GetSilentWeight() *SilentWeight {
+	if x != nil {
+		return x.SilentWeight
+	}
+	return nil
 }
 
 func (x *Status) GetSynced() bool {
@@ -550,6 +569,61 @@ func (x *Status) GetTrustedLayer() string {
 	return ""
 }
 
+// SilentWeight is a third or more of the weight that recently voted, and no longer does.
+type SilentWeight struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The layer in which the node has noticed it.
+	SinceLayer uint32 `protobuf:"varint,1,opt,name=since_layer,json=sinceLayer,proto3" json:"since_layer,omitempty"`
+	// Its part of that weight, up to 1. With many small identities it is an estimate.
+	Share         float64 `protobuf:"fixed64,2,opt,name=share,proto3" json:"share,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SilentWeight) Reset() {
+	*x = SilentWeight{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SilentWeight) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SilentWeight) ProtoMessage() {}
+
+func (x *SilentWeight) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SilentWeight.ProtoReflect.Descriptor instead.
+func (*SilentWeight) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *SilentWeight) GetSinceLayer() uint32 {
+	if x != nil {
+		return x.SinceLayer
+	}
+	return 0
+}
+
+func (x *SilentWeight) GetShare() float64 {
+	if x != nil {
+		return x.Share
+	}
+	return 0
+}
+
 // A part of a status that could not be read.
 type Unknown struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -564,7 +638,7 @@ type Unknown struct {
 
 func (x *Unknown) Reset() {
 	*x = Unknown{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_smeshery_v1_node_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -576,7 +650,7 @@ func (x *Unknown) String() string {
 func (*Unknown) ProtoMessage() {}
 
 func (x *Unknown) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_smeshery_v1_node_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -589,7 +663,7 @@ func (x *Unknown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unknown.ProtoReflect.Descriptor instead.
 func (*Unknown) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Unknown) GetPart() string {
@@ -632,7 +706,7 @@ type Backup struct {
 
 func (x *Backup) Reset() {
 	*x = Backup{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_smeshery_v1_node_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -644,7 +718,7 @@ func (x *Backup) String() string {
 func (*Backup) ProtoMessage() {}
 
 func (x *Backup) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_smeshery_v1_node_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -657,7 +731,7 @@ func (x *Backup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backup.ProtoReflect.Descriptor instead.
 func (*Backup) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Backup) GetTime() *timestamppb.Timestamp {
@@ -714,7 +788,7 @@ type Schedule struct {
 
 func (x *Schedule) Reset() {
 	*x = Schedule{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_smeshery_v1_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -726,7 +800,7 @@ func (x *Schedule) String() string {
 func (*Schedule) ProtoMessage() {}
 
 func (x *Schedule) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_smeshery_v1_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -739,7 +813,7 @@ func (x *Schedule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Schedule.ProtoReflect.Descriptor instead.
 func (*Schedule) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Schedule) GetName() string {
@@ -806,7 +880,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_smeshery_v1_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -818,7 +892,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_smeshery_v1_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -831,7 +905,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Sync) GetStep() string {
@@ -859,7 +933,7 @@ type Clock struct {
 
 func (x *Clock) Reset() {
 	*x = Clock{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_smeshery_v1_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -871,7 +945,7 @@ func (x *Clock) String() string {
 func (*Clock) ProtoMessage() {}
 
 func (x *Clock) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_smeshery_v1_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -884,7 +958,7 @@ func (x *Clock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Clock.ProtoReflect.Descriptor instead.
 func (*Clock) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Clock) GetGenesis() *timestamppb.Timestamp {
@@ -926,7 +1000,7 @@ type Layer struct {
 
 func (x *Layer) Reset() {
 	*x = Layer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_smeshery_v1_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -938,7 +1012,7 @@ func (x *Layer) String() string {
 func (*Layer) ProtoMessage() {}
 
 func (x *Layer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_smeshery_v1_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -951,7 +1025,7 @@ func (x *Layer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Layer.ProtoReflect.Descriptor instead.
 func (*Layer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Layer) GetNumber() uint32 {
@@ -1021,7 +1095,7 @@ type IdentityStep struct {
 
 func (x *IdentityStep) Reset() {
 	*x = IdentityStep{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_smeshery_v1_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1033,7 +1107,7 @@ func (x *IdentityStep) String() string {
 func (*IdentityStep) ProtoMessage() {}
 
 func (x *IdentityStep) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_smeshery_v1_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1046,7 +1120,7 @@ func (x *IdentityStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityStep.ProtoReflect.Descriptor instead.
 func (*IdentityStep) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *IdentityStep) GetId() string {
@@ -1108,7 +1182,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_smeshery_v1_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1120,7 +1194,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_smeshery_v1_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1133,7 +1207,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Deadline) GetName() string {
@@ -1174,7 +1248,7 @@ type Problem struct {
 
 func (x *Problem) Reset() {
 	*x = Problem{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_smeshery_v1_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1186,7 +1260,7 @@ func (x *Problem) String() string {
 func (*Problem) ProtoMessage() {}
 
 func (x *Problem) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_smeshery_v1_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1199,7 +1273,7 @@ func (x *Problem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Problem.ProtoReflect.Descriptor instead.
 func (*Problem) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Problem) GetAlert() string {
@@ -1281,7 +1355,7 @@ type Service struct {
 
 func (x *Service) Reset() {
 	*x = Service{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1293,7 +1367,7 @@ func (x *Service) String() string {
 func (*Service) ProtoMessage() {}
 
 func (x *Service) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1306,7 +1380,7 @@ func (x *Service) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Service.ProtoReflect.Descriptor instead.
 func (*Service) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Service) GetName() string {
@@ -1354,7 +1428,7 @@ type Totals struct {
 
 func (x *Totals) Reset() {
 	*x = Totals{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1366,7 +1440,7 @@ func (x *Totals) String() string {
 func (*Totals) ProtoMessage() {}
 
 func (x *Totals) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1379,7 +1453,7 @@ func (x *Totals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Totals.ProtoReflect.Descriptor instead.
 func (*Totals) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Totals) GetIdentities() uint32 {
@@ -1439,7 +1513,7 @@ type StateCount struct {
 
 func (x *StateCount) Reset() {
 	*x = StateCount{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1451,7 +1525,7 @@ func (x *StateCount) String() string {
 func (*StateCount) ProtoMessage() {}
 
 func (x *StateCount) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1464,7 +1538,7 @@ func (x *StateCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateCount.ProtoReflect.Descriptor instead.
 func (*StateCount) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *StateCount) GetState() IdentityState {
@@ -1525,7 +1599,7 @@ type Eligibilities struct {
 
 func (x *Eligibilities) Reset() {
 	*x = Eligibilities{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1537,7 +1611,7 @@ func (x *Eligibilities) String() string {
 func (*Eligibilities) ProtoMessage() {}
 
 func (x *Eligibilities) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1550,7 +1624,7 @@ func (x *Eligibilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eligibilities.ProtoReflect.Descriptor instead.
 func (*Eligibilities) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Eligibilities) GetTotal() uint32 {
@@ -1601,7 +1675,7 @@ type Loss struct {
 
 func (x *Loss) Reset() {
 	*x = Loss{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1613,7 +1687,7 @@ func (x *Loss) String() string {
 func (*Loss) ProtoMessage() {}
 
 func (x *Loss) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1626,7 +1700,7 @@ func (x *Loss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Loss.ProtoReflect.Descriptor instead.
 func (*Loss) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Loss) GetReason() string {
@@ -1663,7 +1737,7 @@ type Income struct {
 
 func (x *Income) Reset() {
 	*x = Income{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1675,7 +1749,7 @@ func (x *Income) String() string {
 func (*Income) ProtoMessage() {}
 
 func (x *Income) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1688,7 +1762,7 @@ func (x *Income) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Income.ProtoReflect.Descriptor instead.
 func (*Income) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Income) GetEpoch() uint32 {
@@ -1740,7 +1814,7 @@ type LostIncome struct {
 
 func (x *LostIncome) Reset() {
 	*x = LostIncome{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1752,7 +1826,7 @@ func (x *LostIncome) String() string {
 func (*LostIncome) ProtoMessage() {}
 
 func (x *LostIncome) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1765,7 +1839,7 @@ func (x *LostIncome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostIncome.ProtoReflect.Descriptor instead.
 func (*LostIncome) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *LostIncome) GetCause() string {
@@ -1807,7 +1881,7 @@ type PoetRound struct {
 
 func (x *PoetRound) Reset() {
 	*x = PoetRound{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1819,7 +1893,7 @@ func (x *PoetRound) String() string {
 func (*PoetRound) ProtoMessage() {}
 
 func (x *PoetRound) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1832,7 +1906,7 @@ func (x *PoetRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoetRound.ProtoReflect.Descriptor instead.
 func (*PoetRound) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *PoetRound) GetPoet() string {
@@ -1880,7 +1954,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1892,7 +1966,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1905,7 +1979,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -1934,7 +2008,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1946,7 +2020,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1959,7 +2033,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -2002,7 +2076,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2014,7 +2088,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2027,7 +2101,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -2085,7 +2159,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2097,7 +2171,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2110,7 +2184,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -2142,7 +2216,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2154,7 +2228,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2167,7 +2241,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -2186,7 +2260,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2198,7 +2272,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2211,7 +2285,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -2276,7 +2350,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2288,7 +2362,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2301,7 +2375,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Identity) GetId() string {
@@ -2479,7 +2553,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2491,7 +2565,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2504,7 +2578,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -2565,7 +2639,7 @@ type Signing struct {
 
 func (x *Signing) Reset() {
 	*x = Signing{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2577,7 +2651,7 @@ func (x *Signing) String() string {
 func (*Signing) ProtoMessage() {}
 
 func (x *Signing) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2590,7 +2664,7 @@ func (x *Signing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signing.ProtoReflect.Descriptor instead.
 func (*Signing) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Signing) GetState() SigningState {
@@ -2640,7 +2714,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2652,7 +2726,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2665,7 +2739,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -2751,7 +2825,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2763,7 +2837,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2776,7 +2850,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -2810,7 +2884,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2822,7 +2896,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2835,7 +2909,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -2863,7 +2937,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2875,7 +2949,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2888,7 +2962,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2919,7 +2993,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2931,7 +3005,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2944,7 +3018,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -2987,7 +3061,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2999,7 +3073,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3012,7 +3086,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -3051,7 +3125,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3063,7 +3137,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3076,7 +3150,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -3171,7 +3245,7 @@ type Proof struct {
 
 func (x *Proof) Reset() {
 	*x = Proof{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3183,7 +3257,7 @@ func (x *Proof) String() string {
 func (*Proof) ProtoMessage() {}
 
 func (x *Proof) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3196,7 +3270,7 @@ func (x *Proof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proof.ProtoReflect.Descriptor instead.
 func (*Proof) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Proof) GetEnded() *timestamppb.Timestamp {
@@ -3272,7 +3346,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3284,7 +3358,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3297,7 +3371,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -3355,7 +3429,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3367,7 +3441,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3380,7 +3454,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Step) GetName() IdentityState {
@@ -3423,7 +3497,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3435,7 +3509,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3448,7 +3522,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -3503,7 +3577,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3515,7 +3589,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3528,7 +3602,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -3566,7 +3640,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3578,7 +3652,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3591,7 +3665,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -3706,7 +3780,7 @@ type StorageWorker struct {
 
 func (x *StorageWorker) Reset() {
 	*x = StorageWorker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3718,7 +3792,7 @@ func (x *StorageWorker) String() string {
 func (*StorageWorker) ProtoMessage() {}
 
 func (x *StorageWorker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3731,7 +3805,7 @@ func (x *StorageWorker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StorageWorker.ProtoReflect.Descriptor instead.
 func (*StorageWorker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *StorageWorker) GetName() string {
@@ -3843,7 +3917,7 @@ type Copy struct {
 
 func (x *Copy) Reset() {
 	*x = Copy{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3855,7 +3929,7 @@ func (x *Copy) String() string {
 func (*Copy) ProtoMessage() {}
 
 func (x *Copy) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3868,7 +3942,7 @@ func (x *Copy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Copy.ProtoReflect.Descriptor instead.
 func (*Copy) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Copy) GetIdentity() string {
@@ -3949,7 +4023,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3961,7 +4035,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3974,7 +4048,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -4017,7 +4091,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4029,7 +4103,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4042,7 +4116,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Task) GetId() int64 {
@@ -4148,7 +4222,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4160,7 +4234,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4173,7 +4247,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Worker) GetName() string {
@@ -4294,7 +4368,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4306,7 +4380,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4319,7 +4393,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Disk) GetPlace() string {
@@ -4540,7 +4614,7 @@ type Drive struct {
 
 func (x *Drive) Reset() {
 	*x = Drive{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4552,7 +4626,7 @@ func (x *Drive) String() string {
 func (*Drive) ProtoMessage() {}
 
 func (x *Drive) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4565,7 +4639,7 @@ func (x *Drive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drive.ProtoReflect.Descriptor instead.
 func (*Drive) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Drive) GetName() string {
@@ -4618,7 +4692,7 @@ type GapForecast struct {
 
 func (x *GapForecast) Reset() {
 	*x = GapForecast{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4630,7 +4704,7 @@ func (x *GapForecast) String() string {
 func (*GapForecast) ProtoMessage() {}
 
 func (x *GapForecast) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4643,7 +4717,7 @@ func (x *GapForecast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GapForecast.ProtoReflect.Descriptor instead.
 func (*GapForecast) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *GapForecast) GetSchedule() string {
@@ -4716,7 +4790,7 @@ type GetCapacityRequest struct {
 
 func (x *GetCapacityRequest) Reset() {
 	*x = GetCapacityRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4728,7 +4802,7 @@ func (x *GetCapacityRequest) String() string {
 func (*GetCapacityRequest) ProtoMessage() {}
 
 func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4741,7 +4815,7 @@ func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCapacityRequest.ProtoReflect.Descriptor instead.
 func (*GetCapacityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *GetCapacityRequest) GetUnits() uint32 {
@@ -4781,7 +4855,7 @@ type Capacity struct {
 
 func (x *Capacity) Reset() {
 	*x = Capacity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4793,7 +4867,7 @@ func (x *Capacity) String() string {
 func (*Capacity) ProtoMessage() {}
 
 func (x *Capacity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4806,7 +4880,7 @@ func (x *Capacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Capacity.ProtoReflect.Descriptor instead.
 func (*Capacity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Capacity) GetIdentities() uint32 {
@@ -4844,7 +4918,7 @@ type DiskCapacity struct {
 
 func (x *DiskCapacity) Reset() {
 	*x = DiskCapacity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4856,7 +4930,7 @@ func (x *DiskCapacity) String() string {
 func (*DiskCapacity) ProtoMessage() {}
 
 func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4869,7 +4943,7 @@ func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DiskCapacity.ProtoReflect.Descriptor instead.
 func (*DiskCapacity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *DiskCapacity) GetPlace() string {
@@ -4902,7 +4976,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4914,7 +4988,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4927,7 +5001,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -4948,7 +5022,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4960,7 +5034,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4973,7 +5047,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -5003,7 +5077,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5015,7 +5089,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5028,7 +5102,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -5066,7 +5140,8 @@ type ExportRewardsRequest struct {
 	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
 	// Instead of identities: all rewards for this address, also those that identities of other nodes have earned.
 	Coinbase string `protobuf:"bytes,2,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	// Both layers are included. Without to_layer, the rewards end with the last applied layer.
+	// Both layers are included. With from_layer 0, the rewards begin with the node's history. Without to_layer, they end
+	// with the last final layer; the node must then be synced, and finality must not be delayed.
 	FromLayer     uint32  `protobuf:"varint,3,opt,name=from_layer,json=fromLayer,proto3" json:"from_layer,omitempty"`
 	ToLayer       *uint32 `protobuf:"varint,4,opt,name=to_layer,json=toLayer,proto3,oneof" json:"to_layer,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -5075,7 +5150,7 @@ type ExportRewardsRequest struct {
 
 func (x *ExportRewardsRequest) Reset() {
 	*x = ExportRewardsRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5087,7 +5162,7 @@ func (x *ExportRewardsRequest) String() string {
 func (*ExportRewardsRequest) ProtoMessage() {}
 
 func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5100,7 +5175,7 @@ func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportRewardsRequest.ProtoReflect.Descriptor instead.
 func (*ExportRewardsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ExportRewardsRequest) GetIdentities() []string {
@@ -5142,7 +5217,7 @@ type PaidRewards struct {
 
 func (x *PaidRewards) Reset() {
 	*x = PaidRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[57]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5154,7 +5229,7 @@ func (x *PaidRewards) String() string {
 func (*PaidRewards) ProtoMessage() {}
 
 func (x *PaidRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[57]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5167,7 +5242,7 @@ func (x *PaidRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidRewards.ProtoReflect.Descriptor instead.
 func (*PaidRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PaidRewards) GetRewards() []*PaidReward {
@@ -5196,7 +5271,7 @@ type PaidReward struct {
 
 func (x *PaidReward) Reset() {
 	*x = PaidReward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[58]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5208,7 +5283,7 @@ func (x *PaidReward) String() string {
 func (*PaidReward) ProtoMessage() {}
 
 func (x *PaidReward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[58]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5221,7 +5296,7 @@ func (x *PaidReward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidReward.ProtoReflect.Descriptor instead.
 func (*PaidReward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *PaidReward) GetTime() *timestamppb.Timestamp {
@@ -5281,7 +5356,7 @@ type ListPeersRequest struct {
 
 func (x *ListPeersRequest) Reset() {
 	*x = ListPeersRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[59]
+	mi := &file_smeshery_v1_node_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5293,7 +5368,7 @@ func (x *ListPeersRequest) String() string {
 func (*ListPeersRequest) ProtoMessage() {}
 
 func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[59]
+	mi := &file_smeshery_v1_node_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5306,7 +5381,7 @@ func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersRequest.ProtoReflect.Descriptor instead.
 func (*ListPeersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{60}
 }
 
 type ListPeersResponse struct {
@@ -5325,7 +5400,7 @@ type ListPeersResponse struct {
 
 func (x *ListPeersResponse) Reset() {
 	*x = ListPeersResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[60]
+	mi := &file_smeshery_v1_node_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5337,7 +5412,7 @@ func (x *ListPeersResponse) String() string {
 func (*ListPeersResponse) ProtoMessage() {}
 
 func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[60]
+	mi := &file_smeshery_v1_node_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5350,7 +5425,7 @@ func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersResponse.ProtoReflect.Descriptor instead.
 func (*ListPeersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{60}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ListPeersResponse) GetAddresses() []string {
@@ -5410,7 +5485,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[61]
+	mi := &file_smeshery_v1_node_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5422,7 +5497,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[61]
+	mi := &file_smeshery_v1_node_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5435,7 +5510,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{61}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Peer) GetId() string {
@@ -5528,14 +5603,18 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x16smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xac\t\n" +
+	"\x12WatchStatusRequest\"\x8f\n" +
+	"\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
 	"\x05epoch\x18\x03 \x01(\rR\x05epoch\x12\x14\n" +
 	"\x05layer\x18\x04 \x01(\rR\x05layer\x12'\n" +
 	"\x0fprocessed_layer\x18\x05 \x01(\rR\x0eprocessedLayer\x12#\n" +
-	"\rapplied_layer\x18\x06 \x01(\rR\fappliedLayer\x12\x16\n" +
+	"\rapplied_layer\x18\x06 \x01(\rR\fappliedLayer\x12 \n" +
+	"\vfinal_layer\x18\x82\x01 \x01(\rR\n" +
+	"finalLayer\x12?\n" +
+	"\rsilent_weight\x18\x83\x01 \x01(\v2\x19.smeshery.v1.SilentWeightR\fsilentWeight\x12\x16\n" +
 	"\x06synced\x18\a \x01(\bR\x06synced\x12\x14\n" +
 	"\x05peers\x18\b \x01(\rR\x05peers\x12\x1a\n" +
 	"\bsmeshing\x18\t \x01(\bR\bsmeshing\x12\x1a\n" +
@@ -5562,7 +5641,11 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\x12C\n" +
 	"\x0fstorage_workers\x18F \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\x12.\n" +
 	"\aunknown\x18G \x03(\v2\x14.smeshery.v1.UnknownR\aunknown\x12#\n" +
-	"\rtrusted_layer\x18[ \x01(\tR\ftrustedLayer\"e\n" +
+	"\rtrusted_layer\x18[ \x01(\tR\ftrustedLayer\"E\n" +
+	"\fSilentWeight\x12\x1f\n" +
+	"\vsince_layer\x18\x01 \x01(\rR\n" +
+	"sinceLayer\x12\x14\n" +
+	"\x05share\x18\x02 \x01(\x01R\x05share\"e\n" +
 	"\aUnknown\x12\x12\n" +
 	"\x04part\x18\x01 \x01(\tR\x04part\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12.\n" +
@@ -6064,211 +6147,213 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 2: smeshery.v1.GetStatusRequest
 	(*WatchStatusRequest)(nil),     // 3: smeshery.v1.WatchStatusRequest
 	(*Status)(nil),                 // 4: smeshery.v1.Status
-	(*Unknown)(nil),                // 5: smeshery.v1.Unknown
-	(*Backup)(nil),                 // 6: smeshery.v1.Backup
-	(*Schedule)(nil),               // 7: smeshery.v1.Schedule
-	(*Sync)(nil),                   // 8: smeshery.v1.Sync
-	(*Clock)(nil),                  // 9: smeshery.v1.Clock
-	(*Layer)(nil),                  // 10: smeshery.v1.Layer
-	(*IdentityStep)(nil),           // 11: smeshery.v1.IdentityStep
-	(*Deadline)(nil),               // 12: smeshery.v1.Deadline
-	(*Problem)(nil),                // 13: smeshery.v1.Problem
-	(*Service)(nil),                // 14: smeshery.v1.Service
-	(*Totals)(nil),                 // 15: smeshery.v1.Totals
-	(*StateCount)(nil),             // 16: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 17: smeshery.v1.Eligibilities
-	(*Loss)(nil),                   // 18: smeshery.v1.Loss
-	(*Income)(nil),                 // 19: smeshery.v1.Income
-	(*LostIncome)(nil),             // 20: smeshery.v1.LostIncome
-	(*PoetRound)(nil),              // 21: smeshery.v1.PoetRound
-	(*EpochRewards)(nil),           // 22: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 23: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 24: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 25: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 26: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 27: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 28: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 29: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 30: smeshery.v1.Signing
-	(*Storage)(nil),                // 31: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 32: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 33: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 34: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 35: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 36: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 37: smeshery.v1.IdentityHistory
-	(*Proof)(nil),                  // 38: smeshery.v1.Proof
-	(*IdentityEpoch)(nil),          // 39: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 40: smeshery.v1.Step
-	(*Signature)(nil),              // 41: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 42: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 43: smeshery.v1.Work
-	(*StorageWorker)(nil),          // 44: smeshery.v1.StorageWorker
-	(*Copy)(nil),                   // 45: smeshery.v1.Copy
-	(*K2PowWork)(nil),              // 46: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 47: smeshery.v1.Task
-	(*Worker)(nil),                 // 48: smeshery.v1.Worker
-	(*Disk)(nil),                   // 49: smeshery.v1.Disk
-	(*Drive)(nil),                  // 50: smeshery.v1.Drive
-	(*GapForecast)(nil),            // 51: smeshery.v1.GapForecast
-	(*GetCapacityRequest)(nil),     // 52: smeshery.v1.GetCapacityRequest
-	(*Capacity)(nil),               // 53: smeshery.v1.Capacity
-	(*DiskCapacity)(nil),           // 54: smeshery.v1.DiskCapacity
-	(*ListCoinbasesRequest)(nil),   // 55: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 56: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 57: smeshery.v1.Coinbase
-	(*ExportRewardsRequest)(nil),   // 58: smeshery.v1.ExportRewardsRequest
-	(*PaidRewards)(nil),            // 59: smeshery.v1.PaidRewards
-	(*PaidReward)(nil),             // 60: smeshery.v1.PaidReward
-	(*ListPeersRequest)(nil),       // 61: smeshery.v1.ListPeersRequest
-	(*ListPeersResponse)(nil),      // 62: smeshery.v1.ListPeersResponse
-	(*Peer)(nil),                   // 63: smeshery.v1.Peer
-	nil,                            // 64: smeshery.v1.Worker.TemperaturesEntry
-	nil,                            // 65: smeshery.v1.ListPeersResponse.RuleVersionsEntry
-	nil,                            // 66: smeshery.v1.Peer.RuleVersionsEntry
-	(*timestamppb.Timestamp)(nil),  // 67: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 68: google.protobuf.Duration
+	(*SilentWeight)(nil),           // 5: smeshery.v1.SilentWeight
+	(*Unknown)(nil),                // 6: smeshery.v1.Unknown
+	(*Backup)(nil),                 // 7: smeshery.v1.Backup
+	(*Schedule)(nil),               // 8: smeshery.v1.Schedule
+	(*Sync)(nil),                   // 9: smeshery.v1.Sync
+	(*Clock)(nil),                  // 10: smeshery.v1.Clock
+	(*Layer)(nil),                  // 11: smeshery.v1.Layer
+	(*IdentityStep)(nil),           // 12: smeshery.v1.IdentityStep
+	(*Deadline)(nil),               // 13: smeshery.v1.Deadline
+	(*Problem)(nil),                // 14: smeshery.v1.Problem
+	(*Service)(nil),                // 15: smeshery.v1.Service
+	(*Totals)(nil),                 // 16: smeshery.v1.Totals
+	(*StateCount)(nil),             // 17: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 18: smeshery.v1.Eligibilities
+	(*Loss)(nil),                   // 19: smeshery.v1.Loss
+	(*Income)(nil),                 // 20: smeshery.v1.Income
+	(*LostIncome)(nil),             // 21: smeshery.v1.LostIncome
+	(*PoetRound)(nil),              // 22: smeshery.v1.PoetRound
+	(*EpochRewards)(nil),           // 23: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 24: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 25: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 26: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 27: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 28: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 29: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 30: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 31: smeshery.v1.Signing
+	(*Storage)(nil),                // 32: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 33: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 34: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 35: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 36: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 37: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 38: smeshery.v1.IdentityHistory
+	(*Proof)(nil),                  // 39: smeshery.v1.Proof
+	(*IdentityEpoch)(nil),          // 40: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 41: smeshery.v1.Step
+	(*Signature)(nil),              // 42: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 43: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 44: smeshery.v1.Work
+	(*StorageWorker)(nil),          // 45: smeshery.v1.StorageWorker
+	(*Copy)(nil),                   // 46: smeshery.v1.Copy
+	(*K2PowWork)(nil),              // 47: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 48: smeshery.v1.Task
+	(*Worker)(nil),                 // 49: smeshery.v1.Worker
+	(*Disk)(nil),                   // 50: smeshery.v1.Disk
+	(*Drive)(nil),                  // 51: smeshery.v1.Drive
+	(*GapForecast)(nil),            // 52: smeshery.v1.GapForecast
+	(*GetCapacityRequest)(nil),     // 53: smeshery.v1.GetCapacityRequest
+	(*Capacity)(nil),               // 54: smeshery.v1.Capacity
+	(*DiskCapacity)(nil),           // 55: smeshery.v1.DiskCapacity
+	(*ListCoinbasesRequest)(nil),   // 56: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 57: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 58: smeshery.v1.Coinbase
+	(*ExportRewardsRequest)(nil),   // 59: smeshery.v1.ExportRewardsRequest
+	(*PaidRewards)(nil),            // 60: smeshery.v1.PaidRewards
+	(*PaidReward)(nil),             // 61: smeshery.v1.PaidReward
+	(*ListPeersRequest)(nil),       // 62: smeshery.v1.ListPeersRequest
+	(*ListPeersResponse)(nil),      // 63: smeshery.v1.ListPeersResponse
+	(*Peer)(nil),                   // 64: smeshery.v1.Peer
+	nil,                            // 65: smeshery.v1.Worker.TemperaturesEntry
+	nil,                            // 66: smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	nil,                            // 67: smeshery.v1.Peer.RuleVersionsEntry
+	(*timestamppb.Timestamp)(nil),  // 68: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 69: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	67,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	12,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	13,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	13,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
-	14,  // 4: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	15,  // 5: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	6,   // 6: smeshery.v1.Status.backup:type_name -> smeshery.v1.Backup
-	22,  // 7: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	19,  // 8: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
-	21,  // 9: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
-	9,   // 10: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	10,  // 11: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	11,  // 12: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	8,   // 13: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	7,   // 14: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	44,  // 15: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
-	5,   // 16: smeshery.v1.Status.unknown:type_name -> smeshery.v1.Unknown
-	67,  // 17: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
-	67,  // 18: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
-	68,  // 19: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	68,  // 20: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	68,  // 21: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	33,  // 22: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	35,  // 23: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	67,  // 24: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	68,  // 25: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	0,   // 26: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	67,  // 27: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	67,  // 28: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	13,  // 29: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
-	67,  // 30: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	16,  // 31: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	17,  // 32: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 33: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	67,  // 34: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	18,  // 35: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	20,  // 36: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	67,  // 37: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	28,  // 38: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	28,  // 39: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	0,   // 40: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	67,  // 41: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	35,  // 42: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	17,  // 43: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	23,  // 44: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	19,  // 45: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
-	12,  // 46: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	29,  // 47: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	30,  // 48: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	31,  // 49: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	33,  // 50: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	34,  // 51: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	1,   // 52: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	32,  // 53: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	67,  // 54: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	67,  // 55: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	67,  // 56: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	67,  // 57: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	28,  // 58: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	40,  // 59: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	39,  // 60: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	47,  // 61: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	41,  // 62: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	23,  // 63: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	38,  // 64: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	67,  // 65: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	68,  // 66: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	68,  // 67: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	40,  // 68: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	17,  // 69: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 70: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	67,  // 71: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	67,  // 72: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	47,  // 73: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	47,  // 74: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	48,  // 75: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	49,  // 76: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	46,  // 77: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	45,  // 78: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	44,  // 79: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
-	19,  // 80: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	67,  // 81: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
-	67,  // 82: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
-	67,  // 83: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	67,  // 84: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	35,  // 85: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	67,  // 86: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	67,  // 87: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	67,  // 88: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	64,  // 89: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	35,  // 90: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	50,  // 91: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
-	35,  // 92: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
-	19,  // 93: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	67,  // 94: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	51,  // 95: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	33,  // 96: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	67,  // 97: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	68,  // 98: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	54,  // 99: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
-	57,  // 100: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	60,  // 101: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	67,  // 102: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
-	63,  // 103: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	65,  // 104: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
-	68,  // 105: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	66,  // 106: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
-	2,   // 107: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 108: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	24,  // 109: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	26,  // 110: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	36,  // 111: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	42,  // 112: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	52,  // 113: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
-	55,  // 114: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	58,  // 115: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	61,  // 116: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 117: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 118: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	25,  // 119: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	27,  // 120: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	37,  // 121: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	43,  // 122: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	53,  // 123: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
-	56,  // 124: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	59,  // 125: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	62,  // 126: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	117, // [117:127] is the sub-list for method output_type
-	107, // [107:117] is the sub-list for method input_type
-	107, // [107:107] is the sub-list for extension type_name
-	107, // [107:107] is the sub-list for extension extendee
-	0,   // [0:107] is the sub-list for field type_name
+	68,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	5,   // 1: smeshery.v1.Status.silent_weight:type_name -> smeshery.v1.SilentWeight
+	13,  // 2: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	14,  // 3: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	14,  // 4: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
+	15,  // 5: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	16,  // 6: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	7,   // 7: smeshery.v1.Status.backup:type_name -> smeshery.v1.Backup
+	23,  // 8: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	20,  // 9: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
+	22,  // 10: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
+	10,  // 11: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	11,  // 12: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	12,  // 13: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	9,   // 14: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	8,   // 15: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	45,  // 16: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
+	6,   // 17: smeshery.v1.Status.unknown:type_name -> smeshery.v1.Unknown
+	68,  // 18: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
+	68,  // 19: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
+	69,  // 20: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	69,  // 21: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	69,  // 22: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	34,  // 23: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	36,  // 24: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	68,  // 25: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	69,  // 26: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	0,   // 27: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
+	68,  // 28: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	68,  // 29: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	14,  // 30: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
+	68,  // 31: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	17,  // 32: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	18,  // 33: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 34: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
+	68,  // 35: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	19,  // 36: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	21,  // 37: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	68,  // 38: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	29,  // 39: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	29,  // 40: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	0,   // 41: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
+	68,  // 42: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	36,  // 43: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	18,  // 44: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	24,  // 45: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	20,  // 46: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	13,  // 47: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	30,  // 48: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	31,  // 49: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	32,  // 50: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	34,  // 51: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	35,  // 52: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	1,   // 53: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	33,  // 54: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	68,  // 55: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	68,  // 56: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	68,  // 57: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	68,  // 58: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	29,  // 59: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	41,  // 60: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	40,  // 61: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	48,  // 62: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	42,  // 63: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	24,  // 64: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	39,  // 65: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	68,  // 66: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	69,  // 67: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	69,  // 68: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	41,  // 69: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	18,  // 70: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 71: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	68,  // 72: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	68,  // 73: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	48,  // 74: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	48,  // 75: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	49,  // 76: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	50,  // 77: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	47,  // 78: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	46,  // 79: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	45,  // 80: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
+	20,  // 81: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
+	68,  // 82: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
+	68,  // 83: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
+	68,  // 84: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	68,  // 85: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	36,  // 86: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	68,  // 87: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	68,  // 88: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	68,  // 89: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	65,  // 90: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	36,  // 91: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	51,  // 92: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	36,  // 93: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	20,  // 94: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	68,  // 95: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	52,  // 96: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	34,  // 97: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	68,  // 98: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	69,  // 99: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	55,  // 100: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
+	58,  // 101: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	61,  // 102: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	68,  // 103: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	64,  // 104: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	66,  // 105: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	69,  // 106: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	67,  // 107: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
+	2,   // 108: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 109: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	25,  // 110: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	27,  // 111: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	37,  // 112: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	43,  // 113: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	53,  // 114: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	56,  // 115: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	59,  // 116: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	62,  // 117: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 118: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 119: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	26,  // 120: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	28,  // 121: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	38,  // 122: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	44,  // 123: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	54,  // 124: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	57,  // 125: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	60,  // 126: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	63,  // 127: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	118, // [118:128] is the sub-list for method output_type
+	108, // [108:118] is the sub-list for method input_type
+	108, // [108:108] is the sub-list for extension type_name
+	108, // [108:108] is the sub-list for extension extendee
+	0,   // [0:108] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -6276,16 +6361,16 @@ func file_smeshery_v1_node_proto_init() {
 	if File_smeshery_v1_node_proto != nil {
 		return
 	}
-	file_smeshery_v1_node_proto_msgTypes[9].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[14].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[56].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[10].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[15].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[57].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   65,
+			NumMessages:   66,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -61,6 +61,7 @@ type NodeServiceClient interface {
 	// ListCoinbases returns the accounts that the node's identities earn for, the node's own first.
 	ListCoinbases(ctx context.Context, in *ListCoinbasesRequest, opts ...grpc.CallOption) (*ListCoinbasesResponse, error)
 	// ExportRewards sends rewards in the order of their layers, and then ends. After an error, rewards are missing.
+	// FAILED_PRECONDITION: not all requested layers are final, or some lie before the node's checkpoint.
 	ExportRewards(ctx context.Context, in *ExportRewardsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PaidRewards], error)
 	// ListPeers returns the node's own addresses, and the peers that it is connected to.
 	ListPeers(ctx context.Context, in *ListPeersRequest, opts ...grpc.CallOption) (*ListPeersResponse, error)
@@ -228,6 +229,7 @@ type NodeServiceServer interface {
 	// ListCoinbases returns the accounts that the node's identities earn for, the node's own first.
 	ListCoinbases(context.Context, *ListCoinbasesRequest) (*ListCoinbasesResponse, error)
 	// ExportRewards sends rewards in the order of their layers, and then ends. After an error, rewards are missing.
+	// FAILED_PRECONDITION: not all requested layers are final, or some lie before the node's checkpoint.
 	ExportRewards(*ExportRewardsRequest, grpc.ServerStreamingServer[PaidRewards]) error
 	// ListPeers returns the node's own addresses, and the peers that it is connected to.
 	ListPeers(context.Context, *ListPeersRequest) (*ListPeersResponse, error)

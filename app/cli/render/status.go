@@ -33,6 +33,9 @@ func Overview(w io.Writer, status *pb.Status) {
 	if status.Sync != nil {
 		terminal.Row(w, "", status.Sync.Text(status.Time.AsTime()))
 	}
+	if hasApplied && status.HasValues(pb.PartLayers) {
+		showFinal(w, status)
+	}
 	if status.TrustedLayer != "" { // it is not wrapped, because it is there to be copied
 		fmt.Fprintf(w, "trusted-layer\t%s\n", status.TrustedLayer)
 	}
@@ -44,6 +47,14 @@ func Overview(w io.Writer, status *pb.Status) {
 		if service.UnavailableSince != nil {
 			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, Time(service.UnavailableSince))
 		}
+	}
+}
+
+func showFinal(w io.Writer, status *pb.Status) {
+	if status.SilentWeight != nil {
+		terminal.Row(w, "final", fmt.Sprintf("layer %d; %s", status.FinalLayer, status.SilentWeight.Text()))
+	} else if status.FinalLayer > 0 {
+		terminal.Row(w, "final", fmt.Sprint("layer ", status.FinalLayer))
 	}
 }
 

@@ -23,7 +23,10 @@ identity, the coinbase, the amount in SMH, and the part of it that is no fee. Wi
 JSON, and its amounts are in smidge.
 
 The rewards are those of all identities that the node has or had. IDENTITY limits them to names, ids or quoted patterns.
-A node that began with a checkpoint has no earlier rewards.
+
+Only final layers are exported, which is normally all but the last two. The command fails if a layer up to --to is not
+final yet, or if --from lies before the checkpoint with which the node began. Without --to, it fails if the node is not
+synced or finality is delayed.
 
 A POINT is a day in UTC such as 2027-01-31, a time such as 2027-01-31T12:00:00+01:00, epoch:12 or layer:4000.
 Both ends are included, so --to with a day includes that whole day.`
@@ -41,8 +44,8 @@ func rewardExport(ui *terminal.UI) *cobra.Command {
 	e := &export{client: nodeapi.ClientFor(ui, c)}
 	set.BoolVar(&e.client.AsJSON, "json", false, "print each reward as a line of JSON")
 	set.StringVar(&e.coinbase, "coinbase", "", "export all rewards for this `address`, also those of other nodes")
-	set.Func("from", "first `POINT` in time; default is the beginning", e.from.parse)
-	set.Func("to", "last `POINT` in time; default is now", e.to.parse)
+	set.Func("from", "first `POINT` in time; default is the beginning of the node's history", e.from.parse)
+	set.Func("to", "last `POINT` in time; default is the last final layer", e.to.parse)
 	return command.WithArgs(c, 0, command.Many, func(ctx context.Context, identities []string) error {
 		if e.coinbase != "" && len(identities) > 0 {
 			return command.Usagef("expected either identities or --coinbase")
@@ -61,10 +64,6 @@ func (e *export) run(ctx context.Context, node pb.NodeServiceClient, identities 
 	request := &pb.ExportRewardsRequest{Identities: identities, Coinbase: e.coinbase}
 	if request.FromLayer, request.ToLayer, err = layersBetween(e.from, e.to, now.Clock); err != nil {
 		return err
-	}
-	if !now.Synced {
-		fmt.Fprintf(e.client.Stderr, "warning: the node is not synced, so rewards after layer %d are missing\n",
-			now.AppliedLayer)
 	}
 	stream, err := node.ExportRewards(ctx, request)
 	if err != nil {

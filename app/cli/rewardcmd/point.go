@@ -67,12 +67,19 @@ func layersBetween(from, to point, clock *pb.Clock) (fromLayer uint32, toLayer *
 	if from != nil {
 		first, _ = from(clock)
 	}
+	fromLayer = asLayer(first)
+	if from != nil { // layer 0 would also accept a history that begins with a checkpoint
+		fromLayer = max(fromLayer, 1)
+	}
 	if to == nil {
-		return asLayer(first), nil, nil
+		return fromLayer, nil, nil
 	}
 	firstOfEnd, last := to(clock)
 	if first > max(firstOfEnd, last) {
 		return 0, nil, command.Usagef("--from is after --to")
 	}
-	return asLayer(first), new(asLayer(last)), nil
+	if last <= 0 {
+		return 0, new(uint32(0)), nil
+	}
+	return fromLayer, new(asLayer(last)), nil
 }

@@ -22,6 +22,7 @@ var layersProblems = []*Problem{
 	ConsensusFailing,
 	UpgradeNeeded,
 	FinalityDelayed,
+	WeightSilent,
 	VotesRefused,
 	{
 		Name: "StateReverted", Severity: Warning, Window: 15 * time.Minute,
@@ -59,8 +60,10 @@ var (
 	}
 	NodeIsolated = &Problem{
 		Name: "NodeIsolated", For: 2 * time.Minute, Severity: Critical, Transient: true,
-		Latency:  2 * mainnetLayer,
-		CanCause: []string{"NotSynced", "EvidenceMissing", "MessagesStuck", "LayerWorkFailing", "StateReverted"},
+		Latency: 2 * mainnetLayer,
+		CanCause: []string{
+			"NotSynced", "EvidenceMissing", "MessagesStuck", "LayerWorkFailing", "StateReverted", "WeightSilent",
+		},
 		Meaning: "The node has no peers, or less than a quarter of the weight of the other identities has voted in " +
 			"the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on " +
 			"signing, but makes no blocks alone.",
@@ -92,9 +95,21 @@ var (
 			"when enough of the whole weight has voted on it. That takes longer after a pause, after a sudden " +
 			"growth, and while weight is offline. Until then its block can be reverted.",
 		Diagnosis: "Dashboard Consensus: the verified layer; whether another node of the network has the same.",
-		Resolution: "Do not rely on a payment until its layer is verified (`docs/concepts/assumptions.md`). The node " +
+		Resolution: "Do not rely on a payment until its layer is final (`docs/concepts/assumptions.md`). The node " +
 			"needs nothing, and verifies these layers when enough votes have arrived. If other nodes have verified " +
 			"them, connect this node to them.",
+	}
+	WeightSilent = &Problem{
+		Name: "WeightSilent", For: 30 * time.Second, Severity: Warning, Transient: true,
+		Latency:  recentLayersTime,
+		CanCause: []string{"FinalityDelayed"},
+		Meaning: "A third or more of the weight that recently voted has stopped. It may have left, or it may be on " +
+			"the other side of a partition, where it confirms other payments. This node cannot tell which, so it " +
+			"reports no further layer as final. It still votes, applies blocks and earns.",
+		Diagnosis: "Ask the large members whether their nodes run, and whether they have the same recent blocks.",
+		Resolution: "If the missing nodes run, connect this node to them. If they have left for good, run " +
+			"`smeshery node confirm-departure`. The wait ends by itself when the weight votes again, or after the " +
+			"tortoise's window (`docs/concepts/assumptions.md#when-a-payment-is-final`).",
 	}
 	NotSynced = &Problem{
 		Name: "NotSynced", For: 2 * time.Minute, Severity: Critical, Transient: true,

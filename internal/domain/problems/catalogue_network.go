@@ -14,13 +14,13 @@ var networkProblems = []*Problem{NetworkPaused, NetworkStopped, NodeForked, Peer
 // pauseConsequences are what a node without a fault can report while its network makes no blocks.
 var pauseConsequences = []string{
 	"ConsensusFailing", "FinalityDelayed", "DutyFailed", "EligibilitiesLost", "ATXMissed", "BeaconAtRisk",
-	"BeaconMissing", "BootstrapDocumentOverdue",
+	"BeaconMissing", "BootstrapDocumentOverdue", "WeightSilent",
 }
 
 // forkConsequences are what a node reports while it rejects the ballots of the other side of a fork.
 var forkConsequences = []string{
 	"NetworkPaused", "NodeIsolated", "NotSynced", "VotesRefused", "LayersBehind", "ConsensusFailing",
-	"FinalityDelayed", "EligibilitiesLost", "StateReverted",
+	"FinalityDelayed", "EligibilitiesLost", "StateReverted", "WeightSilent",
 }
 
 // Problems that the gateway finds.

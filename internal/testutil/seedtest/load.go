@@ -197,6 +197,8 @@ func (l *loader) consensus() {
 		l.exec("INSERT INTO layers (layer, processed, aggregated_hash) VALUES ($1, $2, $3)", int64(y.Layer),
 			y.Processed, optional(y.Aggregated))
 	}
+	// The seed's node, go-spacemesh, calls each processed layer verified.
+	l.exec("INSERT INTO finality (final_layer) SELECT coalesce(max(layer), 0) FROM layers WHERE processed")
 	for _, b := range l.seed.Blocks {
 		if b.Valid != nil {
 			l.exec("INSERT INTO block_validity (block, layer, valid) VALUES ($1, $2, $3)", []byte(b.ID),

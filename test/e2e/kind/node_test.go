@@ -250,6 +250,7 @@ func (n node) publishEpochs(id string, from uint32) (epochs []uint32) {
 // missedLayers returns the applied layers from one on in which no identity of the node has a reward.
 func (n node) missedLayers(first uint32) (missed []uint32) {
 	last := n.status().AppliedLayer
+	n.await("the applied layers are final", func() bool { return n.status().FinalLayer >= last })
 	rewarded := make(map[uint32]bool)
 	for line := range strings.Lines(n.run(n.pluginCommand("reward", "export", "--json")...)) {
 		var reward struct{ Layer uint32 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/test/e2e/harness"
@@ -75,6 +76,11 @@ func TestWallet_SpawnAndSend(t *testing.T) {
 func checkRewardExport(t *testing.T, s *harness.Node) {
 	t.Helper()
 	last := s.Status().Applied
+	operator := pb.NewNodeServiceClient(s.Operator())
+	require.Eventually(t, func() bool {
+		now, err := operator.GetStatus(t.Context(), new(pb.GetStatusRequest))
+		return err == nil && now.FinalLayer >= last
+	}, time.Minute, 200*time.Millisecond, "only final layers are exported")
 	text := harness.Stdout(t, "reward", "export", "--to", fmt.Sprint("layer:", last), "--data-dir", s.Dir)
 	paid := s.Rewards(0, last)
 	require.Equal(t, len(paid), strings.Count(text, "\n")-1)

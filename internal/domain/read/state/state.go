@@ -46,6 +46,11 @@ func LastApplied(ctx context.Context, q store.Querier) (wire.LayerID, bool, erro
 	return *last, true, err
 }
 
+// FirstApplied returns the layer with which the state begins, which has no block; 0 if there is none.
+func FirstApplied(ctx context.Context, q store.Querier) (wire.LayerID, error) {
+	return store.Query[wire.LayerID](ctx, q, statement("first_applied")).One()
+}
+
 // LastAppliedBlock returns the last layer that was applied with a block; 0 if there is none.
 func LastAppliedBlock(ctx context.Context, q store.Querier) (wire.LayerID, error) {
 	return store.Query[wire.LayerID](ctx, q, statement("last_applied_block")).One()

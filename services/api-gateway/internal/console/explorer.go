@@ -24,16 +24,20 @@ type layerRow struct {
 	consensus.Summary
 	// Applied is nil until the state has the layer.
 	Applied *state.Applied
+	IsFinal bool
 }
 
 // readLayers returns the layers from to to, descending.
 func (c *Console) readLayers(ctx context.Context, from, to wire.LayerID) ([]layerRow, error) {
+	finality, e0 := c.Node.Finality(ctx, c.Node.DB)
 	summaries, e1 := consensus.Summaries(ctx, c.Node.DB, from, to)
 	applied, e2 := state.AppliedBetween(ctx, c.Node.DB, from, to)
-	if err := cmp.Or(e1, e2); err != nil {
+	if err := cmp.Or(e0, e1, e2); err != nil {
 		return nil, err
 	}
-	rows := slicesx.Map(summaries, func(s *consensus.Summary) layerRow { return layerRow{Summary: *s} })
+	rows := slicesx.Map(summaries, func(s *consensus.Summary) layerRow {
+		return layerRow{Summary: *s, IsFinal: s.Layer <= finality.Final}
+	})
 	for i := range applied {
 		rows[applied[i].Layer-from].Applied = &applied[i]
 	}

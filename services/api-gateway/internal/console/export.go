@@ -109,9 +109,9 @@ func (c *Console) startOf(layer wire.LayerID) string {
 	return c.Node.Network.Clock().Start(layer).UTC().Format(time.RFC3339)
 }
 
-// exportRewards writes all rewards of an identity or an account.
+// exportRewards writes all final rewards of an identity or an account.
 func (c *Console) exportRewards(r *request, s *sheet) error {
-	f := state.RewardFilter{Layers: state.Everything()}
+	var f state.RewardFilter
 	if r.text("identity") != "" {
 		f.Node = r.id("identity", len(wire.NodeID{}))
 	} else {
@@ -121,8 +121,12 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 	if r.parseErr != nil {
 		return r.parseErr
 	}
-	return state.ExportRewards(r.Context(), c.Node.DB, f, func(page []wire.Reward) error {
+	write := func(page []wire.Reward) error {
 		return s.write(slicesx.Map(page, func(paid *wire.Reward) []string { return c.Node.PaidReward(paid).Cells() }))
+	}
+	return c.Node.ExportFinal(r.Context(), 0, nil, func(layers state.Range) error {
+		f.Layers = layers
+		return state.ExportRewards(r.Context(), c.Node.DB, f, write)
 	})
 }
 

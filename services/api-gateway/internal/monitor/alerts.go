@@ -123,7 +123,8 @@ func (t *tree) forMetric() (exported []problems.Finding) {
 // findProblems returns the problems that the gateway finds, and the problems that other processes report.
 func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
 	reported := m.reports.unexpired(now)
-	own := slices.Concat(m.ownProblems(status), m.health.checkForks(), m.checkProgress(status, reported, now))
+	own := slices.Concat(m.ownProblems(status), m.health.checkForks(), m.checkProgress(status, reported, now),
+		m.health.checkFinality())
 	own = append(own, checkDatabaseErrors(own, reported)...)
 	// The subject of the gateway's problems is only an example, so a change of it must not restart the delay.
 	timed := slicesx.Map(own, func(p *problem) problems.Finding {

@@ -21,7 +21,7 @@ type chain struct {
 	lacksBallots bool
 	// waitsAtEmptyLayer is set if the state lags, and nobody has voted in the layer that it needs next.
 	waitsAtEmptyLayer bool
-	// verified is the last verified layer with a block; zero if there is none.
+	// verified is the last final layer with a block; zero if there is none.
 	verified bootstrap.TrustedLayer
 }
 
@@ -44,7 +44,7 @@ func readChain(ctx context.Context, q store.Querier, params *network.Params, lay
 			return c, err
 		}
 	}
-	c.verified, err = readVerified(ctx, q)
+	c.verified, err = readVerified(ctx, q, layers.Final)
 	return c, err
 }
 
@@ -58,8 +58,8 @@ func lacksBallots(ctx context.Context, q store.Querier, first, last wire.LayerID
 	return !found, err
 }
 
-func readVerified(ctx context.Context, q store.Querier) (none bootstrap.TrustedLayer, _ error) {
-	layer, err := consensus.LastSettled(ctx, q)
+func readVerified(ctx context.Context, q store.Querier, final wire.LayerID) (none bootstrap.TrustedLayer, _ error) {
+	layer, err := consensus.LastValidUpTo(ctx, q, final)
 	if err != nil || layer == 0 {
 		return none, err
 	}

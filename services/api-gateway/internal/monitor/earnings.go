@@ -8,6 +8,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -18,10 +19,8 @@ import (
 const (
 	// rewardEpochs is how many epochs of rewards are summed up.
 	rewardEpochs = 24
-	// An epoch is settled when settledLayers more layers are applied. Deeper reverts are rare, so its sums are then
-	// cached for settledTTL.
-	settledLayers = 10
-	settledTTL    = time.Hour
+	// An epoch is settled when its last layer is final. Its sums are then cached for settledTTL.
+	settledTTL = time.Hour
 )
 
 // earnings is the part of a snapshot that changes with layers.
@@ -49,8 +48,10 @@ type epochRewards struct {
 	byCoinbase map[wire.Address]uint64
 	// byIdentity is filled only for the last and the current epoch, because the income needs no others.
 	byIdentity map[wire.NodeID]uint64
-	// The sums may be reused until they expire, if the number of identities is still the same.
+	// The sums may be reused until they expire, if the number of identities is still the same, and so is the hash of the
+	// history up to the end of the epoch.
 	identities int
+	history    wire.Hash32
 	expires    time.Time
 }
 
@@ -94,8 +95,16 @@ func (e *earnings) readRewards(ctx context.Context, n *node.Node, cached *earnin
 		return err
 	}
 	e.paidUntil = applied
-	for epoch := saturatingSub(e.epoch, rewardEpochs-1); epoch <= e.epoch; epoch++ {
-		if old := cached.paidIn(epoch); old.identities == identities && time.Now().Before(old.expires) {
+	first := saturatingSub(e.epoch, rewardEpochs-1)
+	hashes, err := settledHashes(ctx, n, first, e.epoch)
+	if err != nil {
+		return err
+	}
+	for epoch := first; epoch <= e.epoch; epoch++ {
+		history, settled := hashes[layersOf(&n.Network, epoch).To]
+		old := cached.paidIn(epoch)
+		isUnchanged := old.identities == identities && old.history == history
+		if isUnchanged && time.Now().Before(old.expires) {
 			e.paid = append(e.paid, old)
 			continue
 		}
@@ -103,14 +112,29 @@ func (e *earnings) readRewards(ctx context.Context, n *node.Node, cached *earnin
 		if err != nil {
 			return err
 		}
-		settled := layersOf(&n.Network, epoch).To+settledLayers < applied
 		if settled {
 			sums.identities = identities
+			sums.history = history
 			sums.expires = time.Now().Add(settledTTL)
 		}
 		e.paid = append(e.paid, sums)
 	}
 	return nil
+}
+
+// settledHashes returns the aggregated hash of the last layer of each settled epoch in a range.
+func settledHashes(ctx context.Context, n *node.Node, first, last wire.EpochID) (map[wire.LayerID]wire.Hash32, error) {
+	finality, err := n.Finality(ctx, n.DB)
+	if err != nil {
+		return nil, err
+	}
+	var ends []wire.LayerID
+	for epoch := first; epoch <= last; epoch++ {
+		if end := layersOf(&n.Network, epoch).To; end <= finality.Final {
+			ends = append(ends, end)
+		}
+	}
+	return consensus.AggregatedHashesOf(ctx, n.DB, ends)
 }
 
 // sumRewards reads what the local identities earned in an epoch.

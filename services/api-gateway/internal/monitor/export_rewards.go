@@ -27,14 +27,13 @@ func (s Server) ExportRewards(r *pb.ExportRewardsRequest, stream grpc.ServerStre
 }
 
 func (m *Monitor) exportRewards(ctx context.Context, r *pb.ExportRewardsRequest, send func([]wire.Reward) error) error {
-	applied, _, err := state.LastApplied(ctx, m.node.DB)
-	if err != nil {
-		return err
-	}
-	layers := state.Range{From: wire.LayerID(r.FromLayer), To: applied}
-	if r.ToLayer != nil {
-		layers.To = min(applied, wire.LayerID(r.GetToLayer()))
-	}
+	return m.node.ExportFinal(ctx, wire.LayerID(r.FromLayer), (*wire.LayerID)(r.ToLayer),
+		func(layers state.Range) error { return m.sendRewards(ctx, r, layers, send) })
+}
+
+func (m *Monitor) sendRewards(
+	ctx context.Context, r *pb.ExportRewardsRequest, layers state.Range, send func([]wire.Reward) error,
+) error {
 	if r.Coinbase != "" {
 		coinbase, err := m.node.Address(r.Coinbase)
 		if err != nil {

@@ -109,6 +109,9 @@ var mainnetFaults = []struct {
 	{problems.LayersBehind, midRound, 2 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.lastBlock })},
 	{problems.NetworkPaused, midRound, oneLayer, withoutATXs},
 	{problems.NetworkStopped, midRound, oneLayer, pausedTooLong},
+	{problems.WeightSilent, midRound, oneLayer, func(f *farm) {
+		f.health.layers.SilentSince, f.health.layers.SilentShare = f.health.layers.Current-1, 0.5
+	}},
 	{problems.NodeForked, midRound, oneLayer, contradictsTrustedLayer},
 	{problems.PeersForked, midRound, oneLayer, forkedPeers(2, 4)},
 	{problems.TrustedLayerMissing, midRound, oneLayer, awaitsTrustedLayer},

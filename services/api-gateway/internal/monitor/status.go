@@ -44,6 +44,8 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 
 		ProcessedLayer: uint32(m.health.layers.Processed),
 		AppliedLayer:   uint32(m.health.layers.Applied),
+		FinalLayer:     uint32(m.health.layers.Final),
+		SilentWeight:   m.health.silentWeight(),
 		StateRoot:      m.health.tip.stateRoot,
 		TrustedLayer:   m.health.trustedLayer(),
 		Layers:         m.health.tip.layers,

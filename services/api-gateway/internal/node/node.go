@@ -115,6 +115,7 @@ type Status struct {
 	// Latest is the highest known layer, Applied the last one in the state, Processed the
 	// last one that was tallied.
 	Latest, Applied, Processed, Current wire.LayerID
+	consensus.Finality
 }
 
 // Status returns the progress from rows, and the rest from the services.
@@ -133,6 +134,9 @@ func (n *Node) Progress(ctx context.Context) (Status, error) {
 	if err != nil {
 		return s, err
 	}
+	if s.Finality, err = n.Finality(ctx, n.DB); err != nil {
+		return s, err
+	}
 	applied, _, err := state.LastApplied(ctx, n.DB)
 	if err != nil {
 		return s, err
@@ -142,6 +146,13 @@ func (n *Node) Progress(ctx context.Context) (Status, error) {
 	s.Processed = max(progress.Processed, genesis)
 	s.Latest = max(progress.Latest, s.Applied)
 	return s, nil
+}
+
+// Finality returns which layers are final. Those up to the effective genesis always are.
+func (n *Node) Finality(ctx context.Context, q store.Querier) (consensus.Finality, error) {
+	found, err := consensus.ReadFinality(ctx, q)
+	found.Final = max(found.Final, n.EffectiveGenesis())
+	return found, err
 }
 
 // requestTimeout is how long the gateway waits for services without which it can reply.

@@ -278,9 +278,9 @@ const (
 
 func layerStatus(l wire.LayerID, now node.Status) pb.Layer_LayerStatus {
 	switch {
-	case l <= now.Processed:
+	case l <= now.Final:
 		return pb.Layer_LAYER_STATUS_CONFIRMED
-	case l <= now.Applied:
+	case l <= max(now.Applied, now.Processed):
 		return pb.Layer_LAYER_STATUS_APPROVED
 	}
 	return pb.Layer_LAYER_STATUS_UNSPECIFIED

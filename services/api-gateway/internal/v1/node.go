@@ -51,13 +51,9 @@ func (a *api) status(ctx context.Context) (*pb.NodeStatus, error) {
 	if err != nil {
 		return nil, node.Failed(err)
 	}
-	verified := now.Applied
-	if now.Current <= a.Node.EffectiveGenesis() {
-		verified = now.Latest
-	}
 	return &pb.NodeStatus{
 		ConnectedPeers: now.Peers, IsSynced: now.Synced,
-		SyncedLayer: layerNumber(now.Latest), TopLayer: layerNumber(now.Current), VerifiedLayer: layerNumber(verified),
+		SyncedLayer: layerNumber(now.Latest), TopLayer: layerNumber(now.Current), VerifiedLayer: layerNumber(now.Final),
 	}, nil
 }
 

@@ -26,21 +26,30 @@ func (s *layerService) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerL
 		Descending: r.SortOrder == pb.SortOrder_DESC,
 	}
 	var found []consensus.Layer
+	var finality consensus.Finality
 	if err := s.n.Snapshot(ctx, func(q store.Querier) (err error) {
+		if finality, err = s.n.Finality(ctx, q); err != nil {
+			return err
+		}
 		found, err = consensus.Layers(ctx, q, wire.LayerID(r.StartLayer), lastLayer(r.EndLayer), p)
 		return err
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	return &pb.LayerList{Layers: slicesx.Map(found, layerOf)}, nil
+	return &pb.LayerList{Layers: layersOf(found, finality.Final)}, nil
 }
 
-func layerOf(l *consensus.Layer) *pb.Layer {
+func layersOf(rows []consensus.Layer, final wire.LayerID) []*pb.Layer {
+	return slicesx.Map(rows, func(l *consensus.Layer) *pb.Layer { return layerOf(l, l.ID <= final) })
+}
+
+// layerOf calls only a final layer verified. go-spacemesh does so with every processed layer.
+func layerOf(l *consensus.Layer, isFinal bool) *pb.Layer {
 	out := &pb.Layer{Number: uint32(l.ID)}
 	switch {
-	case l.Processed:
+	case l.Processed && isFinal:
 		out.Status = pb.Layer_LAYER_STATUS_VERIFIED
-	case l.Applied != wire.BlockID{}:
+	case l.Processed, l.Applied != wire.BlockID{}:
 		out.Status = pb.Layer_LAYER_STATUS_APPLIED
 	}
 	if (l.Aggregated != wire.Hash32{}) {

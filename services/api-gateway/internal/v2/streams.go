@@ -169,13 +169,17 @@ func (s *layerService) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStream
 		if end {
 			return nil, nil
 		}
+		finality, err := s.n.Finality(ctx, s.n.DB) // before the rows, which may change until they are final
+		if err != nil {
+			return nil, err
+		}
 		found, err := wholeLayers(ctx, s.n, wire.LayerID(next), to)
 		if err != nil || len(found) == 0 {
 			return nil, err
 		}
 		next = uint64(found[len(found)-1].ID) + 1
 		end = next > uint64(to) || next > math.MaxUint32
-		return slicesx.Map(found, layerOf), nil
+		return layersOf(found, finality.Final), nil
 	}
 	flow.messagesOf = func(ctx context.Context, e live.Event) ([]*pb.Layer, error) {
 		l := e.(live.Layer)
@@ -210,9 +214,9 @@ func (s *layerService) update(ctx context.Context, l live.Layer) ([]*pb.Layer, e
 	}
 	out := &pb.Layer{Number: uint32(l.Layer)}
 	if len(found) > 0 {
-		out = layerOf(&found[0])
+		out = layerOf(&found[0], l.Status == events.LayerApplied)
 	}
-	// The API's names are one step ahead of ours: it calls an approved layer applied, and an applied one verified.
+	// The API's names are one step ahead of ours: it calls an approved layer applied, and a final one verified.
 	switch l.Status {
 	case events.LayerApproved:
 		out.Status = pb.Layer_LAYER_STATUS_APPLIED

@@ -4,6 +4,10 @@ FROM state.layers
 WHERE layer BETWEEN $1 AND $2
 ORDER BY layer
 
+-- name: first_applied
+SELECT coalesce(min(layer), 0)
+FROM state.layers
+
 -- name: last_applied
 SELECT max(layer)
 FROM state.layers

@@ -30,8 +30,9 @@ ORDER BY CASE WHEN @coinbase IS NOT NULL THEN coinbase WHEN @node IS NOT NULL TH
 LIMIT @limit OFFSET @offset
 
 -- name: local_earnings
+-- The identities are those of local_identities, so that the sums agree with an export.
 SELECT s.node_id, r.coinbase, r.amount::bigint
-FROM activation.steps AS s, LATERAL (
+FROM (SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.signing_records) AS s, LATERAL (
 	SELECT coinbase, sum(total_reward) AS amount
 	FROM state.rewards
 	WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id

@@ -1,0 +1,9 @@
+package smesheryv1
+
+import "fmt"
+
+// Text describes the silence as a clause.
+func (s *SilentWeight) Text() string {
+	return fmt.Sprintf("%.0f%% of the weight that recently voted is silent since layer %d",
+		100*s.GetShare(), s.GetSinceLayer())
+}
