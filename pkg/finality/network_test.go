@@ -105,7 +105,8 @@ func (n *network) vote() {
 		case len(all) > 0 && all[len(all)-1].Node == node:
 			all[len(all)-1].Proofs++
 		default:
-			all = append(all, cast{finality.Ballot{Node: node, Weight: id.atx, Slots: id.slots, Proofs: 1}, id.disagrees})
+			ballot := finality.Ballot{Node: node, Weight: id.atx, Slots: id.slots, Proofs: 1}
+			all = append(all, cast{ballot, id.disagrees})
 		}
 	}
 	n.ballots[n.layer] = all

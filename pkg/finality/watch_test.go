@@ -43,7 +43,7 @@ func TestWatch_ChangesOfTheWeightNeverHold(t *testing.T) {
 	changes := map[string]func(*network){
 		"newcomers":   func(n *network) { n.add(equal(3 * len(n.identities))) },
 		"large farm":  func(n *network) { n.add([]uint64{100 * n.total}) },
-		"slower PoET": func(n *network) { n.change(len(n.identities), func(i *identity) { i.weight = i.weight/4 + 1 }) },
+		"slower PoET": func(n *network) { n.change(len(n.identities), func(i *identity) { i.weight -= i.weight / 2 }) },
 		"faster PoET": func(n *network) { n.change(len(n.identities), func(i *identity) { i.weight *= 4 }) },
 		"visitor": func(n *network) {
 			n.identities = append(n.identities, identity{weight: 10 * n.total, isSilent: true})

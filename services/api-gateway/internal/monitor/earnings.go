@@ -48,8 +48,8 @@ type epochRewards struct {
 	byCoinbase map[wire.Address]uint64
 	// byIdentity is filled only for the last and the current epoch, because the income needs no others.
 	byIdentity map[wire.NodeID]uint64
-	// The sums may be reused until they expire, if the number of identities is still the same, and so is the hash of the
-	// history up to the end of the epoch.
+	// The sums may be reused until they expire, if the number of identities is still the same, and so is the hash of
+	// the history up to the end of the epoch.
 	identities int
 	history    wire.Hash32
 	expires    time.Time
