@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"cmp"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -14,8 +15,7 @@ import (
 // describeBackups compares the node's keys with its recent backups. It returns nil if the node needs no backup, because
 // it has attempted none, and has no keys or is in a test network.
 func (r *farmRows) describeBackups() *pb.Backup {
-	isTestNetwork := r.standalone || r.network.Name != network.MainnetName // launched networks have their preset's name
-	needsBackup := len(r.keys) > 0 && !isTestNetwork
+	needsBackup := len(r.keys) > 0 && !r.standalone && !isTestNetwork(r.network)
 	if len(r.backups) == 0 && !needsBackup {
 		return nil
 	}
@@ -39,6 +39,19 @@ func (r *farmRows) describeBackups() *pb.Backup {
 		}
 	}
 	return out
+}
+
+// isTestNetwork reports whether the keys of a network are worthless. A launched network has the name of its preset, so
+// the name alone does not show that. Only the public test network counts, and a preset for development with its short
+// epochs.
+func isTestNetwork(p *network.Params) bool {
+	switch p.Name {
+	case network.TestnetName:
+		return p.Genesis.ID() == network.Testnet().Genesis.ID()
+	case network.FastnetName, network.StandaloneName:
+		return epochDuration(p) <= time.Hour
+	}
+	return false
 }
 
 // checkBackups raises one problem for the node, and none for its identities, because they work as usual.

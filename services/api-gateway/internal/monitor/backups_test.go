@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -32,6 +33,22 @@ func TestBackups_CountKeysByTheirIDs(t *testing.T) {
 	require.EqualValues(t, 1, described.MissingKeys)
 	require.Equal(t, "a.age", described.File)
 	require.Equal(t, "denied", described.Error)
+}
+
+func TestBackups_AreNeededInNetworksBasedOnAPreset(t *testing.T) {
+	needsBackup := func(p network.Params) bool {
+		rows := &farmRows{network: &p, keys: map[wire.NodeID]bool{{1}: true}}
+		return rows.describeBackups().GetMissingKeys() == 1
+	}
+	launched := network.Testnet()
+	require.False(t, needsBackup(launched), "the public test network")
+	launched.Genesis.ExtraData = "club"
+	require.True(t, needsBackup(launched))
+
+	slow := network.Fastnet()
+	slow.LayerDuration = 5 * time.Minute
+	slow.LayersPerEpoch = 288
+	require.True(t, needsBackup(slow))
 }
 
 func TestBackups_MissingKeyIsANoticeOnlyWhileBackupsWork(t *testing.T) {
