@@ -19,10 +19,11 @@ func identityInitialize(ui *terminal.UI) *cobra.Command {
 			return client.InitializeData(ctx, r)
 		})
 	c.Long = `Has a running node initialize missing or damaged PoST data. Without this command a node waits
-for data that an identity had before, since its disk may not be mounted. Only missing labels
-are computed; postdata_metadata.json is restored from existing ones. Move a corrupt label
-file away first; "smeshery post verify" finds it.`
-	c.Flags().Uint32Var(&r.Units, "units", 0, "`number` of units, for an identity that has waited for a post-service")
+for data that an identity had before, since its disk may not be mounted. It also waits for a key
+that it has not generated, whose data may be elsewhere. Only missing labels are computed;
+postdata_metadata.json is restored from existing ones. Move a corrupt label file away first;
+"smeshery post verify" finds it.`
+	c.Flags().Uint32Var(&r.Units, "units", 0, "`number` of units, for an identity without data on this node")
 	return c
 }
 

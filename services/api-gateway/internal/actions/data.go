@@ -14,27 +14,37 @@ import (
 )
 
 // InitializeData implements ActionService. An identity that has only waited for a post-service so far needs units,
-// which make post-workers initialize its data. Any other identity keeps its size, and gets its missing labels again.
+// which make post-workers initialize its data. One that waits for this request may get units. Any other identity keeps
+// its size, and gets its missing labels again.
 func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest) (*pb.Action, error) {
 	identity, err := s.findIdentity(ctx, r.Identity)
 	if err = cmp.Or(s.checkUnits(r.Units), err); err != nil {
 		return nil, err
 	}
 	description := "Initialize the PoST data of " + nameOf(identity)
-	isNew := identity.Remote && identity.Units == 0 && !identity.Unavailable
+	hasNoData := identity.Units == 0 && !identity.Unavailable
+	isNew := identity.Remote && hasNoData
+	initialize := send(s, contract.RequestData(), contract.DataRequest{Node: identity.Node})
+	withUnits := fmt.Sprintf("%s, units: %d", description, r.Units)
+	setUnits := func(ctx context.Context) error {
+		return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Units = r.Units })
+	}
 	switch {
 	case isNew && r.Units == 0:
 		return nil, invalid("units is missing: %s has no data on this node so far", identity.Name)
 	case isNew:
-		withUnits := fmt.Sprintf("%s, units: %d", description, r.Units)
+		return s.runAndRefresh(ctx, withUnits, setUnits)
+	case r.Units == 0:
+		return s.runAndRefresh(ctx, description, initialize)
+	case hasNoData && identity.Step == activation.StepWaitData:
 		return s.runAndRefresh(ctx, withUnits, func(ctx context.Context) error {
-			return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Units = r.Units })
+			if err := setUnits(ctx); err != nil {
+				return err
+			}
+			return initialize(ctx)
 		})
-	case r.Units != 0:
-		return nil, invalid("units must be empty: the size of %s is changed with SetUnits", identity.Name)
 	}
-	return s.runAndRefresh(ctx, description,
-		send(s, contract.RequestData(), contract.DataRequest{Node: identity.Node}))
+	return nil, invalid("units must be empty: the size of %s is changed with SetUnits", identity.Name)
 }
 
 // CheckData implements ActionService.

@@ -26,8 +26,8 @@ func (s *progressStore) initialization(ctx context.Context) (*initialization, er
 	return store.Query[initialization](ctx, s.deps.DB, statement("initialization"), s.id).OrNil()
 }
 
-// ensureData initializes PoST data for a new identity. It does not replace data that has gone missing, unless an
-// operator requests that.
+// ensureData initializes PoST data for a new identity. It does not replace data that has gone missing or may be
+// elsewhere, unless an operator requests that.
 func (w *worker) ensureData(ctx context.Context) error {
 	found, err := w.lookForData(ctx)
 	if err != nil {

@@ -36,11 +36,15 @@ ON CONFLICT (node_id) DO NOTHING
 
 -- name: data_history
 -- Selects the evidence that an identity has had PoST data. There is one row, even for an unknown identity.
+-- The signing record of a generated key has the time $2 until its reason changes.
 SELECT coalesce(d.unavailable_reason, '') AS unavailable_reason,
 	coalesce(d.reinitialize, false) AS reinitialize,
 	coalesce(d.finished, false) OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete) AS was_complete,
 	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR (SELECT true FROM atxs_of($1) ORDER BY publish_epoch LIMIT 1) IS TRUE AS was_proved,
-	EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1) AS awaits_atx
+	EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1) AS awaits_atx,
+	d.commitment IS NOT NULL OR EXISTS (SELECT FROM initializations WHERE node_id = $1) AS has_begun,
+	EXISTS (SELECT FROM signing_records WHERE node_id = $1 AND since = $2) AS generated_here,
+	EXISTS (SELECT FROM identity_options WHERE node_id = $1 AND units > 0) AS has_units
 FROM (SELECT) AS one
 LEFT JOIN post_data AS d ON d.node_id = $1
 
