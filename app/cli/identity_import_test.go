@@ -76,6 +76,7 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	text = identity(exitOK, "import", old, "--post-dir", postDir, "--yes")
 	require.Contains(t, text, "copied 1 ATXs")
 	require.Contains(t, text, "imported 1 identity")
+	require.Equal(t, []string{existing[0].Name + ".moved"}, filesIn(t, filepath.Join(old, keyfile.Dir)))
 
 	require.Contains(t, identity(exitOK, "import", old, "--post-dir", postDir, "--rename-keys", "--yes"),
 		"to *.key.moved")
@@ -87,8 +88,7 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, linked)
 	require.Equal(t, postDir, located)
-	require.Contains(t, identity(exitError, "import", old), "they were imported already")
-	require.Contains(t, identity(exitOK, "import", old, "--rename-keys", "--dry-run"), "keys were renamed before")
+	require.Contains(t, identity(exitOK, "import", old, "--dry-run"), "keys were renamed before")
 
 	file := filepath.Join(t.TempDir(), "records.json")
 	require.Contains(t, identity(exitError, "export", key.NodeID().String(), file), "its signing history was imported")

@@ -89,7 +89,7 @@ func TestRun_RefusesKeysOfGoSpacemesh(t *testing.T) {
 		command := commandsOf(t, "--data-dir", dir)
 		for _, args := range [][]string{{"run"}, {"standalone"}, target} {
 			require.Contains(t, command(exitError, args...),
-				"smeshery identity import "+old+" --data-dir "+old+"-smeshery --preset=testnet ")
+				"smeshery identity import "+old+" --data-dir "+old+"-smeshery --preset=testnet\n")
 		}
 		for _, args := range [][]string{{"node", "migrate"}, {"identity", "create"}, {"identity", "import", old}} {
 			require.Contains(t, command(exitError, args...), old+" is the data directory of a go-spacemesh node")

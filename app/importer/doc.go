@@ -1,7 +1,7 @@
 // Package importer imports the identities of a go-spacemesh node from its data directory:
 // keys, signing records, progress towards the next ATX, and PoST data.
 //
-//	Read (each directory) ─► Unite ─► activation.Transfer.Import (one transaction) ─► Place
+//	Read (each directory) ─► Unite ─► activation.Transfer.Import (one transaction) ─► Expect ─► RenameKey ─► Place
 //
 // On the old machine, without a database, the same records become a file for a node that runs elsewhere (ADR 0062):
 //
@@ -12,7 +12,7 @@
 // progress is how far its next ATX is: the challenge, the registrations with PoETs, a PoET proof, and the NIPoST.
 //
 // Invariants:
-//   - The old directory is only read. Its keys are renamed if the operator requests it, and
+//   - The old directory is only read, except that its keys are renamed before they are stored here.
 //     PoST data is used in place, or moved within a file system, but never copied or deleted.
 //   - The signing records and the progress are committed before a key is stored: no key is ever
 //     used here without its signing records.

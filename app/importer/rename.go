@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -67,10 +68,16 @@ func renamedKeys(dir string) (keys []keyfile.Identity, _ error) {
 	return keys, nil
 }
 
-// RenameKey renames the key in the old directories, so that no old node can use it by
+// CheckWritable returns why the keys of the old directory cannot be renamed. It changes nothing.
+func (p *Plan) CheckWritable() error { return hostos.Writable(filepath.Join(p.Dir, keyfile.Dir)) }
+
+// RenameKey renames the key in the old directories, except in some, so that no old node can use it by
 // mistake. A repeat changes nothing.
-func (i *Identity) RenameKey() error {
+func (i *Identity) RenameKey(except ...string) error {
 	for _, inOldDir := range append([]*Identity{i}, i.Copies...) {
+		if slices.Contains(except, inOldDir.Dir) {
+			continue
+		}
 		if err := renameKey(filepath.Join(inOldDir.Dir, keyfile.Dir), inOldDir.Name, i.Key.NodeID()); err != nil {
 			return err
 		}
@@ -98,7 +105,19 @@ func renameKey(dir, name string, id wire.NodeID) error {
 			return err // the file may have another key, which must not replace the renamed one
 		}
 	}
-	return os.Rename(filepath.Join(dir, name), filepath.Join(dir, movedName))
+	if err := os.Rename(filepath.Join(dir, name), filepath.Join(dir, movedName)); err != nil {
+		return err
+	}
+	return syncDir(dir)
+}
+
+// syncDir keeps a power failure from undoing a rename.
+func syncDir(dir string) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	return errors.Join(hostos.SyncDir(root), root.Close())
 }
 
 // CheckStopped fails if a node has begun to use the directory since it was read.

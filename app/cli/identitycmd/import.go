@@ -41,8 +41,8 @@ knows is refused.
 
 DIR is the data directory of a go-spacemesh node of the same network. All its identities are
 imported, with their keys, the records of everything that they signed, and their progress
-towards the next ATX. Stop that node first, and never start it with these keys again. Its
-directory is not changed, and PoST data is not moved, unless flags request it. If this node
+towards the next ATX. Stop that node first. Its key files are renamed to *.key.moved, so that it
+cannot sign again. Nothing else is changed there, unless you give --post move. If this node
 has never run, name its network with the settings of smeshery run, such as --preset.
 
 Several directories become one node, which is what go-spacemesh's merge-nodes does. All are
@@ -57,6 +57,8 @@ type importFlags struct {
 	postDirs []string
 	post     string
 	rename   bool
+	// keptDirs are the old directories whose keys are not renamed.
+	keptDirs []string
 	// identities are those of the source, once it has been read.
 	identities []namedID
 }
@@ -70,8 +72,8 @@ func newImportFlags(f *identityFlags) *importFlags {
 	})
 	f.set.StringVar(&m.post, "post", "link", "complete PoST data: `link` uses it in place, "+
 		"move moves it to this node's directory on the same file system, leave leaves it to a post-service")
-	f.set.BoolVar(&m.rename, "rename-keys", false,
-		"rename the keys in DIR to *.key.moved, so that the old node cannot use them")
+	f.set.BoolVar(&m.rename, renameFlag, true,
+		"rename the keys in DIR to *.key.moved; unless this flag is given, an older copy or a read-only DIR keeps them")
 	m.add(f.set)
 	return m
 }
@@ -80,7 +82,8 @@ func newImportFlags(f *identityFlags) *importFlags {
 // there is none.
 func (m *importFlags) directoryFlag() string {
 	for name, set := range map[string]bool{
-		"dry-run": m.dryRun, "post-dir": m.postDirs != nil, "rename-keys": m.rename, "older-copy": m.isOlder,
+		"dry-run": m.dryRun, "post-dir": m.postDirs != nil, "older-copy": m.isOlder,
+		renameFlag: m.set.Changed(renameFlag),
 	} {
 		if set {
 			return name
@@ -115,7 +118,7 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 		return err
 	}
 	// Keys that an earlier run has imported and renamed are read again, so that a repeat can bring a lost ATX back.
-	options.Renamed = func(id wire.NodeID) bool { return m.rename && keys.Has(id) }
+	options.Renamed = keys.Has
 	plans, err := readPlans(ctx, m.args, func(dir string) (*importer.Plan, error) {
 		return m.read(ctx, dir, cfg, options)
 	})
@@ -130,6 +133,9 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 	}
 	for _, identity := range identitiesOf(plans) {
 		m.identities = append(m.identities, namedID{Name: keys.NameFor(identity), ID: identity.Key.NodeID().String()})
+	}
+	if err := m.chooseKeptDirs(ui, plans); err != nil {
+		return err
 	}
 	if proceed, err := m.mayProceed(ui, plans); !proceed {
 		return err
@@ -217,7 +223,7 @@ func (m *importFlags) place(
 		if err := m.placeData(cfg, identity.Data); err != nil {
 			return fmt.Errorf("identity %s: %w; repeat the same command to resume", identity.Name, err)
 		}
-		if err := keys.Place(identity); err != nil {
+		if err := m.takeKey(keys, identity); err != nil {
 			return fmt.Errorf("%w; repeat the same command to resume", err)
 		}
 		if slices.Contains(waiting, identity.Key.NodeID()) {
@@ -225,7 +231,8 @@ func (m *importFlags) place(
 		}
 	}
 	fmt.Fprintf(ui.Stdout, "imported %s, which this node uses after its next start\n", countIdentities(len(all)))
-	return m.retireOldKeys(ui, all)
+	m.reportOldKeys(ui)
+	return nil
 }
 
 // placeData moves or links the data of an identity, as --post says. Data that is missing or incomplete is left alone.
@@ -241,30 +248,13 @@ func (m *importFlags) placeData(cfg *config.Config, data *importer.Data) error {
 	return data.Use(cfg.Smeshing.Opts.DataDir, move)
 }
 
-// retireOldKeys renames the keys in the old directories with --rename-keys. Without it, it says what to do with them.
-func (m *importFlags) retireOldKeys(ui *terminal.UI, all []*importer.Identity) error {
-	old := strings.Join(m.args, ", ")
-	if !m.rename {
-		fmt.Fprintf(ui.Stdout, "never start an old node with these keys again: "+
-			"run the same command with --rename-keys, or delete the directory identities in %s\n", old)
-		return nil
-	}
-	for _, i := range all {
-		if err := i.RenameKey(); err != nil {
-			return err
-		}
-	}
-	fmt.Fprintf(ui.Stdout, "renamed the keys in %s to *.key.moved\n", old)
-	return nil
-}
-
 // importStopped imports the documents of any source into a stopped node, in one transaction. plans are the old nodes
 // that they were read from, if any. then gets the identities that lack their last ATX.
 func (m *importFlags) importStopped(
 	ctx context.Context, ui *terminal.UI, params network.Params, description string, docs []*records.Document,
 	plans []*importer.Plan, then func(waiting []wire.NodeID) error,
 ) error {
-	if err := ui.Confirm(*m.yes, soleSigner); err != nil {
+	if err := ui.Confirm(*m.yes, m.confirmation()); err != nil {
 		return err
 	}
 	return m.transfer(ctx, params, description, func(t activation.Transfer) error {

@@ -38,7 +38,7 @@ func refuseGoSpacemesh(cfg *config.Config, given []string) error {
 		imported = append(imported, "--database="+store.WithUser(url, store.WriterRole(contract.ActivationService)))
 	}
 	commands = append(commands,
-		commandLine([]string{"identity", "import", old}, dir, imported, []string{"--rename-keys"}),
+		commandLine([]string{"identity", "import", old}, dir, imported),
 		commandLine([]string{"run"}, dir, flags))
 	text := fmt.Sprintf(foreignText, old, strings.Join(commands, "\n  "))
 	if slices.Contains(flags, unknownConfig) {

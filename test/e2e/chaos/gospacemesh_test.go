@@ -31,7 +31,7 @@ func (f *farm) goBackToGoSpacemesh() string {
 func (f *farm) importDirectory() {
 	old := f.goBackToGoSpacemesh()
 	f.replaceDir(func(dir string) { harness.Stdout(f.t, "node", "migrate", "--data-dir", dir) })
-	f.command("identity", "import", old, "--post", "move", "--rename-keys", "--yes")
+	f.command("identity", "import", old, "--post", "move", "--yes")
 }
 
 // importPack follows docs/operations/importing.md. The running node has a key of its own, which is removed afterwards.
