@@ -39,6 +39,19 @@ func TestPack_KeepsScheduleAndSize(t *testing.T) {
 	require.EqualValues(t, 2, p.Units, "its data has shrunk since the initial proof")
 }
 
+func TestPack_RequestsNoDataForAKeyWhoseDataWasNotFound(t *testing.T) {
+	o := newOld(t)
+	knownUnits := func() uint32 {
+		old := &importer.OldSettings{Network: &o.params, Schedules: schedule.Only(&o.params)}
+		p, err := o.plan(4*time.Minute+35*time.Second, false).Pack(old)
+		require.NoError(t, err)
+		return p.KnownUnits()
+	}
+	require.Zero(t, knownUnits())
+	o.publish(4)
+	require.EqualValues(t, 2, knownUnits())
+}
+
 func TestManifest_MarksWhatMustBeKept(t *testing.T) {
 	raw, err := (&importer.Manifest{
 		Storage:    &importer.Storage{Disks: []importer.Disk{{Name: "d1"}}},

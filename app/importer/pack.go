@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
@@ -27,6 +28,20 @@ type Packed struct {
 	Units uint32
 	// Coinbase is empty if it is not known.
 	Coinbase, Schedule string
+}
+
+// KnownUnits returns Units, or 0 if nothing shows that the identity has data. Units is then only the least size that a
+// resource may have, and must not count as a request for new data.
+func (p *Packed) KnownUnits() uint32 {
+	var doc records.Document
+	if json.Unmarshal(p.Records, &doc) != nil {
+		return 0 // the node refuses these records
+	}
+	hasData := doc.Progress != nil && doc.Progress.Data != nil
+	if !hasData && doc.LastATX == nil {
+		return 0
+	}
+	return p.Units
 }
 
 // OldSettings are the settings with which the old nodes ran.

@@ -25,7 +25,7 @@ func (m *importFlags) chooseKeptDirs(ui *terminal.UI, plans []*importer.Plan) er
 		case mustRename:
 		case readOnly != nil, m.isOlder:
 			m.keptDirs = append(m.keptDirs, plan.Dir)
-			fmt.Fprintf(ui.Stdout, "the keys in %s are not renamed, because it is read-only or an older copy\n", plan.Dir)
+			fmt.Fprintf(ui.Stdout, "the keys in %s are not renamed: it is read-only or an older copy\n", plan.Dir)
 		case !m.rename:
 			return command.Usagef("--%s=false would let the node of %s sign again; it needs --older-copy, "+
 				"or a read-only directory", renameFlag, plan.Dir)
@@ -57,7 +57,8 @@ func (m *importFlags) takeKey(keys *importer.Keys, identity *importer.Identity) 
 
 // reportOldKeys says what has become of the keys in the old directories.
 func (m *importFlags) reportOldKeys(ui *terminal.UI) {
-	renamed := slices.DeleteFunc(slices.Clone(m.args), func(dir string) bool { return slices.Contains(m.keptDirs, dir) })
+	isKept := func(dir string) bool { return slices.Contains(m.keptDirs, dir) }
+	renamed := slices.DeleteFunc(slices.Clone(m.args), isKept)
 	if len(renamed) > 0 {
 		fmt.Fprintf(ui.Stdout, "renamed the keys in %s to *.key.moved\n", strings.Join(renamed, ", "))
 	}

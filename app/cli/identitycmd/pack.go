@@ -224,7 +224,8 @@ func concernsOf(identity *importer.Identity) (texts []string) {
 			"its nodes signed different messages for "+identity.Conflict+", so the network may cancel it")
 	}
 	if identity.Units() == 0 {
-		texts = append(texts, "it has no ATX, and no data was found, so it gets new data; name its disk with --disk")
+		texts = append(texts, "it has no ATX, and no data was found; name its disk with --disk. "+
+			"Otherwise it waits for its data, but in Kubernetes its units request new data")
 	}
 	return texts
 }

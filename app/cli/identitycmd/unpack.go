@@ -86,7 +86,9 @@ func (u *unpacker) prepare(ctx context.Context, all []importer.Packed) (arrivals
 		}
 		next := arrival{Packed: packed, request: &pb.ImportKeyRequest{
 			Id: id, Name: cmp.Or(onNode.GetName(), packed.Name+".key"),
-			Options: &pb.IdentityOptions{Units: packed.Units, Coinbase: packed.Coinbase, Schedule: packed.Schedule},
+			Options: &pb.IdentityOptions{
+				Units: packed.KnownUnits(), Coinbase: packed.Coinbase, Schedule: packed.Schedule,
+			},
 		}}
 		reply, err := nodeapi.Act(ctx, u.Client, pb.ActionServiceClient.ImportKey, next.request)
 		// A malicious identity is refused again at its transfer, where it does not keep the others out.
