@@ -103,6 +103,14 @@ func describeBackup(archive *backup.Archive) string {
 	return fmt.Sprintf("the backup of %s with %d keys", archive.Created.Format(time.RFC3339), len(archive.Identities))
 }
 
+// nodeCoinbase returns the coinbase that was set through the API; empty if there is none.
+func nodeCoinbase(archive *backup.Archive) string {
+	if archive.Coinbase == nil {
+		return ""
+	}
+	return archive.Coinbase.Address
+}
+
 func printBackupJSON(ui *terminal.UI, archive *backup.Archive) error {
 	identities := slicesx.Map(archive.Identities, func(i *backup.Identity) namedID {
 		return namedID{Name: i.Name, ID: i.Key.NodeID().String()}
@@ -126,6 +134,9 @@ func backupVerify(ui *terminal.UI) *cobra.Command {
 			return printBackupJSON(ui, archive)
 		}
 		fmt.Fprintf(ui.Stdout, "%s is intact\n", describeBackup(archive))
+		if coinbase := nodeCoinbase(archive); coinbase != "" {
+			fmt.Fprintf(ui.Stdout, "the node's coinbase was set to %.100q\n", coinbase)
+		}
 		table := ui.Table()
 		list := table.List("name", "id", "retired", "coinbase")
 		for _, identity := range archive.Identities {
@@ -171,6 +182,10 @@ with its ticket that no other node signs for it.` + sourceText,
 		if len(others) > 0 {
 			fmt.Fprintf(ui.Stderr, "%d keys, such as %q, are left out, because they do not belong to the operator; "+
 				"use smeshery identity backup restore\n", len(others), others[0])
+		}
+		if coinbase := nodeCoinbase(archive); coinbase != "" {
+			fmt.Fprintf(ui.Stderr, "no resource has the node's coinbase; set it again with "+
+				"smeshery reward set-coinbase %.100q\n", coinbase)
 		}
 		_, err = ui.Stdout.Write(objects)
 		return err

@@ -19,8 +19,8 @@ import (
 func backupRestore(ui *terminal.UI) *cobra.Command {
 	f := newIdentityFlags("restore SOURCE --key FILE [flags]", "bring the identities of a backup into a stopped node",
 		`Restores the keys that the node lacks, with their signing records and options. It replaces
-nothing, and can be repeated. A backup lacks what was signed after it, so the restored
-identities are halted until you run "smeshery identity resume --all".`+sourceText).withDatabase().withJSON()
+only older coinbases, and can be repeated. A backup lacks what was signed after it, so the
+restored identities are halted until you run "smeshery identity resume --all".`+sourceText).withDatabase().withJSON()
 	flags := newBackupFlags(f.set).withMoved(f.set)
 	return f.withArgs(1, 1, func(ctx context.Context, args []string) error {
 		archive, err := flags.load(ctx, args[0])
@@ -55,6 +55,9 @@ func (f *identityFlags) restore(ctx context.Context, archive *backup.Archive) er
 			return err
 		}
 		if err := t.Restore(ctx, archive.Identities...); err != nil {
+			return err
+		}
+		if err := t.RestoreCoinbase(ctx, archive.Coinbase); err != nil {
 			return err
 		}
 		for _, file := range missing {

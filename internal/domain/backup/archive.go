@@ -32,6 +32,18 @@ type Archive struct {
 	Version    int        `json:"version"`
 	Created    time.Time  `json:"created"`
 	Identities []Identity `json:"identities"`
+	// Coinbase is nil unless the coinbase of the node was ever set through the API.
+	Coinbase *Coinbase `json:"coinbase,omitempty"`
+}
+
+// Coinbase is the last change of the node's coinbase.
+type Coinbase struct {
+	// Address is empty if the configuration has replaced it since.
+	Address string `json:"address,omitempty"`
+	// Configured is the coinbase that the node's configuration had. A start with another one replaces Address.
+	Configured string `json:"configured,omitempty"`
+	// Changed is in microseconds since 1970.
+	Changed int64 `json:"changed"`
 }
 
 // Identity is a key file, with all that a node needs to continue with it.
@@ -51,6 +63,8 @@ type Options struct {
 	Coinbase  string `json:"coinbase,omitempty"`
 	Placement string `json:"placement,omitempty"`
 	Schedule  string `json:"schedule,omitempty"`
+	// CoinbaseChanged is in microseconds since 1970; 0 if it is unknown.
+	CoinbaseChanged int64 `json:"coinbase_changed,omitempty"`
 }
 
 // Key is encoded as the content of its key file.

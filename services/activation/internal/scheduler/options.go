@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
@@ -48,6 +49,9 @@ func (s *Scheduler) SaveOptions(
 	if err := s.tasks.WithdrawRestored(ctx); err != nil {
 		return err
 	}
+	if err := s.coinbases.Sync(ctx); err != nil { // the change must be later than all in the file
+		return err
+	}
 	restart, err := settings.SaveIdentity(ctx, s.deps.DB, id, keyFile, o)
 	if restart {
 		s.StopWorkers(ctx, []wire.NodeID{id}) // its lease is held, so another worker starts
@@ -56,5 +60,5 @@ func (s *Scheduler) SaveOptions(
 		return err
 	}
 	s.changes.Notify()
-	return s.schedules.SaveOption(ctx, id, o.Schedule)
+	return errors.Join(s.coinbases.Sync(ctx), s.schedules.SaveOption(ctx, id, o.Schedule))
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/coinbases"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
@@ -74,6 +75,7 @@ type Scheduler struct {
 	provider  *tasks.Provider
 	poets     *poets.Servers
 	schedules *schedules.Store
+	coinbases *coinbases.Mirror
 	// smesher is nil where neither post-workers nor post-services are configured.
 	smesher *smeshing.Smesher
 	// listeners serve post-services; nil if none is configured, and before Start.
@@ -99,6 +101,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 		return nil, err
 	}
 	s.tasks = queue
+	s.coinbases = coinbases.NewMirror(deps.DB, cfg.Identities, cfg.Network.HRP, deps.Log)
 	s.storage = workerlistener.New(cfg, deps.DB, deps.Bus, deps.Log, deps.Registry)
 	s.provider = &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
@@ -30,6 +31,12 @@ func (s *Scheduler) restoreSettings(ctx context.Context) error {
 		// The configured value depends on local.key, which this replica may yet copy from another replica. So it is
 		// left out of the comparison.
 		configured.Smeshing = nil
+	}
+	if s.cfg.Coinbase == (wire.Address{}) {
+		configured.Coinbase = nil // a configuration without a coinbase has chosen no other one
+	}
+	if err := s.coinbases.Sync(ctx); err != nil {
+		return err
 	}
 	old, err := settings.Expire(ctx, s.deps.DB, configured)
 	if err != nil {
@@ -74,6 +81,11 @@ func (s *Scheduler) applySettings(ctx context.Context) error {
 
 // applySettingsLocked gives the Smesher the stored settings, or the configured ones where an operator has set nothing.
 func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
+	syncErr := s.coinbases.Sync(ctx) // a disk that fails must not keep a new coinbase from taking effect
+	return errors.Join(syncErr, s.applyStoredSettings(ctx))
+}
+
+func (s *Scheduler) applyStoredSettings(ctx context.Context) error {
 	stored, err := settings.Load(ctx, s.deps.DB)
 	if err != nil {
 		return err
@@ -134,6 +146,7 @@ func (s *Scheduler) setSettings(ctx context.Context, r contract.SmeshingRequest)
 	}
 	s.settingsMu.Lock()
 	defer s.settingsMu.Unlock()
+	_ = s.coinbases.Sync(ctx) // the change must be later than all in the file; applying it returns a lasting error
 	if err := settings.Save(ctx, s.deps.DB, s.configuredSettings(), r); err != nil {
 		return err
 	}

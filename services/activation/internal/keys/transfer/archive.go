@@ -35,6 +35,8 @@ func (r *archivedRow) columns() store.Columns {
 		"placement": &r.options.Placement,
 		"schedule":  &r.options.Schedule,
 		"progress":  &r.progress,
+
+		"coinbase_changed": &r.options.CoinbaseChanged,
 	}
 }
 
@@ -60,7 +62,8 @@ func (t Transfer) Archive(ctx context.Context, files []keyfile.Identity, now tim
 			Options: row.options, Records: *doc,
 		})
 	}
-	return archive, nil
+	archive.Coinbase, err = t.archiveCoinbase(ctx)
+	return archive, err
 }
 
 // staleDocument reads the file of the progress after the row. An ATX is in that file before it is signed, so a record

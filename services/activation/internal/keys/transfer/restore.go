@@ -18,7 +18,7 @@ import (
 )
 
 // Restore adds the records, the progress and the options of identities from a backup, and halts these identities until
-// Resume. It replaces nothing that the node has. The caller stores the keys afterwards.
+// Resume. It replaces only older coinbases. The caller stores the keys afterwards.
 func (t Transfer) Restore(ctx context.Context, identities ...backup.Identity) error {
 	all := make(map[wire.NodeID]*signing.Record, len(identities))
 	for _, identity := range identities {
@@ -70,5 +70,6 @@ func (t Transfer) restoreRows(ctx context.Context, tx pgx.Tx, identity *backup.I
 	return store.Exec(ctx, tx, statement("restore_options"), pgx.StrictNamedArgs{
 		"node_id": identity.Records.Identity, "key_file": identity.Name,
 		"units": options.Units, "coinbase": coinbase, "placement": options.Placement,
+		"coinbase_changed": options.CoinbaseChanged,
 	})
 }

@@ -40,7 +40,7 @@ func Save(ctx context.Context, db *store.DB, configured, r contract.SmeshingRequ
 		names, values, configuredNames, configuredValues)
 }
 
-// Expire deletes the settings that are older than the configuration, and returns their names.
+// Expire clears the settings that are older than the configuration, and returns their names.
 func Expire(ctx context.Context, db *store.DB, configured contract.SmeshingRequest) ([]string, error) {
 	names, values, err := byName(configured)
 	if err != nil {

@@ -2,6 +2,7 @@
 -- It changes with all that must not wait for the next interval. Signatures are not part of that.
 SELECT coalesce(bit_xor(hashtextextended(
 	ROW(node_id, r.state = 'retired', o.units, o.coinbase, o.placement, s.option)::text, 0)), 0)
+	# coalesce((SELECT hashtextextended(value, 0) FROM settings WHERE name = 'coinbase'), 0)
 FROM signing_records AS r
 LEFT JOIN identity_options AS o USING (node_id)
 LEFT JOIN identity_schedules AS s USING (node_id)

@@ -5,6 +5,7 @@ SELECT n.node_id,
 	coalesce(r.marks, '') AS marks,
 	coalesce(o.units, 0) AS units,
 	o.coinbase,
+	coalesce(o.coinbase_changed, 0) AS coinbase_changed,
 	coalesce(o.placement, '') AS placement,
 	coalesce(s.option, '') AS schedule,
 	jsonb_strip_nulls(jsonb_build_object(
@@ -24,7 +25,8 @@ LEFT JOIN initializations AS i USING (node_id)
 ORDER BY n.position
 
 -- name: restore_options
--- Options that the database has may be newer than the backup.
-INSERT INTO identity_options (node_id, key_file, units, coinbase, placement)
-VALUES (@node_id, @key_file, @units, @coinbase, @placement)
-ON CONFLICT DO NOTHING
+-- Options that the database has may be newer than the backup. Only of the coinbase is that known.
+INSERT INTO identity_options AS o (node_id, key_file, units, coinbase, placement, coinbase_changed)
+VALUES (@node_id, @key_file, @units, @coinbase, @placement, @coinbase_changed)
+ON CONFLICT (node_id) DO UPDATE SET coinbase = excluded.coinbase, coinbase_changed = excluded.coinbase_changed
+WHERE o.coinbase_changed < excluded.coinbase_changed
