@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -37,6 +38,21 @@ func filesIn(t *testing.T, pattern string, dirs ...string) map[string]string {
 	}
 	require.NotEmpty(t, files, pattern)
 	return files
+}
+
+// storedFiles returns the hash of each file of a stopped node, except for the files of Postgres, which contentsOf
+// reads, and those that say how the last process has ended.
+func storedFiles(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	ofProcess := regexp.MustCompile(`^(postgres/|(LOCK|failure|stopped|smeshery\.log)$)`)
+	hashes := make(map[string]string)
+	for path, state := range filesIn(t, "", dir) {
+		if name := strings.TrimPrefix(path, dir+"/"); !ofProcess.MatchString(name) {
+			hashes[name], _, _ = strings.Cut(state, " ")
+		}
+	}
+	require.Contains(t, hashes, "identities/signing/records")
+	return hashes
 }
 
 // withDatabase starts the private Postgres of a stopped node for the time of a call.

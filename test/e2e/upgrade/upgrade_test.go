@@ -1,7 +1,10 @@
 package upgrade
 
 import (
+	"context"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +15,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
@@ -20,7 +25,8 @@ const (
 	identities = 3
 	perEpoch   = harness.QuickPerEpoch
 
-	keysAndLabels = `/identities/[^/]+\.key$|/postdata_\d+\.bin$`
+	// lasting are the files that a running node never writes again.
+	lasting = `/identities/[^/]+\.key$|/postdata_\d+\.bin$|/(wallet\.json|genesis\.json|seed)$`
 )
 
 // An epoch has 64 seconds. The PoET begins its round in second 50, and the cycle gap is long enough for a restart.
@@ -37,14 +43,14 @@ var settings = map[string]any{
 }
 
 // The node stops when its identities have registered with the PoET, so the next ATXs need the work of both releases.
-// The storage worker stays on the last release, as one on another machine does for a while.
 func TestUpgrade_OfAnEarningNode(t *testing.T) {
 	needs.Suite(t)
-	node, disk := startLastRelease(t)
-	epoch := awaitEarning(t, node)
-	node.AwaitLayer((epoch+1)*perEpoch - 1)
+	node, worker, disk := startLastRelease(t)
+	payee := useLastRelease(t, node)
+	epoch := awaitRegistrations(t, node)
+	before := viewOf(t, node, payee, node.Status().Applied, epoch)
 	node.Interrupt()
-	original := filesIn(t, keysAndLabels, node.Dir, disk)
+	original := filesIn(t, lasting, node.Dir, disk)
 	require.GreaterOrEqual(t, len(original), 2*identities)
 	// The slow comparisons use this copy later, so that the stop is as short as a real one.
 	backup := node.Dir + "-backup"
@@ -52,28 +58,26 @@ func TestUpgrade_OfAnEarningNode(t *testing.T) {
 
 	node.Program = harness.Program(t)
 	node.Start()
+	upgradeRefusedWorker(t, node, worker)
 	node.AwaitPublished(epoch+1, identities)
 	node.AwaitPublished(epoch+2, identities)
 	awaitRewards(t, node, (epoch+2)*perEpoch)
-	node.Interrupt()
-
-	node.Program = lastRelease(t)
-	node.Start()
-	epoch = node.Status().Current/perEpoch + 2 // this longer stop may have cost a registration
-	node.Reach(epoch*perEpoch - 1)
-	node.AwaitPublished(epoch, identities)
+	after := viewOf(t, node, payee, before.lastLayer, epoch)
 	node.RequireNoneMalicious()
 	node.Interrupt()
 
+	t.Run("settings, history and balances are the same", func(t *testing.T) { require.Equal(t, before, after) })
 	t.Run("keys and labels are untouched", func(t *testing.T) {
-		require.Equal(t, original, filesIn(t, keysAndLabels, node.Dir, disk))
+		require.Equal(t, original, filesIn(t, lasting, node.Dir, disk))
 	})
 	t.Run("each identity has one chain of ATXs", func(t *testing.T) { hasUnbrokenChains(t, node.Dir) })
-	t.Run("the migration keeps all rows", func(t *testing.T) { migrationKeepsRows(t, backup) })
+	t.Run("the migration keeps all rows and files", func(t *testing.T) { migrationKeepsAll(t, backup) })
+	t.Run("the last release refuses the migrated data", func(t *testing.T) { lastReleaseRefuses(t, backup, node) })
+	t.Run("the last release refuses the used data", func(t *testing.T) { lastReleaseRefuses(t, node.Dir, node) })
 }
 
-// startLastRelease returns a running standalone network, and the disk of its storage worker.
-func startLastRelease(t *testing.T) (node *harness.Node, disk string) {
+// startLastRelease returns a running standalone network, its storage worker, and the disk of that.
+func startLastRelease(t *testing.T) (node, worker *harness.Node, disk string) {
 	program := lastRelease(t)
 	listener := porttest.Reserve(t)
 	node = harness.NewStandalone(t, "--config", harness.ConfigFile(t, settings),
@@ -82,7 +86,7 @@ func startLastRelease(t *testing.T) (node *harness.Node, disk string) {
 	node.Start()
 
 	disk = t.TempDir()
-	worker := harness.NewNode(t, filepath.Join(harness.DataDir(t), "worker"), "run", "storage-worker", listener,
+	worker = harness.NewNode(t, filepath.Join(harness.DataDir(t), "worker"), "run", "storage-worker", listener,
 		"--name", "rack", "--disk", "d1="+disk, "--allow-system-disk", "--metrics-listener", "127.0.0.1:0")
 	worker.Args = append(worker.Args, invite(t, program, node)...)
 	worker.Program = program
@@ -91,7 +95,39 @@ func startLastRelease(t *testing.T) (node *harness.Node, disk string) {
 		return strings.Contains(run(t, program, "disk", "list", "--data-dir", node.Dir), "rack")
 	}, time.Minute, time.Second)
 	run(t, program, "identity", "create", "far.key", "--units", "1", "--placement", "rack", "--data-dir", node.Dir)
-	return node, disk
+	return node, worker, disk
+}
+
+// useLastRelease gives an identity its own coinbase, and makes a payment. It returns the payee.
+func useLastRelease(t *testing.T, node *harness.Node) (payee string) {
+	command := func(args ...string) { run(t, node.Program, append(args, "--data-dir", node.Dir)...) }
+	command("reward", "set-coinbase", account(1), "far.key")
+	require.Eventually(t, func() bool {
+		return slices.ContainsFunc(node.Rewards(0, node.Status().Current),
+			func(r harness.Reward) bool { return r.Coinbase != account(1) })
+	}, 8*time.Minute, time.Second, "the wallet gets no reward")
+	command("wallet", "spawn", "--wait")
+	command("wallet", "send", account(2), "1SMH", "--wait")
+	return account(2)
+}
+
+// account returns an address of a standalone network whose key nobody has.
+func account(n byte) string {
+	var a wire.Address
+	a[len(a)-1] = n
+	return address.Text("standalone", a)
+}
+
+// upgradeRefusedWorker waits until both sides say why the worker is refused. Upgraded, it needs no new invitation.
+func upgradeRefusedWorker(t *testing.T, node, worker *harness.Node) {
+	require.Eventually(t, func() bool {
+		listed, _ := harness.CLI{T: t, DataDir: node.Dir}.Try("worker", "list")
+		isTold := strings.Contains(worker.Logged(), "run the same release of Smeshery")
+		return isTold && strings.Contains(listed, "it runs another release")
+	}, time.Minute, 500*time.Millisecond)
+	worker.Interrupt()
+	worker.Program = harness.Program(t)
+	worker.Launch()
 }
 
 // invite returns the flags with which the storage worker joins a node.
@@ -102,13 +138,14 @@ func invite(t *testing.T, program string, node *harness.Node) []string {
 	return []string{"--token", strings.Fields(token)[0], "--copy-listener", "127.0.0.1:0"}
 }
 
-// awaitEarning returns an epoch in which the node has earned, and all identities have published.
-func awaitEarning(t *testing.T, node *harness.Node) (epoch uint32) {
+// awaitRegistrations returns in the last layer of an epoch in which all identities have published.
+func awaitRegistrations(t *testing.T, node *harness.Node) (epoch uint32) {
 	require.Eventually(t, func() bool {
 		layer := node.Status().Current
 		epoch = layer / perEpoch
-		return len(node.SmeshersIn(epoch)) == identities && len(node.Rewards(0, layer)) > 0
-	}, 8*time.Minute, time.Second)
+		return len(node.SmeshersIn(epoch)) == identities && layer%perEpoch < perEpoch-1
+	}, 5*time.Minute, time.Second)
+	node.AwaitLayer((epoch+1)*perEpoch - 1)
 	return epoch
 }
 
@@ -134,11 +171,14 @@ func hasUnbrokenChains(t *testing.T, dir string) {
 	})
 }
 
-// migrationKeepsRows compares all columns that keep their names and types. A migration's own test has the others.
-func migrationKeepsRows(t *testing.T, dir string) {
+// migrationKeepsAll compares all files, and all columns that keep their names and types. A migration's own test has the
+// other columns.
+func migrationKeepsAll(t *testing.T, dir string) {
+	files := storedFiles(t, dir)
 	before := contentsOf(t, dir)
 	require.Equal(t, identities, before.rows["activation.signing_records"])
 	harness.Stdout(t, "node", "migrate", "--data-dir", dir)
+	require.Subset(t, storedFiles(t, dir), files)
 	after := contentsOf(t, dir)
 	require.Subset(t, after.rows, before.rows)
 	for c, expected := range before.values {
@@ -148,4 +188,25 @@ func migrationKeepsRows(t *testing.T, dir string) {
 			t.Logf("converted, renamed or dropped: %v", c)
 		}
 	}
+}
+
+// lastReleaseRefuses starts the last release in a directory as the node was started, and runs commands that write.
+func lastReleaseRefuses(t *testing.T, dir string, node *harness.Node) {
+	files := storedFiles(t, dir)
+	rows := contentsOf(t, dir)
+	for _, args := range [][]string{
+		node.Args,
+		{"node", "migrate"},
+		{"identity", "export", "far.key", filepath.Join(t.TempDir(), "far.json")},
+		{"identity", "resume", "--all", "--yes"},
+	} {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		args = slices.Concat(args, []string{"--data-dir", dir})
+		out, err := exec.CommandContext(ctx, lastRelease(t), args...).CombinedOutput()
+		cancel()
+		require.EqualError(t, err, "exit status 2", "%v: %s", args, out)
+		require.Contains(t, string(out), "use the newer release", args)
+		require.Equal(t, files, storedFiles(t, dir), args)
+	}
+	require.Equal(t, rows, contentsOf(t, dir))
 }
