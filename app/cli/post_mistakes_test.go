@@ -177,3 +177,12 @@ func TestPostVerify_ChecksAPart(t *testing.T) {
 		require.Equal(t, expected, code, part)
 	}
 }
+
+func TestPostInit_DoesNotShrinkTheDataOfANode(t *testing.T) {
+	dir := fourFiles(t)
+	require.NoError(t, os.WriteFile(filepath.Join(filepath.Dir(dir), postdata.SecretFile), []byte("secret"), 0o600))
+	code, _, stderr := postRun(t, "init", "--dir", dir, "--preset", "fastnet", "--num-units", "1", "--yes")
+	require.NotEqual(t, exitOK, code)
+	require.Contains(t, stderr, "smeshery identity units")
+	require.FileExists(t, filepath.Join(dir, postdata.FileName(3)))
+}

@@ -98,6 +98,9 @@ func (f *initFlags) planShrink(o *postdata.Options) (string, error) {
 	if o.NumUnits == meta.NumUnits && postdata.Surplus(o.Dir, meta) == nil {
 		return "", nil
 	}
+	if err := refuseManaged(*f.dir); err != nil && o.NumUnits < meta.NumUnits {
+		return "", fmt.Errorf(`%w; "smeshery identity units" changes the size`, err)
+	}
 	layout, _ := post.NewLayout(o.Params.LabelsPerUnit, o.NumUnits, o.MaxFileSize) // o is valid
 	excess, err := postdata.Beyond(o.Dir, layout)
 	o.Deletable = excess.Bytes
