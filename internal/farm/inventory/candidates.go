@@ -68,6 +68,7 @@ func (p *Plan) provingPreferences(current *Copy) []preference {
 		prefer((*Copy).isVerified),
 		// This decides only between two unverified copies. Again, the current copy stays.
 		prefer(func(c *Copy) bool { return c == current && !c.isVerified() }),
+		prefer(p.isDependable),
 	)
 }
 

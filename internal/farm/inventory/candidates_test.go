@@ -95,3 +95,14 @@ func TestDecide_LastCopyIsTriedAgain(t *testing.T) {
 	h.Tasks[0].Ended = new(f.Now.Add(-failureBackoff))
 	require.Equal(t, []read.Work{trial}, f.Decide(h).Tasks(0).Trials)
 }
+
+// After the loss of the database, the copy in a recycle bin is found first, because its name sorts first.
+func TestDecide_FirstChoiceIsWhereTheNodeWrites(t *testing.T) {
+	f, h := claimed()
+	f.Disks[0].Status.Path = "/d1"
+	h.Choice = read.Choice{}
+	h.Copies[1] = h.Copies[0]
+	h.Copies[0].Dir = "/d1/#recycle/" + h.Node.String()
+	h.Copies[1].ID, h.Copies[1].Dir = 2, "/d1/"+h.Node.String()
+	require.Equal(t, h.Copies[1].Dir, f.Decide(h).Dir)
+}

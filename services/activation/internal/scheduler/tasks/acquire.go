@@ -67,6 +67,11 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 		return nil, bus.Errorf(bus.BadRequest, "the request has an unknown kind of task")
 	}
 	worker := newRequester(&r)
+	if worker.asksFor(contract.PostInit) || worker.asksFor(contract.PostDelete) {
+		if err := q.WithdrawRestored(ctx); err != nil {
+			return nil, err
+		}
+	}
 	tasks, err := q.assign(ctx, worker)
 	if err != nil {
 		return nil, err

@@ -42,12 +42,14 @@ func TestRestore_WithdrawsQueuedRequests(t *testing.T) {
 	q := withCopies(t, data(1))
 	_, err := q.Submit(t.Context(), contract.PostDelete, node(1), nil, time.Hour, false)
 	require.NoError(t, err)
+	q.restore(t)
+	require.Empty(t, q.takeAll(t, contract.PostDelete, 1, "w:a"))
+
 	q.exec(t, "INSERT INTO disk_requests (worker, request, expires_at) VALUES ('w', '{}', 'infinity')")
 	q.restore(t)
 	requests, err := q.openDiskRequests(t.Context(), "w")
 	require.NoError(t, err)
 	require.Empty(t, requests)
-	require.Empty(t, q.takeAll(t, contract.PostDelete, 1, "w:a"))
 }
 
 func TestRestore_WithdrawsComputationsThatHaveNotBegun(t *testing.T) {

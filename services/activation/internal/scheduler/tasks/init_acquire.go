@@ -28,9 +28,6 @@ var errRaceLost = errors.New("the initialization is no longer free for this disk
 
 // acquireInits assigns initializations to a worker one by one, because each takes space that the next cannot have.
 func (q *Queue) acquireInits(ctx context.Context, worker *requester, limit int) ([]contract.Task, error) {
-	if err := q.WithdrawRestored(ctx); err != nil {
-		return nil, err
-	}
 	var tasks []contract.Task
 	racesLost := 0
 	began := time.Now()
