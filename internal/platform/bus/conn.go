@@ -27,7 +27,8 @@ type Config struct {
 	Server *Server
 	// Proxy replaces the server, and all other settings for NATS; optional. The connection closes it.
 	Proxy Proxy
-	// URL is one or more comma-separated nats:// or tls:// addresses.
+	// URL is one or more comma-separated nats:// or tls:// addresses. Beyond loopback they require verified TLS,
+	// unless one ends with ?tls=disable.
 	URL string
 	// Credentials is a directory with key files from Keys.Write, or a NATS .creds file;
 	// optional. It is read for each connection.

@@ -28,7 +28,7 @@ func (cfg Config) dial(options ...nats.Option) (*nats.Conn, error) {
 	if cfg.CertFile != "" {
 		options = append(options, nats.ClientCert(cfg.CertFile, cfg.KeyFile))
 	}
-	client, err := nats.Connect(cfg.URL, options...)
+	client, err := connectVerified(cfg.URL, options...)
 	dialer.client.Store(client)
 	return client, err
 }

@@ -57,6 +57,7 @@ func (c *connector) config(ctx context.Context, formerPassword string) (*pgx.Con
 	if c.name != "" {
 		cfg.RuntimeParams["application_name"] = c.name
 	}
+	verifyRemote(&cfg.Config, c.url)
 	c.failures.watch(&cfg.Config)
 	preferLastHost(&cfg.Config)
 	return cfg, choosePassword(ctx, cfg, formerPassword)

@@ -76,8 +76,7 @@ type host struct {
 func preferLastHost(cfg *pgconn.Config) {
 	first := host{cfg.Host, cfg.Port}
 	last, _ := lastHosts.Load(first)
-	hosts := append([]*pgconn.FallbackConfig{{Host: cfg.Host, Port: cfg.Port, TLSConfig: cfg.TLSConfig}},
-		cfg.Fallbacks...)
+	hosts := attemptsOf(cfg)
 	i := slices.IndexFunc(hosts, func(h *pgconn.FallbackConfig) bool { return last == host{h.Host, h.Port} })
 	if i > 0 {
 		cfg.Host = hosts[i].Host
