@@ -1,7 +1,9 @@
 package nodeconfig
 
 import (
+	"cmp"
 	"fmt"
+	"os"
 
 	"github.com/spf13/pflag"
 
@@ -13,14 +15,27 @@ import (
 // NetworkText is the help text of --network.
 const NetworkText = "`FILE` or https URL with the parameters of the network"
 
+// networkVariable names the network's file that belongs to a --config without --network. The chart's toolbox sets it.
+const networkVariable = "SMESHERY_NETWORK"
+
 // Files returns the flags --network and --config, as far as they are given.
 func Files(set *pflag.FlagSet) (args []string) {
-	for _, name := range []string{"network", "config"} {
-		if f := set.Lookup(name); f != nil && f.Value.String() != "" {
-			args = append(args, "--"+name+"="+f.Value.String())
-		}
+	shared := valueOf(set, "network")
+	if own := valueOf(set, "config"); own != "" {
+		args = append(args, "--config="+own)
+		shared = cmp.Or(shared, os.Getenv(networkVariable))
+	}
+	if shared != "" {
+		args = append(args, "--network="+shared)
 	}
 	return args
+}
+
+func valueOf(set *pflag.FlagSet, name string) string {
+	if f := set.Lookup(name); f != nil {
+		return f.Value.String()
+	}
+	return ""
 }
 
 // NetworkFlag adds --network to a command that needs only the parameters of a network, and that has --preset.
