@@ -87,7 +87,8 @@ func checkSettings(t *testing.T, m manifests) {
 		}
 		paths := strings.NewReplacer("/secrets", dir, "/data", dir, "/config", dir)
 		for _, path := range mountConfig(t, c, dir, paths) {
-			out, err := exec.Command(program, "config", "check", "--config", path).CombinedOutput()
+			check := exec.Command(program, "config", "check", "--network", dir+"/network.json", "--config", path)
+			out, err := check.CombinedOutput()
 			require.NoError(t, err, "%s\n%s", c["data"], out)
 		}
 	}
@@ -98,7 +99,7 @@ func mountConfig(t *testing.T, configMap object, dir string, replacer *strings.R
 	for name, text := range configMap["data"].(object) {
 		path := filepath.Join(dir, name)
 		require.NoError(t, os.WriteFile(path, []byte(replacer.Replace(text.(string))), 0o600))
-		if filepath.Ext(name) == ".json" {
+		if filepath.Ext(name) == ".json" && name != "network.json" {
 			configs = append(configs, path)
 		}
 	}
@@ -159,7 +160,7 @@ func TestChart_EachServiceHasOnlyItsCredentials(t *testing.T) {
 		if a.Service == contract.SupervisorAccount || a.Service == contract.PoetService {
 			continue
 		}
-		expected := []string{a.Service + ".nk", "nats-ca.crt", store.ReaderRole}
+		expected := []string{a.Service + ".nk", "nats-ca.crt", "postgres-ca.crt", store.ReaderRole}
 		if _, err := os.Stat("../../services/" + a.Service + "/internal/db/migrations"); err == nil {
 			expected = append(expected, store.WriterRole(a.Service))
 		}
@@ -329,6 +330,7 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"mode=split,nats.streamReplicas=3":      "require nats.url",
 		"mode=split,p2p.advertise={/dns4/a}":    "1 addresses, expected 2",
 		"mode=split,identities.count=1":         "no disk of its own",
+		"snapshot.url=http://a.example/a.db":    "snapshot.sha256 is missing",
 		"nats.server.replicas=2":                "replicas",
 		"global.nodeSelector.a=b":               "set nodeSelector",
 		"privateAPI.caSecret=a":                 "certificateSecret is missing",

@@ -107,6 +107,25 @@ func TestChart_TemplatesOfKeptKindsAskToBeKept(t *testing.T) {
 	}
 }
 
+// test/e2e/kind deletes a namespace with this policy.
+func TestChart_RetainsKeysWithoutTheOperator(t *testing.T) {
+	const policy = "ValidatingAdmissionPolicy/smeshery.default.n.retain"
+	protected := func(flags string) any {
+		selector := render(t, "smeshery", flags)[policy].list("spec", "matchConstraints", "namespaceSelector",
+			"matchExpressions")
+		if selector == nil {
+			return nil
+		}
+		return selector[0]["values"]
+	}
+	for _, flags := range []string{"", installations["split"], "--set retainKeys=null"} {
+		require.Contains(t, protected(flags), "default", flags)
+	}
+	require.Nil(t, protected("--set retainKeys=false"))
+	require.Equal(t, []any{"default-n-workers", "default-n-keys"},
+		protected(installations["operator"]+" --set retainKeys=false"))
+}
+
 func TestExamples_MarkWhatMustBeKept(t *testing.T) {
 	for _, text := range readFiles(t, "smeshery/examples/*") {
 		isNamedObject := kindLine.Match(text) && !strings.Contains(string(text), "generateName")

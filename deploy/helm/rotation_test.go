@@ -38,14 +38,15 @@ func TestRotation_ReplacesEverythingWithoutARestart(t *testing.T) {
 		require.Empty(t, refusedCredentials(t, before, after), "step %d", i+1)
 		require.Empty(t, refusedCredentials(t, after, before), "step %d", i+1)
 	}
-	require.Equal(t, []string{"api", "operator", "nats", "postgres", "key"}, refusedCredentials(t, first, last))
+	require.Equal(t, []string{"api", "operator", "nats", "postgres", "password", "key"},
+		refusedCredentials(t, first, last))
 }
 
 // refusedCredentials returns the credentials in use in one release that the pods of another release do not accept.
 func refusedCredentials(t *testing.T, using, accepting manifests) (refused []string) {
 	mixed := maps.Clone(using[credentials]["data"].(object))
 	for _, c := range []struct{ name, ca string }{
-		{"api", "api-ca.crt"}, {"operator", "api-ca.crt"}, {"nats", "nats-ca.crt"},
+		{"api", "api-ca.crt"}, {"operator", "api-ca.crt"}, {"nats", "nats-ca.crt"}, {"postgres", "postgres-ca.crt"},
 	} {
 		mixed[c.ca] = accepting[credentials].at("data", c.ca)
 		files := map[string]string{"tls.crt": c.name + ".crt", "tls.key": c.name + ".key"}
@@ -55,7 +56,7 @@ func refusedCredentials(t *testing.T, using, accepting manifests) (refused []str
 	}
 	ofServer := strings.Fields(string(entry(t, using[credentials], "services.pgpass")))[0]
 	if !strings.Contains(string(entry(t, accepting[credentials], "activation.pgpass")), ofServer) {
-		refused = append(refused, "postgres")
+		refused = append(refused, "password")
 	}
 	ofNATS := accepting[credentials]["data"].(object)
 	admitted := []any{ofNATS["state.nk"], ofNATS["state.other.nk"]}

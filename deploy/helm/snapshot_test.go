@@ -3,9 +3,7 @@
 package helm
 
 import (
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -37,8 +35,8 @@ func TestChart_Snapshot(t *testing.T) {
 		for _, mount := range container.list("volumeMounts") {
 			require.True(t, volumes[mount["name"]] != nil || mount["name"] == "data" && mode == "single", mount)
 		}
-		config := m["ConfigMap/"+volumes["config"].at("configMap", "name").(string)].at("data", "config.json")
-		requireReachesDatabase(t, container["args"].([]any), config.(string))
+		config := m["ConfigMap/"+volumes["config"].at("configMap", "name").(string)]
+		requireReachesDatabase(t, container["args"].([]any), config)
 		if mode == "split" {
 			require.Equal(t, "256Gi",
 				volumes["work"].at("ephemeral", "volumeClaimTemplate", "spec", "resources", "requests", "storage"))
@@ -54,9 +52,9 @@ func TestChart_Snapshot(t *testing.T) {
 }
 
 // requireReachesDatabase requires that the program accepts the arguments and the configuration of an import.
-func requireReachesDatabase(t *testing.T, args []any, config string) {
+func requireReachesDatabase(t *testing.T, args []any, configMap object) {
 	dir := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "config.json"), []byte(config), 0o600))
+	mountConfig(t, configMap, dir, strings.NewReplacer())
 	cmd := exec.Command("../../bin/smeshery")
 	for _, arg := range args {
 		cmd.Args = append(cmd.Args, strings.Replace(arg.(string), "=/config/", "="+dir+"/", 1))

@@ -3,7 +3,10 @@
 package helm
 
 import (
+	"crypto/x509"
+	"encoding/base64"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -24,6 +27,83 @@ func TestUpgrade_RefusesToLeaveTheKeysBehind(t *testing.T) {
 	}
 }
 
+// hooks returns the objects that Helm creates, and deletes again, before it upgrades the installed ones.
+func hooks(t *testing.T, installed manifests, flags string) (names []string) {
+	m := render(t, "smeshery", flags+" -s templates/upgrade.yaml -s templates/keys.yaml"+upgradeOf(t, installed))
+	delete(m, "PersistentVolumeClaim/n-keys")
+	for name, o := range m {
+		require.Equal(t, "pre-upgrade", o.at("metadata", "annotations", "helm.sh/hook"), name)
+		names = append(names, name)
+	}
+	return names
+}
+
+// withPostgresPod adds the pod that the StatefulSet of Postgres has created.
+func withPostgresPod(m manifests) manifests {
+	m["Pod/n-postgres-0"] = object{
+		"apiVersion": "v1", "kind": "Pod", "metadata": object{"name": "n-postgres-0"}, "spec": m.pods()["postgres"],
+	}
+	return m
+}
+
+func TestUpgrade_StopsAllServicesOnlyForOtherVersions(t *testing.T) {
+	flags := installations["network-services"]
+	installed := withPostgresPod(render(t, "smeshery", flags))
+	rolled := render(t, "smeshery", flags+" --set image.tag=rebuilt,podLabels.a=b"+upgradeOf(t, installed))
+	require.NotContains(t, rolled.text(t), "pre-upgrade")
+	require.ElementsMatch(t, []string{
+		"Pod/n-upgrade", "Deployment/n-activation", "StatefulSet/n-activation-replica", "Deployment/n-api-gateway",
+		"Deployment/n-bootstrap", "Deployment/n-consensus", "StatefulSet/n-gossip", "Deployment/n-state",
+		"StatefulSet/n-nats",
+	}, hooks(t, installed, flags+" --set image.tag=9.0.0"))
+}
+
+// Its Secret has no certificate for Postgres, and the pod of Postgres would not restart by itself.
+func TestUpgrade_TurnsOnTheTLSOfPostgres(t *testing.T) {
+	flags := installations["split"]
+	installed := withPostgresPod(render(t, "smeshery", flags))
+	installed["Pod/n-postgres-0"]["spec"] = object{"volumes": []object{{"name": "secrets"}}}
+	require.ElementsMatch(t, []string{"Pod/n-upgrade", "StatefulSet/n-postgres"}, hooks(t, installed, flags))
+
+	var version struct {
+		Seed        string            `json:"seed"`
+		Pairs       map[string]string `json:"pairs"`
+		Authorities map[string]string `json:"authorities"`
+	}
+	require.NoError(t, json.Unmarshal(entry(t, installed[credentials], "version-1"), &version))
+	maps.DeleteFunc(version.Pairs, func(name, _ string) bool { return strings.HasPrefix(name, "postgres") })
+	delete(version.Authorities, "postgres-ca.crt")
+	raw, err := json.Marshal(version)
+	require.NoError(t, err)
+	installed[credentials]["data"].(object)["version-1"] = base64.StdEncoding.EncodeToString(raw)
+	delete(installed, "Pod/n-postgres-0")
+	m := render(t, "smeshery", flags+upgradeOf(t, installed))
+	for key, value := range m[credentials]["data"].(object) {
+		isNew := key == "version-1" || strings.HasPrefix(key, "postgres")
+		require.Equal(t, isNew, value != installed[credentials].at("data", key), key)
+	}
+	server := secretFiles(m.pods()["postgres"])
+	files := map[string]string{"tls.crt": server["postgres.crt"], "tls.key": server["postgres.key"]}
+	for _, client := range []string{"state", "migrate"} {
+		ca := secretFiles(m.pods()[client])["postgres-ca.crt"]
+		require.NoError(t, verify(t, m, files, ca, "n-postgres.default.svc", x509.ExtKeyUsageServerAuth))
+	}
+	require.Contains(t, m.settings(t, "state").at("smeshery", "database"), "sslmode=verify-full")
+}
+
+func TestUpgrade_StopsNothingForServersThatMayLackTLS(t *testing.T) {
+	flags := installations["external-servers"]
+	installed := render(t, "smeshery", flags)
+	delete(installed["Deployment/n-state"].at("metadata", "annotations").(object), "smeshery.io/versions")
+	for without, optOut := range map[string]string{
+		"postgres.caSecret=": "postgres.url=postgres://db/node?sslmode=disable",
+		"nats.caSecret=":     "nats.url=nats://a:4222?tls=disable",
+	} {
+		require.Contains(t, refusal(t, flags+" --set "+without+upgradeOf(t, installed)), "now requires verified TLS")
+		require.Contains(t, hooks(t, installed, flags+" --set "+without+","+optOut), "Deployment/n-state")
+	}
+}
+
 // upgradeOf returns the flags with which helm renders an upgrade of the installed objects.
 func upgradeOf(t *testing.T, installed manifests) string {
 	return " --kubeconfig " + os.DevNull + " --kube-apiserver " + serve(t, installed) + " --is-upgrade --dry-run=server"
@@ -34,14 +114,20 @@ func serve(t *testing.T, installed manifests) string {
 	plural := func(kind string) string { return strings.ToLower(kind) + "s" }
 	resource := func(kind string) object { return object{"kind": kind, "name": plural(kind), "namespaced": true} }
 	replies := map[string]object{
-		"/api/v1": {"resources": []object{resource("Secret"), resource("PersistentVolumeClaim")}},
+		"/api/v1": {
+			"resources": []object{resource("Secret"), resource("PersistentVolumeClaim"), resource("Pod")},
+		},
+		"/apis/apps/v1": {"resources": []object{resource("Deployment"), resource("StatefulSet")}},
 	}
 	replies["/api/v1/namespaces/default/persistentvolumeclaims"] = object{
 		"apiVersion": "v1", "kind": "PersistentVolumeClaimList", "items": installed.kind("PersistentVolumeClaim"),
 	}
 	const extensions = "/apis/apiextensions.k8s.io/v1"
 	replies[extensions] = object{"resources": []object{{"kind": definitionKind, "name": plural(definitionKind)}}}
-	for kind, path := range map[string]string{"Secret": "/api/v1/namespaces/default", definitionKind: extensions} {
+	const core, apps = "/api/v1/namespaces/default", "/apis/apps/v1/namespaces/default"
+	for kind, path := range map[string]string{
+		"Secret": core, "Pod": core, "Deployment": apps, "StatefulSet": apps, definitionKind: extensions,
+	} {
 		for _, o := range installed.kind(kind) {
 			replies[path+"/"+plural(kind)+"/"+o.at("metadata", "name").(string)] = o
 		}

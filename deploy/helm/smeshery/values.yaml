@@ -4,8 +4,12 @@
 # single: one pod with all services, Postgres and NATS. split: pods for each service.
 # It cannot be changed later.
 mode: single
-# The preset on which the network is based: mainnet, testnet, fastnet or standalone. It is required. The values.yaml that
-# `smeshery network create` writes sets it, together with config.
+# The content of the network's config.json: add --set-file networkFile=config.json. Pods refuse a file that has more than
+# the parameters of a network.
+networkFile: ""
+# The content of the network's schedules.json, if it has PoETs with other phases: add --set-file schedulesFile=schedules.json.
+schedulesFile: ""
+# Instead of networkFile: the preset mainnet, testnet, fastnet or standalone, whose parameters config can change.
 network: ""
 # The address that receives the rewards of identities without their own. It is required, unless identities.count is 0 and the operator is off.
 coinbase: ""
@@ -16,8 +20,8 @@ config: {}
 identities:
   # Keys are created until there are this many. A lower number removes none. null is 1 in mode single, and 0 in mode split.
   count: null
-  # Size of new PoST data for each; on mainnet a unit has 64 GiB.
-  units: 4
+  # Size of new PoST data for each; on mainnet a unit has 64 GiB. null is 4, or with networkFile the least that the network allows.
+  units: null
   # Key files whose data this node initializes. The others wait for remote post-services.
   initialize: ["*"]
 
@@ -36,7 +40,7 @@ backup:
 snapshot:
   # An http or https URL of a snapshot that you trust; it may be compressed with zstd. Empty syncs from the genesis.
   url: ""
-  # The SHA-256 of that file, as for `smeshery node snapshot import --sha256`. Empty accepts any file.
+  # The SHA-256 of that file, as for `smeshery node snapshot import --sha256`. An http URL requires it.
   sha256: ""
   # In mode split: a temporary volume for the download and the decompressed file. Empty uses the disk of the
   # Kubernetes node. Mode single uses its own volume.
@@ -56,6 +60,10 @@ image:
   digests: {}
   # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
+
+# A deleted namespace keeps the volumes with keys and PoST data until you delete their claims. The policy that does this
+# is outside of the namespace, so turn it off if you may not create it. Those of the operator are always kept.
+retainKeys: true
 
 # Stops all services of the node, for restores and imports. Postgres and NATS of mode split, bootnodes, PoETs and the certifier continue.
 stopped: false
@@ -371,29 +379,31 @@ privateAPI:
 
 # Of mode split. Roles belong to a whole server, so each node needs its own.
 postgres:
-  # An external database, without a user: postgres://HOST/NAME. Empty runs one server, without standby or backups.
+  # An external database, without a user: postgres://HOST/NAME. It needs verified TLS, unless the URL has another sslmode.
+  # Empty runs one server with TLS, without standby or backups.
   url: ""
   # The role that migrates; it must be allowed to create schemas and roles.
   owner: smeshery
   # A Secret with the owner's password, as a line of a password file in the key pgpass. It is required with url.
   ownerSecret: ""
-  # A Secret with the ca.crt of the server's certificate, which is then required and verified.
+  # A Secret with the ca.crt of the server's certificate. Empty trusts the public CAs.
   caSecret: ""
   # The chart's own server. Its extraArgs are flags of postgres.
   server: {storage: 128Gi}
 
 # Of mode split.
 nats:
-  # External servers, with commas between: nats://HOST:4222. Empty runs the chart's own servers, with TLS.
+  # External servers, with commas between: nats://HOST:4222. They need verified TLS, unless the URL ends with ?tls=disable.
+  # Empty runs the chart's own servers, with TLS.
   url: ""
   # With url: a Secret with the files of `smeshery config generate nats-accounts`.
   keySecret: ""
-  # A Secret with the ca.crt of the servers' certificates, which are then required and verified.
+  # A Secret with the ca.crt of the servers' certificates. Empty trusts the public CAs.
   caSecret: ""
   # With url: the servers of a cluster that store each stream.
   streamReplicas: 1
-  # The chart's own servers restart with the permissions of a new release. With one server, that can cost a layer.
-  # Turn it off for releases with the same output of `smeshery config generate nats-accounts`.
+  # The chart's own servers restart for a new image or new values. With one server, that can cost a layer.
+  # A release with a new schema or protocol always restarts them.
   restartOnUpgrade: true
   # The chart's own servers. With 3 or 5 replicas they form a cluster. Change that number only while the node is stopped.
   server: {replicas: 1, storage: 4Gi}

@@ -83,7 +83,7 @@ func (f farm) startNetwork() {
 		"-f", f.path("values.yaml"), "-f", "deploy/kind/values/node-1.yaml",
 		"--set=networkServices.poets.instances.main.service.nodePort=0,config.p2p.min-peers=1,coinbase="+coinbase)
 	service := regexp.MustCompile(founder + `-(poet-main|bootstrap-api|bootnode-0)`)
-	f.write("farm/network.yaml", service.ReplaceAllString(f.read(dir+"/values.yaml"), "${0}."+peer.namespace+".svc"))
+	f.write("farm/network.json", service.ReplaceAllString(f.read(dir+"/config.json"), "${0}."+peer.namespace+".svc"))
 }
 
 // openRegistry starts a registry from which both servers can pull, and returns the guide's variable for it.
@@ -122,7 +122,7 @@ func (f farm) followGuide(t *testing.T) {
 		"KUBECONFIG="+f.write("farm/kubeconfig", f.read(f.path("kubeconfig"))), // the guide changes its context
 		"NAMESPACE="+f.namespace,
 		"SERVERS="+f.firstServer,
-		"NETWORK="+f.path("farm/network.yaml"),
+		"NETWORK="+f.path("farm/network.json"),
 		"FARM="+f.path("farm"),
 		"EXAMPLES="+f.path("farm/examples"),
 		"IMAGES="+pushedImages, registry, "PREBUILT=true",
@@ -149,11 +149,10 @@ func (f farm) install() {
 
 // upgrade keeps the values that scenarios have set.
 func (f farm) upgrade(flags ...string) {
-	files := []string{
-		f.path("farm/network.yaml"), f.example("datacenter"), f.path("farm/node.yaml"), f.path(f.imageValues()),
-	}
+	files := []string{f.example("datacenter"), f.path("farm/node.yaml"), f.path(f.imageValues())}
 	f.helm(append([]string{
 		"upgrade", "--install", f.release, chart, "--reset-then-reuse-values", "--values=" + strings.Join(files, ","),
+		"--set-file=networkFile=" + f.path("farm/network.json"),
 	}, flags...)...)
 }
 

@@ -136,7 +136,7 @@ func (n testnet) peers(t *testing.T) {
 	ports := []string{"7513", "30513"}
 	for _, port := range ports {
 		n.helm("upgrade", "--install", "via-"+port, chart,
-			"-f", n.path("network/values.yaml"), "-f", n.path("values.yaml"),
+			"--set-file=networkFile="+n.path("network/config.json"), "-f", n.path("values.yaml"),
 			"--set=identities.count=0,config.p2p.disable-dht=true",
 			fmt.Sprintf("--set=config.p2p.bootnodes={/ip4/%s/tcp/%s/p2p/%s}", host, port, peer))
 	}

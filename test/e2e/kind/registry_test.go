@@ -43,5 +43,6 @@ func TestRegistry(t *testing.T) {
 	n.run("env", "TAG=mine", "deploy/images/push")
 	require.Contains(t, install("--values=.build/images.yaml"), registry+"/smeshery-full:mine@sha256:")
 	n.helm("uninstall", n.release)
+	n.kubectl("delete", "pvc", "--all", "--wait=false")
 	n.kubectl("delete", "namespace", n.namespace, "--wait=false")
 }

@@ -2,7 +2,7 @@
 {{- define "smeshery.checkpointFile" -}}
 {{- $b := .Values.networkServices.bootstrap }}
 {{- if and $b.enabled ($b.checkpoint).enabled }}
-  {{- $hash := dig "recovery" "recovery-uri" "" .Values.config | regexFind "#sha256=[0-9a-f]{64}$" | trimPrefix "#sha256=" -}}
+  {{- $hash := include "smeshery.recoveryURI" . | regexFind "#sha256=[0-9a-f]{64}$" | trimPrefix "#sha256=" -}}
   /checkpoint/{{ required "networkServices.bootstrap.checkpoint requires a config.recovery.recovery-uri that ends with #sha256=HASH" $hash }}
 {{- end }}
 {{- end }}

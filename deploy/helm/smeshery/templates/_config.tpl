@@ -1,8 +1,8 @@
 {{/* The URL of the database, without a user. */}}
 {{- define "smeshery.database" -}}
-{{- $url := .Values.postgres.url | default (printf "postgres://%s:5432/postgres?sslmode=disable" (include "smeshery.host" (list . "postgres"))) }}
+{{- $url := .Values.postgres.url | default (printf "postgres://%s:5432/postgres" (include "smeshery.host" (list . "postgres"))) }}
 {{- $url }}{{ contains "?" $url | ternary "&" "?" }}passfile=/secrets/pgpass
-{{- if .Values.postgres.caSecret }}&sslmode=verify-full&sslrootcert=/secrets/postgres-ca.crt{{ end }}
+{{- if or .Values.postgres.caSecret (not .Values.postgres.url) }}&sslmode=verify-full&sslrootcert=/secrets/postgres-ca.crt{{ end }}
 {{- end }}
 
 {{/* The number of identities whose keys the chart's pods create. Mode split has no disk of its own for their data. */}}
@@ -32,7 +32,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- $own := dict "metrics-listener" ":9090" "post-init-keys" $v.identities.initialize }}
 {{- $api := dict "grpc-public-listener" ":9092" "grpc-json-listener" ":9070" "grpc-private-listener" "" "grpc-post-listener" "" }}
 {{- $p2p := dict "disable-natport" true }}
-{{- $data := dict "smeshing-opts-numunits" $v.identities.units }}
+{{- $data := dict "smeshing-opts-numunits" (include "smeshery.units" .root | int64) }}
 
 {{- if eq $v.mode "single" }}
   {{- $_ := set $own "log-file" "/dev/stderr" }}
@@ -71,10 +71,10 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- if not $smeshes }}{{ $_ := set $own "identities" 0 }}{{ end }}
 {{- $smeshing := dict "smeshing-start" $smeshes "smeshing-coinbase" $v.coinbase "smeshing-opts" $data }}
 {{- $chart := dict "main" (dict "data-folder" "/data/node") "smeshery" $own "api" $api "p2p" $p2p "smeshing" $smeshing }}
-{{- if ne $v.network "mainnet" }}{{ $_ := set $chart "preset" $v.network }}{{ end }}
 {{- include "smeshery.disjoint" (list "config" $v.config $chart) }}
 {{- $defaults := dict "p2p" (include "smeshery.peerListeners" . | fromYaml) }}
-{{- with include "smeshery.poetServers" .root | fromJsonArray }}{{ $_ := set $defaults "main" (dict "poet-servers" .) }}{{ end }}
+{{- $namesPoETs := hasKey ((include "smeshery.settings" .root | fromJson).main | default dict) "poet-servers" }}
+{{- with and (not $namesPoETs) (include "smeshery.poetServers" .root | fromJsonArray) }}{{ $_ := set $defaults "main" (dict "poet-servers" .) }}{{ end }}
 {{- /* Behind a proxy all clients would share the limit of one address. Another type of Service bypasses the proxy. */}}
 {{- if and $ports.bootstrap ($v.networkServices.bootstrap.ingress).host (eq $v.networkServices.bootstrap.service.type "ClusterIP") }}{{ $_ := set $defaults "smeshery" (dict "bootstrap-bandwidth" 0) }}{{ end }}
 {{- if $ports.workers }}
@@ -85,7 +85,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
   {{- /* The storage workers resolve this name in their own namespace. */}}
   {{- $_ := set $defaults.smeshery "gpu-workers" (list (print (include "smeshery.fullname" .root) "-gpu-workers")) }}
 {{- end }}
-{{- include "smeshery.completeAddresses" (list .root (mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson)) }}
+{{- include "smeshery.configJSON" (list .root $defaults $chart) }}
 {{- end }}
 
 {{/* Fails if the user's settings contradict the chart's. It takes their path, and both. */}}
@@ -113,7 +113,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{- if eq $v.mode "split" }}
   {{- $key := print .w.service ".nk" }}
   {{- include "smeshery.secretFile" (list $generated (print .w.service ".pgpass") "pgpass") }}
-  {{- include "smeshery.secretFile" (list $v.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
+  {{- include "smeshery.postgresCA" .root }}
   {{- include "smeshery.secretFile" (list ($v.nats.keySecret | default $generated) $key $key) }}
   {{- include "smeshery.secretFile" (list $v.nats.caSecret "ca.crt" "nats-ca.crt") }}
   {{- if not $v.nats.url }}{{ include "smeshery.secretFile" (list $generated "nats-ca.crt" "nats-ca.crt") }}{{ end }}
@@ -151,5 +151,14 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
 {{/* The files in /secrets of pods that log in as the database's owner. */}}
 {{- define "smeshery.ownerSecrets" -}}
 {{- include "smeshery.secretFile" (list (.Values.postgres.ownerSecret | default (print (include "smeshery.fullname" .) "-credentials")) "pgpass" "pgpass") }}
-{{- include "smeshery.secretFile" (list .Values.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
+{{- include "smeshery.postgresCA" . }}
+{{- end }}
+
+{{/* The file with the CA of Postgres; none if an external server has a public CA, or no TLS. */}}
+{{- define "smeshery.postgresCA" -}}
+{{- if .Values.postgres.url }}
+  {{- include "smeshery.secretFile" (list .Values.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
+{{- else }}
+  {{- include "smeshery.secretFile" (list (print (include "smeshery.fullname" .) "-credentials") "postgres-ca.crt" "postgres-ca.crt") }}
+{{- end }}
 {{- end }}

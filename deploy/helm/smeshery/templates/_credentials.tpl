@@ -29,6 +29,24 @@ keys of their CAs are not stored. It takes a list of the context and the version
 {{- end }}
 
 {{/*
+Adds the certificate of Postgres to a version that lacks it. It has a CA of its own, because the keys of the other CAs
+are gone. It takes a list of the context, the number of the version, and the version as a dict.
+*/}}
+{{- define "smeshery.addPostgresCertificate" -}}
+{{- $root := first . }}{{ $version := last . }}{{ $days := 3650 }}
+{{- if not (hasKey $version.pairs "postgres.crt") }}
+  {{- $hosts := list }}
+  {{- range list "svc" "svc.cluster.local" (include "smeshery.serviceDomain" $root) | uniq }}
+    {{- $hosts = append $hosts (printf "%s-postgres.%s.%s" (include "smeshery.fullname" $root) (include "smeshery.namespace" $root) .) }}
+  {{- end }}
+  {{- $ca := genCAWithKey (printf "CA %d of Postgres" (index . 1)) $days (genPrivateKey "ecdsa") }}
+  {{- $pair := genSignedCertWithKey "postgres" (list "127.0.0.1" "::1") $hosts $days $ca (genPrivateKey "ecdsa") }}
+  {{- $_ := merge $version.pairs (dict "postgres.crt" $pair.Cert "postgres.key" $pair.Key) }}
+  {{- $_ := set $version.authorities "postgres-ca.crt" $ca.Cert }}
+{{- end }}
+{{- end }}
+
+{{/*
 Fails if an upgrade skips a step of a rotation. Pods get their files at different times, so they would refuse each
 other meanwhile. It takes a list of the context and the data of the installed Secret.
 */}}

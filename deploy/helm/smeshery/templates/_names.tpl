@@ -60,10 +60,10 @@ as JSON.
 {{- $ofPresets := dict "fastnet" "fastnet" "standalone" "standalone" }}
 {{- $_ := set $ofPresets "mainnet" "00000000000000000001a6bc150307b5c1998045752b3c87eccf3c013036f3cc" }}
 {{- $_ := set $ofPresets "testnet" "0000000000000000000000c76c58ebac180989673fd6d237b40e66ed5c976ec3" }}
-{{- $ofPreset := get $ofPresets .Values.network }}
-{{- $extraData := dig "genesis" "genesis-extra-data" $ofPreset .Values.config | toString }}
+{{- $preset := include "smeshery.preset" . }}{{ $ofPreset := get $ofPresets $preset }}
+{{- $extraData := dig "genesis" "genesis-extra-data" $ofPreset (include "smeshery.settings" . | fromJson) | toString }}
 {{- if eq $extraData $ofPreset }}
-  {{- .Values.network }}
+  {{- $preset }}
 {{- else if regexMatch "^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$" $extraData }}
   {{- $extraData }}
 {{- else -}}

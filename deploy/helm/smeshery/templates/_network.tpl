@@ -46,9 +46,7 @@ matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ t
 {{- $v := .root.Values }}
 {{- $chart := dict "main" (dict "data-folder" "/data/node") "smeshery" (dict "metrics-listener" ":9090") }}
 {{- $_ := set $chart "smeshing" (dict "smeshing-start" false "smeshing-coinbase" $v.coinbase) }}
-{{- if ne $v.network "mainnet" }}{{ $_ := set $chart "preset" $v.network }}{{ end }}
-{{- $config := mergeOverwrite (.defaults | default dict) (deepCopy $v.config) $chart .own }}
-{{- include "smeshery.completeAddresses" (list .root (toRawJson $config)) }}
+{{- include "smeshery.configJSON" (list .root (.defaults | default dict) (mergeOverwrite $chart .own)) }}
 {{- end }}
 
 {{- define "smeshery.bootnodeConfig" -}}

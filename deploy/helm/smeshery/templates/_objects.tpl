@@ -50,10 +50,23 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- dig "replicaCount" (dig "replicas" .root.Values.replicaCount .w) .w | int }}
 {{- end }}
 
-{{/* The metadata of a Deployment or a StatefulSet, and the start of its spec. */}}
+{{/*
+It changes with each new schema or protocol. Each release has a protocol of its own, so a tag that names a release counts
+too. It takes the chart's context.
+*/}}
+{{- define "smeshery.versions" -}}
+{{- $release := .Values.image.tag | toString | regexFind `^[0-9]+\.[0-9]+\.[0-9]+` | default .Chart.AppVersion }}
+{{- print $release (.Files.Get "versions.txt" | nospace) | sha256sum | trunc 16 }}
+{{- end }}
+
+{{/*
+The metadata of a Deployment or a StatefulSet, and the start of its spec. With versioned in the dict, upgrade.yaml stops
+all its pods when smeshery.versions changes.
+*/}}
 {{- define "smeshery.controller" -}}
 {{- $values := include "smeshery.podValues" . | fromJson }}
-{{- $annotations := $values.deploymentAnnotations | default dict -}}
+{{- $annotations := $values.deploymentAnnotations | default dict }}
+{{- if .versioned }}{{ $_ := set $annotations "smeshery.io/versions" (include "smeshery.versions" .root) }}{{ end -}}
 metadata: {{- include "smeshery.metadata" (merge (dict "annotations" $annotations) .) | nindent 2 }}
 spec:
   {{- if kindIs "float64" $values.revisionHistoryLimit }}

@@ -8,9 +8,10 @@
 {{- $versions := list }}
 {{- range .Values.credentialVersions }}
   {{- $key := printf "version-%d" (int .) }}
-  {{- $version := or (get $installed $key | b64dec) (include "smeshery.newCredentials" (list $ (int .))) }}
-  {{- $_ := set $files $key $version }}
-  {{- $versions = append $versions (fromJson $version) }}
+  {{- $version := or (get $installed $key | b64dec) (include "smeshery.newCredentials" (list $ (int .))) | fromJson }}
+  {{- include "smeshery.addPostgresCertificate" (list $ (int .) $version) }}
+  {{- $_ := set $files $key (toJson $version) }}
+  {{- $versions = append $versions $version }}
 {{- end }}
 
 {{- /* Pods trust the CAs of all versions, and try the passwords of all versions. */}}

@@ -1,4 +1,4 @@
-{{- /* Without the operator, the chart creates no object outside its namespace, such as the policy that this role needs. */}}
+{{- /* This role needs a policy outside of the namespace. Only the operator always requires the permission to create one. */}}
 {{- if and .Values.operator.enabled .Values.global.rbac.create }}
 {{- $c := dict "root" . "name" "commands" }}
 {{- $policy := print (include "smeshery.clusterName" .) ".commands" }}

@@ -8,7 +8,7 @@ wait for the migration. A Job cannot be changed, so its name changes with the va
 {{- $c := dict "root" . "name" "migrate" "suffix" $suffix "image" "smeshery" "w" .Values.migration "ends" true }}
 {{- $_ := set $c "checkpoint" (include "smeshery.checkpointFile" .) }}
 {{- $_ := set $c "affinity" (include "smeshery.checkpointAffinity" $c) }}
-{{- $recovery := dig "recovery" "recovery-uri" "" .Values.config }}
+{{- $recovery := include "smeshery.recoveryURI" . }}
 apiVersion: batch/v1
 kind: Job
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -41,6 +41,7 @@ spec:
             {{- with $.Values.snapshot.sha256 }}
             - --sha256={{ . }}
             {{- end }}
+            - --network=/config/network.json
             - --config=/config/config.json
             - {{ print "--database=" (include "smeshery.database" $) | quote }}
             - --work-dir=/work
@@ -60,6 +61,7 @@ spec:
             - --passfile=/secrets/services.pgpass
             {{- /* No service has the role that may restore a checkpoint. */}}
             {{- if $recovery }}
+            - --network=/config/network.json
             - --config=/config/config.json
             {{- end }}
             {{- include "smeshery.items" $c.w.extraArgs | indent 12 }}

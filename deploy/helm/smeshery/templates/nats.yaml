@@ -54,7 +54,7 @@ kind: Service
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-{{ include "smeshery.controller" $c }}
+{{ include "smeshery.controller" (merge (dict "versioned" true) $c) }}
   {{- include "smeshery.stateful" $c | nindent 2 }}
   replicas: {{ int $c.w.replicas }}
   updateStrategy: {type: {{ ternary "RollingUpdate" "OnDelete" .Values.nats.restartOnUpgrade }}}

@@ -4,7 +4,8 @@
 {{- $stateful := ne $w.kind "certifier" }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" ($stateful | ternary "smeshery-full" "smeshery") }}
 {{- $config := include (printf "smeshery.%sConfig" $w.kind) $c }}
-{{- $_ := set $c "checksum" (sha256sum $config) }}
+{{- $network := ternary (include "smeshery.networkJSON" $) "" $stateful }}
+{{- $_ := set $c "checksum" (print $config $network | sha256sum) }}
 {{- $_ := set $c "affinity" (include "smeshery.spread" $c) }}
 {{- $first := eq $name (first $w.siblings) }}
 {{- if $first }}
@@ -17,6 +18,9 @@ kind: ConfigMap
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 data:
   config.json: {{ quote $config }}
+  {{- with $network }}
+  {{- dict "network.json" . | toYaml | nindent 2 }}
+  {{- end }}
   {{- if and (eq $w.kind "poet") $v.networkServices.certifier.url }}
   {{- /* The checksum leaves it out, because a PoET follows this file without a restart. */}}
   certifier.pub: {{ quote $v.networkServices.certifier.publicKey }}
@@ -42,7 +46,9 @@ kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
           {{- include "smeshery.container" $c | nindent 10 }}
           args:
             - run
-            {{- if not $stateful }}
+            {{- if $stateful }}
+            - --network=/config/network.json
+            {{- else }}
             - certifier
             {{- end }}
             - --config=/config/config.json

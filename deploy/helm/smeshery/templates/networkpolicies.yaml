@@ -21,7 +21,7 @@ spec:
 {{- if eq .Values.mode "split" }}
 {{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap, API and snapshot servers. */}}
 {{- $internal := list "state" "api-gateway" "bootstrap" "postgres" "nats" }}
-{{- if not (or .Values.snapshot.url (dig "recovery" "recovery-uri" "" .Values.config)) }}{{ $internal = append $internal "migrate" }}{{ end }}
+{{- if not (or .Values.snapshot.url (include "smeshery.recoveryURI" .)) }}{{ $internal = append $internal "migrate" }}{{ end }}
 {{- $servers := dict "4222" .Values.nats.url "5432" .Values.postgres.url }}
 ---
 apiVersion: networking.k8s.io/v1

@@ -46,8 +46,19 @@ kind: StatefulSet
                 mv /data/new "$PGDATA"
                 sync /data
               fi
+              # Postgres reads a rotated certificate only when it is told to. It would take the end of this loop for a crash.
+              loaded=$(</secrets/postgres.crt)
+              (
+                set +e
+                while :; do
+                  sleep 5
+                  current=$(cat /secrets/postgres.crt)
+                  [[ $current == "$loaded" ]] || { pg_ctl reload && loaded=$current; }
+                done
+              ) &
               exec postgres -h '*' -k /tmp -c max_connections={{ $connections }} -c shared_buffers=256MB -c work_mem=16MB -c jit=off -c random_page_cost=1.1 \
-                -c wal_compression=zstd -c max_wal_size=4GB -c checkpoint_timeout=30min "$@"
+                -c wal_compression=zstd -c max_wal_size=4GB -c checkpoint_timeout=30min \
+                -c ssl=on -c ssl_cert_file=/secrets/postgres.crt -c ssl_key_file=/secrets/postgres.key "$@"
             - postgres
             {{- include "smeshery.items" $c.w.extraArgs | indent 12 }}
           ports: [{name: postgres, containerPort: 5432}]
@@ -65,6 +76,10 @@ kind: StatefulSet
         - name: secrets
           projected:
             defaultMode: 0440
-            sources: {{- include "smeshery.ownerSecrets" . | indent 14 }}
+            sources:
+              {{- include "smeshery.ownerSecrets" . | indent 14 }}
+              {{- range list "postgres.crt" "postgres.key" }}
+              {{- include "smeshery.secretFile" (list (print (include "smeshery.fullname" $) "-credentials") . .) | indent 14 }}
+              {{- end }}
 {{- include "smeshery.disruptionBudget" (set $c "pods" 1) }}
 {{- end }}

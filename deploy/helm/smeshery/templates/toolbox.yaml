@@ -15,6 +15,7 @@ kind: Deployment
       containers:
         - name: toolbox
           {{- include "smeshery.container" $c | nindent 10 }}
+            - {name: SMESHERY_NETWORK, value: /config/network.json}
             {{- if $split }}
             - {name: DATABASE, value: {{ include "smeshery.database" . | replace "/secrets/pgpass" "/tmp/pgpass" | quote }}}
             - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}

@@ -1,10 +1,17 @@
 {{- /* Rules between values, which the schema could not explain. */}}
 {{- $v := .Values }}{{ $split := eq $v.mode "split" }}
 {{- $prefix := include "smeshery.fullname" . }}{{ $network := include "smeshery.networkName" . }}
+{{- $preset := include "smeshery.preset" . }}{{ $settings := include "smeshery.settings" . | fromJson }}
 
-{{- if not $v.network }}
-  {{- fail (print "network is missing: add -f with the values.yaml of your network, which `smeshery network create` writes, "
+{{- if not (or $v.network $v.networkFile) }}
+  {{- fail (print "network is missing: add --set-file networkFile=config.json with the file of your network, "
     "or set network to a preset, such as standalone for a network of this node alone") }}
+{{- end }}
+{{- if and $v.networkFile $v.config.genesis }}
+  {{- fail "networkFile and config.genesis both define a network: remove the values of the network from config" }}
+{{- end }}
+{{- if and (hasPrefix "http://" $v.snapshot.url) (not $v.snapshot.sha256) }}
+  {{- fail "snapshot.sha256 is missing: anyone on the way could change a snapshot that comes over http" }}
 {{- end }}
 {{- if not (regexMatch "^[a-z][a-z0-9-]*$" $prefix) }}
   {{- fail (printf "%q would begin the names of Services: expected a letter, and then letters, digits and dashes; set fullnameOverride" $prefix) }}
@@ -15,26 +22,26 @@
     {{- fail (printf "global.%s has no effect: set %s, which applies to all pods" $key $key) }}
   {{- end }}
 {{- end }}
-{{- $hrp := dig "main" "network-hrp" (get (dict "mainnet" "sm" "standalone" "standalone") $v.network | default "stest") $v.config }}
+{{- $hrp := dig "main" "network-hrp" (get (dict "mainnet" "sm" "standalone" "standalone") $preset | default "stest") $settings }}
 {{- if and (or $v.coinbase (include "smeshery.smeshes" .)) (not (hasPrefix (print $hrp "1") $v.coinbase)) }}
   {{- $exception := ternary "the operator requires it, as the default of its identities" "a node with identities.count: 0 needs none" $v.operator.enabled }}
   {{- fail (printf "coinbase: %q, expected an address of the network %s, which begins with %s1; `smeshery wallet create` makes one, and %s" $v.coinbase $network $hrp $exception) }}
 {{- end }}
-{{- if and (or (eq $v.network "fastnet") (and (or $split $v.networkServices.poets.instances) (eq $v.network "standalone"))) (not (dig "genesis" "genesis-time" "" $v.config)) }}
-  {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none; for a new network add --set config.genesis.genesis-time=%s, and keep that value" $v.network (dateInZone "2006-01-02T15:04:05Z" now "UTC")) }}
+{{- if and (or (eq $preset "fastnet") (and (or $split $v.networkServices.poets.instances) (eq $preset "standalone"))) (not (dig "genesis" "genesis-time" "" $settings)) }}
+  {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none; for a new network add --set config.genesis.genesis-time=%s, and keep that value" $preset (dateInZone "2006-01-02T15:04:05Z" now "UTC")) }}
 {{- end }}
-{{- with dig "genesis" "genesis-time" "" $v.config }}
+{{- with dig "genesis" "genesis-time" "" $settings }}
   {{- if (toDate "2006-01-02T15:04:05Z07:00" (toString .)).IsZero }}{{ fail (printf "config.genesis.genesis-time: %v, expected a time such as 2030-01-02T03:04:05Z" .) }}{{ end }}
 {{- end }}
 {{- if and (not $split) (or $v.postgres.url $v.nats.url $v.operator.enabled) }}
   {{- fail "postgres.url, nats.url and operator.enabled require mode: split" }}
 {{- end }}
-{{- $units := get (dict "mainnet" (list 4 4294967295) "testnet" (list 2 4294967295) "fastnet" (list 2 4) "standalone" (list 1 2)) $v.network }}
-{{- $low := int (dig "post" "post-min-numunits" (first $units) $v.config) }}{{ $high := int (dig "post" "post-max-numunits" (last $units) $v.config) }}
-{{- if and (include "smeshery.smeshes" .) (or (lt (int $v.identities.units) $low) (gt (int $v.identities.units) $high)) }}
-  {{- fail (printf "identities.units: %v, expected %d to %d on %s" $v.identities.units $low $high $network) }}
+{{- $units := include "smeshery.units" . | int64 }}{{ $limits := include "smeshery.unitLimits" . | fromJsonArray }}
+{{- $low := first $limits | int64 }}{{ $high := last $limits | int64 }}
+{{- if and (include "smeshery.smeshes" .) (or (lt $units $low) (gt $units $high)) }}
+  {{- fail (printf "identities.units: %d, expected %d to %d on %s" $units $low $high $network) }}
 {{- end }}
-{{- if and (eq $v.network "standalone") (not (include "smeshery.smeshes" .)) }}
+{{- if and (eq $preset "standalone") (not (include "smeshery.smeshes" .)) }}
   {{- fail "identities.count: 0, but a standalone network without identities makes no blocks" }}
 {{- end }}
 {{- $hasDisks := or (not $split) $v.operator.enabled $v.postServices.caSecret (include "smeshery.workersPublished" .) }}
@@ -60,7 +67,7 @@
   {{- fail "nats.url and nats.keySecret require each other" }}
 {{- end }}
 {{- if and $v.postgres.caSecret (not $v.postgres.url) }}
-  {{- fail "postgres.caSecret requires postgres.url: the chart's own server has no TLS" }}
+  {{- fail "postgres.caSecret requires postgres.url: the chart's own server has a generated certificate" }}
 {{- end }}
 {{- if and (or $v.nats.caSecret (gt (int $v.nats.streamReplicas) 1)) (not $v.nats.url) }}
   {{- fail "nats.caSecret and nats.streamReplicas require nats.url: the chart's own servers have a generated certificate, and each of nats.server.replicas stores all streams" }}
@@ -78,7 +85,7 @@
 {{- if and (or $n.bootnodes.instances $n.certifier.enabled (and $n.bootstrap.enabled $n.bootstrap.signed)) (not $n.keySecret) }}
   {{- fail "networkServices.keySecret is missing: bootnodes, the certifier and a bootstrap server that signs need the keys that `smeshery network create` has written" }}
 {{- end }}
-{{- if and $n.bootnodes.instances (eq $v.network "standalone") }}
+{{- if and $n.bootnodes.instances (eq $preset "standalone") }}
   {{- fail "networkServices.bootnodes: the network standalone has no peers" }}
 {{- end }}
 {{- range $name, $bootnode := $n.bootnodes.instances }}
@@ -92,7 +99,7 @@
 {{- if and $n.certifier.enabled (not (and $n.certifier.config.post_cfg $n.certifier.config.init_cfg)) }}
   {{- fail "networkServices.certifier.config requires post_cfg and init_cfg; `smeshery network create --certifier` writes them" }}
 {{- end }}
-{{- if and $split (eq $v.network "standalone") (not $n.poets.instances) (not (dig "main" "poet-servers" "" $v.config)) }}
+{{- if and $split (eq $preset "standalone") (not $n.poets.instances) (not (dig "main" "poet-servers" "" $settings)) }}
   {{- fail "a standalone network of mode split needs a PoET: add one to networkServices.poets.instances, such as main: {}" }}
 {{- end }}
 {{- $peers := ternary (include "smeshery.replicas" (dict "root" . "w" $v.services.gossip) | int) 1 $split }}

@@ -5,7 +5,7 @@
 {{- $graceful := has $w.service (list "all" "gossip" "consensus" "state" "activation") }}
 {{- $advertise := and $w.ports.p2p $v.p2p.advertise | default list }}
 {{- $peerKeys := and $w.ports.p2p $v.p2p.keySecret }}
-{{- $files := dict "config.json" (include "smeshery.config" $c) }}
+{{- $files := dict "config.json" (include "smeshery.config" $c) "network.json" (include "smeshery.networkJSON" $) }}
 {{- range $i, $address := $advertise }}
   {{- $_ := set $files (printf "%s-%s-%d.json" $prefix $name $i) (include "smeshery.config" (dict "root" $ "w" $w "advertise" $address)) }}
 {{- end }}
@@ -32,7 +32,7 @@ data: {{- toYaml $files | nindent 2 }}
 ---
 apiVersion: apps/v1
 kind: {{ $kind }}
-{{ include "smeshery.controller" $c }}
+{{ include "smeshery.controller" (merge (dict "versioned" (eq $v.mode "split")) $c) }}
   replicas: {{ ternary 0 $replicas $v.stopped }}
   {{- if eq $name "gossip" }}
   {{- /* A replica is ready before it has peers. */}}
@@ -64,7 +64,7 @@ kind: {{ $kind }}
         {{- if and (eq $w.service "all") $v.snapshot.url }}
         - name: snapshot
           {{- include "smeshery.container" $c | nindent 10 }}
-          args: [node, snapshot, import, {{ quote $v.snapshot.url }}, --if-empty, --config=/config/config.json
+          args: [node, snapshot, import, {{ quote $v.snapshot.url }}, --if-empty, --network=/config/network.json, --config=/config/config.json
             {{- with $v.snapshot.sha256 }}, --sha256={{ . }}{{ end }}]
           {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: config, mountPath: /config, readOnly: true}
@@ -81,6 +81,7 @@ kind: {{ $kind }}
             {{- end }}
           args:
             - run
+            - --network=/config/network.json
             - --config=/config/{{ if $advertise }}$(POD){{ else }}config{{ end }}.json
             {{- if eq $v.mode "split" }}
             - --name=$(POD)
