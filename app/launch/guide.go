@@ -134,6 +134,7 @@ func (n *Network) Guide(dir string) string {
 	if len(n.services.schedules()) > 0 {
 		g.step("To use the PoETs with other phases, a member also needs "+schedulesFile+", and adds:",
 			`--poet-schedules "$(cat `+schedulesFile+`)" --poet-schedule `+n.services.schedules()[0].Name)
+		g.step("In Kubernetes, it adds:", "--set-file schedulesFile="+schedulesFile)
 	}
 	if n.old != nil {
 		g.WriteString("A member of the old network names its existing data directory instead. A directory of " +

@@ -34,6 +34,10 @@ func (c *Config) activation() activation.Config {
 		DataRoots:    s.DataRoots(),
 		PostServices: activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
+	if len(out.InitKeys) == 0 { // identities with their own units smesh all the same
+		out.InitKeys = keyfile.Patterns{"none"}
+	}
+	out.Destinations = c.destinations()
 	out.LeaseTTL = c.identityLeaseTTL()
 	out.WorkerListener = activation.WorkerListener{
 		Address: c.WorkerListener, Advertised: s.Smeshery.WorkerAddresses, Dir: filepath.Join(c.DataDir, workersDir),

@@ -103,7 +103,8 @@ type SmeshingReply struct {
 	// Supervised is the identity whose key file is local.key, if this process has it.
 	Supervised *wire.NodeID `json:"supervised,omitzero"`
 	// Data are the options that an operator gave last.
-	Data *DataOptions `json:"data,omitzero"`
+	Data         *DataOptions `json:"data,omitzero"`
+	Destinations Destinations `json:"destinations,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -112,6 +113,25 @@ func (m *SmeshingReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "coinbase"}, &m.Coinbase, protobuf.ID)
 	protobuf.Optional(c, protobuf.Field{Number: 3, Name: "supervised"}, &m.Supervised, protobuf.ID)
 	protobuf.Optional(c, protobuf.Field{Number: 4, Name: "data"}, &m.Data, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "destinations"}, &m.Destinations, protobuf.Nested)
+}
+
+// Destinations says where the rewards and the backups of keys go. A source is the flag, the variable, the file or the
+// command that has set a value.
+type Destinations struct {
+	CoinbaseSource string `json:"coinbase_source,omitzero"`
+	Backup         string `json:"backup,omitzero"`
+	BackupSource   string `json:"backup_source,omitzero"`
+	// Wallet is the path of a wallet in the data directory; empty if there is none.
+	Wallet string `json:"wallet,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Destinations) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "coinbase_source"}, &m.CoinbaseSource, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "backup"}, &m.Backup, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "backup_source"}, &m.BackupSource, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "wallet"}, &m.Wallet, protobuf.String)
 }
 
 // IdentityOptions are the settings of one identity. Zero values select the node's settings.

@@ -100,6 +100,7 @@ var messages = map[string]protobuf.Message{
 	"SmeshingRequest":          new(contract.SmeshingRequest),
 	"DataOptions":              new(contract.DataOptions),
 	"SmeshingReply":            new(contract.SmeshingReply),
+	"Destinations":             new(contract.Destinations),
 	"IdentityOptions":          new(contract.IdentityOptions),
 	"ConfigureIdentityRequest": new(contract.ConfigureIdentityRequest),
 	"NamedIdentity":            new(contract.NamedIdentity),

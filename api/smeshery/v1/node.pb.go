@@ -281,6 +281,7 @@ type Status struct {
 	Peers        uint32        `protobuf:"varint,8,opt,name=peers,proto3" json:"peers,omitempty"`
 	Smeshing     bool          `protobuf:"varint,9,opt,name=smeshing,proto3" json:"smeshing,omitempty"`
 	Coinbase     string        `protobuf:"bytes,10,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	Destinations *Destinations `protobuf:"bytes,140,opt,name=destinations,proto3" json:"destinations,omitempty"`
 	// The earliest deadline of an identity. If none smeshes, it is the deadline that a new identity would have.
 	NextDeadline *Deadline `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
 	// The causes, the worst first. Each has the problems that it has caused as its consequences.
@@ -434,6 +435,13 @@ func (x *Status) GetCoinbase() string {
 		return x.Coinbase
 	}
 	return ""
+}
+
+func (x *Status) GetDestinations() *Destinations {
+	if x != nil {
+		return x.Destinations
+	}
+	return nil
 }
 
 func (x *Status) GetNextDeadline() *Deadline {
@@ -687,6 +695,79 @@ func (x *Unknown) GetRead() *timestamppb.Timestamp {
 	return nil
 }
 
+// Destinations says where the rewards and the backups of keys go. A source is the flag, the variable, the file or the
+// command that has set a value.
+type Destinations struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty if the node has no coinbase.
+	CoinbaseSource string `protobuf:"bytes,1,opt,name=coinbase_source,json=coinbaseSource,proto3" json:"coinbase_source,omitempty"`
+	// Empty if backups are off.
+	Backup       string `protobuf:"bytes,2,opt,name=backup,proto3" json:"backup,omitempty"`
+	BackupSource string `protobuf:"bytes,3,opt,name=backup_source,json=backupSource,proto3" json:"backup_source,omitempty"`
+	// The path of a wallet in the data directory, which no backup contains; empty if there is none.
+	Wallet        string `protobuf:"bytes,4,opt,name=wallet,proto3" json:"wallet,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Destinations) Reset() {
+	*x = Destinations{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Destinations) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Destinations) ProtoMessage() {}
+
+func (x *Destinations) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Destinations.ProtoReflect.Descriptor instead.
+func (*Destinations) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Destinations) GetCoinbaseSource() string {
+	if x != nil {
+		return x.CoinbaseSource
+	}
+	return ""
+}
+
+func (x *Destinations) GetBackup() string {
+	if x != nil {
+		return x.Backup
+	}
+	return ""
+}
+
+func (x *Destinations) GetBackupSource() string {
+	if x != nil {
+		return x.BackupSource
+	}
+	return ""
+}
+
+func (x *Destinations) GetWallet() string {
+	if x != nil {
+		return x.Wallet
+	}
+	return ""
+}
+
 // Backup is what the node knows about the recent backups of its keys.
 type Backup struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -706,7 +787,7 @@ type Backup struct {
 
 func (x *Backup) Reset() {
 	*x = Backup{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_smeshery_v1_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -718,7 +799,7 @@ func (x *Backup) String() string {
 func (*Backup) ProtoMessage() {}
 
 func (x *Backup) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_smeshery_v1_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -731,7 +812,7 @@ func (x *Backup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backup.ProtoReflect.Descriptor instead.
 func (*Backup) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Backup) GetTime() *timestamppb.Timestamp {
@@ -788,7 +869,7 @@ type Schedule struct {
 
 func (x *Schedule) Reset() {
 	*x = Schedule{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_smeshery_v1_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -800,7 +881,7 @@ func (x *Schedule) String() string {
 func (*Schedule) ProtoMessage() {}
 
 func (x *Schedule) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_smeshery_v1_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -813,7 +894,7 @@ func (x *Schedule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Schedule.ProtoReflect.Descriptor instead.
 func (*Schedule) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Schedule) GetName() string {
@@ -880,7 +961,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_smeshery_v1_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -892,7 +973,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_smeshery_v1_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -905,7 +986,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Sync) GetStep() string {
@@ -933,7 +1014,7 @@ type Clock struct {
 
 func (x *Clock) Reset() {
 	*x = Clock{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_smeshery_v1_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -945,7 +1026,7 @@ func (x *Clock) String() string {
 func (*Clock) ProtoMessage() {}
 
 func (x *Clock) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_smeshery_v1_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -958,7 +1039,7 @@ func (x *Clock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Clock.ProtoReflect.Descriptor instead.
 func (*Clock) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Clock) GetGenesis() *timestamppb.Timestamp {
@@ -1000,7 +1081,7 @@ type Layer struct {
 
 func (x *Layer) Reset() {
 	*x = Layer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_smeshery_v1_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1012,7 +1093,7 @@ func (x *Layer) String() string {
 func (*Layer) ProtoMessage() {}
 
 func (x *Layer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_smeshery_v1_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1025,7 +1106,7 @@ func (x *Layer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Layer.ProtoReflect.Descriptor instead.
 func (*Layer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Layer) GetNumber() uint32 {
@@ -1095,7 +1176,7 @@ type IdentityStep struct {
 
 func (x *IdentityStep) Reset() {
 	*x = IdentityStep{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_smeshery_v1_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1107,7 +1188,7 @@ func (x *IdentityStep) String() string {
 func (*IdentityStep) ProtoMessage() {}
 
 func (x *IdentityStep) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_smeshery_v1_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1120,7 +1201,7 @@ func (x *IdentityStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityStep.ProtoReflect.Descriptor instead.
 func (*IdentityStep) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *IdentityStep) GetId() string {
@@ -1182,7 +1263,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_smeshery_v1_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1194,7 +1275,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_smeshery_v1_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1207,7 +1288,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Deadline) GetName() string {
@@ -1248,7 +1329,7 @@ type Problem struct {
 
 func (x *Problem) Reset() {
 	*x = Problem{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1260,7 +1341,7 @@ func (x *Problem) String() string {
 func (*Problem) ProtoMessage() {}
 
 func (x *Problem) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1273,7 +1354,7 @@ func (x *Problem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Problem.ProtoReflect.Descriptor instead.
 func (*Problem) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Problem) GetAlert() string {
@@ -1355,7 +1436,7 @@ type Service struct {
 
 func (x *Service) Reset() {
 	*x = Service{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1367,7 +1448,7 @@ func (x *Service) String() string {
 func (*Service) ProtoMessage() {}
 
 func (x *Service) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1380,7 +1461,7 @@ func (x *Service) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Service.ProtoReflect.Descriptor instead.
 func (*Service) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Service) GetName() string {
@@ -1428,7 +1509,7 @@ type Totals struct {
 
 func (x *Totals) Reset() {
 	*x = Totals{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1440,7 +1521,7 @@ func (x *Totals) String() string {
 func (*Totals) ProtoMessage() {}
 
 func (x *Totals) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1453,7 +1534,7 @@ func (x *Totals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Totals.ProtoReflect.Descriptor instead.
 func (*Totals) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Totals) GetIdentities() uint32 {
@@ -1513,7 +1594,7 @@ type StateCount struct {
 
 func (x *StateCount) Reset() {
 	*x = StateCount{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1525,7 +1606,7 @@ func (x *StateCount) String() string {
 func (*StateCount) ProtoMessage() {}
 
 func (x *StateCount) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1538,7 +1619,7 @@ func (x *StateCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateCount.ProtoReflect.Descriptor instead.
 func (*StateCount) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *StateCount) GetState() IdentityState {
@@ -1599,7 +1680,7 @@ type Eligibilities struct {
 
 func (x *Eligibilities) Reset() {
 	*x = Eligibilities{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1611,7 +1692,7 @@ func (x *Eligibilities) String() string {
 func (*Eligibilities) ProtoMessage() {}
 
 func (x *Eligibilities) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1624,7 +1705,7 @@ func (x *Eligibilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eligibilities.ProtoReflect.Descriptor instead.
 func (*Eligibilities) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Eligibilities) GetTotal() uint32 {
@@ -1675,7 +1756,7 @@ type Loss struct {
 
 func (x *Loss) Reset() {
 	*x = Loss{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1687,7 +1768,7 @@ func (x *Loss) String() string {
 func (*Loss) ProtoMessage() {}
 
 func (x *Loss) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1700,7 +1781,7 @@ func (x *Loss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Loss.ProtoReflect.Descriptor instead.
 func (*Loss) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Loss) GetReason() string {
@@ -1737,7 +1818,7 @@ type Income struct {
 
 func (x *Income) Reset() {
 	*x = Income{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1749,7 +1830,7 @@ func (x *Income) String() string {
 func (*Income) ProtoMessage() {}
 
 func (x *Income) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1762,7 +1843,7 @@ func (x *Income) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Income.ProtoReflect.Descriptor instead.
 func (*Income) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Income) GetEpoch() uint32 {
@@ -1814,7 +1895,7 @@ type LostIncome struct {
 
 func (x *LostIncome) Reset() {
 	*x = LostIncome{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1826,7 +1907,7 @@ func (x *LostIncome) String() string {
 func (*LostIncome) ProtoMessage() {}
 
 func (x *LostIncome) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1839,7 +1920,7 @@ func (x *LostIncome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostIncome.ProtoReflect.Descriptor instead.
 func (*LostIncome) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LostIncome) GetCause() string {
@@ -1881,7 +1962,7 @@ type PoetRound struct {
 
 func (x *PoetRound) Reset() {
 	*x = PoetRound{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1893,7 +1974,7 @@ func (x *PoetRound) String() string {
 func (*PoetRound) ProtoMessage() {}
 
 func (x *PoetRound) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1906,7 +1987,7 @@ func (x *PoetRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoetRound.ProtoReflect.Descriptor instead.
 func (*PoetRound) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *PoetRound) GetPoet() string {
@@ -1954,7 +2035,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1966,7 +2047,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1979,7 +2060,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -2008,7 +2089,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2020,7 +2101,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2033,7 +2114,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -2076,7 +2157,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2088,7 +2169,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2101,7 +2182,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -2159,7 +2240,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2171,7 +2252,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2184,7 +2265,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -2216,7 +2297,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2228,7 +2309,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2241,7 +2322,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -2260,7 +2341,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2272,7 +2353,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2285,7 +2366,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -2350,7 +2431,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2362,7 +2443,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2375,7 +2456,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Identity) GetId() string {
@@ -2553,7 +2634,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2565,7 +2646,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2578,7 +2659,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -2639,7 +2720,7 @@ type Signing struct {
 
 func (x *Signing) Reset() {
 	*x = Signing{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2651,7 +2732,7 @@ func (x *Signing) String() string {
 func (*Signing) ProtoMessage() {}
 
 func (x *Signing) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2664,7 +2745,7 @@ func (x *Signing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signing.ProtoReflect.Descriptor instead.
 func (*Signing) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Signing) GetState() SigningState {
@@ -2714,7 +2795,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2726,7 +2807,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2739,7 +2820,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -2825,7 +2906,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2837,7 +2918,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2850,7 +2931,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -2884,7 +2965,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2896,7 +2977,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2909,7 +2990,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -2937,7 +3018,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2949,7 +3030,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2962,7 +3043,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2993,7 +3074,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3005,7 +3086,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3018,7 +3099,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -3061,7 +3142,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3073,7 +3154,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3086,7 +3167,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -3125,7 +3206,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3137,7 +3218,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3150,7 +3231,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -3245,7 +3326,7 @@ type Proof struct {
 
 func (x *Proof) Reset() {
 	*x = Proof{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3257,7 +3338,7 @@ func (x *Proof) String() string {
 func (*Proof) ProtoMessage() {}
 
 func (x *Proof) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3270,7 +3351,7 @@ func (x *Proof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proof.ProtoReflect.Descriptor instead.
 func (*Proof) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Proof) GetEnded() *timestamppb.Timestamp {
@@ -3346,7 +3427,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3358,7 +3439,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3371,7 +3452,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -3429,7 +3510,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3441,7 +3522,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3454,7 +3535,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Step) GetName() IdentityState {
@@ -3497,7 +3578,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3509,7 +3590,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3522,7 +3603,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -3577,7 +3658,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3589,7 +3670,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3602,7 +3683,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -3640,7 +3721,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3652,7 +3733,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3665,7 +3746,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -3780,7 +3861,7 @@ type StorageWorker struct {
 
 func (x *StorageWorker) Reset() {
 	*x = StorageWorker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3792,7 +3873,7 @@ func (x *StorageWorker) String() string {
 func (*StorageWorker) ProtoMessage() {}
 
 func (x *StorageWorker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3805,7 +3886,7 @@ func (x *StorageWorker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StorageWorker.ProtoReflect.Descriptor instead.
 func (*StorageWorker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *StorageWorker) GetName() string {
@@ -3917,7 +3998,7 @@ type Copy struct {
 
 func (x *Copy) Reset() {
 	*x = Copy{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3929,7 +4010,7 @@ func (x *Copy) String() string {
 func (*Copy) ProtoMessage() {}
 
 func (x *Copy) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3942,7 +4023,7 @@ func (x *Copy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Copy.ProtoReflect.Descriptor instead.
 func (*Copy) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Copy) GetIdentity() string {
@@ -4023,7 +4104,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4035,7 +4116,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4048,7 +4129,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -4091,7 +4172,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4103,7 +4184,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4116,7 +4197,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Task) GetId() int64 {
@@ -4222,7 +4303,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4234,7 +4315,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4247,7 +4328,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Worker) GetName() string {
@@ -4368,7 +4449,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4380,7 +4461,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4393,7 +4474,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Disk) GetPlace() string {
@@ -4614,7 +4695,7 @@ type Drive struct {
 
 func (x *Drive) Reset() {
 	*x = Drive{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4626,7 +4707,7 @@ func (x *Drive) String() string {
 func (*Drive) ProtoMessage() {}
 
 func (x *Drive) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[49]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4639,7 +4720,7 @@ func (x *Drive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drive.ProtoReflect.Descriptor instead.
 func (*Drive) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Drive) GetName() string {
@@ -4692,7 +4773,7 @@ type GapForecast struct {
 
 func (x *GapForecast) Reset() {
 	*x = GapForecast{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4704,7 +4785,7 @@ func (x *GapForecast) String() string {
 func (*GapForecast) ProtoMessage() {}
 
 func (x *GapForecast) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[50]
+	mi := &file_smeshery_v1_node_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4717,7 +4798,7 @@ func (x *GapForecast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GapForecast.ProtoReflect.Descriptor instead.
 func (*GapForecast) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *GapForecast) GetSchedule() string {
@@ -4790,7 +4871,7 @@ type GetCapacityRequest struct {
 
 func (x *GetCapacityRequest) Reset() {
 	*x = GetCapacityRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4802,7 +4883,7 @@ func (x *GetCapacityRequest) String() string {
 func (*GetCapacityRequest) ProtoMessage() {}
 
 func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[51]
+	mi := &file_smeshery_v1_node_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4815,7 +4896,7 @@ func (x *GetCapacityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCapacityRequest.ProtoReflect.Descriptor instead.
 func (*GetCapacityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{51}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *GetCapacityRequest) GetUnits() uint32 {
@@ -4855,7 +4936,7 @@ type Capacity struct {
 
 func (x *Capacity) Reset() {
 	*x = Capacity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4867,7 +4948,7 @@ func (x *Capacity) String() string {
 func (*Capacity) ProtoMessage() {}
 
 func (x *Capacity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[52]
+	mi := &file_smeshery_v1_node_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4880,7 +4961,7 @@ func (x *Capacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Capacity.ProtoReflect.Descriptor instead.
 func (*Capacity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{52}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Capacity) GetIdentities() uint32 {
@@ -4918,7 +4999,7 @@ type DiskCapacity struct {
 
 func (x *DiskCapacity) Reset() {
 	*x = DiskCapacity{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4930,7 +5011,7 @@ func (x *DiskCapacity) String() string {
 func (*DiskCapacity) ProtoMessage() {}
 
 func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[53]
+	mi := &file_smeshery_v1_node_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4943,7 +5024,7 @@ func (x *DiskCapacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DiskCapacity.ProtoReflect.Descriptor instead.
 func (*DiskCapacity) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{53}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DiskCapacity) GetPlace() string {
@@ -4976,7 +5057,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4988,7 +5069,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[54]
+	mi := &file_smeshery_v1_node_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5001,7 +5082,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{54}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -5022,7 +5103,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5034,7 +5115,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[55]
+	mi := &file_smeshery_v1_node_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5047,7 +5128,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{55}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -5077,7 +5158,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5089,7 +5170,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[56]
+	mi := &file_smeshery_v1_node_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5102,7 +5183,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{56}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -5150,7 +5231,7 @@ type ExportRewardsRequest struct {
 
 func (x *ExportRewardsRequest) Reset() {
 	*x = ExportRewardsRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[57]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5162,7 +5243,7 @@ func (x *ExportRewardsRequest) String() string {
 func (*ExportRewardsRequest) ProtoMessage() {}
 
 func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[57]
+	mi := &file_smeshery_v1_node_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5175,7 +5256,7 @@ func (x *ExportRewardsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportRewardsRequest.ProtoReflect.Descriptor instead.
 func (*ExportRewardsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{57}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ExportRewardsRequest) GetIdentities() []string {
@@ -5217,7 +5298,7 @@ type PaidRewards struct {
 
 func (x *PaidRewards) Reset() {
 	*x = PaidRewards{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[58]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5229,7 +5310,7 @@ func (x *PaidRewards) String() string {
 func (*PaidRewards) ProtoMessage() {}
 
 func (x *PaidRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[58]
+	mi := &file_smeshery_v1_node_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5242,7 +5323,7 @@ func (x *PaidRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidRewards.ProtoReflect.Descriptor instead.
 func (*PaidRewards) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{58}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *PaidRewards) GetRewards() []*PaidReward {
@@ -5271,7 +5352,7 @@ type PaidReward struct {
 
 func (x *PaidReward) Reset() {
 	*x = PaidReward{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[59]
+	mi := &file_smeshery_v1_node_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5283,7 +5364,7 @@ func (x *PaidReward) String() string {
 func (*PaidReward) ProtoMessage() {}
 
 func (x *PaidReward) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[59]
+	mi := &file_smeshery_v1_node_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5296,7 +5377,7 @@ func (x *PaidReward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaidReward.ProtoReflect.Descriptor instead.
 func (*PaidReward) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{59}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *PaidReward) GetTime() *timestamppb.Timestamp {
@@ -5356,7 +5437,7 @@ type ListPeersRequest struct {
 
 func (x *ListPeersRequest) Reset() {
 	*x = ListPeersRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[60]
+	mi := &file_smeshery_v1_node_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5368,7 +5449,7 @@ func (x *ListPeersRequest) String() string {
 func (*ListPeersRequest) ProtoMessage() {}
 
 func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[60]
+	mi := &file_smeshery_v1_node_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5381,7 +5462,7 @@ func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersRequest.ProtoReflect.Descriptor instead.
 func (*ListPeersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{60}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{61}
 }
 
 type ListPeersResponse struct {
@@ -5400,7 +5481,7 @@ type ListPeersResponse struct {
 
 func (x *ListPeersResponse) Reset() {
 	*x = ListPeersResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[61]
+	mi := &file_smeshery_v1_node_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5412,7 +5493,7 @@ func (x *ListPeersResponse) String() string {
 func (*ListPeersResponse) ProtoMessage() {}
 
 func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[61]
+	mi := &file_smeshery_v1_node_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5425,7 +5506,7 @@ func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersResponse.ProtoReflect.Descriptor instead.
 func (*ListPeersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{61}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ListPeersResponse) GetAddresses() []string {
@@ -5485,7 +5566,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[62]
+	mi := &file_smeshery_v1_node_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5497,7 +5578,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[62]
+	mi := &file_smeshery_v1_node_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5510,7 +5591,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{62}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Peer) GetId() string {
@@ -5603,7 +5684,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x16smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\x8f\n" +
+	"\x12WatchStatusRequest\"\xcf\n" +
 	"\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
@@ -5619,7 +5700,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05peers\x18\b \x01(\rR\x05peers\x12\x1a\n" +
 	"\bsmeshing\x18\t \x01(\bR\bsmeshing\x12\x1a\n" +
 	"\bcoinbase\x18\n" +
-	" \x01(\tR\bcoinbase\x12:\n" +
+	" \x01(\tR\bcoinbase\x12>\n" +
+	"\fdestinations\x18\x8c\x01 \x01(\v2\x19.smeshery.v1.DestinationsR\fdestinations\x12:\n" +
 	"\rnext_deadline\x18\v \x01(\v2\x15.smeshery.v1.DeadlineR\fnextDeadline\x120\n" +
 	"\bproblems\x18\f \x03(\v2\x14.smeshery.v1.ProblemR\bproblems\x12.\n" +
 	"\anotices\x18> \x03(\v2\x14.smeshery.v1.ProblemR\anotices\x120\n" +
@@ -5649,7 +5731,12 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\aUnknown\x12\x12\n" +
 	"\x04part\x18\x01 \x01(\tR\x04part\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12.\n" +
-	"\x04read\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04read\"\x99\x01\n" +
+	"\x04read\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04read\"\x8c\x01\n" +
+	"\fDestinations\x12'\n" +
+	"\x0fcoinbase_source\x18\x01 \x01(\tR\x0ecoinbaseSource\x12\x16\n" +
+	"\x06backup\x18\x02 \x01(\tR\x06backup\x12#\n" +
+	"\rbackup_source\x18\x03 \x01(\tR\fbackupSource\x12\x16\n" +
+	"\x06wallet\x18\x04 \x01(\tR\x06wallet\"\x99\x01\n" +
 	"\x06Backup\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x12\n" +
 	"\x04file\x18\x02 \x01(\tR\x04file\x12\x12\n" +
@@ -6147,7 +6234,7 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
@@ -6156,204 +6243,206 @@ var file_smeshery_v1_node_proto_goTypes = []any{
 	(*Status)(nil),                 // 4: smeshery.v1.Status
 	(*SilentWeight)(nil),           // 5: smeshery.v1.SilentWeight
 	(*Unknown)(nil),                // 6: smeshery.v1.Unknown
-	(*Backup)(nil),                 // 7: smeshery.v1.Backup
-	(*Schedule)(nil),               // 8: smeshery.v1.Schedule
-	(*Sync)(nil),                   // 9: smeshery.v1.Sync
-	(*Clock)(nil),                  // 10: smeshery.v1.Clock
-	(*Layer)(nil),                  // 11: smeshery.v1.Layer
-	(*IdentityStep)(nil),           // 12: smeshery.v1.IdentityStep
-	(*Deadline)(nil),               // 13: smeshery.v1.Deadline
-	(*Problem)(nil),                // 14: smeshery.v1.Problem
-	(*Service)(nil),                // 15: smeshery.v1.Service
-	(*Totals)(nil),                 // 16: smeshery.v1.Totals
-	(*StateCount)(nil),             // 17: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 18: smeshery.v1.Eligibilities
-	(*Loss)(nil),                   // 19: smeshery.v1.Loss
-	(*Income)(nil),                 // 20: smeshery.v1.Income
-	(*LostIncome)(nil),             // 21: smeshery.v1.LostIncome
-	(*PoetRound)(nil),              // 22: smeshery.v1.PoetRound
-	(*EpochRewards)(nil),           // 23: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 24: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 25: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 26: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 27: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 28: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 29: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 30: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 31: smeshery.v1.Signing
-	(*Storage)(nil),                // 32: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 33: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 34: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 35: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 36: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 37: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 38: smeshery.v1.IdentityHistory
-	(*Proof)(nil),                  // 39: smeshery.v1.Proof
-	(*IdentityEpoch)(nil),          // 40: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 41: smeshery.v1.Step
-	(*Signature)(nil),              // 42: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 43: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 44: smeshery.v1.Work
-	(*StorageWorker)(nil),          // 45: smeshery.v1.StorageWorker
-	(*Copy)(nil),                   // 46: smeshery.v1.Copy
-	(*K2PowWork)(nil),              // 47: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 48: smeshery.v1.Task
-	(*Worker)(nil),                 // 49: smeshery.v1.Worker
-	(*Disk)(nil),                   // 50: smeshery.v1.Disk
-	(*Drive)(nil),                  // 51: smeshery.v1.Drive
-	(*GapForecast)(nil),            // 52: smeshery.v1.GapForecast
-	(*GetCapacityRequest)(nil),     // 53: smeshery.v1.GetCapacityRequest
-	(*Capacity)(nil),               // 54: smeshery.v1.Capacity
-	(*DiskCapacity)(nil),           // 55: smeshery.v1.DiskCapacity
-	(*ListCoinbasesRequest)(nil),   // 56: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 57: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 58: smeshery.v1.Coinbase
-	(*ExportRewardsRequest)(nil),   // 59: smeshery.v1.ExportRewardsRequest
-	(*PaidRewards)(nil),            // 60: smeshery.v1.PaidRewards
-	(*PaidReward)(nil),             // 61: smeshery.v1.PaidReward
-	(*ListPeersRequest)(nil),       // 62: smeshery.v1.ListPeersRequest
-	(*ListPeersResponse)(nil),      // 63: smeshery.v1.ListPeersResponse
-	(*Peer)(nil),                   // 64: smeshery.v1.Peer
-	nil,                            // 65: smeshery.v1.Worker.TemperaturesEntry
-	nil,                            // 66: smeshery.v1.ListPeersResponse.RuleVersionsEntry
-	nil,                            // 67: smeshery.v1.Peer.RuleVersionsEntry
-	(*timestamppb.Timestamp)(nil),  // 68: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 69: google.protobuf.Duration
+	(*Destinations)(nil),           // 7: smeshery.v1.Destinations
+	(*Backup)(nil),                 // 8: smeshery.v1.Backup
+	(*Schedule)(nil),               // 9: smeshery.v1.Schedule
+	(*Sync)(nil),                   // 10: smeshery.v1.Sync
+	(*Clock)(nil),                  // 11: smeshery.v1.Clock
+	(*Layer)(nil),                  // 12: smeshery.v1.Layer
+	(*IdentityStep)(nil),           // 13: smeshery.v1.IdentityStep
+	(*Deadline)(nil),               // 14: smeshery.v1.Deadline
+	(*Problem)(nil),                // 15: smeshery.v1.Problem
+	(*Service)(nil),                // 16: smeshery.v1.Service
+	(*Totals)(nil),                 // 17: smeshery.v1.Totals
+	(*StateCount)(nil),             // 18: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 19: smeshery.v1.Eligibilities
+	(*Loss)(nil),                   // 20: smeshery.v1.Loss
+	(*Income)(nil),                 // 21: smeshery.v1.Income
+	(*LostIncome)(nil),             // 22: smeshery.v1.LostIncome
+	(*PoetRound)(nil),              // 23: smeshery.v1.PoetRound
+	(*EpochRewards)(nil),           // 24: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 25: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 26: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 27: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 28: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 29: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 30: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 31: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 32: smeshery.v1.Signing
+	(*Storage)(nil),                // 33: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 34: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 35: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 36: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 37: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 38: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 39: smeshery.v1.IdentityHistory
+	(*Proof)(nil),                  // 40: smeshery.v1.Proof
+	(*IdentityEpoch)(nil),          // 41: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 42: smeshery.v1.Step
+	(*Signature)(nil),              // 43: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 44: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 45: smeshery.v1.Work
+	(*StorageWorker)(nil),          // 46: smeshery.v1.StorageWorker
+	(*Copy)(nil),                   // 47: smeshery.v1.Copy
+	(*K2PowWork)(nil),              // 48: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 49: smeshery.v1.Task
+	(*Worker)(nil),                 // 50: smeshery.v1.Worker
+	(*Disk)(nil),                   // 51: smeshery.v1.Disk
+	(*Drive)(nil),                  // 52: smeshery.v1.Drive
+	(*GapForecast)(nil),            // 53: smeshery.v1.GapForecast
+	(*GetCapacityRequest)(nil),     // 54: smeshery.v1.GetCapacityRequest
+	(*Capacity)(nil),               // 55: smeshery.v1.Capacity
+	(*DiskCapacity)(nil),           // 56: smeshery.v1.DiskCapacity
+	(*ListCoinbasesRequest)(nil),   // 57: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 58: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 59: smeshery.v1.Coinbase
+	(*ExportRewardsRequest)(nil),   // 60: smeshery.v1.ExportRewardsRequest
+	(*PaidRewards)(nil),            // 61: smeshery.v1.PaidRewards
+	(*PaidReward)(nil),             // 62: smeshery.v1.PaidReward
+	(*ListPeersRequest)(nil),       // 63: smeshery.v1.ListPeersRequest
+	(*ListPeersResponse)(nil),      // 64: smeshery.v1.ListPeersResponse
+	(*Peer)(nil),                   // 65: smeshery.v1.Peer
+	nil,                            // 66: smeshery.v1.Worker.TemperaturesEntry
+	nil,                            // 67: smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	nil,                            // 68: smeshery.v1.Peer.RuleVersionsEntry
+	(*timestamppb.Timestamp)(nil),  // 69: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 70: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	68,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	69,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	5,   // 1: smeshery.v1.Status.silent_weight:type_name -> smeshery.v1.SilentWeight
-	13,  // 2: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	14,  // 3: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	14,  // 4: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
-	15,  // 5: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	16,  // 6: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	7,   // 7: smeshery.v1.Status.backup:type_name -> smeshery.v1.Backup
-	23,  // 8: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	20,  // 9: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
-	22,  // 10: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
-	10,  // 11: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	11,  // 12: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	12,  // 13: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	9,   // 14: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	8,   // 15: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	45,  // 16: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
-	6,   // 17: smeshery.v1.Status.unknown:type_name -> smeshery.v1.Unknown
-	68,  // 18: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
-	68,  // 19: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
-	69,  // 20: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	69,  // 21: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	69,  // 22: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	34,  // 23: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	36,  // 24: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	68,  // 25: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	69,  // 26: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	0,   // 27: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	68,  // 28: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	68,  // 29: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	14,  // 30: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
-	68,  // 31: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	17,  // 32: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	18,  // 33: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 34: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	68,  // 35: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	19,  // 36: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	21,  // 37: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	68,  // 38: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	29,  // 39: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	29,  // 40: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	0,   // 41: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	68,  // 42: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	36,  // 43: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	18,  // 44: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	24,  // 45: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	20,  // 46: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
-	13,  // 47: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	30,  // 48: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	31,  // 49: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	32,  // 50: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	34,  // 51: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	35,  // 52: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	1,   // 53: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	33,  // 54: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	68,  // 55: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	68,  // 56: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	68,  // 57: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	68,  // 58: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	29,  // 59: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	41,  // 60: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	40,  // 61: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	48,  // 62: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	42,  // 63: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	24,  // 64: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	39,  // 65: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	68,  // 66: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	69,  // 67: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	69,  // 68: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	41,  // 69: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	18,  // 70: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 71: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	68,  // 72: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	68,  // 73: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	48,  // 74: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	48,  // 75: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	49,  // 76: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	50,  // 77: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	47,  // 78: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	46,  // 79: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	45,  // 80: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
-	20,  // 81: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	68,  // 82: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
-	68,  // 83: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
-	68,  // 84: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	68,  // 85: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	36,  // 86: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	68,  // 87: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	68,  // 88: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	68,  // 89: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	65,  // 90: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	36,  // 91: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	51,  // 92: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
-	36,  // 93: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
-	20,  // 94: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	68,  // 95: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	52,  // 96: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	34,  // 97: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	68,  // 98: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	69,  // 99: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	55,  // 100: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
-	58,  // 101: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	61,  // 102: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	68,  // 103: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
-	64,  // 104: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	66,  // 105: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
-	69,  // 106: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	67,  // 107: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
-	2,   // 108: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 109: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	25,  // 110: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	27,  // 111: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	37,  // 112: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	43,  // 113: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	53,  // 114: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
-	56,  // 115: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	59,  // 116: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	62,  // 117: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 118: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 119: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	26,  // 120: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	28,  // 121: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	38,  // 122: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	44,  // 123: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	54,  // 124: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
-	57,  // 125: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	60,  // 126: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	63,  // 127: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	118, // [118:128] is the sub-list for method output_type
-	108, // [108:118] is the sub-list for method input_type
-	108, // [108:108] is the sub-list for extension type_name
-	108, // [108:108] is the sub-list for extension extendee
-	0,   // [0:108] is the sub-list for field type_name
+	7,   // 2: smeshery.v1.Status.destinations:type_name -> smeshery.v1.Destinations
+	14,  // 3: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	15,  // 4: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	15,  // 5: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
+	16,  // 6: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	17,  // 7: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	8,   // 8: smeshery.v1.Status.backup:type_name -> smeshery.v1.Backup
+	24,  // 9: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	21,  // 10: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
+	23,  // 11: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
+	11,  // 12: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	12,  // 13: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	13,  // 14: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	10,  // 15: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	9,   // 16: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	46,  // 17: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
+	6,   // 18: smeshery.v1.Status.unknown:type_name -> smeshery.v1.Unknown
+	69,  // 19: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
+	69,  // 20: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
+	70,  // 21: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	70,  // 22: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	70,  // 23: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	35,  // 24: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	37,  // 25: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	69,  // 26: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	70,  // 27: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	0,   // 28: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
+	69,  // 29: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	69,  // 30: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	15,  // 31: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
+	69,  // 32: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	18,  // 33: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	19,  // 34: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 35: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
+	69,  // 36: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	20,  // 37: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	22,  // 38: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	69,  // 39: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	30,  // 40: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	30,  // 41: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	0,   // 42: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
+	69,  // 43: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	37,  // 44: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	19,  // 45: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	25,  // 46: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	21,  // 47: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	14,  // 48: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	31,  // 49: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	32,  // 50: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	33,  // 51: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	35,  // 52: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	36,  // 53: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	1,   // 54: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	34,  // 55: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	69,  // 56: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	69,  // 57: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	69,  // 58: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	69,  // 59: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	30,  // 60: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	42,  // 61: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	41,  // 62: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	49,  // 63: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	43,  // 64: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	25,  // 65: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	40,  // 66: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	69,  // 67: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	70,  // 68: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	70,  // 69: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	42,  // 70: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	19,  // 71: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 72: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	69,  // 73: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	69,  // 74: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	49,  // 75: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	49,  // 76: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	50,  // 77: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	51,  // 78: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	48,  // 79: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	47,  // 80: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	46,  // 81: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
+	21,  // 82: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
+	69,  // 83: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
+	69,  // 84: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
+	69,  // 85: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	69,  // 86: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	37,  // 87: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	69,  // 88: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	69,  // 89: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	69,  // 90: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	66,  // 91: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	37,  // 92: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	52,  // 93: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	37,  // 94: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	21,  // 95: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	69,  // 96: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	53,  // 97: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	35,  // 98: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	69,  // 99: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	70,  // 100: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	56,  // 101: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
+	59,  // 102: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	62,  // 103: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	69,  // 104: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	65,  // 105: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	67,  // 106: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	70,  // 107: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	68,  // 108: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
+	2,   // 109: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 110: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	26,  // 111: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	28,  // 112: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	38,  // 113: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	44,  // 114: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	54,  // 115: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	57,  // 116: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	60,  // 117: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	63,  // 118: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 119: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 120: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	27,  // 121: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	29,  // 122: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	39,  // 123: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	45,  // 124: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	55,  // 125: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	58,  // 126: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	61,  // 127: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	64,  // 128: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	119, // [119:129] is the sub-list for method output_type
+	109, // [109:119] is the sub-list for method input_type
+	109, // [109:109] is the sub-list for extension type_name
+	109, // [109:109] is the sub-list for extension extendee
+	0,   // [0:109] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -6361,16 +6450,16 @@ func file_smeshery_v1_node_proto_init() {
 	if File_smeshery_v1_node_proto != nil {
 		return
 	}
-	file_smeshery_v1_node_proto_msgTypes[10].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[15].OneofWrappers = []any{}
-	file_smeshery_v1_node_proto_msgTypes[57].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[11].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[16].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[58].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   66,
+			NumMessages:   67,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

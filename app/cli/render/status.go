@@ -64,6 +64,7 @@ func showFarm(w io.Writer, status *pb.Status) {
 	} else if status.HasValues(pb.PartSettings) {
 		fmt.Fprintf(w, "smeshing\t%t, for %s\n", status.Smeshing, status.Coinbase)
 	}
+	Destinations(status, func(title, text string) { fmt.Fprintf(w, "%s\t%s\n", title, text) })
 	fmt.Fprintf(w, "next\t%s at %s\n", status.NextDeadline.GetName(), Time(status.NextDeadline.GetTime()))
 	for _, c := range status.Totals.GetStates() {
 		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, c.State.Text())

@@ -3,6 +3,7 @@ package config
 import (
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -47,6 +48,8 @@ type Config struct {
 	Schedules schedule.Set
 	// Coinbase receives the rewards of all identities.
 	Coinbase wire.Address
+	// Destinations describes the configured coinbase and backups, for the status.
+	Destinations contract.Destinations
 	// Off makes the supervised identity wait until an operator starts smeshing.
 	Off bool
 	// Units is the size of the identities of InitKeys; 0 is the network's minimum.

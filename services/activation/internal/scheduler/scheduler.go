@@ -210,7 +210,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 // Serve handles the requests of post-workers and operators, until the connection drains.
 func (s *Scheduler) Serve(ctx context.Context) error {
 	queue := bus.Queue{Length: 64}
-	_, e1 := bus.Serve(ctx, s.deps.Bus, contract.Smeshing(s.cfg.Replica), queue, s.smeshing)
+	_, e1 := bus.Serve(ctx, s.deps.Bus, contract.Smeshing(s.cfg.Replica), queue, s.smeshingWithDestinations)
 	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
 	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.RequestData(), queue, s.requestData)
 	_, e4 := bus.Serve(ctx, s.deps.Bus, contract.SetSchedule(), queue, s.setSchedule)

@@ -71,6 +71,10 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 	if settings := m.health.settings; settings != nil {
 		out.Smeshing = settings.Smeshing
 		out.Coinbase = m.node.Text(settings.Coinbase)
+		to := &settings.Destinations
+		out.Destinations = &pb.Destinations{
+			CoinbaseSource: to.CoinbaseSource, Backup: to.Backup, BackupSource: to.BackupSource, Wallet: to.Wallet,
+		}
 	}
 	for _, result := range m.health.probes(&m.node.Network) {
 		out.Services = append(out.Services, m.trackService(result, now))
