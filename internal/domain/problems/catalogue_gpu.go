@@ -31,3 +31,16 @@ var gpuWorkerUnavailable = &Problem{
 	Resolution: "If the GPU worker has exited, its log says why. If it runs, correct what the error names, and check " +
 		"its listener and the firewall. It is tried again at least once a minute.",
 }
+
+var gpuUnavailable = &Problem{
+	Name: "GPUUnavailable", For: time.Minute, Severity: Warning, Partial: true,
+	Check:    exceeds(metric("post_worker_provider_unavailable"), 0),
+	CanCause: []string{"TaskStalled"},
+	Logs:     []string{"PoST provider not available", "PoST provider failed"},
+	Summary:  "The GPU of --smeshing-opts-provider is missing or fails, so new PoST data waits for it",
+	Meaning: "The worker does not initialize data on its cores instead, because they would need months. Existing " +
+		"data still proves, and is still copied and repaired.",
+	Diagnosis: "`smeshery post providers` on that machine lists the devices, and says if a driver is missing.",
+	Resolution: "Install the GPU's driver, or correct the id, and restart the process. To use the CPU, leave out " +
+		"`--smeshing-opts-provider`.",
+}

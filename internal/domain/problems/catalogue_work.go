@@ -28,6 +28,7 @@ var workProblems = []*Problem{
 	TaskStalled,
 	WorkerLost,
 	gpuWorkerUnavailable,
+	gpuUnavailable,
 	TaskFailed,
 	{
 		Name: "WorkerResultInvalid", Severity: Critical, Partial: true, Window: time.Hour,
