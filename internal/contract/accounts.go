@@ -75,7 +75,7 @@ func contracts() map[string]contract {
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
 				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(), CreateBackup(),
-				DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
+				SaveKeys("*"), DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
 				InviteWorker(), RevokeWorker(), AdmitWorker(), ListEnrollments(), ConfirmDeparture(),
 			},
 			publishes: []subject{LogLevels(), DiagnosticsRequests(), WebhookStates()},

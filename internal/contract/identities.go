@@ -26,5 +26,14 @@ func Smeshing(replica string) Endpoint[SmeshingRequest, SmeshingReply] {
 	}
 }
 
+// SaveKeys has a replica write a file for each key that it has only in memory. Conflict: that has failed. A repeat
+// changes nothing.
+func SaveKeys(replica string) Endpoint[None, None] {
+	return Endpoint[None, None]{
+		subject: "activation.identity.save_keys." + replica, owner: ActivationService,
+		Request: message[None](), Reply: message[None](),
+	}
+}
+
 // CreateBackup has any replica write a backup now. Conflict: that has failed. A repeat writes another backup.
 func CreateBackup() Endpoint[None, WrittenBackup] { return farmAction[None, WrittenBackup]("backup") }

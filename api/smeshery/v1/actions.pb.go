@@ -325,6 +325,42 @@ func (x *CreateBackupResponse) GetKeys() uint32 {
 	return 0
 }
 
+type SaveKeysRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SaveKeysRequest) Reset() {
+	*x = SaveKeysRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SaveKeysRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SaveKeysRequest) ProtoMessage() {}
+
+func (x *SaveKeysRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SaveKeysRequest.ProtoReflect.Descriptor instead.
+func (*SaveKeysRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
+}
+
 type StartSmeshingRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -333,7 +369,7 @@ type StartSmeshingRequest struct {
 
 func (x *StartSmeshingRequest) Reset() {
 	*x = StartSmeshingRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -345,7 +381,7 @@ func (x *StartSmeshingRequest) String() string {
 func (*StartSmeshingRequest) ProtoMessage() {}
 
 func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -358,7 +394,7 @@ func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StartSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
 }
 
 type StopSmeshingRequest struct {
@@ -369,7 +405,7 @@ type StopSmeshingRequest struct {
 
 func (x *StopSmeshingRequest) Reset() {
 	*x = StopSmeshingRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -381,7 +417,7 @@ func (x *StopSmeshingRequest) String() string {
 func (*StopSmeshingRequest) ProtoMessage() {}
 
 func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -394,7 +430,7 @@ func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StopSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
 }
 
 type AddIdentitiesRequest struct {
@@ -419,7 +455,7 @@ type AddIdentitiesRequest struct {
 
 func (x *AddIdentitiesRequest) Reset() {
 	*x = AddIdentitiesRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -431,7 +467,7 @@ func (x *AddIdentitiesRequest) String() string {
 func (*AddIdentitiesRequest) ProtoMessage() {}
 
 func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -444,7 +480,7 @@ func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*AddIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *AddIdentitiesRequest) GetCount() uint32 {
@@ -508,7 +544,7 @@ type SetCoinbaseRequest struct {
 
 func (x *SetCoinbaseRequest) Reset() {
 	*x = SetCoinbaseRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -520,7 +556,7 @@ func (x *SetCoinbaseRequest) String() string {
 func (*SetCoinbaseRequest) ProtoMessage() {}
 
 func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -533,7 +569,7 @@ func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCoinbaseRequest.ProtoReflect.Descriptor instead.
 func (*SetCoinbaseRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SetCoinbaseRequest) GetCoinbase() string {
@@ -566,7 +602,7 @@ type SetScheduleRequest struct {
 
 func (x *SetScheduleRequest) Reset() {
 	*x = SetScheduleRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -578,7 +614,7 @@ func (x *SetScheduleRequest) String() string {
 func (*SetScheduleRequest) ProtoMessage() {}
 
 func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -591,7 +627,7 @@ func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleRequest.ProtoReflect.Descriptor instead.
 func (*SetScheduleRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SetScheduleRequest) GetIdentities() []string {
@@ -637,7 +673,7 @@ type SetScheduleResponse struct {
 
 func (x *SetScheduleResponse) Reset() {
 	*x = SetScheduleResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -649,7 +685,7 @@ func (x *SetScheduleResponse) String() string {
 func (*SetScheduleResponse) ProtoMessage() {}
 
 func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -662,7 +698,7 @@ func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleResponse.ProtoReflect.Descriptor instead.
 func (*SetScheduleResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *SetScheduleResponse) GetAction() *Action {
@@ -703,7 +739,7 @@ type ScheduleChange struct {
 
 func (x *ScheduleChange) Reset() {
 	*x = ScheduleChange{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -715,7 +751,7 @@ func (x *ScheduleChange) String() string {
 func (*ScheduleChange) ProtoMessage() {}
 
 func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -728,7 +764,7 @@ func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduleChange.ProtoReflect.Descriptor instead.
 func (*ScheduleChange) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ScheduleChange) GetFrom() string {
@@ -785,7 +821,7 @@ type InitializeDataRequest struct {
 
 func (x *InitializeDataRequest) Reset() {
 	*x = InitializeDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -797,7 +833,7 @@ func (x *InitializeDataRequest) String() string {
 func (*InitializeDataRequest) ProtoMessage() {}
 
 func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -810,7 +846,7 @@ func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InitializeDataRequest.ProtoReflect.Descriptor instead.
 func (*InitializeDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *InitializeDataRequest) GetIdentity() string {
@@ -842,7 +878,7 @@ type CheckDataRequest struct {
 
 func (x *CheckDataRequest) Reset() {
 	*x = CheckDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -854,7 +890,7 @@ func (x *CheckDataRequest) String() string {
 func (*CheckDataRequest) ProtoMessage() {}
 
 func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -867,7 +903,7 @@ func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckDataRequest.ProtoReflect.Descriptor instead.
 func (*CheckDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *CheckDataRequest) GetIdentity() string {
@@ -916,7 +952,7 @@ type SetUnitsRequest struct {
 
 func (x *SetUnitsRequest) Reset() {
 	*x = SetUnitsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -928,7 +964,7 @@ func (x *SetUnitsRequest) String() string {
 func (*SetUnitsRequest) ProtoMessage() {}
 
 func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -941,7 +977,7 @@ func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsRequest.ProtoReflect.Descriptor instead.
 func (*SetUnitsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SetUnitsRequest) GetIdentities() []string {
@@ -990,7 +1026,7 @@ type SetUnitsResponse struct {
 
 func (x *SetUnitsResponse) Reset() {
 	*x = SetUnitsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1002,7 +1038,7 @@ func (x *SetUnitsResponse) String() string {
 func (*SetUnitsResponse) ProtoMessage() {}
 
 func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1015,7 +1051,7 @@ func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsResponse.ProtoReflect.Descriptor instead.
 func (*SetUnitsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetUnitsResponse) GetAction() *Action {
@@ -1053,7 +1089,7 @@ type SizeChange struct {
 
 func (x *SizeChange) Reset() {
 	*x = SizeChange{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1065,7 +1101,7 @@ func (x *SizeChange) String() string {
 func (*SizeChange) ProtoMessage() {}
 
 func (x *SizeChange) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1078,7 +1114,7 @@ func (x *SizeChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SizeChange.ProtoReflect.Descriptor instead.
 func (*SizeChange) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *SizeChange) GetIdentity() string {
@@ -1158,7 +1194,7 @@ type DrainDiskRequest struct {
 
 func (x *DrainDiskRequest) Reset() {
 	*x = DrainDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1170,7 +1206,7 @@ func (x *DrainDiskRequest) String() string {
 func (*DrainDiskRequest) ProtoMessage() {}
 
 func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1183,7 +1219,7 @@ func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskRequest.ProtoReflect.Descriptor instead.
 func (*DrainDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *DrainDiskRequest) GetDisk() string {
@@ -1276,7 +1312,7 @@ type DrainDiskResponse struct {
 
 func (x *DrainDiskResponse) Reset() {
 	*x = DrainDiskResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1288,7 +1324,7 @@ func (x *DrainDiskResponse) String() string {
 func (*DrainDiskResponse) ProtoMessage() {}
 
 func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1301,7 +1337,7 @@ func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskResponse.ProtoReflect.Descriptor instead.
 func (*DrainDiskResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DrainDiskResponse) GetAction() *Action {
@@ -1383,7 +1419,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1395,7 +1431,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1408,7 +1444,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Change) GetAction() *Action {
@@ -1478,7 +1514,7 @@ type MoveIdentitiesRequest struct {
 
 func (x *MoveIdentitiesRequest) Reset() {
 	*x = MoveIdentitiesRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1490,7 +1526,7 @@ func (x *MoveIdentitiesRequest) String() string {
 func (*MoveIdentitiesRequest) ProtoMessage() {}
 
 func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1503,7 +1539,7 @@ func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*MoveIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *MoveIdentitiesRequest) GetIdentities() []string {
@@ -1566,7 +1602,7 @@ type AddDiskRequest struct {
 
 func (x *AddDiskRequest) Reset() {
 	*x = AddDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1578,7 +1614,7 @@ func (x *AddDiskRequest) String() string {
 func (*AddDiskRequest) ProtoMessage() {}
 
 func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1591,7 +1627,7 @@ func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDiskRequest.ProtoReflect.Descriptor instead.
 func (*AddDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AddDiskRequest) GetDisk() string {
@@ -1627,7 +1663,7 @@ type FillDiskRequest struct {
 
 func (x *FillDiskRequest) Reset() {
 	*x = FillDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1639,7 +1675,7 @@ func (x *FillDiskRequest) String() string {
 func (*FillDiskRequest) ProtoMessage() {}
 
 func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1652,7 +1688,7 @@ func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FillDiskRequest.ProtoReflect.Descriptor instead.
 func (*FillDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *FillDiskRequest) GetDisk() string {
@@ -1718,7 +1754,7 @@ type ReplaceDiskRequest struct {
 
 func (x *ReplaceDiskRequest) Reset() {
 	*x = ReplaceDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1730,7 +1766,7 @@ func (x *ReplaceDiskRequest) String() string {
 func (*ReplaceDiskRequest) ProtoMessage() {}
 
 func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1743,7 +1779,7 @@ func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplaceDiskRequest.ProtoReflect.Descriptor instead.
 func (*ReplaceDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ReplaceDiskRequest) GetDisk() string {
@@ -1798,7 +1834,7 @@ type PruneDataRequest struct {
 
 func (x *PruneDataRequest) Reset() {
 	*x = PruneDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1810,7 +1846,7 @@ func (x *PruneDataRequest) String() string {
 func (*PruneDataRequest) ProtoMessage() {}
 
 func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1823,7 +1859,7 @@ func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneDataRequest.ProtoReflect.Descriptor instead.
 func (*PruneDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *PruneDataRequest) GetDisk() string {
@@ -1872,7 +1908,7 @@ type ForgetDiskRequest struct {
 
 func (x *ForgetDiskRequest) Reset() {
 	*x = ForgetDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1884,7 +1920,7 @@ func (x *ForgetDiskRequest) String() string {
 func (*ForgetDiskRequest) ProtoMessage() {}
 
 func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1897,7 +1933,7 @@ func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDiskRequest.ProtoReflect.Descriptor instead.
 func (*ForgetDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ForgetDiskRequest) GetDisk() string {
@@ -1926,7 +1962,7 @@ type InviteWorkerRequest struct {
 
 func (x *InviteWorkerRequest) Reset() {
 	*x = InviteWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1938,7 +1974,7 @@ func (x *InviteWorkerRequest) String() string {
 func (*InviteWorkerRequest) ProtoMessage() {}
 
 func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1951,7 +1987,7 @@ func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteWorkerRequest.ProtoReflect.Descriptor instead.
 func (*InviteWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *InviteWorkerRequest) GetName() string {
@@ -1978,7 +2014,7 @@ type AdmitWorkerRequest struct {
 
 func (x *AdmitWorkerRequest) Reset() {
 	*x = AdmitWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1990,7 +2026,7 @@ func (x *AdmitWorkerRequest) String() string {
 func (*AdmitWorkerRequest) ProtoMessage() {}
 
 func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2003,7 +2039,7 @@ func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitWorkerRequest.ProtoReflect.Descriptor instead.
 func (*AdmitWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *AdmitWorkerRequest) GetName() string {
@@ -2030,7 +2066,7 @@ type RevokeWorkerRequest struct {
 
 func (x *RevokeWorkerRequest) Reset() {
 	*x = RevokeWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2042,7 +2078,7 @@ func (x *RevokeWorkerRequest) String() string {
 func (*RevokeWorkerRequest) ProtoMessage() {}
 
 func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2055,7 +2091,7 @@ func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeWorkerRequest.ProtoReflect.Descriptor instead.
 func (*RevokeWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RevokeWorkerRequest) GetName() string {
@@ -2080,7 +2116,7 @@ type ListWorkersRequest struct {
 
 func (x *ListWorkersRequest) Reset() {
 	*x = ListWorkersRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2092,7 +2128,7 @@ func (x *ListWorkersRequest) String() string {
 func (*ListWorkersRequest) ProtoMessage() {}
 
 func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2105,7 +2141,7 @@ func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersRequest.ProtoReflect.Descriptor instead.
 func (*ListWorkersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
 }
 
 type ListWorkersResponse struct {
@@ -2122,7 +2158,7 @@ type ListWorkersResponse struct {
 
 func (x *ListWorkersResponse) Reset() {
 	*x = ListWorkersResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2134,7 +2170,7 @@ func (x *ListWorkersResponse) String() string {
 func (*ListWorkersResponse) ProtoMessage() {}
 
 func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2147,7 +2183,7 @@ func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersResponse.ProtoReflect.Descriptor instead.
 func (*ListWorkersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ListWorkersResponse) GetWorkers() []*StorageWorker {
@@ -2188,7 +2224,7 @@ type Enrollment struct {
 
 func (x *Enrollment) Reset() {
 	*x = Enrollment{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2200,7 +2236,7 @@ func (x *Enrollment) String() string {
 func (*Enrollment) ProtoMessage() {}
 
 func (x *Enrollment) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2213,7 +2249,7 @@ func (x *Enrollment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enrollment.ProtoReflect.Descriptor instead.
 func (*Enrollment) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Enrollment) GetName() string {
@@ -2266,7 +2302,7 @@ type ImportKeyRequest struct {
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2278,7 +2314,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2291,7 +2327,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -2338,7 +2374,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2350,7 +2386,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2363,7 +2399,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -2408,7 +2444,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2420,7 +2456,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2433,7 +2469,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -2468,7 +2504,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2480,7 +2516,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2493,7 +2529,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -2522,7 +2558,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2534,7 +2570,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2547,7 +2583,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -2574,7 +2610,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2586,7 +2622,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2599,7 +2635,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -2619,7 +2655,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2631,7 +2667,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2644,7 +2680,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -2666,7 +2702,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2678,7 +2714,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2691,7 +2727,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -2716,7 +2752,7 @@ type TestWebhookRequest struct {
 
 func (x *TestWebhookRequest) Reset() {
 	*x = TestWebhookRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2728,7 +2764,7 @@ func (x *TestWebhookRequest) String() string {
 func (*TestWebhookRequest) ProtoMessage() {}
 
 func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2741,7 +2777,7 @@ func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
 func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
 }
 
 type ListActionsRequest struct {
@@ -2754,7 +2790,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2766,7 +2802,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2779,7 +2815,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -2799,7 +2835,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2811,7 +2847,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2824,7 +2860,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -2851,7 +2887,8 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x14CreateBackupResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x12\n" +
-	"\x04keys\x18\x03 \x01(\rR\x04keys\"\x16\n" +
+	"\x04keys\x18\x03 \x01(\rR\x04keys\"\x11\n" +
+	"\x0fSaveKeysRequest\"\x16\n" +
 	"\x14StartSmeshingRequest\"\x15\n" +
 	"\x13StopSmeshingRequest\"\xc6\x01\n" +
 	"\x14AddIdentitiesRequest\x12\x14\n" +
@@ -3047,7 +3084,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x17WORKER_ROLE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13WORKER_ROLE_STORAGE\x10\x01\x12\x13\n" +
 	"\x0fWORKER_ROLE_GPU\x10\x02\x12\x15\n" +
-	"\x11WORKER_ROLE_K2POW\x10\x032\x88\x0f\n" +
+	"\x11WORKER_ROLE_K2POW\x10\x032\xc7\x0f\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -3072,7 +3109,8 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
 	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
 	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12S\n" +
-	"\fCreateBackup\x12 .smeshery.v1.CreateBackupRequest\x1a!.smeshery.v1.CreateBackupResponse\x12C\n" +
+	"\fCreateBackup\x12 .smeshery.v1.CreateBackupRequest\x1a!.smeshery.v1.CreateBackupResponse\x12=\n" +
+	"\bSaveKeys\x12\x1c.smeshery.v1.SaveKeysRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
 	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
 	"\vTestWebhook\x12\x1f.smeshery.v1.TestWebhookRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
 	"\vListActions\x12\x1f.smeshery.v1.ListActionsRequest\x1a .smeshery.v1.ListActionsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
@@ -3090,130 +3128,133 @@ func file_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
+var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
 var file_smeshery_v1_actions_proto_goTypes = []any{
 	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
 	(WorkerRole)(0),                // 1: smeshery.v1.WorkerRole
 	(*Action)(nil),                 // 2: smeshery.v1.Action
 	(*CreateBackupRequest)(nil),    // 3: smeshery.v1.CreateBackupRequest
 	(*CreateBackupResponse)(nil),   // 4: smeshery.v1.CreateBackupResponse
-	(*StartSmeshingRequest)(nil),   // 5: smeshery.v1.StartSmeshingRequest
-	(*StopSmeshingRequest)(nil),    // 6: smeshery.v1.StopSmeshingRequest
-	(*AddIdentitiesRequest)(nil),   // 7: smeshery.v1.AddIdentitiesRequest
-	(*SetCoinbaseRequest)(nil),     // 8: smeshery.v1.SetCoinbaseRequest
-	(*SetScheduleRequest)(nil),     // 9: smeshery.v1.SetScheduleRequest
-	(*SetScheduleResponse)(nil),    // 10: smeshery.v1.SetScheduleResponse
-	(*ScheduleChange)(nil),         // 11: smeshery.v1.ScheduleChange
-	(*InitializeDataRequest)(nil),  // 12: smeshery.v1.InitializeDataRequest
-	(*CheckDataRequest)(nil),       // 13: smeshery.v1.CheckDataRequest
-	(*SetUnitsRequest)(nil),        // 14: smeshery.v1.SetUnitsRequest
-	(*SetUnitsResponse)(nil),       // 15: smeshery.v1.SetUnitsResponse
-	(*SizeChange)(nil),             // 16: smeshery.v1.SizeChange
-	(*DrainDiskRequest)(nil),       // 17: smeshery.v1.DrainDiskRequest
-	(*DrainDiskResponse)(nil),      // 18: smeshery.v1.DrainDiskResponse
-	(*Change)(nil),                 // 19: smeshery.v1.Change
-	(*MoveIdentitiesRequest)(nil),  // 20: smeshery.v1.MoveIdentitiesRequest
-	(*AddDiskRequest)(nil),         // 21: smeshery.v1.AddDiskRequest
-	(*FillDiskRequest)(nil),        // 22: smeshery.v1.FillDiskRequest
-	(*ReplaceDiskRequest)(nil),     // 23: smeshery.v1.ReplaceDiskRequest
-	(*PruneDataRequest)(nil),       // 24: smeshery.v1.PruneDataRequest
-	(*ForgetDiskRequest)(nil),      // 25: smeshery.v1.ForgetDiskRequest
-	(*InviteWorkerRequest)(nil),    // 26: smeshery.v1.InviteWorkerRequest
-	(*AdmitWorkerRequest)(nil),     // 27: smeshery.v1.AdmitWorkerRequest
-	(*RevokeWorkerRequest)(nil),    // 28: smeshery.v1.RevokeWorkerRequest
-	(*ListWorkersRequest)(nil),     // 29: smeshery.v1.ListWorkersRequest
-	(*ListWorkersResponse)(nil),    // 30: smeshery.v1.ListWorkersResponse
-	(*Enrollment)(nil),             // 31: smeshery.v1.Enrollment
-	(*ImportKeyRequest)(nil),       // 32: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),            // 33: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),      // 34: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),  // 35: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil), // 36: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),  // 37: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil), // 38: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),     // 39: smeshery.v1.SetLogLevelRequest
-	(*TestWebhookRequest)(nil),     // 40: smeshery.v1.TestWebhookRequest
-	(*ListActionsRequest)(nil),     // 41: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 42: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 43: google.protobuf.Timestamp
-	(*StorageWorker)(nil),          // 44: smeshery.v1.StorageWorker
-	(*IdentityOptions)(nil),        // 45: smeshery.v1.IdentityOptions
+	(*SaveKeysRequest)(nil),        // 5: smeshery.v1.SaveKeysRequest
+	(*StartSmeshingRequest)(nil),   // 6: smeshery.v1.StartSmeshingRequest
+	(*StopSmeshingRequest)(nil),    // 7: smeshery.v1.StopSmeshingRequest
+	(*AddIdentitiesRequest)(nil),   // 8: smeshery.v1.AddIdentitiesRequest
+	(*SetCoinbaseRequest)(nil),     // 9: smeshery.v1.SetCoinbaseRequest
+	(*SetScheduleRequest)(nil),     // 10: smeshery.v1.SetScheduleRequest
+	(*SetScheduleResponse)(nil),    // 11: smeshery.v1.SetScheduleResponse
+	(*ScheduleChange)(nil),         // 12: smeshery.v1.ScheduleChange
+	(*InitializeDataRequest)(nil),  // 13: smeshery.v1.InitializeDataRequest
+	(*CheckDataRequest)(nil),       // 14: smeshery.v1.CheckDataRequest
+	(*SetUnitsRequest)(nil),        // 15: smeshery.v1.SetUnitsRequest
+	(*SetUnitsResponse)(nil),       // 16: smeshery.v1.SetUnitsResponse
+	(*SizeChange)(nil),             // 17: smeshery.v1.SizeChange
+	(*DrainDiskRequest)(nil),       // 18: smeshery.v1.DrainDiskRequest
+	(*DrainDiskResponse)(nil),      // 19: smeshery.v1.DrainDiskResponse
+	(*Change)(nil),                 // 20: smeshery.v1.Change
+	(*MoveIdentitiesRequest)(nil),  // 21: smeshery.v1.MoveIdentitiesRequest
+	(*AddDiskRequest)(nil),         // 22: smeshery.v1.AddDiskRequest
+	(*FillDiskRequest)(nil),        // 23: smeshery.v1.FillDiskRequest
+	(*ReplaceDiskRequest)(nil),     // 24: smeshery.v1.ReplaceDiskRequest
+	(*PruneDataRequest)(nil),       // 25: smeshery.v1.PruneDataRequest
+	(*ForgetDiskRequest)(nil),      // 26: smeshery.v1.ForgetDiskRequest
+	(*InviteWorkerRequest)(nil),    // 27: smeshery.v1.InviteWorkerRequest
+	(*AdmitWorkerRequest)(nil),     // 28: smeshery.v1.AdmitWorkerRequest
+	(*RevokeWorkerRequest)(nil),    // 29: smeshery.v1.RevokeWorkerRequest
+	(*ListWorkersRequest)(nil),     // 30: smeshery.v1.ListWorkersRequest
+	(*ListWorkersResponse)(nil),    // 31: smeshery.v1.ListWorkersResponse
+	(*Enrollment)(nil),             // 32: smeshery.v1.Enrollment
+	(*ImportKeyRequest)(nil),       // 33: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),            // 34: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),      // 35: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),  // 36: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil), // 37: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),  // 38: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil), // 39: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),     // 40: smeshery.v1.SetLogLevelRequest
+	(*TestWebhookRequest)(nil),     // 41: smeshery.v1.TestWebhookRequest
+	(*ListActionsRequest)(nil),     // 42: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 43: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 44: google.protobuf.Timestamp
+	(*StorageWorker)(nil),          // 45: smeshery.v1.StorageWorker
+	(*IdentityOptions)(nil),        // 46: smeshery.v1.IdentityOptions
 }
 var file_smeshery_v1_actions_proto_depIdxs = []int32{
-	43, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	44, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
 	2,  // 1: smeshery.v1.CreateBackupResponse.action:type_name -> smeshery.v1.Action
 	2,  // 2: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
-	11, // 3: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
+	12, // 3: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
 	0,  // 4: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	43, // 5: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	44, // 5: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
 	2,  // 6: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
-	16, // 7: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
+	17, // 7: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
 	2,  // 8: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
 	2,  // 9: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
 	1,  // 10: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
-	44, // 11: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
-	31, // 12: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
+	45, // 11: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
+	32, // 12: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
 	1,  // 13: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
-	43, // 14: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
-	43, // 15: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
-	33, // 16: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	45, // 17: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
-	43, // 18: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	44, // 14: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
+	44, // 15: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
+	34, // 16: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	46, // 17: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	44, // 18: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
 	2,  // 19: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	5,  // 20: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	6,  // 21: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	7,  // 22: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	8,  // 23: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	9,  // 24: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	12, // 25: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	13, // 26: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	14, // 27: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
-	17, // 28: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
-	20, // 29: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
-	21, // 30: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
-	22, // 31: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
-	23, // 32: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
-	24, // 33: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
-	25, // 34: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
-	26, // 35: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
-	28, // 36: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
-	27, // 37: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
-	29, // 38: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
-	32, // 39: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	35, // 40: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	37, // 41: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	6,  // 20: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	7,  // 21: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	8,  // 22: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	9,  // 23: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	10, // 24: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	13, // 25: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	14, // 26: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	15, // 27: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	18, // 28: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	21, // 29: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
+	22, // 30: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
+	23, // 31: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
+	24, // 32: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
+	25, // 33: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
+	26, // 34: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
+	27, // 35: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
+	29, // 36: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
+	28, // 37: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
+	30, // 38: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
+	33, // 39: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	36, // 40: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	38, // 41: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
 	3,  // 42: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
-	39, // 43: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	40, // 44: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	41, // 45: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	2,  // 46: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	2,  // 47: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	2,  // 48: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	2,  // 49: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	10, // 50: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	2,  // 51: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	2,  // 52: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	15, // 53: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	18, // 54: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	19, // 55: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
-	19, // 56: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
-	19, // 57: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
-	19, // 58: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
-	19, // 59: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
-	19, // 60: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
-	19, // 61: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
-	19, // 62: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
-	19, // 63: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
-	30, // 64: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
-	34, // 65: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	36, // 66: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	38, // 67: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	4,  // 68: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
-	2,  // 69: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	2,  // 70: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	42, // 71: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	46, // [46:72] is the sub-list for method output_type
-	20, // [20:46] is the sub-list for method input_type
+	5,  // 43: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
+	40, // 44: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	41, // 45: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	42, // 46: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	2,  // 47: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	2,  // 48: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	2,  // 49: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	2,  // 50: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	11, // 51: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	2,  // 52: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	2,  // 53: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	16, // 54: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	19, // 55: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	20, // 56: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
+	20, // 57: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
+	20, // 58: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
+	20, // 59: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
+	20, // 60: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
+	20, // 61: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
+	20, // 62: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
+	20, // 63: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
+	20, // 64: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
+	31, // 65: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
+	35, // 66: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	37, // 67: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	39, // 68: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	4,  // 69: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
+	2,  // 70: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
+	2,  // 71: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	2,  // 72: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	43, // 73: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	47, // [47:74] is the sub-list for method output_type
+	20, // [20:47] is the sub-list for method input_type
 	20, // [20:20] is the sub-list for extension type_name
 	20, // [20:20] is the sub-list for extension extendee
 	0,  // [0:20] is the sub-list for field type_name
@@ -3231,7 +3272,7 @@ func file_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   41,
+			NumMessages:   42,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

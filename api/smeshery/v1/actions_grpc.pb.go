@@ -42,6 +42,7 @@ const (
 	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
 	ActionService_ExportIdentity_FullMethodName = "/smeshery.v1.ActionService/ExportIdentity"
 	ActionService_CreateBackup_FullMethodName   = "/smeshery.v1.ActionService/CreateBackup"
+	ActionService_SaveKeys_FullMethodName       = "/smeshery.v1.ActionService/SaveKeys"
 	ActionService_SetLogLevel_FullMethodName    = "/smeshery.v1.ActionService/SetLogLevel"
 	ActionService_TestWebhook_FullMethodName    = "/smeshery.v1.ActionService/TestWebhook"
 	ActionService_ListActions_FullMethodName    = "/smeshery.v1.ActionService/ListActions"
@@ -117,6 +118,9 @@ type ActionServiceClient interface {
 	// CreateBackup writes a backup of the keys and signing records now, to the destination and for the recipients in the
 	// node's settings. FAILED_PRECONDITION: the node has no destination, or the keys are not backed up.
 	CreateBackup(ctx context.Context, in *CreateBackupRequest, opts ...grpc.CallOption) (*CreateBackupResponse, error)
+	// SaveKeys has each replica write a file for each key that it has only in memory, unless the identity is retired. It
+	// overwrites no file. FAILED_PRECONDITION: a file could not be written.
+	SaveKeys(ctx context.Context, in *SaveKeysRequest, opts ...grpc.CallOption) (*Action, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error)
 	// TestWebhook sends a test message to the webhook, and a heartbeat to the heartbeat URL, from this gateway.
@@ -364,6 +368,16 @@ func (c *actionServiceClient) CreateBackup(ctx context.Context, in *CreateBackup
 	return out, nil
 }
 
+func (c *actionServiceClient) SaveKeys(ctx context.Context, in *SaveKeysRequest, opts ...grpc.CallOption) (*Action, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Action)
+	err := c.cc.Invoke(ctx, ActionService_SaveKeys_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Action)
@@ -464,6 +478,9 @@ type ActionServiceServer interface {
 	// CreateBackup writes a backup of the keys and signing records now, to the destination and for the recipients in the
 	// node's settings. FAILED_PRECONDITION: the node has no destination, or the keys are not backed up.
 	CreateBackup(context.Context, *CreateBackupRequest) (*CreateBackupResponse, error)
+	// SaveKeys has each replica write a file for each key that it has only in memory, unless the identity is retired. It
+	// overwrites no file. FAILED_PRECONDITION: a file could not be written.
+	SaveKeys(context.Context, *SaveKeysRequest) (*Action, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error)
 	// TestWebhook sends a test message to the webhook, and a heartbeat to the heartbeat URL, from this gateway.
@@ -549,6 +566,9 @@ func (UnimplementedActionServiceServer) ExportIdentity(context.Context, *ExportI
 }
 func (UnimplementedActionServiceServer) CreateBackup(context.Context, *CreateBackupRequest) (*CreateBackupResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CreateBackup not implemented")
+}
+func (UnimplementedActionServiceServer) SaveKeys(context.Context, *SaveKeysRequest) (*Action, error) {
+	return nil, status.Error(codes.Unimplemented, "method SaveKeys not implemented")
 }
 func (UnimplementedActionServiceServer) SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetLogLevel not implemented")
@@ -994,6 +1014,24 @@ func _ActionService_CreateBackup_Handler(srv interface{}, ctx context.Context, d
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_SaveKeys_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SaveKeysRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).SaveKeys(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_SaveKeys_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).SaveKeys(ctx, req.(*SaveKeysRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_SetLogLevel_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SetLogLevelRequest)
 	if err := dec(in); err != nil {
@@ -1146,6 +1184,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CreateBackup",
 			Handler:    _ActionService_CreateBackup_Handler,
+		},
+		{
+			MethodName: "SaveKeys",
+			Handler:    _ActionService_SaveKeys_Handler,
 		},
 		{
 			MethodName: "SetLogLevel",

@@ -24,7 +24,7 @@ func New(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "identity", "manage identities, their keys and their PoST data",
 		"Commands use the API of a running node. Only for a stopped node do they use its files and its database.",
 		identityList(ui), identityInfo(ui), nodeapi.OfferToKubectl(identityCreate(ui)),
-		identityInitialize(ui), identityCheckData(ui),
+		identityInitialize(ui), identityCheckData(ui), identitySaveKeys(ui),
 		identitySchedule(ui), identityExport(ui), identityImport(ui), identityPack(ui), identityUnits(ui),
 		identityMove(ui), identityResume(ui), identityBackup(ui))
 }

@@ -41,33 +41,44 @@ func IsName(text string) bool {
 // directory is missing or empty, and with the other errors of this package for an
 // invalid key file.
 func Load(dir string) ([]Identity, error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("read identities: %w", err)
+	files, err := keyFileNames(dir)
+	if err != nil {
+		return nil, err
 	}
 	var found []Identity
 	names := map[wire.NodeID]string{}
-	for _, entry := range entries {
-		// Emacs and macOS put such files beside a key.
-		sidecar := strings.HasPrefix(entry.Name(), ".#") || strings.HasPrefix(entry.Name(), "._")
-		isKeyFile := !entry.IsDir() && filepath.Ext(entry.Name()) == extension
-		if sidecar || !isKeyFile {
-			continue
-		}
-		file, err := Read(dir, entry.Name())
+	for _, name := range files {
+		file, err := Read(dir, name)
 		if err != nil {
 			return nil, err
 		}
 		if other, ok := names[file.Key.NodeID()]; ok {
-			return nil, fmt.Errorf("%w: %s and %s", ErrDuplicate, other, entry.Name())
+			return nil, fmt.Errorf("%w: %s and %s", ErrDuplicate, other, name)
 		}
-		names[file.Key.NodeID()] = entry.Name()
+		names[file.Key.NodeID()] = name
 		found = append(found, file)
 	}
 	if len(found) == 0 {
 		return nil, ErrNoKeys
 	}
 	return found, nil
+}
+
+// keyFileNames lists the entries of dir that must be key files, in lexical order. A missing directory has none.
+func keyFileNames(dir string) (names []string, _ error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("read identities: %w", err)
+	}
+	for _, entry := range entries {
+		// Emacs and macOS put such files beside a key.
+		sidecar := strings.HasPrefix(entry.Name(), ".#") || strings.HasPrefix(entry.Name(), "._")
+		isKeyFile := !entry.IsDir() && filepath.Ext(entry.Name()) == extension
+		if isKeyFile && !sidecar {
+			names = append(names, entry.Name())
+		}
+	}
+	return names, nil
 }
 
 // Read reads one key file. It fails with fs.ErrNotExist if there is none.
@@ -91,11 +102,15 @@ func Read(dir, name string) (Identity, error) {
 	return Identity{Name: name, Key: key}, nil
 }
 
-// checkPrivate returns ErrExposed for a file that other users may read or change.
+// checkPrivate returns ErrExposed for a file that other users may read or change. It also refuses anything but a
+// regular file, because reading a pipe would block.
 func checkPrivate(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return fmt.Errorf("read identity: %w", err)
+	}
+	if !info.Mode().IsRegular() {
+		return fmt.Errorf("read identity: %s is not a regular file", path)
 	}
 	if mode := info.Mode().Perm(); hostos.Shared(mode) {
 		return fmt.Errorf("%w (mode %04o): chmod 600 %s", ErrExposed, mode, path)

@@ -30,6 +30,8 @@ var identitiesProblems = []*Problem{
 		Resolution: "Nothing, if you know the cause. Never restore both copies of the signing records: see " +
 			"`docs/concepts/signing.md`.",
 	},
+	KeyFileLost,
+	KeyFileInvalid,
 	KeyMissing,
 	IdleKeyMissing,
 	KeyNotCopied,
@@ -100,8 +102,7 @@ var (
 			"checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the " +
 			"identity, so it publishes none. `smeshery identity resume` does not change that.",
 		Diagnosis: "`smeshery identity list --state halted` names the epoch of the ATX; logs with `preserved`.",
-		Resolution: "Bring the ATX back: import the identity's go-spacemesh directory again with " +
-			"`--rename-keys`, connect to a peer that " +
+		Resolution: "Bring the ATX back: import the identity's go-spacemesh directory again, connect to a peer that " +
 			"has the ATX, or restore a database that has it and recover with `recovery.preserve-own-atx`. The " +
 			"identity then continues by itself. See `docs/concepts/signing.md`.",
 	}
@@ -112,6 +113,28 @@ var (
 		Meaning:    "The network has a proof that the identity signed twice, and ignores it for ever.",
 		Diagnosis:  "Logs `identity retired` and `smeshery identity list`; which other nodes have the keys.",
 		Resolution: "Replace the identity with a new one, and protect its key.",
+	}
+	KeyFileLost = &Problem{
+		Name: "KeyFileLost", Severity: Critical, Partial: true,
+		Check:   exceeds(metric("activation_key_files_lost"), 0),
+		Logs:    []string{"keys are only in memory"},
+		Summary: "{count} identities have no key file, so a restart would lose the key",
+		Meaning: "The file was deleted, replaced or damaged, or the node can no longer read it. The node still has " +
+			"the key in memory, and signs with it.",
+		Diagnosis: "The status and the log `keys are only in memory` name the files.",
+		Resolution: "Do not restart the node. Run `smeshery identity save-keys`, which writes the keys from memory " +
+			"into their directory. If you have removed a key on purpose, retire it with `smeshery identity export`.",
+	}
+	KeyFileInvalid = &Problem{
+		Name: "KeyFileInvalid", Severity: Critical, Partial: true,
+		Check:   exceeds(metric("activation_key_files_invalid"), 0),
+		Logs:    []string{"key directory is invalid"},
+		Summary: "The node would not start again with its directory of keys",
+		Meaning: "A file NAME.key is no key, cannot be read, is open to other users, or has the same key as another " +
+			"file. The node goes on working, but it starts only if all key files are valid.",
+		Diagnosis: "The status and the log `key directory is invalid` name the files and their faults.",
+		Resolution: "Run `smeshery identity save-keys`, which repairs the files of the keys that the node uses. " +
+			"Correct any other file that the error names, or move it out of the directory.",
 	}
 	KeyMissing = &Problem{
 		Name: "KeyMissing", For: 2 * time.Minute, Severity: Critical, Partial: true,
@@ -148,7 +171,8 @@ var (
 		Logs:    []string{"backup failed; retrying"},
 		Summary: "{count} identities have no recent backup",
 		Meaning: "PoST data is worthless without its key. A backup counts for three intervals after the node has " +
-			"written it and read it back. A test network without a destination for backups does not have this problem.",
+			"written it and read it back. Without a destination for backups, only standalone nodes, the public test " +
+			"network and networks of the preset `fastnet` with short epochs do not have this problem.",
 		Diagnosis: "The error in the status; logs `backup failed` of activation. The problem is a notice only if " +
 			"the last backup has succeeded.",
 		Resolution: "Run `smeshery identity backup create`, and remove the cause of its error. The node needs a " +

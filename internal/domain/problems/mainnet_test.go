@@ -39,6 +39,7 @@ var steady = strings.Join([]string{
 	`activation_signing_records_repaired_total{copy="file"} 0`, `activation_signatures_total{outcome="not_held"} 0`,
 	`activation_poet_failing_identities{poet="a",reason=""} 0`, `activation_poet_mismatch{poet="a",setting=""} 0`,
 	`activation_worker_refusals_total{worker="a"} 0`,
+	"activation_key_files_lost 0", "activation_key_files_invalid 0",
 	"activation_post_data_other_size 0", "activation_unknown_post_services 0",
 	`activation_post_service_proofs_total{outcome="done"} 7`, `activation_post_service_fallbacks_total{to="worker"} 0`,
 	// An identity of a farm waits for months for its turn at the GPUs.

@@ -124,6 +124,8 @@ var checks = [][4]string{
 	{`activation_poet_mismatch{poet="http://a",setting="cycle-gap"} %s`, "0", "1", "PoetMismatch"},
 	{`activation_poet_failing_identities{poet="http://a",reason="HTTP status 403"} %s`, "0", "2",
 		"PoetFailing: A PoET fails for 2 identities: http://a: HTTP status 403"},
+	{"activation_key_files_lost %s", "0", "1", "KeyFileLost: 1 identity has no key file"},
+	{"activation_key_files_invalid %s", "0", "1", "KeyFileInvalid"},
 	{"activation_post_data_other_size %s", "0", "1", "PostDataSizeDiffers"},
 	{`activation_tasks_total{kind="PostInit",event="%s"} 1`, "done", "lost", "TaskFailed: A task of kind PostInit"},
 	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "late", "TaskFailed"},

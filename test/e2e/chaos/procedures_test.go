@@ -23,6 +23,7 @@ type fault struct {
 // ordinaryFaults keep the keys with their signing records in place, so they must halt no identity.
 var ordinaryFaults = []fault{
 	{"crash", (*farm).crash},
+	{"delete a key file, and save the key", (*farm).deleteKeyFile},
 	{"back up", (*farm).backUp},
 	{"restore the database", func(f *farm) { f.restorePart("postgres") }},
 	{"lose the database", (*farm).loseDatabase},
@@ -58,6 +59,18 @@ func (f *farm) randomMoment() time.Duration { return time.Duration(f.rand.Int64N
 func (f *farm) crash() {
 	f.node.Kill()
 	f.node = nil
+}
+
+// deleteKeyFile follows docs/operations/identities.md.
+func (f *farm) deleteKeyFile() {
+	f.awaitActive() // the node has loaded the keys
+	files, err := keyfile.Load(filepath.Join(f.dir, keyfile.Dir))
+	require.NoError(f.t, err)
+	require.NoError(f.t, os.Remove(filepath.Join(f.dir, keyfile.Dir, files[f.rand.IntN(len(files))].Name)))
+	harness.Stdout(f.t, "identity", "save-keys", "--data-dir", f.dir)
+	saved, err := keyfile.Load(filepath.Join(f.dir, keyfile.Dir))
+	require.NoError(f.t, err)
+	require.Equal(f.t, files, saved)
 }
 
 func (f *farm) remove(parts ...string) {

@@ -103,7 +103,8 @@ func (h *Holder) sendKeys(ctx context.Context, self keyfile.Recipient) error {
 	return errors.Join(errs...)
 }
 
-// filesOf reads the key files that this replica has of some identities. A key whose file was removed is left out.
+// filesOf reads the key files that this replica has of some identities. A key whose file was removed or replaced is
+// left out.
 func (h *Holder) filesOf(ids []byte) (files []keyfile.Identity) {
 	for chunk := range slices.Chunk(ids, len(wire.NodeID{})) {
 		var id wire.NodeID
@@ -111,7 +112,7 @@ func (h *Holder) filesOf(ids []byte) (files []keyfile.Identity) {
 		if !h.HasKey(id) {
 			continue
 		}
-		if file, err := keyfile.Read(h.cfg.Identities, h.Name(id)); err == nil {
+		if file, err := keyfile.Read(h.cfg.Identities, h.Name(id)); err == nil && file.Key.NodeID() == id {
 			files = append(files, file)
 		}
 	}

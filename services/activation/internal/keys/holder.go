@@ -38,6 +38,7 @@ type Holder struct {
 	scheduler  Scheduler
 	member     *sharding.Member
 	reconciled reconciled
+	files      *fileWatch
 
 	moving sync.Mutex
 	shard  shard
@@ -46,7 +47,7 @@ type Holder struct {
 
 // NewHolder returns the Holder of a Keyring; it does no I/O.
 func NewHolder(k *Keyring, scheduler Scheduler) *Holder {
-	h := &Holder{Keyring: k, scheduler: scheduler}
+	h := &Holder{Keyring: k, scheduler: scheduler, files: newFileWatch(k.cfg.Identities, k.deps.Registry)}
 	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.HolderID(), func() time.Duration {
 		return k.cfg.Network.UntilGracefulShutdown(k.deps.Now())
 	})
@@ -85,6 +86,7 @@ func (h *Holder) Run(ctx context.Context) error {
 	group.Spawn(func() { h.runMerging(ctx) })
 	group.Go(func() error { return h.auditLeaseChanges(ctx) })
 	group.Go(func() error { return h.runCopying(ctx) })
+	group.Spawn(func() { h.runWatchingFiles(ctx) })
 	group.Spawn(func() { h.backups.Run(ctx) })
 	return group.Wait()
 }

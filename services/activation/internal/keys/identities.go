@@ -18,7 +18,8 @@ func (h *Holder) serveIdentities(ctx context.Context) error {
 	queue := bus.Queue{Length: 64}
 	_, e1 := bus.Serve(ctx, h.deps.Bus, contract.AddIdentity(h.cfg.Replica), queue, h.addIdentity)
 	_, e2 := bus.Serve(ctx, h.deps.Bus, contract.ExportIdentity(h.cfg.Replica), queue, h.exportIdentity)
-	return errors.Join(e1, e2)
+	_, e3 := bus.Serve(ctx, h.deps.Bus, contract.SaveKeys(h.cfg.Replica), queue, h.saveKeys)
+	return errors.Join(e1, e2, e3)
 }
 
 // addIdentity loads a key file, and creates it before if requested.
@@ -67,6 +68,10 @@ func (h *Holder) createKey(ctx context.Context, name string) error {
 	}
 	if slices.ContainsFunc(found, func(f keyfile.Identity) bool { return f.Name == name }) {
 		return errors.New("that key file exists already") // the guard must not record a key that is never stored
+	}
+	if h.hasName(name) {
+		return errors.New(`that name belongs to a key whose file was removed; use another name, ` +
+			`or run "smeshery identity save-keys"`)
 	}
 	var seed [32]byte
 	if _, err := rand.Read(seed[:]); err != nil {

@@ -127,6 +127,9 @@ func (g *Guard) HasKey(id wire.NodeID) bool {
 	return ok
 }
 
+// Key returns a key that the guard has, so that its file can be written again. Never sign with it.
+func (g *Guard) Key(id wire.NodeID) signing.Key { return (*g.keys.Load())[id] }
+
 // All returns the identities whose keys the guard has, in no order.
 func (g *Guard) All() []wire.NodeID { return slices.Collect(maps.Keys(*g.keys.Load())) }
 

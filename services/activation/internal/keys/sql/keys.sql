@@ -27,3 +27,6 @@ UPDATE key_requests SET sealed = $2 WHERE recipient = $1
 
 -- name: key_file
 SELECT coalesce((SELECT key_file FROM identity_options WHERE node_id = $1), '')
+
+-- name: retired
+SELECT node_id FROM signing_records WHERE node_id = ANY ($1::bytea[]) AND state = 'retired'

@@ -1,0 +1,73 @@
+package activation
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// keyFileProblems returns the count of each problem of the key directory that the process finds in its metrics.
+func (w *world) keyFileProblems(t *testing.T) (lost, invalid float64) {
+	families, err := w.registry.Gather()
+	require.NoError(t, err)
+	for _, found := range problems.NewSampler().Find(w.clock.Now(), families) {
+		switch found.Problem {
+		case problems.KeyFileLost:
+			lost = found.Value
+		case problems.KeyFileInvalid:
+			invalid = found.Value
+		}
+	}
+	return lost, invalid
+}
+
+func TestKeyFiles_AreWatchedAndSavedFromMemory(t *testing.T) {
+	dir, keys := identities(t, 4)
+	d := newDatabase(t)
+	w := start(t, network.Fastnet(), func(s *setup) {
+		s.use(d)
+		s.config.Identities = dir
+		s.config.InitKeys = noInitKeys
+	})
+	before, err := keyfile.Load(dir)
+	require.NoError(t, err)
+	gateway := connect(t, w.server, contract.APIService)
+	_, err = bus.Request(t.Context(), gateway, contract.ExportIdentity(w.cfg.Replica),
+		contract.ExportIdentityRequest{Node: keys[3].NodeID()})
+	require.NoError(t, err)
+	awaitProblems := func(wantLost, wantInvalid float64) {
+		d.clock.ElapseUntil(t, renewal, func() bool {
+			lost, invalid := w.keyFileProblems(t)
+			return lost == wantLost && invalid == wantInvalid
+		})
+	}
+
+	require.NoError(t, os.Remove(filepath.Join(dir, "a.key")))
+	require.NoError(t, os.Truncate(filepath.Join(dir, "b.key"), 0))
+	require.NoError(t, os.Remove(filepath.Join(dir, "d.key"))) // it is retired
+	stray := filepath.Join(dir, "notes.key")
+	require.NoError(t, os.WriteFile(stray, []byte("no key"), 0o600))
+	awaitProblems(2, 2)
+
+	_, err = bus.Request(t.Context(), gateway, contract.SaveKeys(w.cfg.Replica), contract.None{})
+	require.NoError(t, err)
+	awaitProblems(0, 1)
+	require.NoError(t, os.Remove(stray))
+	awaitProblems(0, 0)
+	after, err := keyfile.Load(dir)
+	require.NoError(t, err)
+	require.Equal(t, before[:3], after)
+
+	require.NoError(t, os.Remove(filepath.Join(dir, "a.key")))
+	_, err = bus.Request(t.Context(), gateway, contract.AddIdentity(w.cfg.Replica),
+		contract.AddIdentityRequest{Name: "a.key", Create: true})
+	require.ErrorContains(t, err, "save-keys", "a new key must not take the name")
+}
