@@ -88,8 +88,8 @@ func TestRun_RefusesKeysOfGoSpacemesh(t *testing.T) {
 	for _, dir := range []string{old, filepath.Join(old, "new", "node"), linkedDir, linkedKey} {
 		command := commandsOf(t, "--data-dir", dir)
 		for _, args := range [][]string{{"run"}, {"standalone"}, target} {
-			require.Contains(t, command(exitError, args...),
-				"smeshery identity import "+old+" --data-dir "+old+"-smeshery --preset=testnet\n")
+			require.Contains(t, strings.ReplaceAll(command(exitError, args...), "\n", " "),
+				"smeshery identity import "+old+" --data-dir "+old+"-smeshery --preset=testnet ")
 		}
 		for _, args := range [][]string{{"node", "migrate"}, {"identity", "create"}, {"identity", "import", old}} {
 			require.Contains(t, command(exitError, args...), old+" is the data directory of a go-spacemesh node")
