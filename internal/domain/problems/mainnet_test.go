@@ -48,6 +48,7 @@ var steady = strings.Join([]string{
 	`consensus_attacks_total{attack="a",smesher="b"} 0`, "poet_newcomer_extra_bits 1", "gossip_bus_denied_total 0",
 	`post_worker_disk_slow_seconds{disk="a:d1"} 8`,
 	"post_worker_gpu_waiting_seconds 0", `post_worker_gpu_worker_dropped{worker="a",reason="failed"} 0`,
+	"post_worker_provider_unavailable 0",
 	`poet_request_seconds_count{operation="submit",status="200"} 1920`,
 	`bootstrap_overdue_seconds{document="beacon"} 0`, `bootstrap_published_total{document="beacon",reason="planned"} 1`,
 	`bootstrap_requests_total{document="none",status="404"} 9`,

@@ -134,6 +134,7 @@ var checks = [][4]string{
 	{`activation_post_service_fallbacks_total{to="worker"} %s`, "0", "1", "PostServiceFailing"},
 	{`post_worker_disk_slow_seconds{disk="a:d1"} %s`, "30", "60", "DiskCrawling: The disk a:d1 needs seconds"},
 	{"post_worker_gpu_waiting_seconds %s", "20", "600", "GPUWorkerUnavailable: New PoST data has waited 10m0s"},
+	{"post_worker_provider_unavailable %s", "0", "1", "GPUUnavailable: The GPU of --smeshing-opts-provider"},
 	{`post_worker_gpu_worker_dropped{worker="10.0.0.7:9096",reason="stalled"} %s`, "0", "1",
 		"GPUWorkerUnavailable: The GPU worker 10.0.0.7:9096 was dropped"},
 	{`post_worker_gpu_worker_dropped{worker="10.0.0.7:9096",reason="unreachable"} %s`, "0", "1",
