@@ -122,7 +122,7 @@ func account(n byte) string {
 func upgradeRefusedWorker(t *testing.T, node, worker *harness.Node) {
 	require.Eventually(t, func() bool {
 		listed, _ := harness.CLI{T: t, DataDir: node.Dir}.Try("worker", "list")
-		isTold := strings.Contains(worker.Logged(), "run the same release of Smeshery")
+		isTold := strings.Contains(worker.Output(), "run the same release of Smeshery")
 		return isTold && strings.Contains(listed, "it runs another release")
 	}, time.Minute, 500*time.Millisecond)
 	worker.Interrupt()
