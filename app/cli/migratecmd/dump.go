@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/database"
 	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )
 
@@ -31,8 +32,8 @@ func (f *flags) restoreDump(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer stop()
-	// This creates the roles, which a dump lacks.
-	if err := migrateWhenStopped(ctx, out, url, node.Schemas()); err != nil {
+	// The dump may be of an earlier release, so the migration comes afterwards.
+	if err := store.CreateRoles(ctx, url, node.Schemas()...); err != nil {
 		return err
 	}
 	if err := postgres.RestoreDump(ctx, dir, url, f.dump); err != nil {

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -19,6 +20,21 @@ var namePattern = regexp.MustCompile(`^[a-z][a-z0-9_]{0,40}$`)
 
 // validName reports whether a schema name needs no quoting.
 func validName(s string) bool { return namePattern.MatchString(s) }
+
+// CreateRoles creates the roles of some schemas, which a dump lacks, and no table.
+func CreateRoles(ctx context.Context, url string, schemas ...Schema) error {
+	conn, err := Connect(ctx, url)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
+	for _, s := range schemas {
+		if err := migrateRoles(ctx, conn, s); err != nil {
+			return fmt.Errorf("roles of schema %s: %w", s.Name, err)
+		}
+	}
+	return nil
+}
 
 // migrateRoles creates the roles of a schema. Roles are shared by all databases of a server, so
 // that concurrent migrations may create the same ones: it ignores existing roles, and retries
