@@ -19,8 +19,8 @@ var (
 const notNetworkAdvice = `If the file is from somebody else, ask for one without these settings. If you have written
 them, move them to a file of their own, and give that to --config`
 
-const combinedAdvice = `A network's file comes from its founders, who could take your keys with such settings. If you have
-not written them yourself, do not use this file. Otherwise split it:
+const combinedAdvice = `A network's file comes from its founders, who could take your keys with such settings.
+If you have not written them yourself, do not use this file. Otherwise split it:
 
   1. Move %s to a file of your own, such as node.json.
   2. Run the command with --network %s --config node.json instead of --config %[2]s`
@@ -96,12 +96,11 @@ func (c *Config) sensitiveSettings() (paths []string) {
 // setting is sensitive until it is listed here.
 var harmless = []string{
 	"allow-system-disk", "api-", "backup-interval", "bootstrap-bandwidth", "bootstrap-listener", "bootstrap-mirrors",
-	"connections", "copy-", "disk",
-	"gpu-workers", "identities", "lease-ttl", "log-level", "metrics-listener", "name", "nats-replicas",
-	"poet-certifier-url", "poet-listener", "poet-max-members", "poet-pow-difficulty", "poet-registrations",
-	"poet-rpc-listener", "poet-schedule", "post-check-interval", "post-init-keys", "remote-k2pow", "request-timeout",
-	"retain-epochs", "rule-versions", "serve-bandwidth", "targets", "trusted-layer", "webhook-heartbeat",
-	"worker-",
+	"connections", "copy-", "disk", "gpu-workers", "identities", "lease-ttl", "log-level", "metrics-listener", "name",
+	"nats-replicas", "poet-certifier-url", "poet-listener", "poet-max-members", "poet-pow-difficulty",
+	"poet-registrations", "poet-rpc-listener", "poet-schedule", "post-check-interval", "post-init-keys", "remote-k2pow",
+	"request-timeout", "retain-epochs", "rule-versions", "serve-bandwidth", "targets", "trusted-layer",
+	"webhook-heartbeat", "worker-",
 }
 
 // isSensitive judges a value that is not the default.

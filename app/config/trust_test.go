@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	demoGenesis = `"preset": "fastnet", "genesis": {"genesis-time": "2030-01-01T00:00:00Z", "genesis-extra-data": "demo"}`
+	demoGenesis = `"preset": "fastnet",
+		"genesis": {"genesis-time": "2030-01-01T00:00:00Z", "genesis-extra-data": "demo"}`
 	demoAddress = "stest1qqqqqqxq3nddx2xwn4xv3g2d528y47386lpjd8qk344s7"
 )
 

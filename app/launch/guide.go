@@ -113,7 +113,7 @@ func (n *Network) Guide(dir string) string {
 	g := &guide{Network: n, from: dir}
 	fmt.Fprintf(g, "Publish %s. The directory %s is private: back it up, and keep it from other members.\n\n",
 		g.in(ConfigFile), g.in(KeysDir))
-	g.step("In the commands below, ADDRESS receives the rewards. If you have none, create a wallet and show its address:",
+	g.step("Below, ADDRESS receives the rewards. If you have none, create a wallet and show its address:",
 		"smeshery wallet create --file wallet.json\n    smeshery wallet address --file wallet.json --hrp "+n.Params.HRP)
 	if len(n.vaults) > 0 {
 		fmt.Fprintf(g, "Give %s to the owners of the vaults. They cannot spend the coins without it.\n\n",

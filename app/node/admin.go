@@ -44,7 +44,9 @@ func (n *Node) serveAdmin(ctx, running context.Context, metrics prometheus.Gathe
 		if err != nil {
 			return fmt.Errorf("--pprof-listener: %w", err)
 		}
-		n.spawn(func() { n.supervisor.SuperviseListener(running, "profile server", l, listen, telemetry.ServeProfiles) })
+		n.spawn(func() {
+			n.supervisor.SuperviseListener(running, "profile server", l, listen, telemetry.ServeProfiles)
+		})
 	}
 	if cfg.listener == "" {
 		return nil

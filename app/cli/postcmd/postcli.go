@@ -53,6 +53,9 @@ func postcli(ui *terminal.UI, runLine Runner) *cobra.Command {
 	})
 }
 
+// rangeFlags select some files of PoST data.
+const rangeFlags = "dir network preset scrypt-n from-file to-file"
+
 // postcliActions are postcli's flags that select something else than initializing, the harmless ones first.
 var postcliActions = []struct {
 	flag, usage string
@@ -62,8 +65,8 @@ var postcliActions = []struct {
 	{flag: "printProviders", usage: "list the devices, as post providers", command: "providers", passed: "json"},
 	{flag: "printNumFiles", usage: "print the number of label files"},
 	{flag: "printConfig", usage: "print the parameters"},
-	{"verify", "verify the data, as post verify", "verify", "dir network preset scrypt-n from-file to-file percent json"},
-	{"searchForNonce", "find a lost VRF nonce, as post nonce", "nonce", "dir network preset scrypt-n from-file to-file"},
+	{"verify", "verify the data, as post verify", "verify", rangeFlags + " percent json"},
+	{"searchForNonce", "find a lost VRF nonce, as post nonce", "nonce", rangeFlags},
 	{"reset", "delete labels and metadata, as post reset", "reset", "dir yes"},
 }
 

@@ -35,7 +35,8 @@ func Open(ctx context.Context, path string, params *network.Params) (history.Sou
 	}
 	if params == nil {
 		return nil, &history.Error{
-			Path: path, Err: errors.New("unknown network: a database does not name it; use --network, --preset or --config"),
+			Path: path,
+			Err:  errors.New("unknown network: a database does not name it; use --network, --preset or --config"),
 		}
 	}
 	d, err := openDatabase(ctx, path, *params)

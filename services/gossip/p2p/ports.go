@@ -11,7 +11,7 @@ import (
 )
 
 // checkPortsFree refuses an address at which another process listens. libp2p would share a TCP port with it through
-// SO_REUSEPORT, so that each gets some of the other's peers. It would also skip a UDP port as long as any address works.
+// SO_REUSEPORT, so that each gets some of the other's peers. It would also skip a UDP port if another address works.
 func checkPortsFree(addresses []multiaddr.Multiaddr) error {
 	for _, address := range addresses {
 		socket, err := bindExclusively(address)
