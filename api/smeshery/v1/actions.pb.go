@@ -227,6 +227,128 @@ func (x *Action) GetCreated() []string {
 	return nil
 }
 
+type ConfirmDepartureRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The wait that is confirmed: since_layer of a dry run, or of Status.silent_weight.
+	SinceLayer    uint32 `protobuf:"varint,1,opt,name=since_layer,json=sinceLayer,proto3" json:"since_layer,omitempty"`
+	DryRun        bool   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfirmDepartureRequest) Reset() {
+	*x = ConfirmDepartureRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfirmDepartureRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfirmDepartureRequest) ProtoMessage() {}
+
+func (x *ConfirmDepartureRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfirmDepartureRequest.ProtoReflect.Descriptor instead.
+func (*ConfirmDepartureRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *ConfirmDepartureRequest) GetSinceLayer() uint32 {
+	if x != nil {
+		return x.SinceLayer
+	}
+	return 0
+}
+
+func (x *ConfirmDepartureRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+// The first three fields are as in Change.
+type ConfirmDepartureResponse struct {
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Action            *Action                `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
+	Effects           []string               `protobuf:"bytes,2,rep,name=effects,proto3" json:"effects,omitempty"`
+	NeedsConfirmation bool                   `protobuf:"varint,3,opt,name=needs_confirmation,json=needsConfirmation,proto3" json:"needs_confirmation,omitempty"`
+	SinceLayer        uint32                 `protobuf:"varint,4,opt,name=since_layer,json=sinceLayer,proto3" json:"since_layer,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *ConfirmDepartureResponse) Reset() {
+	*x = ConfirmDepartureResponse{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfirmDepartureResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfirmDepartureResponse) ProtoMessage() {}
+
+func (x *ConfirmDepartureResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfirmDepartureResponse.ProtoReflect.Descriptor instead.
+func (*ConfirmDepartureResponse) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *ConfirmDepartureResponse) GetAction() *Action {
+	if x != nil {
+		return x.Action
+	}
+	return nil
+}
+
+func (x *ConfirmDepartureResponse) GetEffects() []string {
+	if x != nil {
+		return x.Effects
+	}
+	return nil
+}
+
+func (x *ConfirmDepartureResponse) GetNeedsConfirmation() bool {
+	if x != nil {
+		return x.NeedsConfirmation
+	}
+	return false
+}
+
+func (x *ConfirmDepartureResponse) GetSinceLayer() uint32 {
+	if x != nil {
+		return x.SinceLayer
+	}
+	return 0
+}
+
 type CreateBackupRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -235,7 +357,7 @@ type CreateBackupRequest struct {
 
 func (x *CreateBackupRequest) Reset() {
 	*x = CreateBackupRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -247,7 +369,7 @@ func (x *CreateBackupRequest) String() string {
 func (*CreateBackupRequest) ProtoMessage() {}
 
 func (x *CreateBackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -260,7 +382,7 @@ func (x *CreateBackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateBackupRequest.ProtoReflect.Descriptor instead.
 func (*CreateBackupRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{1}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
 }
 
 type CreateBackupResponse struct {
@@ -276,7 +398,7 @@ type CreateBackupResponse struct {
 
 func (x *CreateBackupResponse) Reset() {
 	*x = CreateBackupResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -288,7 +410,7 @@ func (x *CreateBackupResponse) String() string {
 func (*CreateBackupResponse) ProtoMessage() {}
 
 func (x *CreateBackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -301,7 +423,7 @@ func (x *CreateBackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateBackupResponse.ProtoReflect.Descriptor instead.
 func (*CreateBackupResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{2}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *CreateBackupResponse) GetAction() *Action {
@@ -333,7 +455,7 @@ type SaveKeysRequest struct {
 
 func (x *SaveKeysRequest) Reset() {
 	*x = SaveKeysRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -345,7 +467,7 @@ func (x *SaveKeysRequest) String() string {
 func (*SaveKeysRequest) ProtoMessage() {}
 
 func (x *SaveKeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -358,7 +480,7 @@ func (x *SaveKeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveKeysRequest.ProtoReflect.Descriptor instead.
 func (*SaveKeysRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
 }
 
 type StartSmeshingRequest struct {
@@ -369,7 +491,7 @@ type StartSmeshingRequest struct {
 
 func (x *StartSmeshingRequest) Reset() {
 	*x = StartSmeshingRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -381,7 +503,7 @@ func (x *StartSmeshingRequest) String() string {
 func (*StartSmeshingRequest) ProtoMessage() {}
 
 func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -394,7 +516,7 @@ func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StartSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
 }
 
 type StopSmeshingRequest struct {
@@ -405,7 +527,7 @@ type StopSmeshingRequest struct {
 
 func (x *StopSmeshingRequest) Reset() {
 	*x = StopSmeshingRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -417,7 +539,7 @@ func (x *StopSmeshingRequest) String() string {
 func (*StopSmeshingRequest) ProtoMessage() {}
 
 func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -430,7 +552,7 @@ func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StopSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
 }
 
 type AddIdentitiesRequest struct {
@@ -455,7 +577,7 @@ type AddIdentitiesRequest struct {
 
 func (x *AddIdentitiesRequest) Reset() {
 	*x = AddIdentitiesRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -467,7 +589,7 @@ func (x *AddIdentitiesRequest) String() string {
 func (*AddIdentitiesRequest) ProtoMessage() {}
 
 func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -480,7 +602,7 @@ func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*AddIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AddIdentitiesRequest) GetCount() uint32 {
@@ -544,7 +666,7 @@ type SetCoinbaseRequest struct {
 
 func (x *SetCoinbaseRequest) Reset() {
 	*x = SetCoinbaseRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -556,7 +678,7 @@ func (x *SetCoinbaseRequest) String() string {
 func (*SetCoinbaseRequest) ProtoMessage() {}
 
 func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -569,7 +691,7 @@ func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCoinbaseRequest.ProtoReflect.Descriptor instead.
 func (*SetCoinbaseRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *SetCoinbaseRequest) GetCoinbase() string {
@@ -602,7 +724,7 @@ type SetScheduleRequest struct {
 
 func (x *SetScheduleRequest) Reset() {
 	*x = SetScheduleRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -614,7 +736,7 @@ func (x *SetScheduleRequest) String() string {
 func (*SetScheduleRequest) ProtoMessage() {}
 
 func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -627,7 +749,7 @@ func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleRequest.ProtoReflect.Descriptor instead.
 func (*SetScheduleRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SetScheduleRequest) GetIdentities() []string {
@@ -673,7 +795,7 @@ type SetScheduleResponse struct {
 
 func (x *SetScheduleResponse) Reset() {
 	*x = SetScheduleResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -685,7 +807,7 @@ func (x *SetScheduleResponse) String() string {
 func (*SetScheduleResponse) ProtoMessage() {}
 
 func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -698,7 +820,7 @@ func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleResponse.ProtoReflect.Descriptor instead.
 func (*SetScheduleResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SetScheduleResponse) GetAction() *Action {
@@ -739,7 +861,7 @@ type ScheduleChange struct {
 
 func (x *ScheduleChange) Reset() {
 	*x = ScheduleChange{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -751,7 +873,7 @@ func (x *ScheduleChange) String() string {
 func (*ScheduleChange) ProtoMessage() {}
 
 func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -764,7 +886,7 @@ func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduleChange.ProtoReflect.Descriptor instead.
 func (*ScheduleChange) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ScheduleChange) GetFrom() string {
@@ -821,7 +943,7 @@ type InitializeDataRequest struct {
 
 func (x *InitializeDataRequest) Reset() {
 	*x = InitializeDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -833,7 +955,7 @@ func (x *InitializeDataRequest) String() string {
 func (*InitializeDataRequest) ProtoMessage() {}
 
 func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -846,7 +968,7 @@ func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InitializeDataRequest.ProtoReflect.Descriptor instead.
 func (*InitializeDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *InitializeDataRequest) GetIdentity() string {
@@ -878,7 +1000,7 @@ type CheckDataRequest struct {
 
 func (x *CheckDataRequest) Reset() {
 	*x = CheckDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -890,7 +1012,7 @@ func (x *CheckDataRequest) String() string {
 func (*CheckDataRequest) ProtoMessage() {}
 
 func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -903,7 +1025,7 @@ func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckDataRequest.ProtoReflect.Descriptor instead.
 func (*CheckDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *CheckDataRequest) GetIdentity() string {
@@ -952,7 +1074,7 @@ type SetUnitsRequest struct {
 
 func (x *SetUnitsRequest) Reset() {
 	*x = SetUnitsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -964,7 +1086,7 @@ func (x *SetUnitsRequest) String() string {
 func (*SetUnitsRequest) ProtoMessage() {}
 
 func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -977,7 +1099,7 @@ func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsRequest.ProtoReflect.Descriptor instead.
 func (*SetUnitsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *SetUnitsRequest) GetIdentities() []string {
@@ -1026,7 +1148,7 @@ type SetUnitsResponse struct {
 
 func (x *SetUnitsResponse) Reset() {
 	*x = SetUnitsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1038,7 +1160,7 @@ func (x *SetUnitsResponse) String() string {
 func (*SetUnitsResponse) ProtoMessage() {}
 
 func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1051,7 +1173,7 @@ func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsResponse.ProtoReflect.Descriptor instead.
 func (*SetUnitsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SetUnitsResponse) GetAction() *Action {
@@ -1089,7 +1211,7 @@ type SizeChange struct {
 
 func (x *SizeChange) Reset() {
 	*x = SizeChange{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1101,7 +1223,7 @@ func (x *SizeChange) String() string {
 func (*SizeChange) ProtoMessage() {}
 
 func (x *SizeChange) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1114,7 +1236,7 @@ func (x *SizeChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SizeChange.ProtoReflect.Descriptor instead.
 func (*SizeChange) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SizeChange) GetIdentity() string {
@@ -1194,7 +1316,7 @@ type DrainDiskRequest struct {
 
 func (x *DrainDiskRequest) Reset() {
 	*x = DrainDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1206,7 +1328,7 @@ func (x *DrainDiskRequest) String() string {
 func (*DrainDiskRequest) ProtoMessage() {}
 
 func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1219,7 +1341,7 @@ func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskRequest.ProtoReflect.Descriptor instead.
 func (*DrainDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *DrainDiskRequest) GetDisk() string {
@@ -1312,7 +1434,7 @@ type DrainDiskResponse struct {
 
 func (x *DrainDiskResponse) Reset() {
 	*x = DrainDiskResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1324,7 +1446,7 @@ func (x *DrainDiskResponse) String() string {
 func (*DrainDiskResponse) ProtoMessage() {}
 
 func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1337,7 +1459,7 @@ func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskResponse.ProtoReflect.Descriptor instead.
 func (*DrainDiskResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DrainDiskResponse) GetAction() *Action {
@@ -1419,7 +1541,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1431,7 +1553,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1444,7 +1566,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Change) GetAction() *Action {
@@ -1514,7 +1636,7 @@ type MoveIdentitiesRequest struct {
 
 func (x *MoveIdentitiesRequest) Reset() {
 	*x = MoveIdentitiesRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1526,7 +1648,7 @@ func (x *MoveIdentitiesRequest) String() string {
 func (*MoveIdentitiesRequest) ProtoMessage() {}
 
 func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1539,7 +1661,7 @@ func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*MoveIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *MoveIdentitiesRequest) GetIdentities() []string {
@@ -1602,7 +1724,7 @@ type AddDiskRequest struct {
 
 func (x *AddDiskRequest) Reset() {
 	*x = AddDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1614,7 +1736,7 @@ func (x *AddDiskRequest) String() string {
 func (*AddDiskRequest) ProtoMessage() {}
 
 func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1627,7 +1749,7 @@ func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDiskRequest.ProtoReflect.Descriptor instead.
 func (*AddDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *AddDiskRequest) GetDisk() string {
@@ -1663,7 +1785,7 @@ type FillDiskRequest struct {
 
 func (x *FillDiskRequest) Reset() {
 	*x = FillDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1675,7 +1797,7 @@ func (x *FillDiskRequest) String() string {
 func (*FillDiskRequest) ProtoMessage() {}
 
 func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1688,7 +1810,7 @@ func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FillDiskRequest.ProtoReflect.Descriptor instead.
 func (*FillDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *FillDiskRequest) GetDisk() string {
@@ -1754,7 +1876,7 @@ type ReplaceDiskRequest struct {
 
 func (x *ReplaceDiskRequest) Reset() {
 	*x = ReplaceDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1766,7 +1888,7 @@ func (x *ReplaceDiskRequest) String() string {
 func (*ReplaceDiskRequest) ProtoMessage() {}
 
 func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1779,7 +1901,7 @@ func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplaceDiskRequest.ProtoReflect.Descriptor instead.
 func (*ReplaceDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ReplaceDiskRequest) GetDisk() string {
@@ -1834,7 +1956,7 @@ type PruneDataRequest struct {
 
 func (x *PruneDataRequest) Reset() {
 	*x = PruneDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1846,7 +1968,7 @@ func (x *PruneDataRequest) String() string {
 func (*PruneDataRequest) ProtoMessage() {}
 
 func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1859,7 +1981,7 @@ func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneDataRequest.ProtoReflect.Descriptor instead.
 func (*PruneDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *PruneDataRequest) GetDisk() string {
@@ -1908,7 +2030,7 @@ type ForgetDiskRequest struct {
 
 func (x *ForgetDiskRequest) Reset() {
 	*x = ForgetDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1920,7 +2042,7 @@ func (x *ForgetDiskRequest) String() string {
 func (*ForgetDiskRequest) ProtoMessage() {}
 
 func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1933,7 +2055,7 @@ func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDiskRequest.ProtoReflect.Descriptor instead.
 func (*ForgetDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ForgetDiskRequest) GetDisk() string {
@@ -1962,7 +2084,7 @@ type InviteWorkerRequest struct {
 
 func (x *InviteWorkerRequest) Reset() {
 	*x = InviteWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1974,7 +2096,7 @@ func (x *InviteWorkerRequest) String() string {
 func (*InviteWorkerRequest) ProtoMessage() {}
 
 func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1987,7 +2109,7 @@ func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteWorkerRequest.ProtoReflect.Descriptor instead.
 func (*InviteWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *InviteWorkerRequest) GetName() string {
@@ -2014,7 +2136,7 @@ type AdmitWorkerRequest struct {
 
 func (x *AdmitWorkerRequest) Reset() {
 	*x = AdmitWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2026,7 +2148,7 @@ func (x *AdmitWorkerRequest) String() string {
 func (*AdmitWorkerRequest) ProtoMessage() {}
 
 func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2039,7 +2161,7 @@ func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitWorkerRequest.ProtoReflect.Descriptor instead.
 func (*AdmitWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *AdmitWorkerRequest) GetName() string {
@@ -2066,7 +2188,7 @@ type RevokeWorkerRequest struct {
 
 func (x *RevokeWorkerRequest) Reset() {
 	*x = RevokeWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2078,7 +2200,7 @@ func (x *RevokeWorkerRequest) String() string {
 func (*RevokeWorkerRequest) ProtoMessage() {}
 
 func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2091,7 +2213,7 @@ func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeWorkerRequest.ProtoReflect.Descriptor instead.
 func (*RevokeWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RevokeWorkerRequest) GetName() string {
@@ -2116,7 +2238,7 @@ type ListWorkersRequest struct {
 
 func (x *ListWorkersRequest) Reset() {
 	*x = ListWorkersRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2128,7 +2250,7 @@ func (x *ListWorkersRequest) String() string {
 func (*ListWorkersRequest) ProtoMessage() {}
 
 func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2141,7 +2263,7 @@ func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersRequest.ProtoReflect.Descriptor instead.
 func (*ListWorkersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
 }
 
 type ListWorkersResponse struct {
@@ -2158,7 +2280,7 @@ type ListWorkersResponse struct {
 
 func (x *ListWorkersResponse) Reset() {
 	*x = ListWorkersResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2170,7 +2292,7 @@ func (x *ListWorkersResponse) String() string {
 func (*ListWorkersResponse) ProtoMessage() {}
 
 func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2183,7 +2305,7 @@ func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersResponse.ProtoReflect.Descriptor instead.
 func (*ListWorkersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ListWorkersResponse) GetWorkers() []*StorageWorker {
@@ -2224,7 +2346,7 @@ type Enrollment struct {
 
 func (x *Enrollment) Reset() {
 	*x = Enrollment{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2236,7 +2358,7 @@ func (x *Enrollment) String() string {
 func (*Enrollment) ProtoMessage() {}
 
 func (x *Enrollment) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2249,7 +2371,7 @@ func (x *Enrollment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enrollment.ProtoReflect.Descriptor instead.
 func (*Enrollment) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Enrollment) GetName() string {
@@ -2302,7 +2424,7 @@ type ImportKeyRequest struct {
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2314,7 +2436,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2327,7 +2449,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -2374,7 +2496,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2386,7 +2508,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2399,7 +2521,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -2444,7 +2566,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2456,7 +2578,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2469,7 +2591,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -2504,7 +2626,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2516,7 +2638,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2529,7 +2651,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -2558,7 +2680,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2570,7 +2692,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2583,7 +2705,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -2610,7 +2732,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2622,7 +2744,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2635,7 +2757,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -2655,7 +2777,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2667,7 +2789,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2680,7 +2802,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -2702,7 +2824,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2714,7 +2836,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2727,7 +2849,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -2752,7 +2874,7 @@ type TestWebhookRequest struct {
 
 func (x *TestWebhookRequest) Reset() {
 	*x = TestWebhookRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2764,7 +2886,7 @@ func (x *TestWebhookRequest) String() string {
 func (*TestWebhookRequest) ProtoMessage() {}
 
 func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2777,7 +2899,7 @@ func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
 func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{41}
 }
 
 type ListActionsRequest struct {
@@ -2790,7 +2912,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2802,7 +2924,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2815,7 +2937,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -2835,7 +2957,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2847,7 +2969,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2860,7 +2982,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{41}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -2882,7 +3004,17 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vdescription\x18\x04 \x01(\tR\vdescription\x12\x14\n" +
 	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x14\n" +
 	"\x05error\x18\x06 \x01(\tR\x05error\x12\x18\n" +
-	"\acreated\x18\a \x03(\tR\acreated\"\x15\n" +
+	"\acreated\x18\a \x03(\tR\acreated\"S\n" +
+	"\x17ConfirmDepartureRequest\x12\x1f\n" +
+	"\vsince_layer\x18\x01 \x01(\rR\n" +
+	"sinceLayer\x12\x17\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\xb1\x01\n" +
+	"\x18ConfirmDepartureResponse\x12+\n" +
+	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
+	"\aeffects\x18\x02 \x03(\tR\aeffects\x12-\n" +
+	"\x12needs_confirmation\x18\x03 \x01(\bR\x11needsConfirmation\x12\x1f\n" +
+	"\vsince_layer\x18\x04 \x01(\rR\n" +
+	"sinceLayer\"\x15\n" +
 	"\x13CreateBackupRequest\"q\n" +
 	"\x14CreateBackupResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
@@ -3084,7 +3216,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x17WORKER_ROLE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13WORKER_ROLE_STORAGE\x10\x01\x12\x13\n" +
 	"\x0fWORKER_ROLE_GPU\x10\x02\x12\x15\n" +
-	"\x11WORKER_ROLE_K2POW\x10\x032\xc7\x0f\n" +
+	"\x11WORKER_ROLE_K2POW\x10\x032\xa8\x10\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -3110,7 +3242,8 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
 	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12S\n" +
 	"\fCreateBackup\x12 .smeshery.v1.CreateBackupRequest\x1a!.smeshery.v1.CreateBackupResponse\x12=\n" +
-	"\bSaveKeys\x12\x1c.smeshery.v1.SaveKeysRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
+	"\bSaveKeys\x12\x1c.smeshery.v1.SaveKeysRequest\x1a\x13.smeshery.v1.Action\x12_\n" +
+	"\x10ConfirmDeparture\x12$.smeshery.v1.ConfirmDepartureRequest\x1a%.smeshery.v1.ConfirmDepartureResponse\x12C\n" +
 	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
 	"\vTestWebhook\x12\x1f.smeshery.v1.TestWebhookRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
 	"\vListActions\x12\x1f.smeshery.v1.ListActionsRequest\x1a .smeshery.v1.ListActionsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
@@ -3128,136 +3261,141 @@ func file_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
+var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_smeshery_v1_actions_proto_goTypes = []any{
-	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
-	(WorkerRole)(0),                // 1: smeshery.v1.WorkerRole
-	(*Action)(nil),                 // 2: smeshery.v1.Action
-	(*CreateBackupRequest)(nil),    // 3: smeshery.v1.CreateBackupRequest
-	(*CreateBackupResponse)(nil),   // 4: smeshery.v1.CreateBackupResponse
-	(*SaveKeysRequest)(nil),        // 5: smeshery.v1.SaveKeysRequest
-	(*StartSmeshingRequest)(nil),   // 6: smeshery.v1.StartSmeshingRequest
-	(*StopSmeshingRequest)(nil),    // 7: smeshery.v1.StopSmeshingRequest
-	(*AddIdentitiesRequest)(nil),   // 8: smeshery.v1.AddIdentitiesRequest
-	(*SetCoinbaseRequest)(nil),     // 9: smeshery.v1.SetCoinbaseRequest
-	(*SetScheduleRequest)(nil),     // 10: smeshery.v1.SetScheduleRequest
-	(*SetScheduleResponse)(nil),    // 11: smeshery.v1.SetScheduleResponse
-	(*ScheduleChange)(nil),         // 12: smeshery.v1.ScheduleChange
-	(*InitializeDataRequest)(nil),  // 13: smeshery.v1.InitializeDataRequest
-	(*CheckDataRequest)(nil),       // 14: smeshery.v1.CheckDataRequest
-	(*SetUnitsRequest)(nil),        // 15: smeshery.v1.SetUnitsRequest
-	(*SetUnitsResponse)(nil),       // 16: smeshery.v1.SetUnitsResponse
-	(*SizeChange)(nil),             // 17: smeshery.v1.SizeChange
-	(*DrainDiskRequest)(nil),       // 18: smeshery.v1.DrainDiskRequest
-	(*DrainDiskResponse)(nil),      // 19: smeshery.v1.DrainDiskResponse
-	(*Change)(nil),                 // 20: smeshery.v1.Change
-	(*MoveIdentitiesRequest)(nil),  // 21: smeshery.v1.MoveIdentitiesRequest
-	(*AddDiskRequest)(nil),         // 22: smeshery.v1.AddDiskRequest
-	(*FillDiskRequest)(nil),        // 23: smeshery.v1.FillDiskRequest
-	(*ReplaceDiskRequest)(nil),     // 24: smeshery.v1.ReplaceDiskRequest
-	(*PruneDataRequest)(nil),       // 25: smeshery.v1.PruneDataRequest
-	(*ForgetDiskRequest)(nil),      // 26: smeshery.v1.ForgetDiskRequest
-	(*InviteWorkerRequest)(nil),    // 27: smeshery.v1.InviteWorkerRequest
-	(*AdmitWorkerRequest)(nil),     // 28: smeshery.v1.AdmitWorkerRequest
-	(*RevokeWorkerRequest)(nil),    // 29: smeshery.v1.RevokeWorkerRequest
-	(*ListWorkersRequest)(nil),     // 30: smeshery.v1.ListWorkersRequest
-	(*ListWorkersResponse)(nil),    // 31: smeshery.v1.ListWorkersResponse
-	(*Enrollment)(nil),             // 32: smeshery.v1.Enrollment
-	(*ImportKeyRequest)(nil),       // 33: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),            // 34: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),      // 35: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),  // 36: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil), // 37: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),  // 38: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil), // 39: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),     // 40: smeshery.v1.SetLogLevelRequest
-	(*TestWebhookRequest)(nil),     // 41: smeshery.v1.TestWebhookRequest
-	(*ListActionsRequest)(nil),     // 42: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 43: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 44: google.protobuf.Timestamp
-	(*StorageWorker)(nil),          // 45: smeshery.v1.StorageWorker
-	(*IdentityOptions)(nil),        // 46: smeshery.v1.IdentityOptions
+	(ScheduleCost)(0),                // 0: smeshery.v1.ScheduleCost
+	(WorkerRole)(0),                  // 1: smeshery.v1.WorkerRole
+	(*Action)(nil),                   // 2: smeshery.v1.Action
+	(*ConfirmDepartureRequest)(nil),  // 3: smeshery.v1.ConfirmDepartureRequest
+	(*ConfirmDepartureResponse)(nil), // 4: smeshery.v1.ConfirmDepartureResponse
+	(*CreateBackupRequest)(nil),      // 5: smeshery.v1.CreateBackupRequest
+	(*CreateBackupResponse)(nil),     // 6: smeshery.v1.CreateBackupResponse
+	(*SaveKeysRequest)(nil),          // 7: smeshery.v1.SaveKeysRequest
+	(*StartSmeshingRequest)(nil),     // 8: smeshery.v1.StartSmeshingRequest
+	(*StopSmeshingRequest)(nil),      // 9: smeshery.v1.StopSmeshingRequest
+	(*AddIdentitiesRequest)(nil),     // 10: smeshery.v1.AddIdentitiesRequest
+	(*SetCoinbaseRequest)(nil),       // 11: smeshery.v1.SetCoinbaseRequest
+	(*SetScheduleRequest)(nil),       // 12: smeshery.v1.SetScheduleRequest
+	(*SetScheduleResponse)(nil),      // 13: smeshery.v1.SetScheduleResponse
+	(*ScheduleChange)(nil),           // 14: smeshery.v1.ScheduleChange
+	(*InitializeDataRequest)(nil),    // 15: smeshery.v1.InitializeDataRequest
+	(*CheckDataRequest)(nil),         // 16: smeshery.v1.CheckDataRequest
+	(*SetUnitsRequest)(nil),          // 17: smeshery.v1.SetUnitsRequest
+	(*SetUnitsResponse)(nil),         // 18: smeshery.v1.SetUnitsResponse
+	(*SizeChange)(nil),               // 19: smeshery.v1.SizeChange
+	(*DrainDiskRequest)(nil),         // 20: smeshery.v1.DrainDiskRequest
+	(*DrainDiskResponse)(nil),        // 21: smeshery.v1.DrainDiskResponse
+	(*Change)(nil),                   // 22: smeshery.v1.Change
+	(*MoveIdentitiesRequest)(nil),    // 23: smeshery.v1.MoveIdentitiesRequest
+	(*AddDiskRequest)(nil),           // 24: smeshery.v1.AddDiskRequest
+	(*FillDiskRequest)(nil),          // 25: smeshery.v1.FillDiskRequest
+	(*ReplaceDiskRequest)(nil),       // 26: smeshery.v1.ReplaceDiskRequest
+	(*PruneDataRequest)(nil),         // 27: smeshery.v1.PruneDataRequest
+	(*ForgetDiskRequest)(nil),        // 28: smeshery.v1.ForgetDiskRequest
+	(*InviteWorkerRequest)(nil),      // 29: smeshery.v1.InviteWorkerRequest
+	(*AdmitWorkerRequest)(nil),       // 30: smeshery.v1.AdmitWorkerRequest
+	(*RevokeWorkerRequest)(nil),      // 31: smeshery.v1.RevokeWorkerRequest
+	(*ListWorkersRequest)(nil),       // 32: smeshery.v1.ListWorkersRequest
+	(*ListWorkersResponse)(nil),      // 33: smeshery.v1.ListWorkersResponse
+	(*Enrollment)(nil),               // 34: smeshery.v1.Enrollment
+	(*ImportKeyRequest)(nil),         // 35: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),              // 36: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),        // 37: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),    // 38: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil),   // 39: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),    // 40: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil),   // 41: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),       // 42: smeshery.v1.SetLogLevelRequest
+	(*TestWebhookRequest)(nil),       // 43: smeshery.v1.TestWebhookRequest
+	(*ListActionsRequest)(nil),       // 44: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),      // 45: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),    // 46: google.protobuf.Timestamp
+	(*StorageWorker)(nil),            // 47: smeshery.v1.StorageWorker
+	(*IdentityOptions)(nil),          // 48: smeshery.v1.IdentityOptions
 }
 var file_smeshery_v1_actions_proto_depIdxs = []int32{
-	44, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
-	2,  // 1: smeshery.v1.CreateBackupResponse.action:type_name -> smeshery.v1.Action
-	2,  // 2: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
-	12, // 3: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
-	0,  // 4: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	44, // 5: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
-	2,  // 6: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
-	17, // 7: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
-	2,  // 8: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
-	2,  // 9: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
-	1,  // 10: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
-	45, // 11: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
-	32, // 12: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
-	1,  // 13: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
-	44, // 14: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
-	44, // 15: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
-	34, // 16: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	46, // 17: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
-	44, // 18: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	2,  // 19: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	6,  // 20: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	7,  // 21: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	8,  // 22: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	9,  // 23: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	10, // 24: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	13, // 25: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	14, // 26: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	15, // 27: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
-	18, // 28: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
-	21, // 29: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
-	22, // 30: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
-	23, // 31: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
-	24, // 32: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
-	25, // 33: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
-	26, // 34: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
-	27, // 35: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
-	29, // 36: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
-	28, // 37: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
-	30, // 38: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
-	33, // 39: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	36, // 40: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	38, // 41: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	3,  // 42: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
-	5,  // 43: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
-	40, // 44: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	41, // 45: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	42, // 46: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	2,  // 47: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	2,  // 48: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	2,  // 49: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	2,  // 50: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	11, // 51: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	2,  // 52: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	2,  // 53: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	16, // 54: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	19, // 55: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	20, // 56: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
-	20, // 57: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
-	20, // 58: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
-	20, // 59: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
-	20, // 60: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
-	20, // 61: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
-	20, // 62: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
-	20, // 63: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
-	20, // 64: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
-	31, // 65: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
-	35, // 66: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	37, // 67: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	39, // 68: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	4,  // 69: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
-	2,  // 70: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
-	2,  // 71: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	2,  // 72: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	43, // 73: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	47, // [47:74] is the sub-list for method output_type
-	20, // [20:47] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	46, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	2,  // 1: smeshery.v1.ConfirmDepartureResponse.action:type_name -> smeshery.v1.Action
+	2,  // 2: smeshery.v1.CreateBackupResponse.action:type_name -> smeshery.v1.Action
+	2,  // 3: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
+	14, // 4: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
+	0,  // 5: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
+	46, // 6: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	2,  // 7: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
+	19, // 8: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
+	2,  // 9: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
+	2,  // 10: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
+	1,  // 11: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
+	47, // 12: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
+	34, // 13: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
+	1,  // 14: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
+	46, // 15: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
+	46, // 16: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
+	36, // 17: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	48, // 18: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	46, // 19: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	2,  // 20: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	8,  // 21: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	9,  // 22: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	10, // 23: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	11, // 24: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	12, // 25: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	15, // 26: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	16, // 27: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	17, // 28: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	20, // 29: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	23, // 30: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
+	24, // 31: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
+	25, // 32: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
+	26, // 33: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
+	27, // 34: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
+	28, // 35: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
+	29, // 36: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
+	31, // 37: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
+	30, // 38: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
+	32, // 39: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
+	35, // 40: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	38, // 41: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	40, // 42: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	5,  // 43: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
+	7,  // 44: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
+	3,  // 45: smeshery.v1.ActionService.ConfirmDeparture:input_type -> smeshery.v1.ConfirmDepartureRequest
+	42, // 46: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	43, // 47: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	44, // 48: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	2,  // 49: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	2,  // 50: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	2,  // 51: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	2,  // 52: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	13, // 53: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	2,  // 54: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	2,  // 55: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	18, // 56: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	21, // 57: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	22, // 58: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
+	22, // 59: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
+	22, // 60: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
+	22, // 61: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
+	22, // 62: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
+	22, // 63: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
+	22, // 64: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
+	22, // 65: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
+	22, // 66: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
+	33, // 67: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
+	37, // 68: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	39, // 69: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	41, // 70: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	6,  // 71: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
+	2,  // 72: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
+	4,  // 73: smeshery.v1.ActionService.ConfirmDeparture:output_type -> smeshery.v1.ConfirmDepartureResponse
+	2,  // 74: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	2,  // 75: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	45, // 76: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	49, // [49:77] is the sub-list for method output_type
+	21, // [21:49] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_actions_proto_init() }
@@ -3272,7 +3410,7 @@ func file_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   42,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -19,33 +19,34 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	ActionService_StartSmeshing_FullMethodName  = "/smeshery.v1.ActionService/StartSmeshing"
-	ActionService_StopSmeshing_FullMethodName   = "/smeshery.v1.ActionService/StopSmeshing"
-	ActionService_AddIdentities_FullMethodName  = "/smeshery.v1.ActionService/AddIdentities"
-	ActionService_SetCoinbase_FullMethodName    = "/smeshery.v1.ActionService/SetCoinbase"
-	ActionService_SetSchedule_FullMethodName    = "/smeshery.v1.ActionService/SetSchedule"
-	ActionService_InitializeData_FullMethodName = "/smeshery.v1.ActionService/InitializeData"
-	ActionService_CheckData_FullMethodName      = "/smeshery.v1.ActionService/CheckData"
-	ActionService_SetUnits_FullMethodName       = "/smeshery.v1.ActionService/SetUnits"
-	ActionService_DrainDisk_FullMethodName      = "/smeshery.v1.ActionService/DrainDisk"
-	ActionService_MoveIdentities_FullMethodName = "/smeshery.v1.ActionService/MoveIdentities"
-	ActionService_AddDisk_FullMethodName        = "/smeshery.v1.ActionService/AddDisk"
-	ActionService_FillDisk_FullMethodName       = "/smeshery.v1.ActionService/FillDisk"
-	ActionService_ReplaceDisk_FullMethodName    = "/smeshery.v1.ActionService/ReplaceDisk"
-	ActionService_PruneData_FullMethodName      = "/smeshery.v1.ActionService/PruneData"
-	ActionService_ForgetDisk_FullMethodName     = "/smeshery.v1.ActionService/ForgetDisk"
-	ActionService_InviteWorker_FullMethodName   = "/smeshery.v1.ActionService/InviteWorker"
-	ActionService_RevokeWorker_FullMethodName   = "/smeshery.v1.ActionService/RevokeWorker"
-	ActionService_AdmitWorker_FullMethodName    = "/smeshery.v1.ActionService/AdmitWorker"
-	ActionService_ListWorkers_FullMethodName    = "/smeshery.v1.ActionService/ListWorkers"
-	ActionService_ImportKey_FullMethodName      = "/smeshery.v1.ActionService/ImportKey"
-	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
-	ActionService_ExportIdentity_FullMethodName = "/smeshery.v1.ActionService/ExportIdentity"
-	ActionService_CreateBackup_FullMethodName   = "/smeshery.v1.ActionService/CreateBackup"
-	ActionService_SaveKeys_FullMethodName       = "/smeshery.v1.ActionService/SaveKeys"
-	ActionService_SetLogLevel_FullMethodName    = "/smeshery.v1.ActionService/SetLogLevel"
-	ActionService_TestWebhook_FullMethodName    = "/smeshery.v1.ActionService/TestWebhook"
-	ActionService_ListActions_FullMethodName    = "/smeshery.v1.ActionService/ListActions"
+	ActionService_StartSmeshing_FullMethodName    = "/smeshery.v1.ActionService/StartSmeshing"
+	ActionService_StopSmeshing_FullMethodName     = "/smeshery.v1.ActionService/StopSmeshing"
+	ActionService_AddIdentities_FullMethodName    = "/smeshery.v1.ActionService/AddIdentities"
+	ActionService_SetCoinbase_FullMethodName      = "/smeshery.v1.ActionService/SetCoinbase"
+	ActionService_SetSchedule_FullMethodName      = "/smeshery.v1.ActionService/SetSchedule"
+	ActionService_InitializeData_FullMethodName   = "/smeshery.v1.ActionService/InitializeData"
+	ActionService_CheckData_FullMethodName        = "/smeshery.v1.ActionService/CheckData"
+	ActionService_SetUnits_FullMethodName         = "/smeshery.v1.ActionService/SetUnits"
+	ActionService_DrainDisk_FullMethodName        = "/smeshery.v1.ActionService/DrainDisk"
+	ActionService_MoveIdentities_FullMethodName   = "/smeshery.v1.ActionService/MoveIdentities"
+	ActionService_AddDisk_FullMethodName          = "/smeshery.v1.ActionService/AddDisk"
+	ActionService_FillDisk_FullMethodName         = "/smeshery.v1.ActionService/FillDisk"
+	ActionService_ReplaceDisk_FullMethodName      = "/smeshery.v1.ActionService/ReplaceDisk"
+	ActionService_PruneData_FullMethodName        = "/smeshery.v1.ActionService/PruneData"
+	ActionService_ForgetDisk_FullMethodName       = "/smeshery.v1.ActionService/ForgetDisk"
+	ActionService_InviteWorker_FullMethodName     = "/smeshery.v1.ActionService/InviteWorker"
+	ActionService_RevokeWorker_FullMethodName     = "/smeshery.v1.ActionService/RevokeWorker"
+	ActionService_AdmitWorker_FullMethodName      = "/smeshery.v1.ActionService/AdmitWorker"
+	ActionService_ListWorkers_FullMethodName      = "/smeshery.v1.ActionService/ListWorkers"
+	ActionService_ImportKey_FullMethodName        = "/smeshery.v1.ActionService/ImportKey"
+	ActionService_RetireIdentity_FullMethodName   = "/smeshery.v1.ActionService/RetireIdentity"
+	ActionService_ExportIdentity_FullMethodName   = "/smeshery.v1.ActionService/ExportIdentity"
+	ActionService_CreateBackup_FullMethodName     = "/smeshery.v1.ActionService/CreateBackup"
+	ActionService_SaveKeys_FullMethodName         = "/smeshery.v1.ActionService/SaveKeys"
+	ActionService_ConfirmDeparture_FullMethodName = "/smeshery.v1.ActionService/ConfirmDeparture"
+	ActionService_SetLogLevel_FullMethodName      = "/smeshery.v1.ActionService/SetLogLevel"
+	ActionService_TestWebhook_FullMethodName      = "/smeshery.v1.ActionService/TestWebhook"
+	ActionService_ListActions_FullMethodName      = "/smeshery.v1.ActionService/ListActions"
 )
 
 // ActionServiceClient is the client API for ActionService service.
@@ -121,6 +122,10 @@ type ActionServiceClient interface {
 	// SaveKeys has each replica write a file for each key that it has only in memory, unless the identity is retired. It
 	// overwrites no file. FAILED_PRECONDITION: a file could not be written.
 	SaveKeys(ctx context.Context, in *SaveKeysRequest, opts ...grpc.CallOption) (*Action, error)
+	// ConfirmDeparture states that the weight in Status.silent_weight has left the network, so that layers become final
+	// without it. If the network is partitioned instead, they may be reverted. FAILED_PRECONDITION: finality does not
+	// wait, or not since that layer; nothing was changed.
+	ConfirmDeparture(ctx context.Context, in *ConfirmDepartureRequest, opts ...grpc.CallOption) (*ConfirmDepartureResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error)
 	// TestWebhook sends a test message to the webhook, and a heartbeat to the heartbeat URL, from this gateway.
@@ -378,6 +383,16 @@ func (c *actionServiceClient) SaveKeys(ctx context.Context, in *SaveKeysRequest,
 	return out, nil
 }
 
+func (c *actionServiceClient) ConfirmDeparture(ctx context.Context, in *ConfirmDepartureRequest, opts ...grpc.CallOption) (*ConfirmDepartureResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ConfirmDepartureResponse)
+	err := c.cc.Invoke(ctx, ActionService_ConfirmDeparture_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Action)
@@ -481,6 +496,10 @@ type ActionServiceServer interface {
 	// SaveKeys has each replica write a file for each key that it has only in memory, unless the identity is retired. It
 	// overwrites no file. FAILED_PRECONDITION: a file could not be written.
 	SaveKeys(context.Context, *SaveKeysRequest) (*Action, error)
+	// ConfirmDeparture states that the weight in Status.silent_weight has left the network, so that layers become final
+	// without it. If the network is partitioned instead, they may be reverted. FAILED_PRECONDITION: finality does not
+	// wait, or not since that layer; nothing was changed.
+	ConfirmDeparture(context.Context, *ConfirmDepartureRequest) (*ConfirmDepartureResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error)
 	// TestWebhook sends a test message to the webhook, and a heartbeat to the heartbeat URL, from this gateway.
@@ -569,6 +588,9 @@ func (UnimplementedActionServiceServer) CreateBackup(context.Context, *CreateBac
 }
 func (UnimplementedActionServiceServer) SaveKeys(context.Context, *SaveKeysRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SaveKeys not implemented")
+}
+func (UnimplementedActionServiceServer) ConfirmDeparture(context.Context, *ConfirmDepartureRequest) (*ConfirmDepartureResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ConfirmDeparture not implemented")
 }
 func (UnimplementedActionServiceServer) SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetLogLevel not implemented")
@@ -1032,6 +1054,24 @@ func _ActionService_SaveKeys_Handler(srv interface{}, ctx context.Context, dec f
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_ConfirmDeparture_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfirmDepartureRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).ConfirmDeparture(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_ConfirmDeparture_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).ConfirmDeparture(ctx, req.(*ConfirmDepartureRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_SetLogLevel_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SetLogLevelRequest)
 	if err := dec(in); err != nil {
@@ -1188,6 +1228,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SaveKeys",
 			Handler:    _ActionService_SaveKeys_Handler,
+		},
+		{
+			MethodName: "ConfirmDeparture",
+			Handler:    _ActionService_ConfirmDeparture_Handler,
 		},
 		{
 			MethodName: "SetLogLevel",

@@ -21,6 +21,7 @@ func nodeActions(ui *terminal.UI) []*cobra.Command {
 			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
 				return c.StopSmeshing(ctx, new(pb.StopSmeshingRequest))
 			}),
+		confirmDeparture(ui),
 		nodeapi.ActionCommand(ui, "test-webhook", "send a test message to the webhook and to the heartbeat URL",
 			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
 				return c.TestWebhook(ctx, new(pb.TestWebhookRequest))

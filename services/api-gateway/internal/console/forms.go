@@ -84,7 +84,7 @@ func submitChange[T any](
 
 func (c *Console) forms(now *pb.Status) []form {
 	all := slices.Concat(c.smeshingForms(now), c.dataForms(), c.diskForms(), c.moveForms(), c.workerForms(),
-		[]form{c.scheduleForm(), c.logForm(), c.webhookForm()})
+		c.departureForms(now), []form{c.scheduleForm(), c.logForm(), c.webhookForm()})
 	return slices.DeleteFunc(all, func(f form) bool { return f.changesResources && c.Actions.HasOperator })
 }
 

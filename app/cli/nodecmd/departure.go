@@ -1,0 +1,30 @@
+package nodecmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+)
+
+const departureText = `While a third or more of the weight that recently voted is silent, a node reports no further
+layer as final, because the network may be partitioned. This command tells a running node that the weight has left
+instead. It asks first, and affects only this node.
+
+Without it, the wait ends when the weight votes again, or after the tortoise's window.`
+
+func confirmDeparture(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "confirm-departure [flags]", Short: "let layers become final without silent weight", Long: departureText,
+	}
+	var since uint32 // of the dry run, so that the confirmation is for the wait that was shown
+	return nodeapi.WithChange(ui, c, 0, 0,
+		func(ctx context.Context, client pb.ActionServiceClient, _ []string, dryRun bool) (nodeapi.Change, error) {
+			reply, err := client.ConfirmDeparture(ctx, &pb.ConfirmDepartureRequest{SinceLayer: since, DryRun: dryRun})
+			since = reply.GetSinceLayer()
+			return reply, err
+		})
+}
