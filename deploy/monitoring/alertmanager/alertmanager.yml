@@ -144,6 +144,13 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
+      - problem="WeightSilent"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="WeightSilent"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
       - problem="VotesRefused"
     target_matchers:
       - part_of="smeshery"
@@ -389,6 +396,13 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
+      - problem="GPUUnavailable"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="GPUUnavailable"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
       - problem="TaskFailed"
     target_matchers:
       - part_of="smeshery"
@@ -512,7 +526,7 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|WeightSilent|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -520,5 +534,5 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|StatusIncomplete|DatabaseErrors"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|WeightSilent|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|StatusIncomplete|DatabaseErrors"
     equal: [network, network_service]
