@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/url"
 	"os"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/download"
+	"github.com/smeshery/smeshery/internal/platform/loopback"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
@@ -108,7 +110,7 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 		return cfg.Layer, restoreTx(ctx, tx, cfg, deps, file)
 	}
 	deps.Log.Info("downloading checkpoint", "uri", cfg.URI)
-	file, err := download.Open(ctx, cfg.URI, 0, download.Version{})
+	file, err := open(ctx, cfg.URI)
 	if errors.Is(err, download.ErrUnavailable) {
 		if !hasHistory && deps.Network.Genesis.Time.Before(deps.Now()) {
 			return 0, fmt.Errorf("%w: %w", err, ErrNoHistory)
@@ -121,6 +123,24 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 	}
 	defer file.Close()
 	return cfg.Layer, restoreTx(ctx, tx, cfg, deps, file)
+}
+
+// open accepts plain http only if nobody on the way can change the balances: with a checksum, or on this machine.
+func open(ctx context.Context, uri string) (*download.Reader, error) {
+	pinned, err := download.Pinned(uri)
+	if err != nil {
+		return nil, err
+	}
+	parsed, err := url.Parse(uri)
+	isLocal := err == nil && loopback.Is(parsed.Host)
+	if len(pinned) > 0 || isLocal {
+		return download.Open(ctx, uri, 0, download.Version{})
+	}
+	file, err := download.OpenHTTPS(ctx, uri, 0, download.Version{})
+	if errors.Is(err, download.ErrPlainHTTP) {
+		return nil, fmt.Errorf("%w; use https, or end the URL with #sha256= and the file's hash", err)
+	}
+	return file, err
 }
 
 // lockTx waits for other recovering processes, and returns the genesis that they left.

@@ -261,6 +261,15 @@ func TestRecover_CheckpointNotAvailable(t *testing.T) {
 	w.checkNew()
 }
 
+func TestRecover_RefusesPlainHTTPWithoutAChecksum(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.cfg.URI = "http://checkpoints.invalid/snapshot-1"
+	_, err := Recover(t.Context(), w.cfg, w.deps)
+	require.ErrorIs(t, err, download.ErrPlainHTTP)
+	w.checkOld()
+}
+
 // A new node of an existing network cannot start without the checkpoint.
 func TestRecover_NewNodeNeedsCheckpoint(t *testing.T) {
 	t.Parallel()
