@@ -16,7 +16,9 @@ import (
 // Only the exact cookie of a session gives a role, and only until it expires.
 func FuzzGate_Session(f *testing.F) {
 	g, now := &gate{tokens: map[string]string{operator: "o", viewer: "v"}}, time.Unix(100, 0)
-	cookie := func(role string, expires int64) string { return g.encode(session{role, "ID", time.Unix(expires, 0)}) }
+	cookie := func(role string, expires int64) string {
+		return g.encode(session{role: role, id: "ID", expires: time.Unix(expires, 0)})
+	}
 	valid := map[string]string{cookie(operator, 101): operator, cookie(viewer, 101): viewer}
 	for cookie := range valid {
 		f.Add(cookie)
