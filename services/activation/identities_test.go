@@ -196,9 +196,12 @@ func TestSmeshing_StopAndCoinbase(t *testing.T) {
 	}
 	require.Equal(t, contract.SmeshingReply{Smeshing: true}, ask(contract.SmeshingRequest{}))
 	off, to := false, wire.Address{7}
-	require.Equal(t, contract.SmeshingReply{Coinbase: to}, ask(contract.SmeshingRequest{Smeshing: &off, Coinbase: &to}))
-	require.Equal(t, contract.SmeshingReply{Coinbase: to}, ask(contract.SmeshingRequest{}))
+	set := contract.SmeshingReply{Coinbase: to, Destinations: setByCommand}
+	require.Equal(t, set, ask(contract.SmeshingRequest{Smeshing: &off, Coinbase: &to}))
+	require.Equal(t, set, ask(contract.SmeshingRequest{}))
 }
+
+var setByCommand = contract.Destinations{CoinbaseSource: "reward set-coinbase"}
 
 // Settings of operators outlive the process, and reach other processes. A configuration that was
 // changed since is newer.
@@ -224,7 +227,7 @@ func TestSettings_OutliveRestarts(t *testing.T) {
 		ask(w, w.cfg.Replica, contract.SmeshingRequest{}))
 	leave := w.startReplica(t, "other")
 	off := false
-	set := contract.SmeshingReply{Coinbase: other}
+	set := contract.SmeshingReply{Coinbase: other, Destinations: setByCommand}
 	require.Equal(t, set, ask(w, w.cfg.Replica, contract.SmeshingRequest{
 		Smeshing: &off, Coinbase: &other, Data: &contract.DataOptions{Units: 3},
 	}))
@@ -234,7 +237,11 @@ func TestSettings_OutliveRestarts(t *testing.T) {
 	for _, c := range []struct{ configured, holds wire.Address }{{one, other}, {one, other}, {two, two}, {one, one}} {
 		w.stop()
 		w = run(c.configured)
-		require.Equal(t, contract.SmeshingReply{Coinbase: c.holds}, ask(w, w.cfg.Replica, contract.SmeshingRequest{}))
+		expected := contract.SmeshingReply{Coinbase: c.holds}
+		if c.holds != c.configured {
+			expected.Destinations = setByCommand
+		}
+		require.Equal(t, expected, ask(w, w.cfg.Replica, contract.SmeshingRequest{}))
 		steps, err := read.Steps(t.Context(), w.db)
 		require.NoError(t, err)
 		require.Equal(t, read.StepStopped, steps[0].Step)

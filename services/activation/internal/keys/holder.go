@@ -38,7 +38,6 @@ type Holder struct {
 	scheduler  Scheduler
 	member     *sharding.Member
 	reconciled reconciled
-	files      *fileWatch
 
 	moving sync.Mutex
 	shard  shard
@@ -47,7 +46,7 @@ type Holder struct {
 
 // NewHolder returns the Holder of a Keyring; it does no I/O.
 func NewHolder(k *Keyring, scheduler Scheduler) *Holder {
-	h := &Holder{Keyring: k, scheduler: scheduler, files: newFileWatch(k.cfg.Identities, k.deps.Registry)}
+	h := &Holder{Keyring: k, scheduler: scheduler}
 	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.HolderID(), func() time.Duration {
 		return k.cfg.Network.UntilGracefulShutdown(k.deps.Now())
 	})

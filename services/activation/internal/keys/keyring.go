@@ -51,6 +51,7 @@ type Keyring struct {
 	changes  leaseChanges
 	transfer transfer.Transfer
 	backups  *backups.Writer
+	files    *fileWatch
 
 	mu    sync.Mutex
 	names map[wire.NodeID]string // of key files
@@ -59,6 +60,7 @@ type Keyring struct {
 // NewKeyring returns a Keyring without keys; it does no I/O.
 func NewKeyring(cfg *config.Config, deps Deps) (*Keyring, error) {
 	k := &Keyring{cfg: cfg, deps: deps, names: make(map[wire.NodeID]string)}
+	k.files = newFileWatch(cfg.Identities, deps.Registry)
 	var err error
 	k.leases, err = lease.New(deps.DB, lease.Config{
 		Process: cfg.Process, Registry: deps.Registry,

@@ -51,7 +51,8 @@ func TestIdentityOptions_EachOneIsStoredAndShown(t *testing.T) {
 	options := node.OptionsFromAPI(requested, &coinbase)
 	db.exec(`INSERT INTO activation.identity_options
 		SELECT * FROM jsonb_populate_record(NULL::activation.identity_options,
-			$1::jsonb || jsonb_build_object('node_id', $2::bytea, 'key_file', 'a.key', 'coinbase', $3::bytea))`,
+			$1::jsonb || jsonb_build_object('node_id', $2::bytea, 'key_file', 'a.key', 'coinbase', $3::bytea,
+				'coinbase_changed', 1))`,
 		options, id[:], coinbase[:])
 	db.exec("INSERT INTO activation.identity_schedules (node_id, option) VALUES ($1, $2)", id[:], options.Schedule)
 
