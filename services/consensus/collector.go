@@ -46,7 +46,7 @@ func newCollector(s *Service) *collector {
 		leading:   desc("leading", "1 while this process is the leader."),
 		beacon:    desc("beacon_known", "1 if the epoch's beacon is known.", "epoch"),
 		processed: desc("processed_layer", "The highest processed layer."),
-		verified:  desc("verified_layer", "The highest layer that the tortoise verified."),
+		verified:  desc("verified_layer", "The tortoise's highest verified layer after the last processed one."),
 		final:     desc("final_layer", "The highest layer that the APIs report as final."),
 		inState:   desc("in_state_layer", "The highest layer that state applied for consensus."),
 		lastBlock: desc("last_block_layer",
@@ -93,7 +93,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	}
 	st := e.Status()
 	put(c.processed, float64(st.Processed))
-	put(c.verified, float64(st.Verified))
+	put(c.verified, float64(st.LastVerified))
 	put(c.final, float64(st.Final))
 	put(c.inState, float64(st.InState))
 	put(c.lastBlock, float64(st.LastBlock))

@@ -85,6 +85,8 @@ type Engine struct {
 	lastBlockLayer wire.LayerID
 	// final is the last layer that is final (nextFinal). It changes only under processing, too.
 	final wire.LayerID
+	// lastVerified is Status.LastVerified.
+	lastVerified wire.LayerID
 	// lastAnnounced is the highest layer for which an event has announced that it has ballots.
 	lastAnnounced wire.LayerID
 	// awaited are the certified blocks that are not stored yet. Only a committee can add one.

@@ -31,6 +31,7 @@ func (e *Engine) restoreFinality(ctx context.Context) error {
 		return err
 	}
 	e.final = max(row.Final, e.genesis)
+	e.lastVerified = e.tortoise.Verified()
 	e.evictedAtStart = e.tortoise.Status().Evicted
 	e.silence = silence{watch: e.newWatch(e.evictedAtStart), storedSince: row.SilentSince}
 	if row.Voters == nil {

@@ -49,6 +49,7 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 		e.mesh.Advance(layer)
 	}
 	e.processed.Store(uint32(e.mesh.Processed()))
+	e.lastVerified = e.tortoise.Verified()
 	updates := slicesx.Map(e.tortoise.Updates(), (*tortoise.LayerResult).Update)
 	e.mu.Unlock()
 	e.observeVoters()
@@ -80,6 +81,9 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 // Status is the node's progress.
 type Status struct {
 	Current, Processed, Verified, InState wire.LayerID
+	// LastVerified is Verified as of the last processed layer. Verified itself goes back for a moment whenever the node
+	// votes, because the tortoise then expects the ballots of a layer that have not arrived yet.
+	LastVerified wire.LayerID
 	// Final is the last layer that the APIs report as final.
 	Final wire.LayerID
 	// LastBlock is the highest layer with an applied block; 0 if there was none yet.
@@ -94,7 +98,7 @@ func (e *Engine) Status() Status {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
 	status := Status{
-		Current: e.currentLayer(), Processed: e.mesh.Processed(),
+		Current: e.currentLayer(), Processed: e.mesh.Processed(), LastVerified: e.lastVerified,
 		Verified: e.tortoise.Verified(), InState: e.mesh.InState(), Final: e.final, LastBlock: e.lastBlockLayer,
 	}
 	if counting := e.tortoise.Status(); counting.Retriable > 0 {
