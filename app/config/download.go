@@ -19,9 +19,10 @@ import (
 const downloadTimeout = 20 * time.Second
 
 var (
-	errPlainHTTP   = errors.New("expected https, because anyone on the way could change a file that comes over http")
-	errRedirects   = errors.New("too many redirects")
-	errTwoNetworks = errors.New("--network and the URL of --config both name a network; leave one out")
+	errPlainHTTP    = errors.New("expected https, because anyone on the way could change a file that comes over http")
+	errRedirects    = errors.New("too many redirects")
+	errEmptyNetwork = errors.New("--network is empty")
+	errTwoNetworks  = errors.New("--network and the URL of --config both name a network; leave one out")
 )
 
 func isURL(path string) bool {

@@ -95,6 +95,9 @@ func read(in Input, rows []Setting, presets []string) (*Config, []string, error)
 	if err := flags.Parse(in.Args); err != nil {
 		return nil, nil, &Error{StageFlags, err}
 	}
+	if flags.Changed("network") && c.in.Network == "" { // an unset variable must not select mainnet
+		return nil, nil, &Error{StageFlags, errEmptyNetwork}
+	}
 	listen := slices.Clone(c.P2P.Listen)
 	if err := c.readFiles(flags.Changed("data-folder")); err != nil {
 		return nil, nil, &Error{StageLoad, err}

@@ -14,10 +14,12 @@ var (
 	ErrNotNetwork = errors.New("a network's file may only have parameters of the network")
 	// ErrCombined is returned for a file of --config that has both a genesis and a sensitive setting.
 	ErrCombined = errors.New("a file that defines a genesis must not say where keys or secrets go, or who has access")
+
+	errTwoGeneses = errors.New("the files are of different networks")
 )
 
 const notNetworkAdvice = `If the file is from somebody else, ask for one without these settings. If you have written
-them, move them to a file of their own, and give that to --config`
+them, move them to a file of their own, which smeshery run takes as --config`
 
 const combinedAdvice = `A network's file comes from its founders, who could take your keys with such settings.
 If you have not written them yourself, do not use this file. Otherwise split it:
@@ -28,21 +30,27 @@ If you have not written them yourself, do not use this file. Otherwise split it:
 // checkFiles refuses the files with which the author of a network could reach into a member's node. Each file is judged
 // alone, so that no flag or variable can hide one of its settings.
 func (c *Config) checkFiles() error {
-	if name := c.in.Network; c.in.NetworkFile != nil {
-		file, err := c.alone(name, c.in.NetworkFile)
-		if err != nil {
-			return fmt.Errorf("--network %s: %w", name, err)
-		}
-		if own := file.nodeSettings(); len(own) > 0 {
-			return fmt.Errorf("%w, but %s sets %s.\n%s", ErrNotNetwork, name, strings.Join(own, ", "), notNetworkAdvice)
-		}
-	}
-	if c.in.File == nil {
+	if !c.hasFile {
 		return nil
+	}
+	shared, err := c.alone(c.in.Network, c.in.NetworkFile)
+	if err != nil {
+		return fmt.Errorf("--network %s: %w", c.in.Network, err)
+	}
+	if own := shared.nodeSettings(); len(own) > 0 {
+		return fmt.Errorf("%w, but %s sets %s.\n%s", ErrNotNetwork, c.in.Network, strings.Join(own, ", "),
+			notNetworkAdvice)
 	}
 	file, err := c.alone(c.in.Path, c.in.File)
 	if err != nil {
 		return err
+	}
+	for _, l := range file.section("genesis") {
+		isInBoth := file.set[l.path] && shared.set[l.path]
+		if isInBoth && l.String() != shared.leaf(l.path).String() {
+			return fmt.Errorf("%w: %s and %s differ in %s; remove the network's parameters from %[3]s",
+				errTwoGeneses, c.in.Network, c.in.Path, l.path)
+		}
 	}
 	sensitive := file.sensitiveSettings()
 	if !file.definesGenesis() || len(sensitive) == 0 {

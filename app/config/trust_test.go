@@ -45,6 +45,13 @@ func TestNetwork_IsBelowTheOtherSources(t *testing.T) {
 	require.ErrorContains(t, err, "is based on fastnet")
 	_, err = resolveArgs(nil, "--network", shared, "--config", "https://127.0.0.1:1/config.json")
 	require.ErrorIs(t, err, errTwoNetworks)
+	_, err = resolveArgs(nil, "--network", "")
+	require.ErrorIs(t, err, errEmptyNetwork)
+	other := writeFile(t, "old.json", `{"genesis": {"genesis-extra-data": "old"}}`)
+	_, err = resolveArgs(nil, "--network", shared, "--config", other)
+	require.ErrorIs(t, err, errTwoGeneses)
+	_, err = resolveArgs(nil, "--network", shared, "--config", shared)
+	require.NoError(t, err)
 }
 
 func TestNetwork_RefusesTheSettingsOfANode(t *testing.T) {

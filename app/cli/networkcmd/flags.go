@@ -123,6 +123,8 @@ func (f *launchFlags) validate() error {
 		return command.Usagef("--bootnodes: %d, expected a small number such as 3", f.bootnodes)
 	case !restart && f.set.Changed("from-checkpoint"):
 		return command.Usagef("--from-checkpoint is empty, expected a checkpoint or a state.sql")
+	case !restart && f.set.Changed("network"):
+		return command.Usagef("--network requires --from-checkpoint; give the settings of a new network to --config")
 	case !restart && f.set.Changed("restart-time"):
 		return command.Usagef("--restart-time requires --from-checkpoint")
 	case restart && slices.ContainsFunc(f.pinned, f.set.Changed):

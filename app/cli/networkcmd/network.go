@@ -134,7 +134,7 @@ func (f *launchFlags) findOldConfig(ui *terminal.UI) (err error) {
 // resolve returns the settings of the preset, the file and the flags. The settings of a node in the environment are
 // ignored.
 func (f *launchFlags) resolve() (*config.Config, error) {
-	in := config.Input{Optional: true, Network: f.network, Path: f.config, Args: f.settings}
+	in := config.Input{Optional: true, Args: append(nodeconfig.Files(f.set), f.settings...), Path: f.config}
 	if f.preset != "" && f.preset != network.MainnetName { // it must not override the preset of the file
 		in.Args = append([]string{"--preset", f.preset}, in.Args...)
 	}

@@ -25,7 +25,7 @@ func Files(set *pflag.FlagSet) (args []string) {
 		args = append(args, "--config="+own)
 		shared = cmp.Or(shared, os.Getenv(networkVariable))
 	}
-	if shared != "" {
+	if shared != "" || set.Changed("network") { // config.Resolve refuses an empty one
 		args = append(args, "--network="+shared)
 	}
 	return args
@@ -52,12 +52,9 @@ func Params(set *pflag.FlagSet) (network.Params, error) {
 		}
 		return params, nil
 	}
-	if file.Value.String() == "" { // an unset variable must not select mainnet
-		return network.Params{}, command.Usagef("--network is empty")
-	}
-	in := config.Input{Network: file.Value.String()}
+	in := config.Input{Optional: true, Args: []string{"--network", file.Value.String()}}
 	if preset.Changed {
-		in.Args = []string{"--preset", preset.Value.String()}
+		in.Args = append(in.Args, "--preset", preset.Value.String())
 	}
 	cfg, _, err := config.Resolve(in)
 	if err != nil {

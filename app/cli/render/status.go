@@ -61,6 +61,8 @@ func showFinal(w io.Writer, status *pb.Status) {
 func showFarm(w io.Writer, status *pb.Status) {
 	if status.Totals.GetIdentities() == 0 { // Smeshing only says that no operator has stopped it
 		terminal.Row(w, "smeshing", "false, no identities")
+	} else if to := status.Destinations; to != nil && to.CoinbaseSource == "" {
+		fmt.Fprintf(w, "smeshing\t%t\n", status.Smeshing)
 	} else if status.HasValues(pb.PartSettings) {
 		fmt.Fprintf(w, "smeshing\t%t, for %s\n", status.Smeshing, status.Coinbase)
 	}
