@@ -38,7 +38,7 @@ func viewOf(t *testing.T, node *harness.Node, payee string, lastLayer, lastEpoch
 	for _, layer := range node.Layers(harness.QuickFirst, lastLayer) {
 		v.stateRoots = append(v.stateRoots, layer.StateHash)
 	}
-	for epoch := range lastEpoch + 1 {
+	for epoch := uint32(1); epoch <= lastEpoch; epoch++ { // for the API, the epoch 0 means all
 		v.atxs = append(v.atxs, node.SmeshersIn(epoch))
 	}
 
