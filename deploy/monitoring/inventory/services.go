@@ -34,7 +34,8 @@ func startNode(ctx context.Context, url, dir string, all *collectors) (*node.Nod
 		"--preset=fastnet", "--data-dir=" + dir, "--database=" + url, "--metrics-listener=",
 		"--genesis-time=" + time.Now().Add(time.Hour).Format(time.RFC3339), "--disable-natport",
 	}
-	for _, name := range []string{"grpc-public", "grpc-private", "grpc-json", "console", "poet", "bootstrap"} {
+	listeners := []string{"grpc-public", "grpc-private", "grpc-json", "grpc-post", "console", "poet", "bootstrap"}
+	for _, name := range listeners {
 		args = append(args, "--"+name+"-listener="+anyPort)
 	}
 	settings, _, err := config.Resolve(config.Input{Optional: true, Args: args})
