@@ -69,7 +69,7 @@ func TestSettings_ReachAServiceOrAreReported(t *testing.T) {
 		{"mainnet", file{ // with the features that are off by default
 			"main.data-folder": dir, "main.metrics": true, "recovery.recovery-uri": "http://there.example",
 			"p2p.disable-resource-manager": false, "p2p.relay-server.enable": true, "smeshery.poet-listener": ":7",
-			"smeshery.worker-listener": ":8",
+			"smeshery.worker-listener": ":8", "main.pprof-server": true,
 		}},
 	}
 	before := make([][]any, len(bases))

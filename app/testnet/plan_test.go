@@ -29,7 +29,7 @@ func configFile(t *testing.T, settings string) string {
 func nodeConfig(t *testing.T, p *Plan, i int) *config.Config {
 	raw, err := p.settings(i)
 	require.NoError(t, err)
-	cfg, _, err := config.Resolve(config.Input{File: raw})
+	cfg, _, err := config.Resolve(config.Input{Network: p.PublicFile(), File: raw})
 	require.NoError(t, err)
 	require.NoError(t, cfg.Check())
 	return cfg

@@ -39,7 +39,7 @@ func New(ui *terminal.UI) *cobra.Command {
 			})
 		})
 	nodeconfig.Show(c.Flags(), network.MainnetName, "smeshing-start", "coinbase", "identities", "disk",
-		"smeshing-opts-numunits", "target", "nats", "database")
+		"smeshing-opts-numunits", "bootnodes", "target", "nats", "database")
 	return c
 }
 
