@@ -40,6 +40,14 @@ func (j *jsonSchema) UnmarshalYAML(node *yaml.Node) error {
 	return node.Decode((*plain)(j))
 }
 
+// types returns each type that a value may have, so that a further one breaks nothing.
+func (j *jsonSchema) types() []any {
+	if list, isList := j.Type.([]any); isList || j.Type == nil {
+		return list
+	}
+	return []any{j.Type}
+}
+
 // namesOf returns the name of a field as its documents write it, such as spec.units.
 func namesOf(path string) []string {
 	document, field, _ := strings.Cut(strings.NewReplacer("[]", "", ".*", "", ".KEY", "").Replace(path), ".")
@@ -53,8 +61,8 @@ func (s surface) addSchema(path string, j, top *jsonSchema) {
 	}
 	names := namesOf(path)
 	s.offer(path, names...)
-	if j.Type != nil {
-		s.offer(fmt.Sprintf("%s of type %v", path, j.Type), names...)
+	for _, kind := range j.types() {
+		s.offer(fmt.Sprintf("%s of type %v", path, kind), names...)
 	}
 	for _, value := range j.Enum {
 		s.offer(fmt.Sprintf("%s = %v", path, value), names...)
