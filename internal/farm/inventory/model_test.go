@@ -48,6 +48,16 @@ func TestSequences_LoseNoLabel(t *testing.T) {
 	}
 }
 
+// In this sequence, a move repairs a damaged copy that is larger than the used one. Only a third copy has the file.
+func TestMove_RepairsFromALargerCopy(t *testing.T) {
+	const seed = 5282
+	events := make(it.Events)
+	m := &model{stamps: make(map[int64]int), written: make(map[string]int), liar: newLiar(t, seed, events)}
+	m.Restore()
+	it.Run(t, m, seed, events)
+	require.Equal(t, 2, events["cancel move"], "the seed gives another sequence now")
+}
+
 var commitment = wire.ATXID{2}
 
 // model has the rows of the queue in memory, and workers that do whatever a task says: they would also delete too much.

@@ -152,7 +152,7 @@ func (p *Plan) isOnProtectedDisk(c *Copy) bool {
 // bestRoute prefers finishing a replica to starting a new one. A replica that is not dependable is finished only if its
 // labels would otherwise be computed.
 func (p *Plan) bestRoute() route {
-	source := p.bestSource()
+	source := p.bestSource(p.Units)
 	mustCompute := source == nil || !source.Complete
 	canBeFinished := func(c *Copy) bool {
 		isWorthFinishing := mustCompute || p.isDependable(c)
@@ -160,7 +160,8 @@ func (p *Plan) bestRoute() route {
 		return p.isReplica(c) && mayGetLabels && p.farm.canRestore(c, p.Units)
 	}
 	if replica := p.best(canBeFinished, preferMost(p.storedBytes)); replica != nil {
-		return route{work: restoration(replica, p.Units), source: source}
+		// A damaged replica may be larger than the used copy, which then lacks some of the files to repair.
+		return route{work: restoration(replica, p.Units), source: p.bestSource(max(replica.Units, p.Units))}
 	}
 
 	newReplica := route{work: read.Work{Kind: contract.PostInit, Units: p.Units}, source: source}

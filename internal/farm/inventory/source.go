@@ -10,15 +10,16 @@ import (
 // A move without a source waits, however long. Nobody can tell a dead disk from one that returns in a minute, so only
 // an operator decides that its labels are computed again (ADR 0118).
 
-// bestSource returns the best copy whose labels can be copied; nil if there is none.
-func (p *Plan) bestSource() *Copy {
+// bestSource returns the best copy whose labels can be copied to a copy of some units; nil if there is none.
+func (p *Plan) bestSource(units uint32) *Copy {
 	isUsed := func(c *Copy) bool { return c == p.Used && !c.Invalid }
 	canSupply := func(c *Copy) bool {
 		hasTheLabels := isUsed(c) || p.isFullReplica(c) && !p.hasFailedTrial(c)
 		return hasTheLabels && p.isReadable(c)
 	}
 	isComplete := func(c *Copy) bool { return c.Complete }
-	return p.best(canSupply, prefer(isComplete), prefer((*Copy).isVerified), prefer(isUsed))
+	isLargeEnough := func(c *Copy) bool { return c.Units >= units }
+	return p.best(canSupply, prefer(isComplete), prefer((*Copy).isVerified), prefer(isLargeEnough), prefer(isUsed))
 }
 
 // isReadable reports whether a task can read a copy. A task that does so shows it, even if the node hears nothing from
