@@ -1,4 +1,4 @@
-# make snapshot and make release run this, and set its variables. See docs/releasing.md.
+# make snapshot and make release run this, and set its variables. See docs/development/releasing.md.
 version: 2
 project_name: smeshery
 dist: .build/dist

@@ -166,7 +166,7 @@ image-programs: ## compile the binaries of the images outside of Docker, with Go
 images-push: ## push the images to REGISTRY, and write the chart's values to .build/images.yaml
 	@deploy/images/push
 
-snapshot: ## build archives, packages, images and charts as a release would; see docs/releasing.md
+snapshot: ## build archives, packages, images and charts as a release would; see docs/development/releasing.md
 	@ARCHES="$(or $(ARCHES),$$(go env GOARCH))" deploy/release/build --snapshot
 
 release: ## build those files from a tag, push the images, and draft a release on GitHub

@@ -1,4 +1,4 @@
-# The site that `make docs` builds. See docs/development/documentation.md.
+# The site that `make docs` builds. See docs/development/changing.md.
 site_name: Smeshery
 site_description: A Spacemesh full node for thousands of identities
 site_url: https://smeshery.github.io/smeshery/

@@ -1,4 +1,4 @@
-# Builds the site of the documentation, and publishes it for the branch main. See docs/development/documentation.md.
+# Builds the site of the documentation, and publishes it for the branch main. See docs/development/changing.md.
 name: Documentation
 on:
   push:

@@ -1,4 +1,4 @@
-# A tag builds a draft of a release, and pushes its images. See docs/releasing.md.
+# A tag builds a draft of a release, and pushes its images. See docs/development/releasing.md.
 name: Release
 on:
   push:

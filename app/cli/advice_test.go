@@ -18,7 +18,7 @@ import (
 )
 
 // notAdvice are the records of history, and the descriptions of other programs.
-var notAdvice = []string{"CHANGELOG.md", "docs/adr", "spec", "testdata"}
+var notAdvice = []string{"CHANGELOG.md", "spec", "testdata"}
 
 var (
 	// stringJoint is between two parts of a Go string, which may divide a command.

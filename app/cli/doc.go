@@ -1,6 +1,6 @@
 // Package cli is the command line of smeshery. It joins the commands to one tree, prints their help pages with the
 // examples of examples.txt, and accepts the command lines of go-spacemesh, postcli and post-service. A command is a
-// noun and a verb (ADR 0098). For "kubectl smeshery" it confines the tree to the commands that need only the API.
+// noun and a verb. For "kubectl smeshery" it confines the tree to the commands that need only the API.
 //
 // Each group of commands has a package whose name ends with cmd. No group imports another. They share these packages:
 //

@@ -29,7 +29,7 @@ const kubectlText = `Runs a command of smeshery for a node in Kubernetes. Select
 --namespace (-n), --context and --kubeconfig, and with --release if the namespace has several nodes.`
 
 // isKubectl reports whether the arguments are "kubectl USER COMMAND...", which the plugin kubectl-smeshery runs in a
-// pod. The chart's admission policy relies on this form (ADR 0113).
+// pod. The chart's admission policy relies on this form (docs/design/kubernetes.md).
 func isKubectl(args []string) bool { return len(args) >= 2 && args[0] == "kubectl" }
 
 // executeForKubectl runs a command with only those commands and flags that need nothing but the node's API.

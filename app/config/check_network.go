@@ -94,7 +94,8 @@ func (c *checker) beacon() {
 	}
 }
 
-// strictBeacons checks that a network with the strict rules takes its beacons from bootstrap servers (ADR 0125).
+// strictBeacons checks that a network with the strict rules takes its beacons from bootstrap servers
+// (docs/design/consensus.md).
 func (c *checker) strictBeacons() {
 	params := c.protocol()
 	from := params.RuleVersions.StrictFrom()

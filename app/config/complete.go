@@ -104,7 +104,7 @@ func unique(list []string) (out []string) {
 }
 
 // standaloneEpochs is how many epochs of ballots a standalone network retains, which is a day with its preset. It has
-// no peers that could sync older ones (ADR 0106).
+// no peers that could sync older ones (docs/design/consensus.md).
 const standaloneEpochs = 1440
 
 // completeStandalone gives a standalone network of any preset the defaults that it needs.

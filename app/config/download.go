@@ -68,7 +68,7 @@ func readBounded(path string) ([]byte, error) {
 }
 
 // readURL returns the network's file at a URL. It prefers the copy that SaveDownload has left in the data
-// directory, so that a server can neither stop nor change a node later (ADR 0078).
+// directory, so that a server can neither stop nor change a node later (docs/design/services.md).
 func (c *Config) readURL(dataDirIsFlag bool) ([]byte, error) {
 	dirs := c.in.Place.defaultDirs() // the file's preset selects one of them
 	for _, entry := range c.in.Environ {

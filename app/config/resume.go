@@ -27,7 +27,7 @@ func (c *Config) SaveNetwork() ([]byte, error) {
 
 // Resume returns the configuration for a data directory that has a file of SaveNetwork, and whose
 // history reaches at most to a time. It returns Problems for what would reinterpret that history.
-// ADR 0032 gives the reasons for the rules.
+// docs/design/services.md gives the reasons for the rules.
 func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
 	saved, err := readSaved(file)
 	if err != nil {

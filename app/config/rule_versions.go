@@ -22,7 +22,7 @@ const (
 var errStrictFrom = errors.New(strictFromPath + " no longer exists")
 
 // RuleVersions are the versions of the rules, by the epoch from which on each applies. They may include versions that
-// this release does not know (ADR 0124). Their flag and their variable are JSON.
+// this release does not know (docs/design/consensus.md). Their flag and their variable are JSON.
 type RuleVersions map[uint32]network.RuleVersion
 
 // UnmarshalText parses the flag.

@@ -5,5 +5,5 @@
 // replay needs them: ATXs by publish epoch and time of receipt, all others by layer or epoch. A Source also finds an
 // object by its hash. A row's Place is its file and line, for messages.
 //
-// Package historyfile opens the files that have a history (ADR 0089).
+// Package historyfile opens the files that have a history.
 package history

@@ -3,7 +3,8 @@
 //
 //	Read (each directory) ─► Unite ─► activation.Transfer.Import (one transaction) ─► Expect ─► RenameKey ─► Place
 //
-// On the old machine, without a database, the same records become a file for a node that runs elsewhere (ADR 0062):
+// On the old machine, without a database, the same records become a file for a node that runs elsewhere
+// (docs/design/storage.md):
 //
 //	Read ─► Unite ─► FindStorage ─► Pack ─► RenameKey ─► Manifest.Encode ─► kubectl, or Unpack ─► ImportKey
 //

@@ -8,7 +8,7 @@ import (
 )
 
 // The presets assume thousands of nodes, of which most are always online. These defaults are for a network of five
-// machines (ADR 0126).
+// machines (docs/design/consensus.md).
 const (
 	// maxDefaultLayers make an epoch of a day. A network that has lost its registrations pauses for up to three epochs.
 	maxDefaultLayers = 288

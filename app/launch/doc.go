@@ -1,5 +1,5 @@
 // Package launch creates the files of a network: the configuration that all nodes share, the keys of its services,
-// and values for the Helm chart (ADR 0063).
+// and values for the Helm chart (docs/design/consensus.md).
 //
 // A new network starts from a preset, whose times are scaled to its layers and epochs. A restarted network keeps
 // its genesis and its calendar, and continues from a checkpoint in the epoch in which its first new ATXs count.
@@ -9,7 +9,7 @@
 //
 // Invariants:
 //   - The public file is checked as a node reads it, and with Options.GoSpacemesh has only settings that that program
-//     knows. It pins the checkpoint and the key of the bootstrap server (ADR 0077).
+//     knows. It pins the checkpoint and the key of the bootstrap server.
 //   - Only the directory keys has secrets.
 //   - No file is ever replaced, and nothing is left behind after an error.
 //

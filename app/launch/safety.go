@@ -16,7 +16,7 @@ const minPublicBytes = 1 << 30
 
 const scryptNPath = "smeshing.smeshing-opts.smeshing-opts-scrypt.n"
 
-// harden sets what a network needs beyond the rules of its preset (ADR 0077, ADR 0102, ADR 0125).
+// harden sets what a network needs beyond the rules of its preset (docs/design/consensus.md).
 func (n *Network) harden(o *Options) {
 	c := n.cfg
 	if !c.IsSet("post.post-k3") || o.Checkpoint != "" { // the file of an old node has the old value

@@ -28,9 +28,9 @@ const (
 	filesRemedy = "raise the limit with ulimit -n, LimitNOFILE in a systemd unit, or --ulimit nofile of Docker"
 )
 
-// CheckMachine looks for what the services of this process will need only some time after their start (ADR 0084). It
-// returns an error if they cannot work on this machine, and a warning for each thing that they will do without. The
-// settings must have passed Check.
+// CheckMachine looks for what the services of this process will need only some time after their start
+// (docs/design/services.md). It returns an error if they cannot work on this machine, and a warning for each thing that
+// they will do without. The settings must have passed Check.
 func CheckMachine(ctx context.Context, s *config.Config) (warnings []string, err error) {
 	cfg, err := configOf(s)
 	if err != nil {

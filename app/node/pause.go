@@ -23,7 +23,8 @@ func (n *Node) isWholeNetwork() bool {
 	return isStandalone && n.database != nil && len(n.cfg.Targets) == 0
 }
 
-// skipPause restarts a standalone network at the current time, if it has missed too many layers (ADR 0105).
+// skipPause restarts a standalone network at the current time, if it has missed too many layers
+// (docs/design/consensus.md).
 func (n *Node) skipPause(ctx context.Context) error {
 	restart, needed, err := recovery.PlanRestart(ctx, n.reader, &n.cfg.Network, n.cfg.Now())
 	if err != nil || !needed {

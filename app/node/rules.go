@@ -13,7 +13,8 @@ import (
 )
 
 // ErrUnknownRules ends a node whose network switches to a version of the rules that this release does not know. Its
-// history then has nothing that was validated by the wrong rules, so a newer release continues it (ADR 0124).
+// history then has nothing that was validated by the wrong rules, so a newer release continues it
+// (docs/design/consensus.md).
 var ErrUnknownRules = errors.New("this release does not know the rules of the network")
 
 // appliesRules reports whether a module validates and stores history. The other services go on, so that a gateway can

@@ -146,8 +146,8 @@ func (c *Config) poet() poet.Config {
 // demoTicks is the length of a PoET proof in the demo. More ticks cost CPU time, and make each stored proof larger.
 const demoTicks = 3
 
-// enoughPoetLeaves limits the work of the demo's PoET, whose members compete with nobody (ADR 0106). In any other
-// network, a limit would cost them weight.
+// enoughPoetLeaves limits the work of the demo's PoET, whose members compete with nobody (docs/design/consensus.md). In
+// any other network, a limit would cost them weight.
 func (c *Config) enoughPoetLeaves() uint64 {
 	isDemo := c.Settings.Main.Standalone && c.Network.Name == network.StandaloneName
 	if !isDemo {

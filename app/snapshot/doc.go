@@ -1,6 +1,6 @@
 // Package snapshot starts a node from the history of another one, and writes that history. A snapshot is a SQLite
-// file in Smeshery's format or go-spacemesh's state.sql, and may be compressed with zstd (ADR 0048, ADR 0083). Package
-// historyfile reads both, so the steps of an import are the same for both.
+// file in Smeshery's format or go-spacemesh's state.sql, and may be compressed with zstd (docs/design/scale.md).
+// Package historyfile reads both, so the steps of an import are the same for both.
 //
 //	Import: no history here? ─► mark ─► download ─► SHA-256 ─► decompress ─► genesis, sample ─► disk space ─► Load
 //	Load:   chain of layers ─► mark ─► drop indexes ─► rows, in batches ─► indexes ─► lists ─► unmark

@@ -40,7 +40,7 @@ func (l *loader) atxs(ctx context.Context) error {
 	})
 }
 
-// checkUnique takes the place of a unique index, which the ids of ATXs do not have (ADR 0046).
+// checkUnique takes the place of a unique index, which the ids of ATXs do not have (docs/design/scale.md).
 func (l *loader) checkUnique(ctx context.Context) (err error) {
 	l.progress.report("checking ids of ATXs", 0, 0)
 	for a, failed := range read.RepeatedATXs(ctx, l) {

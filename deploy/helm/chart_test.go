@@ -408,7 +408,7 @@ func TestChart_HasTheVersionOfTheProgram(t *testing.T) {
 	var chart object
 	require.NoError(t, yaml.Unmarshal(raw, &chart))
 	release, _, _ := strings.Cut(strings.TrimPrefix(version.Get().Version, "v"), "-")
-	require.Equal(t, release, chart["version"], "see docs/releasing.md")
+	require.Equal(t, release, chart["version"], "see docs/development/releasing.md")
 	require.Equal(t, release, chart["appVersion"])
 }
 

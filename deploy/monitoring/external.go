@@ -113,7 +113,7 @@ var external = []struct {
 			Diagnosis: "`" + VolumeAvailable + "` by `persistentvolumeclaim`; dashboard Database: tables by service. " +
 				"A standby that is down, or an archive that fails, makes Postgres keep its WAL.",
 			Resolution: "Enlarge the PersistentVolumeClaim. With CloudNativePG, raise the size in the resource " +
-				"Cluster instead. docs/data.md says which tables grow.",
+				"Cluster instead. docs/design/scale.md says which tables grow.",
 		},
 	},
 	{

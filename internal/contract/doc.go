@@ -1,5 +1,5 @@
 // Package contract defines the NATS subjects of the services, and has the types of their
-// messages, which are generated from api/bus/v1 (ADR 0033).
+// messages, which are generated from api/bus/v1 (docs/design/services.md).
 //
 // A subject is a function that returns an Endpoint (request and reply) or a Topic
 // (publish and subscribe). No other package writes subjects as strings. Package bus sends

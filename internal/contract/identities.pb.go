@@ -45,7 +45,7 @@ func (m *ExportIdentityRequest) Fields(c *protobuf.Coder) {
 }
 
 // IdentityDocument has an identity's guard records (the document is described in
-// services/activation/README.md).
+// internal/domain/records).
 type IdentityDocument struct {
 	Document []byte `json:"document,omitzero"`
 }
@@ -203,7 +203,7 @@ func (m *ImportKeyRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "dry_run"}, &m.DryRun, protobuf.Bool)
 }
 
-// KeyTransfer is a key, with its owner's statement that no other node signs with it (ADR 0025).
+// KeyTransfer is a key, with its owner's statement that no other node signs with it (docs/design/signing.md).
 type KeyTransfer struct {
 	// Ticket comes from ImportKeyReply; empty after KeyMissing.
 	Ticket string `json:"ticket,omitzero"`

@@ -1,6 +1,6 @@
 package contract
 
-// Subjects of the pieces of what does not fit into one NATS message (ADR 0047).
+// Subjects of the pieces of what does not fit into one NATS message (docs/design/scale.md).
 
 // PieceSubject is the subject on which one service requests pieces of another, or sends them. The permissions make
 // it show its sender.

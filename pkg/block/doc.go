@@ -9,7 +9,7 @@
 // Generate gives every honest node the same bytes. A plan is optimistic if most
 // proposals agree on the state before the layer: then its transactions are executed
 // first, and the block has those that were executed. Under the strict rules, each proposal fills a part
-// of the block that follows its weight (ADR 0128).
+// of the block that follows its weight (docs/design/consensus.md).
 //
 // Invariants:
 //   - A block does not depend on the order of the proposals (except with more than 100

@@ -32,7 +32,8 @@ type Update struct {
 	Opinion wire.Hash32
 	Blocks  []Block
 	// Leading is set if the layer is not verified, but a clear majority of its votes agrees on a block, or on none
-	// (zero). The state then follows that majority, instead of waiting for weight that is offline (ADR 0126).
+	// (zero). The state then follows that majority, instead of waiting for weight that is offline
+	// (docs/design/consensus.md).
 	Leading *wire.BlockID
 }
 

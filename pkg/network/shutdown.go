@@ -15,7 +15,7 @@ func (h *HareParams) Busy() time.Duration { return h.PreroundDelay + busyRounds*
 
 // UntilGracefulShutdown returns the time until work can move to another process without missing a
 // proposal or hare's output; 0 if it can now. That is in the first quarter of what hare leaves of
-// a layer, so that the successor has the rest to recover (ADR 0027).
+// a layer, so that the successor has the rest to recover (docs/design/services.md).
 func (p *Params) UntilGracefulShutdown(now time.Time) time.Duration {
 	layer := p.Clock().LayerAt(now)
 	hare := &p.Hare3

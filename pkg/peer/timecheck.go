@@ -67,7 +67,7 @@ type ClockState struct {
 	Tolerance time.Duration
 }
 
-// TimeCheck evaluates the rounds since the start, or since a jump of the clock (ADR 0070).
+// TimeCheck evaluates the rounds since the start, or since a jump of the clock (docs/design/signing.md).
 type TimeCheck struct {
 	Params    TimeParams
 	confirmed bool

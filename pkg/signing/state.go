@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// State is whether a node signs for an identity. docs/development/signing-guard.md has the diagram.
+// State is whether a node signs for an identity. docs/design/signing.md has the diagram.
 type State string
 
 // States.

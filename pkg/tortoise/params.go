@@ -24,9 +24,10 @@ type Params struct {
 	// BadBeaconDelay is the number of layers after which a ballot with another beacon counts.
 	BadBeaconDelay uint32
 	// FollowsMajority makes the local votes and the state follow the votes that were cast, however much weight was
-	// expected (ADR 0126). It changes no verdict. Without it, the votes are exactly those of spec 06 §9.9.
+	// expected (docs/design/consensus.md). It changes no verdict. Without it, the votes are exactly those of
+	// spec 06 §9.9.
 	FollowsMajority bool
-	// Trusted has the layers that are decided without votes (ADR 0127). Trust replaces it.
+	// Trusted has the layers that are decided without votes (docs/design/consensus.md). Trust replaces it.
 	Trusted History
 	// Seed should be random and secret, so that peers cannot choose colliding IDs. No result depends on it.
 	Seed   uint64
@@ -55,7 +56,8 @@ func within(distance uint32, layer, last wire.LayerID) bool {
 }
 
 // maxChain limits the number of layers on which one ballot votes. It exceeds any window, and bounds the cost of a
-// ballot with a far layer. A network that has stalled for longer needs a later effective genesis (ADR 0105).
+// ballot with a far layer. A network that has stalled for longer needs a later effective genesis
+// (docs/design/consensus.md).
 const maxChain = 1 << 17
 
 // LastVotable returns the last layer for which a node can encode votes, until it evicts further layers.

@@ -72,8 +72,8 @@ func (h *History) LeadsTo(hash wire.Hash32) bool {
 // Trusted returns the last layer that is decided without votes; 0 if there is none.
 func (t *Tortoise) Trusted() wire.LayerID { return t.params.Trusted.Last }
 
-// Trust makes a history decide its layers from the next Tally on, whatever their votes are (ADR 0127). The history must
-// have passed CheckHistory, and must end after Trusted.
+// Trust makes a history decide its layers from the next Tally on, whatever their votes are (docs/design/consensus.md).
+// The history must have passed CheckHistory, and must end after Trusted.
 func (t *Tortoise) Trust(h History) { t.params.Trusted = h }
 
 // CheckHistory returns ErrContradiction if a history would revert a verified or trusted layer. The history must include

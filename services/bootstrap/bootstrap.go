@@ -58,7 +58,8 @@ type Service struct {
 	requests, downloads *connlimit.Rates
 	// documents are the published ones by their names. Each node polls all the time, and that must cost no query.
 	documents atomic.Pointer[map[string]db.Document]
-	// computed has the results of the beacon protocol at this node, by the parity of their epoch (ADR 0081).
+	// computed has the results of the beacon protocol at this node, by the parity of their epoch
+	// (docs/design/consensus.md).
 	computed [2]atomic.Pointer[db.Document]
 	// trusted is nil until the first poll.
 	trusted atomic.Pointer[bootstrap.TrustedLayer]

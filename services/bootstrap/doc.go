@@ -1,5 +1,5 @@
 // Package bootstrap is the bootstrap server of a network: it publishes the beacons and the active sets that the
-// protocols cannot produce, and serves them over HTTP (spec 08 §12, ADR 0063).
+// protocols cannot produce, and serves them over HTTP (spec 08 §12, docs/design/consensus.md).
 //
 //	the node's tables ─► publisher ─► Postgres ─► HTTP ─► all nodes of the network
 //
@@ -7,7 +7,7 @@
 // in the first epoch, and is otherwise a fallback. A computed beacon is the protocol's result at this node. It is not
 // published, and is only served to nodes that say that they have missed it.
 //
-// For nodes that join, the server also signs a trusted layer, and serves the history that leads to it (ADR 0127).
+// For nodes that join, the server also signs a trusted layer, and serves the history that leads to it.
 //
 // Invariants:
 //   - A document never changes, and all replicas serve the same one: the first replica that commits it wins.

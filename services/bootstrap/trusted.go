@@ -13,7 +13,7 @@ import (
 )
 
 // refreshTrusted reads the last layer that no vote can change at this node. A later one could be on the losing side of
-// a partition, and would bind new nodes to that side for ever (ADR 0127).
+// a partition, and would bind new nodes to that side for ever (docs/design/consensus.md).
 func (s *Service) refreshTrusted(ctx context.Context) error {
 	settled, err := consensus.LastSettled(ctx, s.deps.DB)
 	if err != nil {

@@ -42,8 +42,8 @@ func BeginTx(ctx context.Context, tx pgx.Tx, n *network.Params) error {
 	return err
 }
 
-// RestartTx makes consensus continue at layer first (ADR 0105). It keeps the history up to the layer lastUsed. Later
-// layers have no ballots, and what is stored about them may come from a clock that was ahead.
+// RestartTx makes consensus continue at layer first (docs/design/consensus.md). It keeps the history up to the layer
+// lastUsed. Later layers have no ballots, and what is stored about them may come from a clock that was ahead.
 func RestartTx(ctx context.Context, tx pgx.Tx, n *network.Params, lastUsed, first wire.LayerID) error {
 	if _, err := tx.Exec(ctx, "SET LOCAL search_path = "+Schema().Name); err != nil {
 		return err

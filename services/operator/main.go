@@ -1,4 +1,5 @@
-// Command smeshery-operator runs the identities of one node as resources of Kubernetes; see README.md.
+// Command smeshery-operator runs the identities of one node as resources of Kubernetes.
+// docs/design/kubernetes.md has its design.
 package main
 
 import (

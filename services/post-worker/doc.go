@@ -1,15 +1,15 @@
 // Package postworker is the service that does identities' heavy work: it initializes and
 // proves PoST data, and solves proofs of work.
 //
-// It has no database credentials, and is not trusted (ADR 0037).
+// It has no database credentials, and is not trusted (docs/design/storage.md).
 // It takes tasks from activation's queue over the bus, sends heartbeats
 // with its progress, and returns results. It finds data on its disks by the metadata, in any
-// directory (ADR 0055). New data has the layout that other tools of the network read:
+// directory. New data has the layout that other tools of the network read:
 //
 //	DISK/disk                        the disk's secret, whose hash is its name in the queue
 //	DISK/<node id, hex>/postdata_*   one identity's data (spec 02 §3)
 //
-// A lane acquires the tasks of one kind, for each physical device that is free (ADR 0116). A job is a task in
+// A lane acquires the tasks of one kind, for each physical device that is free. A job is a task in
 // progress. It ends as done or failed, or with a retryError, after which the queue assigns the task again.
 //
 // A disk is a path from the settings, or a mount point below the disk root,
@@ -22,7 +22,7 @@
 //   - An identity's entry is DISK/<node id>: its directory, or after an import a file with the path of its data.
 //   - A directory is blank if it has no secret and may get one. Files are foreign if another user owns them.
 //   - A task's source is another copy of the data, on any worker, from which labels are read instead of computed.
-//   - Hidden files have other names while the used copy of their labels is verified (ADR 0095).
+//   - Hidden files have other names while the used copy of their labels is verified.
 //   - Data is growing while labels for a larger size are written; its metadata keeps the old size until they are done.
 //   - Suspects are labels that a proof has found wrong or unreadable. The next check compares them first.
 //   - K2pow is the proof of work for one group of nonces. A worker that delegates also has other workers solve it.
@@ -31,7 +31,7 @@
 // Invariants:
 //   - All progress is in files: a run resumes where they end, whichever tool made them.
 //   - Data of another identity is never changed, and no more labels are deleted than a task confirms.
-//   - Each directory with data is announced. The queue chooses among the copies (ADR 0072).
+//   - Each directory with data is announced. The queue chooses among the copies.
 //   - The disk's secret is read before anything is written: another disk, or none, may be
 //     mounted by now.
 //   - Files are used only below the directories that operators allow, and never through
@@ -46,6 +46,4 @@
 //   - A proof is verified before it is returned.
 //   - Disks are used only through package diskwatch, so one that hangs affects only its identities.
 //   - Tasks that fail because a disk is full or read-only are retried.
-//
-// README.md has metrics, limits, and what happens when things fail.
 package postworker

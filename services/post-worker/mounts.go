@@ -20,8 +20,8 @@ import (
 // mountInterval is how often the table of mounts is read, unless disks are probed more often.
 const mountInterval = 2 * time.Second
 
-// mountWatcher keeps a disk for each file system below the disk root (ADR 0112). It never touches these file systems,
-// so one that hangs delays no other.
+// mountWatcher keeps a disk for each file system below the disk root (docs/design/storage.md). It never touches these
+// file systems, so one that hangs delays no other.
 type mountWatcher struct {
 	*Service
 	work  *actor.Group

@@ -35,7 +35,8 @@ func BeginTx(ctx context.Context, tx pgx.Tx, n *network.Params) error {
 	return ledger.BeginTx(ctx, tx, origin)
 }
 
-// RestartTx makes the state of n continue at layer first, and keeps its accounts and its history (ADR 0105).
+// RestartTx makes the state of n continue at layer first, and keeps its accounts and its history
+// (docs/design/consensus.md).
 func RestartTx(ctx context.Context, tx pgx.Tx, n *network.Params, first wire.LayerID) error {
 	origin, err := originOf(n)
 	if err != nil {

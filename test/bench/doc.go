@@ -1,4 +1,4 @@
-// Package bench measures a real node in a generated network of a chosen size (ADR 0049).
+// Package bench measures a real node in a generated network of a chosen size.
 // docs/development/benchmarks.md has the commands.
 //
 //	history ─► snapshot.Load ─► Postgres ◄─ consensus, other services, nats-server   (child processes)

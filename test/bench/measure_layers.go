@@ -13,6 +13,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// measureStart returns the time from starting the processes until consensus leads, is synced and has processed the past
+// layers. Postgres is already running.
 func (s *session) measureStart(context.Context) (string, error) {
 	return durationText(s.following.Sub(s.started)), nil
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// measureLoad reports the speed of the snapshot loader. The generator runs in the same process, and takes some of the
+// time.
 func (r *run) measureLoad(context.Context) (string, error) {
 	objects := r.history.Count(history.ATXs) + r.history.Count(history.Ballots)
 	return fmt.Sprintf("%s: %s in %s", rateText(objects, r.plan.Loaded), countText(objects),
@@ -40,6 +42,8 @@ func (r *run) measureDisk(ctx context.Context) (_ string, err error) {
 		bytesText(sizes[0]+sizes[1]+sizes[2])), nil
 }
 
+// measureIntake times a sync of new ATXs, from the first request until all are accepted. The WAL is measured right
+// after a Postgres checkpoint, and the CPU time includes the layers that pass meanwhile.
 func (r *run) measureIntake(ctx context.Context) (string, error) {
 	count, _ := r.plan.Size.intake()
 	return r.intake(ctx, count, false)

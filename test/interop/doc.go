@@ -1,4 +1,4 @@
 // Package interop checks a testnet in which go-spacemesh runs some of the nodes. Tests between Smeshery nodes cannot
-// find a mistake that both sides make. docs/development/e2e.md describes the checks, and
+// find a mistake that both sides make. docs/development/testing.md describes the checks, and
 // make interop runs them.
 package interop

@@ -1,4 +1,4 @@
-// Busgen generates the Go types of the messages in api/bus/v1 (ADR 0033). `go generate` runs it in
+// Busgen generates the Go types of the messages in api/bus/v1 (docs/design/services.md). `go generate` runs it in
 // internal/contract; api/bus/v1/options.proto describes what it understands.
 package main
 

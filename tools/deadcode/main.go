@@ -32,7 +32,7 @@ var exemptions = []string{
 	`services/api-gateway/internal/console\.peersView\.(Readiness|ReadyPeers)`,
 	// The generator of the reference lists the commands.
 	`app/cli\.Commands`,
-	// The simulation runs the real services with these (ADR 0042).
+	// The simulation runs the real services with these (docs/development/testing.md).
 	`internal/platform/bus\.(NewMemory|Memory\.Connect)`,
 	`services/(consensus|gossip)\.Lead`,
 	`services/consensus\.Service\.Notify`,

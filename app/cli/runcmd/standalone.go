@@ -127,7 +127,8 @@ func runWhole(ctx context.Context, ui *terminal.UI, dir *datadir.Dir, warnings [
 const demoAttention = 3 * time.Minute
 
 // needsEverySecond returns a function that reports whether the screen needs a status every second. Only a terminal
-// does. A standalone network often stays in a forgotten terminal, where that would be much of its CPU time (ADR 0106).
+// does. A standalone network often stays in a forgotten terminal, where that would be much of its CPU time
+// (docs/design/consensus.md).
 func needsEverySecond(screen liveview.Screen, cfg *config.Config) func() bool {
 	isTerminal := screen.Terminal >= 0 // it is a file descriptor
 	started := time.Now()

@@ -1,7 +1,7 @@
 // Package historyfile opens the files that have the history of a node. There are three formats:
 //
 //   - a recording of a network: a directory with a Manifest, and with gzipped JSON lines for each kind of row;
-//   - a snapshot in Smeshery's format (sql/smeshery.sql, ADR 0083), which WriteSnapshot writes;
+//   - a snapshot in Smeshery's format (sql/smeshery.sql, docs/design/scale.md), which WriteSnapshot writes;
 //   - go-spacemesh's database, state.sql, which package gospacemesh describes.
 //
 // The last two are SQLite files. A Snapshot reads either of them in bulk, and can write a checkpoint from it. The posts

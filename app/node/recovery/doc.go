@@ -18,5 +18,5 @@
 // because the node would sign on a history that its network has left. A node that has recovered needs no server.
 //
 // A Restart is the same step for a standalone network that has paused for long. Its checkpoint is the database itself,
-// so nothing is archived or read: one transaction moves the effective genesis (ADR 0105).
+// so nothing is archived or read: one transaction moves the effective genesis (docs/design/consensus.md).
 package recovery

@@ -21,7 +21,8 @@ const maxPause = 1000
 // activationEpochs is how many epochs after its registration with a PoET an identity can vote.
 const activationEpochs = 2
 
-// Restart lets a standalone network continue at a new effective genesis, with the state that it has (ADR 0105).
+// Restart lets a standalone network continue at a new effective genesis, with the state that it has
+// (docs/design/consensus.md).
 type Restart struct {
 	// First is the first layer after the restart.
 	First wire.LayerID

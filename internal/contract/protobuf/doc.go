@@ -1,6 +1,7 @@
 // Package protobuf encodes and decodes the messages of api/bus/v1. Their Fields methods, which
 // tools/busgen generates, have one call for each field: its shape (Single, Optional,
-// Repeated, Packed, Map) with the type of its values (Uint, ID, Nested, …). ADR 0033 has the reasons.
+// Repeated, Packed, Map) with the type of its values (Uint, ID, Nested, …).
+// docs/design/services.md has the reasons.
 //
 // Invariants:
 //   - The bytes follow the encoding of proto3, so any implementation reads them with the .proto files.

@@ -1,4 +1,4 @@
-// Package backup has the files in which a node backs up its identities (ADR 0114).
+// Package backup has the files in which a node backs up its identities (docs/design/signing.md).
 //
 // An Archive has every key file with its signing records and options. It is JSON, encrypted with age. The node cannot
 // decrypt it, so an Index beside it lists the public keys. A Destination is a directory or a bucket with such pairs,

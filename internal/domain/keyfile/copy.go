@@ -7,8 +7,8 @@ import (
 	"fmt"
 )
 
-// Recipient receives copies of key files from a process with the same TransferSecret (ADR 0068). They are encrypted
-// with that secret, and also for the Recipient, so that they cannot be decrypted once its process has ended.
+// Recipient receives copies of key files from a process with the same TransferSecret (docs/design/signing.md). They are
+// encrypted with that secret, and also for the Recipient, so that they cannot be decrypted once its process has ended.
 type Recipient struct{ key hpke.PrivateKey }
 
 // NewRecipient returns a Recipient with a random key.

@@ -21,7 +21,8 @@ import (
 const minSecret = 32
 
 // TransferSecret is the path of a file that only activation and the owner of the keys can read. A key that is sealed
-// with it passes the API gateway and NATS, which can neither read the key nor change its statement (ADR 0031).
+// with it passes the API gateway and NATS, which can neither read the key nor change its statement
+// (docs/design/kubernetes.md).
 type TransferSecret string
 
 // SecretIn returns the secret of a node that is configured with none. It is beside the keys, so a reader of it has
@@ -39,7 +40,7 @@ func (t TransferSecret) Create() error {
 	return err
 }
 
-// Statement is what the owner of a key states with its transfer (ADR 0025).
+// Statement is what the owner of a key states with its transfer (docs/design/signing.md).
 type Statement struct {
 	// Ticket states that no other node signs with the key. It is empty if the node only lacks the key file.
 	Ticket string

@@ -1,6 +1,7 @@
 package problems
 
-// UpgradeNeeded can rest on the claims of peers. So it is never critical, and explains no other problem (ADR 0124).
+// UpgradeNeeded can rest on the claims of peers. So it is never critical, and explains no other problem
+// (docs/design/consensus.md).
 var UpgradeNeeded = &Problem{
 	Name: "UpgradeNeeded", Severity: Warning,
 	Meaning: "The network switches to a version of the rules that this release does not know, or peers claim a " +

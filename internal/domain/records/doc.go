@@ -1,5 +1,6 @@
-// Package records defines the JSON document with which an identity moves to a node, from every source (ADR 0075): what
-// it signed, and its progress to the next ATX. That node publishes the same ATX byte by byte.
+// Package records defines the JSON document with which an identity moves to a node, from every source
+// (docs/design/signing.md): what it signed, and its progress to the next ATX. That node publishes the same ATX byte by
+// byte.
 //
 //	{
 //	  "version": 3,

@@ -1,5 +1,5 @@
-// Package schedule has the PoET schedules of a node, and the rules by which an identity follows one (ADR 0058). A
-// schedule is a group of PoETs with the same phase shift and cycle gap (spec 04 §4).
+// Package schedule has the PoET schedules of a node, and the rules by which an identity follows one
+// (docs/design/storage.md). A schedule is a group of PoETs with the same phase shift and cycle gap (spec 04 §4).
 //
 // An identity has two schedules at a time, which differ only during a change:
 //

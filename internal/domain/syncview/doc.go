@@ -1,4 +1,4 @@
-// Package syncview applies the status of gossip to the clock of another service (ADR 0070).
+// Package syncview applies the status of gossip to the clock of another service (docs/design/signing.md).
 //
 // Peers confirm only the clock of gossip, and its status is some seconds old. The clock of the service may belong to
 // another machine, or may have jumped since.

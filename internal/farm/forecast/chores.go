@@ -42,7 +42,7 @@ type Device struct {
 	Rate float64
 }
 
-// Move is the passes that the data of one identity needs, in their order (ADR 0116).
+// Move is the passes that the data of one identity needs, in their order (docs/design/storage.md).
 type Move struct {
 	From, To *Device
 	Units    uint32

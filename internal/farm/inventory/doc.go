@@ -1,6 +1,7 @@
-// Package inventory decides what happens to the PoST data that workers have found on their disks (ADR 0072). Like a
-// controller of Kubernetes, it compares what is observed with what is requested. It does no I/O and reads no clock.
-// Activation carries out the result of Farm.Decide, and the gateway shows the result for the same rows.
+// Package inventory decides what happens to the PoST data that workers have found on their disks
+// (docs/design/storage.md). Like a controller of Kubernetes, it compares what is observed with what is requested. It
+// does no I/O and reads no clock. Activation carries out the result of Farm.Decide, and the gateway shows the result
+// for the same rows.
 //
 // PoST data consists of labels, which take days to compute. They follow from an identity and its commitment, and their
 // size is counted in units.
@@ -35,7 +36,7 @@
 //   - No first proof makes a known larger copy with another commitment, a rival, useless (commitment.go). A claim is
 //     no rival if the identity began here: the node has generated its key, and has initialized data for it.
 //   - A copy that was verified or has proved goes before a copy that was not, unless it is too small or a substitute.
-//   - A worker's word takes no identity from another worker, and delays no work (ADR 0037). Only an identity that
+//   - A worker's word takes no identity from another worker, and delays no work. Only an identity that
 //     did not begin here waits for a claimed rival.
 //   - Labels are not computed if a replica can supply them. Lost labels are computed only on an operator's request, so
 //     a move waits for its source (source.go).

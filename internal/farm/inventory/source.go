@@ -8,7 +8,7 @@ import (
 )
 
 // A move without a source waits, however long. Nobody can tell a dead disk from one that returns in a minute, so only
-// an operator decides that its labels are computed again (ADR 0118).
+// an operator decides that its labels are computed again (docs/design/storage.md).
 
 // bestSource returns the best copy whose labels can be copied to a copy of some units; nil if there is none.
 func (p *Plan) bestSource(units uint32) *Copy {

@@ -7,9 +7,9 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
-// A copy is spare only if the used copy was verified while this one was out of reach (ADR 0095). Names and paths do not
-// tell that two copies are independent, and a worker's word does not tell that a copy exists. So what the workers
-// report can only make a copy redundant, which is the condition for such a verification.
+// A copy is spare only if the used copy was verified while this one was out of reach (docs/design/storage.md). Names
+// and paths do not tell that two copies are independent, and a worker's word does not tell that a copy exists. So what
+// the workers report can only make a copy redundant, which is the condition for such a verification.
 
 // marginsPerEpoch gives the time before a proof in which no files are hidden: 12 hours on mainnet.
 const marginsPerEpoch = 28

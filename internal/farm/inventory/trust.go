@@ -9,8 +9,8 @@ import (
 )
 
 // Any worker can announce a copy of any identity, and pass its samples. So an identity changes its worker only through
-// a proof, or through a task that the node has placed (ADR 0037). What another worker announces is a claim. It gets a
-// trial proof beside the identity's work, which does not wait for it.
+// a proof, or through a task that the node has placed (docs/design/storage.md). What another worker announces is a
+// claim. It gets a trial proof beside the identity's work, which does not wait for it.
 
 // maxFailedTrials ends the trials of a worker that names one directory after another.
 const maxFailedTrials = 4

@@ -1,5 +1,6 @@
-// Package outlook applies package forecast to a node (ADR 0060): from the measurements of its disks and the schedules
-// of its identities, it derives each disk's margin to the end of each gap, and what to do if a margin is negative.
+// Package outlook applies package forecast to a node (docs/design/storage.md): from the measurements of its disks and
+// the schedules of its identities, it derives each disk's margin to the end of each gap, and what to do if a margin is
+// negative.
 //
 //	Node.Forecast   margins before and during gaps, for the status
 //	Node.Paces      the rates by which auto divides disks among schedules

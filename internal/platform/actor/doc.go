@@ -8,8 +8,8 @@
 //	                ├──► Signal.Every ──► read, act, store
 //	interval ───────┘
 //
-// The interval repairs what no notification has announced, so it is long (ADR 0076). Requests of other services wait
-// in the bounded queues of package bus.
+// The interval repairs what no notification has announced, so it is long (docs/design/services.md). Requests of other
+// services wait in the bounded queues of package bus.
 //
 // Failure: after a panic or an error of an actor, a Supervisor waits for a backoff, and calls the function again, which
 // starts from stored data. The step that was in progress is lost, as in a crash, so steps must be idempotent.

@@ -11,7 +11,7 @@
 //     get an error reply without a call of the handler.
 //   - The queue group of a subject is the name of the service that owns it.
 //   - The reply subject shows the sender of a message. Messages of services that may not use
-//     the subject are dropped (ADR 0018).
+//     the subject are dropped (docs/design/services.md).
 //   - Requests, replies and notifications name the protocol of their sender. Those of another one are refused.
 //   - Every queue has limits for messages and bytes, and an explicit overflow policy. A full
 //     queue replies Busy. Block is not allowed for gossip.
@@ -28,7 +28,7 @@
 // Size. NATS carries 1 MiB. A larger request or reply stays with its sender, and the receiver reads it in
 // pieces (pieces.go); the pieces of a stream message are in a stream of their own (stored.go). Callers and
 // handlers notice neither. What is too large to be held in memory travels as the reference of an Offer
-// (ADR 0047). Notifications are always small.
+// (docs/design/scale.md). Notifications are always small.
 //
 // Memory carries the same messages without NATS, for the simulation. A Proxy does that for a worker on another machine.
 //

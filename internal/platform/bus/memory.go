@@ -12,8 +12,8 @@ import (
 )
 
 // Memory is a bus without NATS, for the simulation: sockets are outside of the virtual time of
-// testing/synctest (ADR 0042). It has requests and notifications for one replica of each service, and
-// no wildcards. It has no streams: its connections must not consume or follow one.
+// testing/synctest (docs/development/testing.md). It has requests and notifications for one replica of each service,
+// and no wildcards. It has no streams: its connections must not consume or follow one.
 type Memory struct {
 	published func(contract.Outgoing)
 

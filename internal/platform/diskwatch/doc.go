@@ -1,9 +1,9 @@
 // Package diskwatch lets a process outlive disks whose system calls never return and cannot be cancelled, such as a
-// stopped FUSE daemon or an NFS server that is gone (ADR 0040).
+// stopped FUSE daemon or an NFS server that is gone (docs/design/storage.md).
 //
 // Code that uses a disk marks each system call with Call. Run runs such code in a goroutine of its own, and stops
 // waiting for it when a call takes too long. The time that the code computes or waits for others does not count.
-// A Read may take longer, because one bad sector is no hung disk (ADR 0073).
+// A Read may take longer, because one bad sector is no hung disk.
 //
 // Invariants:
 //   - Run starts no work on a directory while a call on it, or on a directory above it, hangs. So threads do not pile

@@ -1,4 +1,4 @@
-// Package errclass sorts errors into classes, and has the only table of advice for them (ADR 0122).
+// Package errclass sorts errors into classes, and has the only table of advice for them (docs/design/services.md).
 //
 // The class follows from the type or the code of an error, and never from its text. So it is found in the process in
 // which the error arises, and is sent and stored beside the text. An error without a known class gets no advice, and

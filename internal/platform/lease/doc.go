@@ -3,8 +3,8 @@
 //
 // A lease is a row with a name, its holder and a term, and changes only when it moves. Each acquisition increments the
 // term, and rows are never deleted, so that a term is never used twice. A holder has one more row, its heartbeat, with
-// the expiry of all its leases by the database's clock. A renewal writes only that row (ADR 0109). It is also
-// written without any lease, because it is the only sign of life of a replica.
+// the expiry of all its leases by the database's clock. A renewal writes only that row (docs/design/services.md). It is
+// also written without any lease, because it is the only sign of life of a replica.
 //
 //	       acquire (expired or never held): term+1
 //	free ──────────────────────────────────────────► held ─┐ renew: same term

@@ -20,17 +20,18 @@
 //
 // Locks. Services lock rows of their own tables. They use neither advisory locks, which every
 // login can take, nor LOCK TABLE: every login can hold ROW EXCLUSIVE on any table by preparing
-// a write (ADR 0037).
+// a write (docs/design/services.md).
 //
 // Connections. Each new connection reads the files of the URL and resolves its hosts again, tries each password that
-// may be the current one, and sets what our statements depend on (ADR 0107). Statements of a crowd
+// may be the current one, and sets what our statements depend on (docs/design/services.md). Statements of a crowd
 // of workers let all others pass in the queue for a connection (WithLowPriority).
 //
 // Frozen parties. A replica that is frozen inside a transaction loses its sessions to the replica that it blocks
-// (TerminateFrozen). Disconnect leaves a server that is frozen. Neither limits the time of a statement (ADR 0069).
+// (TerminateFrozen). Disconnect leaves a server that is frozen. Neither limits the time of a statement.
 //
 // Time. SQL reads the time with clock.now(), clock.statement_timestamp() and clock.clock_timestamp(), which Migrate
-// creates. They are the functions of Postgres under other names, and only storetest replaces them (ADR 0085).
+// creates. They are the functions of Postgres under other names, and only storetest replaces them
+// (docs/development/testing.md).
 //
 // Rows. Statements are in the files sql/*.sql of the package that runs them, and Query, Map and Set read their rows.
 // A single row for variables that exist already is read with QueryRow. More than four arguments have names

@@ -31,7 +31,7 @@ var preferences = map[string]preference{
 	// A crash must not undo what a service has announced, such as a term of a lease or an accepted transaction.
 	"synchronous_commit": {"on", func(s setting) bool { return s.isChosenForUs() || s.waitsForStandby() }},
 
-	// Honest statements take minutes at mainnet's size, and would fail on each attempt (ADR 0069).
+	// Honest statements take minutes at mainnet's size, and would fail on each attempt (docs/design/services.md).
 	"statement_timeout":                   {"0", setting.isChosenForUs},
 	"lock_timeout":                        {"0", setting.isChosenForUs},
 	"transaction_timeout":                 {"0", setting.isChosenForUs},

@@ -1,4 +1,4 @@
-// Package tracing follows a request across the services with OpenTelemetry (ADR 0115).
+// Package tracing follows a request across the services with OpenTelemetry (docs/design/services.md).
 //
 //	API call ── bus request ── its handler ─┬─ SQL statement
 //	                                        ├─ task ── its worker ── request with the result

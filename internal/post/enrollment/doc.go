@@ -1,5 +1,5 @@
-// Package enrollment gives each worker a certificate that names one server and one role (ADR 0111). It opens no
-// connections.
+// Package enrollment gives each worker a certificate that names one server and one role (docs/design/storage.md). It
+// opens no connections.
 //
 // The node has a Registry in its data directory, with a certificate authority (CA) and a list of keys. To invite a
 // Worker returns a Token. The worker generates a key, and joins with that token. It stores its certificate as its

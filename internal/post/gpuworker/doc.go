@@ -1,4 +1,4 @@
-// Package gpuworker computes PoST labels on other machines (docs/adr/0057-gpu-workers-serve-labels.md).
+// Package gpuworker computes PoST labels on other machines (docs/design/storage.md).
 //
 // A Server has devices, and no disk or state. A Client uses all servers behind some names. Its Stream is a post.Engine
 // that requests ranges ahead of its caller and returns them in order, so that servers of any speed work for one file.

@@ -21,8 +21,8 @@ const (
 	Checking
 )
 
-// Chore is work on a physical device that is no proof (ADR 0116). It pauses while the device has a proof. One chore at
-// a time has the turn, because several would make the device seek. It is safe for concurrent use.
+// Chore is work on a physical device that is no proof (docs/design/storage.md). It pauses while the device has a proof.
+// One chore at a time has the turn, because several would make the device seek. It is safe for concurrent use.
 type Chore struct {
 	scheduler *Scheduler
 	disk      *disk

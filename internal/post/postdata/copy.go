@@ -25,7 +25,8 @@ const CopyPart = 4 << 20
 const maxComputed = 4
 
 // readBackEvery is the distance between the parts of a file that are read back, beginning with the first. Reading all
-// of them would halve the speed of a hard disk. The old copy is deleted only after all bytes were compared (ADR 0095).
+// of them would halve the speed of a hard disk. The old copy is deleted only after all bytes were compared
+// (docs/design/storage.md).
 const readBackEvery = 16 * CopyPart
 
 // CopyConfig configures Copy. All fields are required.

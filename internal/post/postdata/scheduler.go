@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 )
 
-// Scheduler shares a machine among proofs (ADR 0056) and chores (ADR 0116). It is safe for concurrent use.
+// Scheduler shares a machine among proofs (docs/design/storage.md) and chores. It is safe for concurrent use.
 //
 // One proof at a time reads a physical device, because several would make it seek. One proof at a time solves k2pow,
 // on all threads, while others read. Both go to the earliest deadline; among equal ones, a disk reads in the order of

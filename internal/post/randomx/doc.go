@@ -2,7 +2,7 @@
 // §12).
 //
 // The library is loaded at run time, so programs that never check a pow do not need it. The
-// others call Config.Inspect and Lazy.SelfTest at their start (ADR 0084). If the library is missing,
+// others call Config.Inspect and Lazy.SelfTest at their start (docs/design/services.md). If the library is missing,
 // the error is ErrUnavailable, which names the Debian package.
 // With the build tag static it is linked in instead, and the linker must be
 // given librandomx.a, as deploy/images/compile does.

@@ -1,4 +1,5 @@
-// Package transfer carries stored labels from one storage worker to another, without passing the node (ADR 0094).
+// Package transfer carries stored labels from one storage worker to another, without passing the node
+// (docs/design/storage.md).
 //
 // Each process has a Key that lives as long as it does, and reports it to the node. The node tells the reader the
 // addresses and the key of the Server, and tells the Server whether the key of a reader has a task for that copy. The
@@ -11,8 +12,8 @@
 // A reply ends early at the first part that cannot be read. The Reader then asks again from there, and that request
 // gets the reason as its status. So each error has an exact offset, and a broken connection loses one part at most.
 //
-// The node asks for the condition when a worker has stopped reporting (ADR 0123). That request needs no permission,
-// because the worker could not get one.
+// The node asks for the condition when a worker has stopped reporting (docs/design/services.md). That request needs no
+// permission, because the worker could not get one.
 //
 // Invariants:
 //   - Only the metadata and the label files of a copy that the node has permitted are served.

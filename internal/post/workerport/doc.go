@@ -1,8 +1,8 @@
 // Package workerport is the protocol of a node's --worker-listener: both its Server and a worker's Client.
 //
 // A worker has no access to the node's bus. It sends the requests of package contract as HTTP/2 over mutual TLS, and
-// the Server hands each to the node together with the name in the worker's certificate (ADR 0111). In each worker, a
-// Member gets that certificate and keeps it current.
+// the Server hands each to the node together with the name in the worker's certificate (docs/design/storage.md). In
+// each worker, a Member gets that certificate and keeps it current.
 //
 //	POST /join/ROLE         a token; the reply has the certificate for the client's key
 //	POST /renew             a certificate request; the reply has the certificate for its key

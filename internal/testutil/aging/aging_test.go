@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	_ "embed"
-	"io/fs"
 	"path"
 	"regexp"
 	"strings"
@@ -25,6 +24,8 @@ var (
 	historySQL string
 	//go:embed testdata/measure.sql
 	measureSQL string
+	//go:embed tables.tsv
+	tablesTSV string
 )
 
 func TestStatements_DoNotReadTheHistory(t *testing.T) {
@@ -32,7 +33,7 @@ func TestStatements_DoNotReadTheHistory(t *testing.T) {
 	conn := agedDatabase(t)
 	aged, err := store.Query[string](t.Context(), conn, "SELECT name FROM aged_tables").All()
 	require.NoError(t, err)
-	require.ElementsMatch(t, growingTables(t), aged, "history.sql must fill the tables that grow")
+	require.ElementsMatch(t, growingTables(), aged, "history.sql must fill the tables that grow")
 
 	namesAgedTable := regexp.MustCompile(`\b(` + strings.Join(aged, "|") + `|atxs_of|posts|\w*posts_of)\b`)
 	var measured []string
@@ -63,16 +64,10 @@ func agedDatabase(t *testing.T) *pgx.Conn {
 	return conn
 }
 
-// growingTables returns the tables that grow according to the documentation, without their schemas.
-func growingTables(t *testing.T) (names []string) {
-	page, err := fs.ReadFile(repository, "docs/data.md")
-	require.NoError(t, err)
-	growingRow := regexp.MustCompile(`(?m)^\|([^|]+)\|.*\| \*\*Grows\*\*`)
-	table := regexp.MustCompile("(\\w+)`")
-	for _, row := range growingRow.FindAllStringSubmatch(string(page), -1) {
-		for _, name := range table.FindAllStringSubmatch(row[1], -1) {
-			names = append(names, name[1])
-		}
+// growingTables returns the tables that grow according to tables.tsv, without their schemas.
+func growingTables() (names []string) {
+	for _, row := range regexp.MustCompile(`(\w+)\tgrows\t`).FindAllStringSubmatch(tablesTSV, -1) {
+		names = append(names, row[1])
 	}
 	return names
 }

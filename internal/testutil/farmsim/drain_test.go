@@ -26,7 +26,7 @@ const (
 	schedules    = 4
 )
 
-// drain empties one server to another, with the passes of ADR 0117: a copy, a trial proof, and a comparison that reads
+// drain empties one server to another, with the real passes: a copy, a trial proof, and a comparison that reads
 // both copies. The schedulers of both servers are real. The queue and the inventory are modelled here.
 type drain struct {
 	sources []*source
@@ -121,7 +121,7 @@ func (d *drain) smesh(ctx context.Context, id *identity, gap time.Duration) {
 }
 
 // takeTarget waits for a disk that no copy occupies, and prefers the emptiest. In place of the forecast that the
-// real placement follows (ADR 0119), a new disk gets no more proofs in a gap than an old disk has had.
+// real placement follows (docs/design/storage.md), a new disk gets no more proofs in a gap than an old disk has had.
 func (d *drain) takeTarget(schedule int) (best *target) {
 	maxInGap := max(1, len(d.sources[0].identities)/schedules)
 	for {

@@ -25,7 +25,7 @@ var readersOfServerClock = []string{
 	"internal/platform/store/sql/sessions.sql",
 }
 
-// No test could move the time of a statement that reads the server's clock directly (ADR 0085).
+// No test could move the time of a statement that reads the server's clock directly (docs/development/testing.md).
 func TestSQL_ReadsTimeThroughSchemaClock(t *testing.T) {
 	check := func(path, text string) {
 		if slices.Contains(readersOfServerClock, path) {

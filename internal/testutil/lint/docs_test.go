@@ -41,6 +41,9 @@ func TestDocs_PagesThatAreNamedExist(t *testing.T) {
 		if strings.HasSuffix(name, "_test.go") {
 			continue // tests make up files
 		}
+		if strings.HasSuffix(name, ".up.sql") {
+			continue // databases have the checksum of a migration, so its comments cannot follow a page that moves
+		}
 		text = link.ReplaceAllString(linesWith(text, ".md"), "]")
 		for _, match := range pageByPath.FindAllStringSubmatch(text, -1) {
 			assert.True(t, exists(repository(), match[1]), "%s names %s", name, match[1])
@@ -52,22 +55,9 @@ func TestDocs_IndexHasEveryPage(t *testing.T) {
 	all := texts(t)
 	for name := range all {
 		page, ok := strings.CutPrefix(name, "docs/")
-		if ok && path.Ext(page) == ".md" && path.Dir(page) != "adr" && path.Base(page) != "README.md" {
+		if ok && path.Ext(page) == ".md" && path.Base(page) != "README.md" {
 			assert.True(t, strings.Contains(all["docs/README.md"], "]("+page+")"), "docs/README.md lacks %s", page)
 		}
-	}
-}
-
-func TestDocs_IndexHasEveryADRWithItsTitle(t *testing.T) {
-	const index = "docs/adr/README.md"
-	all := texts(t)
-	for name, text := range all {
-		if path.Dir(name) != "docs/adr" || name == index || path.Base(name) == "0000-template.md" {
-			continue
-		}
-		title, _, _ := strings.Cut(strings.TrimPrefix(text, "# "), "\n")
-		entry := "[" + title + "](" + path.Base(name) + ")"
-		assert.True(t, strings.Contains(all[index], entry), "%s lacks %s", index, entry)
 	}
 }
 

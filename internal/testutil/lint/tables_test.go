@@ -10,7 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestDocs_StateTheSizeOfEachTable(t *testing.T) {
+const tableSizes = "internal/testutil/aging/tables.tsv"
+
+func TestTables_HaveAStatedSize(t *testing.T) {
 	creation := regexp.MustCompile(`CREATE (?:UNLOGGED )?TABLE (\w+)`)
 	created := []string{"schema_version"} // Go creates it
 	for file, text := range sqlFiles(t) {
@@ -25,26 +27,16 @@ func TestDocs_StateTheSizeOfEachTable(t *testing.T) {
 			created = append(created, schema+table[1])
 		}
 	}
-	assert.ElementsMatch(t, created, tablesWithSize(t), "docs/data.md must state the size of each table once")
+	assert.ElementsMatch(t, created, tablesWithSize(t), "%s must state the size of each table once", tableSizes)
 }
 
-// tablesWithSize returns the tables whose bound, retention or growth is documented, with the schema of their section.
+// tablesWithSize returns the tables whose bound, retention or growth is stated.
 func tablesWithSize(t *testing.T) (tables []string) {
-	page, err := fs.ReadFile(repository(), "docs/data.md")
+	text, err := fs.ReadFile(repository(), tableSizes)
 	require.NoError(t, err)
-	heading := regexp.MustCompile("^The schema `(\\w+)`")
-	rowWithSize := regexp.MustCompile(`(?m)^\|([^|]+)\|[^|]+\| \*\*(?:Bounded|Pruned|Grows)\*\*.+ \|$`)
-	name := regexp.MustCompile(`[\w.]+`)
-	for section := range strings.SplitSeq(string(page), "\n## ") {
-		schema := ""
-		if match := heading.FindStringSubmatch(section); match != nil {
-			schema = match[1] + "."
-		}
-		for _, row := range rowWithSize.FindAllStringSubmatch(section, -1) {
-			for _, table := range name.FindAllString(row[1], -1) {
-				tables = append(tables, schema+table)
-			}
-		}
+	rowWithSize := regexp.MustCompile(`(?m)^([\w.]+)\t(?:bounded|pruned|grows)\t.+$`)
+	for _, row := range rowWithSize.FindAllStringSubmatch(string(text), -1) {
+		tables = append(tables, row[1])
 	}
 	return tables
 }

@@ -1,5 +1,5 @@
 // Package simulation runs whole networks in virtual time: TestSimulation is the test that nodes agree in
-// spite of a bad network, of crashes and of peers that lie (ADR 0042).
+// spite of a bad network, of crashes and of peers that lie (docs/development/testing.md).
 //
 // Each network is a bubble of testing/synctest. Each node runs the services consensus and gossip as a
 // real node does, from the validation of a message to the syncer, over a bus and tables in memory. The

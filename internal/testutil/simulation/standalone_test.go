@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// A standalone network keeps what it has applied (ADR 0015), also if its votes stop for 20 layers, and
+// A standalone network keeps what it has applied (docs/design/consensus.md), also if its votes stop for 20 layers, and
 // the weight that the tortoise expects then grows so much that no margin counts any more.
 func TestStandalone_RetainsBlocksWhenManyIdentitiesJoinAfterAPause(t *testing.T) {
 	needs.Time(t)

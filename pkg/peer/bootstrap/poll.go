@@ -44,5 +44,5 @@ func URL(base string, epoch wire.EpochID, suffix Suffix) string {
 }
 
 // QueryMissed is the query with which a node that has no result of the beacon protocol requests a beacon. Smeshery's
-// server then also replies with the result of its own node (ADR 0081). Other servers ignore it.
+// server then also replies with the result of its own node (docs/design/consensus.md). Other servers ignore it.
 const QueryMissed = "missed"

@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// The documents for nodes that join, which only Smeshery knows (ADR 0127).
+// The documents for nodes that join, which only Smeshery knows (docs/design/consensus.md).
 const (
 	// TrustedLayerName is the name of the document that SignTrustedLayer writes.
 	TrustedLayerName = "trusted-layer"

@@ -21,7 +21,7 @@
 //   - Peers of another network are refused in the handshake.
 //   - What a peer sends is bounded before memory is allocated; every stream has a deadline.
 //   - Each peer has its own share of request queues, rates, bandwidth, and of the messages in validation
-//     and their memory (ADR 0043). A peer that reads a response too slowly loses it.
+//     and their memory (docs/design/consensus.md). A peer that reads a response too slowly loses it.
 //   - Direct peers, and bootnodes while there are too few peers, are dialled every few seconds.
 //   - Messages of the node itself are not validated here: their owner has done so.
 //   - Run returns when no handler runs any more.

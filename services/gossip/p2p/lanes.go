@@ -34,8 +34,8 @@ func width(topic contract.GossipTopic) int {
 	}
 }
 
-// lanes limits how many messages of one topic each peer has in validation (ADR 0043). Further ones wait in
-// the peer's lane. Gossip passes on only the first copy of a message, so that a peer could delay messages of
+// lanes limits how many messages of one topic each peer has in validation (docs/design/consensus.md). Further ones wait
+// in the peer's lane. Gossip passes on only the first copy of a message, so that a peer could delay messages of
 // others by delivering them first. Therefore a message waits in the lanes of all peers that delivered it.
 type lanes struct {
 	width     int

@@ -24,7 +24,7 @@ const maxRunning = 4
 
 var errQueueFull = errors.New("the peer's share of the queue is full")
 
-// server serves one request protocol. Each peer has a share of its queue and of its rate (ADR 0043).
+// server serves one request protocol. Each peer has a share of its queue and of its rate (docs/design/consensus.md).
 type server struct {
 	host     *Host
 	protocol string

@@ -22,7 +22,7 @@ const maxPending = 8192
 type validateFunc = func(ctx context.Context, peer string, topic contract.GossipTopic, body []byte) validation.Result
 
 // validator has the messages of peers validated. Each peer has a share of the messages of each topic that are
-// in validation, and of their memory (ADR 0043).
+// in validation, and of their memory (docs/design/consensus.md).
 type validator struct {
 	host     *Host
 	validate validateFunc

@@ -1,5 +1,5 @@
--- Version 1 of Smeshery's snapshots (ADR 0083). Files of this version are published, so any change to the tables needs
--- a new version.
+-- Version 1 of Smeshery's snapshots (docs/design/scale.md). Files of this version are published, so any change to the
+-- tables needs a new version.
 --
 -- The column `bytes` has an object as the network encodes it. Beside it are its id, its place in the history, and what
 -- the node has learned by validating it. Rows are stored in the order in which they are read, so nothing is sorted.

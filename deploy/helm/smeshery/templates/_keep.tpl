@@ -1,5 +1,5 @@
 {{/*
-The annotations of an object whose loss would lose keys, labels or a database, or their protection (ADR 0100). Helm,
+The annotations of an object whose loss would lose keys, labels or a database, or their protection. Helm,
 Argo CD and Flux then leave it when it is no longer rendered, and when the whole release is deleted.
 */}}
 {{- define "smeshery.keep" -}}

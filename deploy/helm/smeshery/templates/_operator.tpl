@@ -1,4 +1,4 @@
-{{/* The operator's workers (ADR 0059). These templates take the chart's context. */}}
+{{/* The operator's workers (docs/design/kubernetes.md). These templates take the chart's context. */}}
 
 {{/* The namespace of their pods and claims. It has no keys, and is the only one that may permit hostPath volumes. */}}
 {{- define "smeshery.workerNamespace" -}}

@@ -33,7 +33,8 @@ kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
   {{- if $stateful }}
   {{- include "smeshery.stateful" (merge (dict "serviceSuffix" "-metrics") $c) | nindent 2 }}
   {{- if not $first }}
-  {{- /* An upgrade restarts one of each kind (ADR 0079). The null removes the default that an existing StatefulSet has. */}}
+  {{- /* An upgrade restarts one of each kind (docs/design/kubernetes.md).
+  The null removes the default that an existing StatefulSet has. */}}
   updateStrategy: {type: OnDelete, rollingUpdate: null}
   {{- end }}
   {{- else }}

@@ -27,7 +27,7 @@ const allChunks = math.MaxInt64
 
 // readChunks reads an epoch's ATXs after a place in the feed, from at most limit chunks. It stops at a missing chunk,
 // and returns the place of the last ATX that it has read. Postgres sends a chunk in a fraction of the time that it
-// needs for its rows (ADR 0103).
+// needs for its rows (docs/design/scale.md).
 func readChunks(
 	ctx context.Context, q store.Querier, publish wire.EpochID, after, limit int64, yield func(*Indexed),
 ) (last int64, _ error) {

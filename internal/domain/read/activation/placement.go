@@ -24,9 +24,9 @@ type Demand struct {
 	IsLateOn func(*Disk) bool
 }
 
-// Target returns the disk to which the labels are written (ADR 0119). all are the disks of all workers. own are the
-// disks of the worker that asks, which get the data that is new or leaves its machine. The result is nil if no disk has
-// free space, or if only another worker could prove the data in time.
+// Target returns the disk to which the labels are written (docs/design/storage.md). all are the disks of all workers.
+// own are the disks of the worker that asks, which get the data that is new or leaves its machine. The result is nil if
+// no disk has free space, or if only another worker could prove the data in time.
 func (n *Demand) Target(own, all []Disk, unitBytes uint64, now time.Time) *Disk {
 	search := &diskSearch{Demand: n, own: own, all: all, unitBytes: unitBytes, now: now}
 	if n.At.Disk == "" {

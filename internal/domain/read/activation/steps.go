@@ -13,7 +13,7 @@ import (
 )
 
 // Step is the state of an identity, which is usually a step towards its next ATX (spec 04 §5.2). Its values are the
-// names of the enum smeshery.v1.IdentityState, and the table accepts no others (ADR 0088).
+// names of the enum smeshery.v1.IdentityState, and the table accepts no others.
 type Step string
 
 // Steps in their order. In StepWaitData a proof is needed, but no connected post-service or

@@ -7,8 +7,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// countedList is a list in the order of layers that has running counts (ADR 0050). Its length, and the layer at an
-// offset, take some thousand rows to find, however long it is.
+// countedList is a list in the order of layers that has running counts (docs/design/scale.md). Its length, and the
+// layer at an offset, take some thousand rows to find, however long it is.
 type countedList struct {
 	name string
 	// key is the account or the identity that the list belongs to, or empty.

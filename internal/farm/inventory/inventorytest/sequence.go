@@ -197,7 +197,7 @@ func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before,
 }
 
 // isContested reports whether another worker makes a trial proof. If it wins, the unproved copies of the home become
-// claims, for which no growth waits (ADR 0037).
+// claims, for which no growth waits (docs/design/storage.md).
 func isContested(p *inventory.Plan, worker int) bool {
 	return slices.ContainsFunc(p.Trials, func(at activation.Location) bool {
 		disk := DiskOf(at.Place)

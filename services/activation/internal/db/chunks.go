@@ -23,8 +23,8 @@ type ChunkStore interface {
 	store.Execer
 }
 
-// PackChunks packs all ATXs of the newest epochs that fill a chunk, and deletes the chunks of older epochs (ADR 0103).
-// It takes no lock, so it may run beside the intake, and on several replicas at once.
+// PackChunks packs all ATXs of the newest epochs that fill a chunk, and deletes the chunks of older epochs
+// (docs/design/scale.md). It takes no lock, so it may run beside the intake, and on several replicas at once.
 func PackChunks(ctx context.Context, q ChunkStore) error { return packChunks(ctx, q, chunkSize) }
 
 func packChunks(ctx context.Context, q ChunkStore, size int) error {

@@ -12,7 +12,7 @@
 // Writing. Changes is everything that a batch stores, in one transaction that holds the
 // lock of the feeds (LockTx). Rows get their place in a feed under that lock until the
 // commit, so that a feed never shows a row below one that a follower has read
-// (docs/data.md).
+// (docs/design/services.md).
 //
 // Unsigned values of 64 bits are stored as the same bits in a bigint and never compared
 // in SQL.

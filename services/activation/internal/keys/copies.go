@@ -15,7 +15,7 @@ import (
 )
 
 // runCopying exchanges key files with the replicas that have the same transfer secret, until ctx ends. So they need no
-// common volume (ADR 0068).
+// common volume (docs/design/signing.md).
 func (h *Holder) runCopying(ctx context.Context) error {
 	if h.cfg.TransferSecret == "" || h.cfg.Identities == "" {
 		return nil

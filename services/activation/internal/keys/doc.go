@@ -6,7 +6,7 @@
 //
 // The Holder changes the Keyring and serves it on the bus. It holds the leases of the identities that package sharding
 // assigns to this process, except retired ones. It adds key files, moves identities with their records
-// (package transfer, ADR 0025), passes on what the network has of them, and writes the audit. It also
+// (package transfer, docs/design/signing.md), passes on what the network has of them, and writes the audit. It also
 // compares the key files with the keys in memory, and on request writes those again that have lost their file.
 //
 // A key is imported in two requests. The first returns a ticket, which stands for the identity's state on this node.

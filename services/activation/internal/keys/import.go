@@ -22,7 +22,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
-// serveImports subscribes to the subjects for keys that are stored elsewhere, too (ADR 0025).
+// serveImports subscribes to the subjects for keys that are stored elsewhere, too (docs/design/signing.md).
 func (h *Holder) serveImports(ctx context.Context) error {
 	// One at a time: a key must not be stored under two names.
 	queue := bus.Queue{Length: 64, Bytes: queueBytes}

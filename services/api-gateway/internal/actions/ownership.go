@@ -11,7 +11,8 @@ import (
 )
 
 // API is the ActionService that clients and the console call. It refuses to change what a Kubernetes resource owns,
-// because the Kubernetes operator would undo that change (ADR 0113). All other methods are those of the Server.
+// because the Kubernetes operator would undo that change (docs/design/kubernetes.md). All other methods are those of
+// the Server.
 type API struct {
 	*Server
 	// HasOperator is set if a Kubernetes operator manages the node. Then resources own all new keys.

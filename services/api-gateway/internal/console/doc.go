@@ -1,4 +1,4 @@
-// Package console is the operator's web page (docs/operations/console.md, ADR 0024).
+// Package console is the operator's web page (docs/operations/console.md).
 //
 // A page is a route, a function that loads its data, and a template with up to two parts: "top" is
 // rendered once, and has the forms; "view" is rendered again for as long as the page is open. The
@@ -19,7 +19,7 @@
 //   - A snapshot is package monitor's view of the node. Each request carries one.
 //   - A frame is the argument of all templates: a page's data, with its title, its user and the snapshot.
 //   - A pager has the offsets of the previous and the next page of a list.
-//   - The page Farm has a row for each machine and a cell for each disk. Each has one health (ADR 0120).
+//   - The page Farm has a row for each machine and a cell for each disk. Each has one health (docs/design/services.md).
 //   - The gate authenticates users. A sheet is a CSV download. A lane is one row of the overview's timeline.
 //   - A request's parsers do not return errors. They keep the first one, which is shown in place of the page.
 package console

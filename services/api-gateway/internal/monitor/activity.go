@@ -17,7 +17,7 @@ const (
 )
 
 // activity says for groups of tasks whether any of them runs, and whether any has recently advanced. That explains why
-// other tasks do not, without a model of the slots of workers (ADR 0074).
+// other tasks do not, without a model of the slots of workers.
 type activity struct{ running, advancing map[selector]bool }
 
 // selector is a group of tasks: all tasks that match its fields that are set.

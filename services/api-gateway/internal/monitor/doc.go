@@ -1,5 +1,6 @@
 // Package monitor answers "is all well, and what do I do?". It reads the rows and replies of the services, and changes
-// nothing. It implements smeshery.v1.NodeService, whose messages the console and the commands show (ADR 0029).
+// nothing. It implements smeshery.v1.NodeService, whose messages the console and the commands show
+// (docs/design/services.md).
 //
 // # Snapshots
 //
@@ -10,10 +11,10 @@
 //	FarmView    identities, tasks, disks, forecasts   1 s, and 1 s more for each 1,000 identities
 //	earnings    eligibilities, rewards, income        2 s, and 6 s more for each 1,000 identities
 //
-// Without clients the monitor slows down (ADR 0076). A part that cannot be read keeps its last values, and the status
+// Without clients the monitor slows down. A part that cannot be read keeps its last values, and the status
 // names it as unknown. newFarmView computes a FarmView from farmRows, without I/O.
 //
-// Only Run refreshes, and a refresh ends within four seconds (ADR 0121). The farm and the earnings are read beside it,
+// Only Run refreshes, and a refresh ends within four seconds. The farm and the earnings are read beside it,
 // for as long as they need. Clients only request snapshots and wait for them, so each can leave at its own deadline.
 //
 // # The farm
@@ -30,13 +31,13 @@
 //
 // # Problems
 //
-// As in Ceph, health checks raise problems from a catalogue, which is in package problems (ADR 0030). A finding is the
+// As in Ceph, health checks raise problems from a catalogue, which is in package problems. A finding is the
 // problem of one identity, and all findings with the same cause become one problem. Other processes report their own
 // problems over the bus. A problem is due for an alert when it has lasted for its delay.
 //
 // The problems are then folded into trees: each stands below a problem that can cause it, began before it, and concerns
-// the same objects (ADR 0097). The timeline knows when each began. A tree is only a notice while a healthy node could
-// have it too, and if its cause has ended. A problem whose own error does not fit a tree begins another (ADR 0122).
+// the same objects. The timeline knows when each began. A tree is only a notice while a healthy node could
+// have it too, and if its cause has ended. A problem whose own error does not fit a tree begins another.
 //
 // A node that is synced and works may find that the whole network has paused. That needs evidence of a cause: an epoch
 // without ATXs or without a beacon, or too few votes. The pause then replaces the problems of the layers (pauseWatch).

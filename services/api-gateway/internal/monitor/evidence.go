@@ -8,7 +8,8 @@ import (
 )
 
 // fitsErrorsOf reports whether the fault behind p could have caused an error of another problem. The catalogue says
-// only what can follow from what, so without this check the first of two faults would hide the second (ADR 0122).
+// only what can follow from what, so without this check the first of two faults would hide the second
+// (docs/design/services.md).
 func (p *problem) fitsErrorsOf(other *problem) bool {
 	fits := func(e example) bool { return !e.class.NamesCause() || p.mayCauseError(e.class, other) }
 	return len(other.examples) == 0 || slices.ContainsFunc(other.examples, fits)

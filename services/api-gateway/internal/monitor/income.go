@@ -18,7 +18,7 @@ const firstPaidEpoch = 2
 
 var issuance = sync.OnceValue(rewards.NewSchedule)
 
-// income is what the identities earn and lose in the epochs around the current epoch (ADR 0061).
+// income is what the identities earn and lose in the epochs around the current epoch (docs/design/services.md).
 type income struct {
 	byIdentity map[wire.NodeID][]*pb.Income
 	total      []*pb.Income

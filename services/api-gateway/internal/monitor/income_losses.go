@@ -11,8 +11,8 @@ import (
 // shareReallyLost returns the part of the identities' losses, from 0 to 1, that is a loss for the whole node.
 //
 // A layer divides its subsidy among those who propose in it. So a part of what one local identity loses goes to the
-// other local identities, and that part must not count both as paid and as lost (ADR 0101). sum is the income of all
-// local identities, and entitled is the part of the epoch's subsidy that they would get without any loss.
+// other local identities, and that part must not count both as paid and as lost (docs/design/services.md). sum is the
+// income of all local identities, and entitled is the part of the epoch's subsidy that they would get without any loss.
 func shareReallyLost(sum *pb.Income, entitled, subsidy float64) float64 {
 	lost := float64(sum.Lost)
 	expected := float64(sum.Expected)

@@ -50,7 +50,7 @@ type loss struct {
 	reason outcome
 }
 
-// eligibilityRows has the rows from which the outcomes of an epoch's eligibilities follow (ADR 0041).
+// eligibilityRows has the rows from which the outcomes of an epoch's eligibilities follow (docs/design/services.md).
 type eligibilityRows struct {
 	network *network.Params
 	epoch   wire.EpochID

@@ -15,7 +15,8 @@ import (
 
 const workerProbeInterval = 5 * time.Second
 
-// probeResults has what the last probe of each silent worker has found, by the name of its process (ADR 0123).
+// probeResults has what the last probe of each silent worker has found, by the name of its process
+// (docs/design/services.md).
 type probeResults map[string]probeResult
 
 type probeResult struct {

@@ -17,7 +17,7 @@ import (
 // kubernetesOperator is the common name in the certificate of the Kubernetes operator.
 const kubernetesOperator = "kubernetes-operator"
 
-// operatorMethods are all that the Kubernetes operator calls (ADR 0031).
+// operatorMethods are all that the Kubernetes operator calls (docs/design/kubernetes.md).
 var operatorMethods = []string{
 	healthpb.Health_Check_FullMethodName,
 	pb.NodeService_WatchStatus_FullMethodName, pb.NodeService_WatchIdentities_FullMethodName,

@@ -1,4 +1,4 @@
-// Package webhook sends a node's problems to a URL, for operators without Alertmanager (ADR 0061).
+// Package webhook sends a node's problems to a URL, for operators without Alertmanager (docs/design/services.md).
 //
 // There is no queue. A ledger has the problems that the receiver knows, and a message is the difference between the
 // ledger and the current problems. So a receiver that was unavailable gets one message, and memory is bounded by the

@@ -36,8 +36,8 @@ type Mesh interface {
 	Trust(ctx context.Context, h tortoise.History) error
 }
 
-// Trust follows the trusted layers of the settings and of the servers (ADR 0127). A node that has not reached such a
-// layer adopts the history up to it. Any other node only compares. The zero value trusts no layer.
+// Trust follows the trusted layers of the settings and of the servers (docs/design/consensus.md). A node that has not
+// reached such a layer adopts the history up to it. Any other node only compares. The zero value trusts no layer.
 type Trust struct {
 	Servers    Servers
 	Configured bootstrap.TrustedLayer

@@ -22,8 +22,9 @@ type payer struct {
 }
 
 // allowances limit the memory that the votes of an ATX take in the tortoise, by its weight. An identity of any weight
-// can have a ballot in each layer, and change its votes on the whole window in each (ADR 0129). They only delay: each
-// epoch of the clock renews them, and the sponsors of a ballot pay in its place. The zero value has spent nothing.
+// can have a ballot in each layer, and change its votes on the whole window in each (docs/design/consensus.md). They
+// only delay: each epoch of the clock renews them, and the sponsors of a ballot pay in its place. The zero value has
+// spent nothing.
 type allowances struct {
 	mu    sync.Mutex
 	epoch wire.EpochID

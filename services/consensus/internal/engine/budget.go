@@ -22,8 +22,8 @@ const (
 // ruleDelayed is no rule of the protocol: the ballot is requested again in the next layer.
 const ruleDelayed proposal.Rule = "delayed"
 
-// budget limits the work for sets that identities invent (ADR 0047), and for the ballots with which they equivocate. It
-// only delays: other nodes accept any number.
+// budget limits the work for sets that identities invent (docs/design/scale.md), and for the ballots with which they
+// equivocate. It only delays: other nodes accept any number.
 type budget struct {
 	mu    sync.Mutex
 	layer wire.LayerID

@@ -11,8 +11,8 @@
 //     plans what to apply or revert. Marks are the rows that record this progress.
 //   - A layer is final when it is verified and applied, unless a third of the weight is silent (package finality).
 //   - The Index has the ATXs of the tortoise's window in memory, by their target epoch.
-//   - A feed is a table of another service that is read in the order of its rows (docs/data.md). The feeds are read to
-//     their ends before a layer is processed, and whenever a ballot refers to an unknown ATX.
+//   - A feed is a table of another service that is read in the order of its rows (docs/design/services.md). The feeds
+//     are read to their ends before a layer is processed, and whenever a ballot refers to an unknown ATX.
 //
 // # Further terms
 //
@@ -35,8 +35,8 @@
 // # Locks
 //
 // The tortoise, the index and the mesh change together, so they are fields of the Engine under one lock, Engine.mu
-// (ADR 0009). It is not held while signatures are verified. Loops over a whole epoch or active set hold it for one
-// piece at a time, or read a view without it.
+// (docs/design/consensus.md). It is not held while signatures are verified. Loops over a whole epoch or active set hold
+// it for one piece at a time, or read a view without it.
 //
 // ActiveSets, Certificates, the Oracle and the beacons each have their own state and locks, and call the Engine for the
 // rest. Locks are taken in this order: Engine.processing, Certificates.mu, the locks of the other helpers, Engine.mu.

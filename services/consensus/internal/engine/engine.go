@@ -76,7 +76,7 @@ type Engine struct {
 	// proposalRows stores proposals in batches, because the writer releases many of their handlers at once.
 	proposalRows *batcher.Batcher[db.Proposal, struct{}]
 
-	// mu guards the fields of this paragraph. After Open, it is never held across I/O (ADR 0009).
+	// mu guards the fields of this paragraph. After Open, it is never held across I/O (docs/design/consensus.md).
 	mu       sync.RWMutex
 	tortoise *tortoise.Tortoise
 	index    *Index

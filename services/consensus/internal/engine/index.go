@@ -17,7 +17,7 @@ import (
 const epochsAtOnce = 2
 
 // Index is the part of activation's tables that consensus has in memory: all malicious identities,
-// and the ATXs of a range of target epochs (ADR 0044). It only reads the database.
+// and the ATXs of a range of target epochs (docs/design/scale.md). It only reads the database.
 //
 // It has one user until Open gives it to an engine, whose lock then guards the cache.
 type Index struct {

@@ -11,7 +11,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Witnesses records which epochs witnesses have listed, and which peers cannot be witnesses yet (ADR 0091).
+// Witnesses records which epochs witnesses have listed, and which peers cannot be witnesses yet
+// (docs/design/signing.md).
 type Witnesses struct{ DB *store.DB }
 
 // Epochs returns the epochs that no witness must list any more, in ascending order.

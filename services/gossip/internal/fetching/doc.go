@@ -1,5 +1,5 @@
 // Package fetching requests objects and lists from peers, and has the service that owns an object validate and
-// store it (spec 08 §5.4, §6.4 to §7.3; ADR 0038).
+// store it (spec 08 §5.4, §6.4 to §7.3; docs/design/consensus.md).
 //
 //	Fetch ─► object ─► link of a peer ─► batches ─► copy ─► owner ─► outcome
 //	           ▲                                              │
@@ -18,8 +18,9 @@
 //
 // A chain of dependencies may have any length: its lower part is fetched one object at a time (descent.go).
 //
-// A large active set is received into a file, and from one peer as long as that keeps a pace (sets.go, ADR 0047).
-// Transfers that are late give way to others, on the disk and on the node's connection (rivals.go).
+// A large active set is received into a file, and from one peer as long as that keeps a pace (sets.go,
+// docs/design/scale.md). Transfers that are late give way to others, on the disk and on the node's connection
+// (rivals.go).
 //
 // A peer is banned if it sends an invalid object that no honest peer can have accepted,
 // if it repeatedly withholds what it has claimed to have or breaks

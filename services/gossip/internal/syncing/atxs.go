@@ -128,8 +128,9 @@ func (s *Syncer) followATXs(ctx context.Context) {
 }
 
 // listPace chooses the pauses between the lists of the followed epoch. They only repair what gossip has lost. So while
-// they bring nothing, a configured interval that is shorter than a layer doubles up to that length (ADR 0076). That
-// also leaves the lists of a peer to new nodes: go-spacemesh serves one in a second to all its peers together.
+// they bring nothing, a configured interval that is shorter than a layer doubles up to that length
+// (docs/design/services.md). That also leaves the lists of a peer to new nodes: go-spacemesh serves one in a second to
+// all its peers together.
 type listPace struct {
 	configured, layer time.Duration
 	// fetched is set when a list has brought an ATX.

@@ -1,4 +1,5 @@
-// Package syncing completes the node's data from peers after it has missed messages (spec 08 §8, §9; ADR 0038).
+// Package syncing completes the node's data from peers after it has missed messages (spec 08 §8, §9;
+// docs/design/consensus.md).
 //
 //	lists of ATXs ─► ATXs of each epoch ─► ballots of each layer ─► certificates ─► consensus
 //
@@ -21,9 +22,9 @@
 // again after a restart. For everything else, what is stored shows where to continue. Only a survey trusts no
 // source: it lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has
 // ended. Any peer can answer a survey, also a stale or a new one. So the status also says whether a witness has: a peer
-// that lists the ballots with which a large part of the weight of other nodes has voted in the last layers (ADR 0091).
-// Witnesses also list the older epochs that the node has synced without one. The database records which they have.
-// Package survey has the state machine, and the surveyor is the actor that drives it.
+// that lists the ballots with which a large part of the weight of other nodes has voted in the last layers
+// (docs/design/signing.md). Witnesses also list the older epochs that the node has synced without one. The database
+// records which they have. Package survey has the state machine, and the surveyor is the actor that drives it.
 //
 // Once in a layer, some peers are asked for their hash of the last evicted layer. No import can settle a difference
 // there, so it is only reported, as a sign of a fork.

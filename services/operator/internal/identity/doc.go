@@ -7,9 +7,10 @@
 // signing, and returns these records. A problem is an error that becomes the reason of a condition.
 //
 // Invariants:
-//   - It confirms a key transfer only for a key that it has just generated (ADR 0025).
+//   - It confirms a key transfer only for a key that it has just generated (docs/design/signing.md).
 //   - It shrinks data, or risks an epoch, only after a person has confirmed exactly that change.
 //   - A key is in its Secret before the node gets it.
 //   - Secrets have no owner, and are never deleted. A key's Secret is never changed.
-//   - Secrets are in a namespace of their own, since RBAC cannot select them by label or prefix (ADR 0031).
+//   - Secrets are in a namespace of their own, since RBAC cannot select them by label or prefix
+//     (docs/design/kubernetes.md).
 package identity

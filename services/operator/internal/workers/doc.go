@@ -1,4 +1,5 @@
-// Package workers has the controllers of the resources that get pods: StoragePool and WorkerPool (ADR 0059).
+// Package workers has the controllers of the resources that get pods: StoragePool and WorkerPool
+// (docs/design/kubernetes.md).
 //
 // A StoragePool has a pod for each server with disks. A WorkerPool has GPU workers while there are labels to compute,
 // and k2pow workers around the cycle gaps in which identities prove. Two kinds of pods run only once: a trial tests

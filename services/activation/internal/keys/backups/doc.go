@@ -1,4 +1,4 @@
-// Package backups writes the backups of a node's identities (ADR 0114).
+// Package backups writes the backups of a node's identities (docs/design/signing.md).
 //
 // Each replica writes one at its start, after each interval, on request, and soon after a key, an option or a
 // retirement has changed. It stores the result in the table backups, from which the gateway knows which keys are in a

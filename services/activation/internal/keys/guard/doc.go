@@ -11,7 +11,7 @@
 // retired. A copy is in its place if it is on the same storage as when it was last verified.
 //
 // Either copy may be lost or set back: the next operation restores it from the other. Reconcile does that for
-// identities that do not sign. docs/development/signing-guard.md has the states, and what each accident costs.
+// identities that do not sign. docs/design/signing.md has the states, and what each accident costs.
 //
 // Both copies may be old. A process cannot tell a crash from a snapshot of the whole machine that was set back, so it
 // signs nothing new in the layer in which it started. If it can see that neither copy is in its place, the identity
@@ -24,8 +24,8 @@
 // Slots are not the only rule. An ATX must build on the last one in the record, which nothing removes. Nothing is
 // signed ahead of the clock, so no request can close the slots of the future.
 //
-// Replicas have a journal each, and Postgres orders their signatures (ADR 0068). A journal follows the rows within
-// seconds. When Postgres may have lost rows, a replica treats that like its own start.
+// Replicas have a journal each, and Postgres orders their signatures (docs/design/signing.md). A journal follows the
+// rows within seconds. When Postgres may have lost rows, a replica treats that like its own start.
 //
 // Batches. Thousands of requests use one transaction and one sync, and each has its result. In a batch the first
 // request for a slot wins.

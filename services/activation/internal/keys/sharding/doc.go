@@ -4,7 +4,8 @@
 // an identity's key, the one with the highest hash over both should hold it (rendezvous
 // hashing). So all processes compute the same shards without messages, and when one joins
 // or leaves, only its own shard moves. An identity cannot sign while it moves, so a new process
-// waits for the next moment for a graceful shutdown (ADR 0027), except with identities that no earlier one has.
+// waits for the next moment for a graceful shutdown (docs/design/services.md), except with identities that no earlier
+// one has.
 //
 // A process that cannot work leaves its identities to those that can. It keeps them if there is none: without NATS
 // they still register with PoETs, and a slow disk is better than none. A process whose identities make

@@ -12,7 +12,7 @@
 // An Attempt registers one identity. It authorizes itself with a certificate from the PoET's certifier, or with a
 // proof of work. Each server belongs to a schedule, with which its description is compared.
 //
-// Servers are not trusted (ADR 0039). Each has its own connections, slots for requests and cache of
+// Servers are not trusted (docs/design/consensus.md). Each has its own connections, slots for requests and cache of
 // rounds, an equal part of the cores for proofs of work, and one row for each identity's certificate.
 // What a server returns is validated before it is used or stored.
 //

@@ -1,5 +1,5 @@
-// Package schedules stores which PoET schedule each identity has (ADR 0058): the options of operators, and for
-// identities with auto the division of their disks.
+// Package schedules stores which PoET schedule each identity has (docs/design/storage.md): the options of operators,
+// and for identities with auto the division of their disks.
 //
 // All proofs of a schedule must be made in its gap, between the end of one round and the start of the next. So the
 // divider spreads the identities of each device (a physical disk) over the schedules, with package forecast. The margin

@@ -7,7 +7,7 @@
 // The challenge names the ATX's publish epoch, the identity's previous ATX and a positioning ATX. The worker registers
 // its hash with the PoETs in the window, which is the time shortly before their round starts. When the round ends, it
 // chooses the best PoET proof, and proves its PoST data against that proof. The PoETs and the times of their rounds are
-// the identity's schedule, which changes only between two challenges (ADR 0058).
+// the identity's schedule, which changes only between two challenges (docs/design/storage.md).
 //
 // The results of these steps are the identity's progress. Each result is committed in a transaction that is fenced by
 // the lease. An attempt loads the progress and does the missing steps, so after a failure, or in another process, it
@@ -23,7 +23,7 @@
 //   - While the identity may not sign, the unsigned ATX is withheld, and the next challenge builds on it.
 //
 // An identity that misses the start of a round loses an epoch. So timeouts and pauses shrink as the round approaches
-// (ADR 0034), and each PoET is asked in a goroutine of its own (ADR 0039). A panic restarts only its worker.
+// (docs/design/consensus.md), and each PoET is asked in a goroutine of its own. A panic restarts only its worker.
 //
 // A worker has three parts: its store (progressStore), its backup (backupFile), and its status (reporter), which shows
 // operators the current step. All embed the identity, which embeds the Smesher. The Smesher has what workers share: the

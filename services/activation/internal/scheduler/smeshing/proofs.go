@@ -15,7 +15,8 @@ import (
 
 var errNoReply = errors.New("no reply in time")
 
-// proofCollector receives what the PoETs return for one challenge, and decides when to stop waiting (ADR 0039).
+// proofCollector receives what the PoETs return for one challenge, and decides when to stop waiting
+// (docs/design/consensus.md).
 type proofCollector struct {
 	worker    *worker
 	challenge *challenge

@@ -10,7 +10,7 @@ import (
 )
 
 // An identity that misses the start of a PoET round loses an epoch. So no pause and no unanswered request may use up
-// the time until then (ADR 0034).
+// the time until then (docs/design/consensus.md).
 const (
 	// pauseDivisor limits a pause after a failure to a seventh of the time that is left.
 	pauseDivisor = 7

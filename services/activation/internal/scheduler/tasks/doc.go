@@ -1,5 +1,6 @@
 // Package tasks is the queue of work for post-workers, and keeps the inventory of their PoST data. All state is in
-// Postgres, so several activations may serve one queue. Go decides; SQL locks, loads and stores (ADR 0086).
+// Postgres, so several activations may serve one queue. Go decides; SQL locks, loads and stores
+// (docs/design/storage.md).
 //
 //   - A task is work of one kind for one identity. kinds.go declares what each kind needs. Submitting the same kind,
 //     identity and key again finds the same task. A task is open while it is waiting or running, and has ended after.
@@ -9,9 +10,9 @@
 //     announce their copies. A task works on the copy that its identity uses, unless it is targeted at a certain copy.
 //     A sample is a small check of a copy's labels, and a rehearsal measures how fast a disk would prove.
 //   - A reconciliation is a transaction that changes copies or requests, asks package inventory for a plan for each
-//     identity, and stores that plan: the copy to use, and the task that repairs, resizes or moves the data (ADR 0072).
+//     identity, and stores that plan: the copy to use, and the task that repairs, resizes or moves the data.
 //   - A verification shows that the used copy has all labels of an unused copy, while that one is out of reach. Only
-//     then is the unused copy spare, and only then is it deleted (ADR 0095). verification.go has its stages.
+//     then is the unused copy spare, and only then is it deleted. verification.go has its stages.
 //   - A confirmation is an operator's permission to delete or compute labels, or to use a disk. It holds only in the
 //     database in which it was given (confirmations.go).
 //
@@ -32,9 +33,9 @@
 //	replace      open,ended              waiting    a K2Pow is needed again, or it or a trial gets another input
 //
 // The nearest deadline goes first. Initializations have none: they are ordered by the first PoET registration that they
-// can reach, and new data gets its disk when a worker takes the task (ADR 0055).
+// can reach, and new data gets its disk when a worker takes the task.
 //
-// Workers are not trusted (ADR 0037). The names of workers and disks are hashes of secrets in their requests, and
+// Workers are not trusted. The names of workers and disks are hashes of secrets in their requests, and
 // proofs, proofs of work and VRF nonces are verified before they are stored. Notifications are best-effort, so workers
 // and waiters also poll. Provider implements smeshing.PostProvider with the queue.
 //

@@ -26,8 +26,8 @@ func (r *requester) rulesOut(i initialization) bool {
 	return i.sourceDisk != "" && slices.Contains(r.copying, i.sourceDisk)
 }
 
-// canBegin reports whether a worker has free what an initialization needs on its chosen disk (ADR 0116). copying has
-// the names of all disks whose physical devices the worker's copies occupy.
+// canBegin reports whether a worker has free what an initialization needs on its chosen disk (docs/design/storage.md).
+// copying has the names of all disks whose physical devices the worker's copies occupy.
 func (r *requester) canBegin(i *initialization, copying map[string]bool) bool {
 	if i.needsEngine() {
 		return !slices.Contains(r.proving, i.disk.Name)

@@ -33,7 +33,7 @@ const (
 )
 
 // verification is a row of the table verifications. Package inventory decides when one begins, and when it must end
-// early (ADR 0095). The caller of each method has locked the identity.
+// early (docs/design/storage.md). The caller of each method has locked the identity.
 type verification struct {
 	NodeID               wire.NodeID
 	UnusedCopy, UsedCopy int64
@@ -51,7 +51,7 @@ type verification struct {
 }
 
 // lacksProof reports whether the used copy must still prove, after it has matched some ranges of the unused copy. Fresh
-// checksums of all labels that would go show more than a second proof could (ADR 0117).
+// checksums of all labels that would go show more than a second proof could (docs/design/storage.md).
 func (v *verification) lacksProof(matched []contract.LabelRange) bool {
 	var bytes uint64
 	for _, labels := range matched {

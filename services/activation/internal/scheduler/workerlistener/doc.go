@@ -1,4 +1,5 @@
-// Package workerlistener admits the workers of other machines, and passes their messages to the bus (ADR 0111).
+// Package workerlistener admits the workers of other machines, and passes their messages to the bus
+// (docs/design/storage.md).
 //
 // Package workerport has the protocol and the limits of each worker, and package enrollment their certificates. This
 // package adds what the messages mean. It puts the name from a worker's certificate into each of its requests, so that

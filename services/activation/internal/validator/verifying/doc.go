@@ -1,4 +1,4 @@
-// Package verifying is the pool that verifies the PoST proofs of ATXs (spec 02 §9, ADR 0022).
+// Package verifying is the pool that verifies the PoST proofs of ATXs (spec 02 §9, docs/design/storage.md).
 //
 // Proofs wait in a bounded queue for each priority. A worker takes a few of the most urgent
 // ones of all callers, and computes their labels side by side in one kernel. While the

@@ -1,6 +1,6 @@
-// Package survey decides whom the node asks for lists of ATXs after it has missed gossip, and for how long (ADR 0070,
-// ADR 0091). An identity is cancelled if the node overlooks one of its ATXs, so a survey waits for every peer that it
-// has asked, until waiting longer is useless.
+// Package survey decides whom the node asks for lists of ATXs after it has missed gossip, and for how long
+// (docs/design/signing.md). An identity is cancelled if the node overlooks one of its ATXs, so a survey waits for every
+// peer that it has asked, until waiting longer is useless.
 //
 // A Survey is a state machine without I/O, clock or goroutines. One actor passes each Message to Step, and carries out
 // the effects in their order. If an effect fails, the actor drops the survey.
