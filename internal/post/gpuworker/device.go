@@ -56,21 +56,23 @@ type device struct {
 	labels, failures prometheus.Counter
 	// busy has a value while the engine is in use, and preparing during prepare.
 	busy, preparing chan struct{}
+	// dropped is notified of each failure.
+	dropped *actor.Signal
 
 	mu      sync.Mutex
 	n       uint64  // scrypt cost that it is prepared for; 0 after a failure
 	launch  uint64  // labels
 	speed   float64 // labels per second
 	penalty penalty
-	err     error
+	err     error // of its last failure; nil once it has been prepared again
 	// began and ended are the times of the last range that it has completed.
 	began, ended time.Time
 }
 
-func newDevice(d provider.Device, log *slog.Logger, m *serverMetrics) *device {
+func newDevice(d provider.Device, log *slog.Logger, m *serverMetrics, dropped *actor.Signal) *device {
 	id := strconv.FormatUint(uint64(d.ID), 10)
 	return &device{
-		Device: d, log: log, busy: make(chan struct{}, 1), preparing: make(chan struct{}, 1),
+		Device: d, log: log, busy: make(chan struct{}, 1), preparing: make(chan struct{}, 1), dropped: dropped,
 		labels: m.labels.WithLabelValues(id), failures: m.failures.WithLabelValues(id),
 	}
 }
@@ -104,6 +106,9 @@ func (d *device) prepare(n uint64, reference func(n uint64) (labeler, error)) er
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.n = n
+	if !d.penalty.active() { // a range may have dropped it meanwhile
+		d.err = nil
+	}
 	return nil
 }
 
@@ -163,6 +168,7 @@ func (d *device) drop(err error) error {
 	d.failures.Inc()
 	pause := d.penalty.add(backoff)
 	d.log.Error("device failed", "device", d.ID, telemetry.KeyErr, err, "retry", pause)
+	d.dropped.Notify()
 	return err
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/post/provider"
 )
@@ -18,6 +19,8 @@ type deviceQueue struct {
 	metrics *serverMetrics
 	// reference tests devices. It is nil for a single one, whose faults cannot cost the work of others.
 	reference func(n uint64) (labeler, error)
+	// dropped is notified when a device fails.
+	dropped actor.Signal
 
 	mu      sync.Mutex
 	waiting []*turn // in the order in which their clients are served
@@ -44,7 +47,7 @@ func newDeviceQueue(devices []provider.Device, log *slog.Logger, r metric.Regist
 		metrics: newServerMetrics(r), granted: make(map[string]int), assigned: make(map[*device]int),
 	}
 	for _, d := range devices {
-		q.devices = append(q.devices, newDevice(d, log, q.metrics))
+		q.devices = append(q.devices, newDevice(d, log, q.metrics, &q.dropped))
 	}
 	if len(devices) > 1 {
 		q.reference = newLabeler
@@ -166,7 +169,7 @@ func (q *deviceQueue) ready() (err error) {
 			return nil
 		}
 	}
-	return fmt.Errorf("all devices have failed: %w", err)
+	return fmt.Errorf("%w: %w", provider.ErrAllFailed, err)
 }
 
 func (q *deviceQueue) close() {

@@ -69,13 +69,23 @@ func (s *Server) Ready() error {
 	return s.queue.ready()
 }
 
-// Run serves until ctx ends. Then it completes the ranges that it has offered, and closes the devices.
+// Run serves until ctx ends. Then it completes the ranges that it has offered, and closes the devices. It fails
+// with provider.ErrAllFailed if no device works any more, so that the process exits and is restarted.
 func (s *Server) Run(ctx context.Context) error {
 	defer s.lifecycle.Advance(telemetry.Stopped)
 	defer s.queue.close()
 	clients, ctx := actor.NewGroup(ctx)
 	defer clients.Stop()
 	s.lifecycle.Advance(telemetry.Serving)
+	clients.Go(func() error { return s.queue.failWithLastDevice(ctx) })
+	if err := s.acceptAll(ctx, clients); err != nil {
+		return err
+	}
+	return clients.Wait()
+}
+
+// acceptAll serves each connection in the group, until ctx ends.
+func (s *Server) acceptAll(ctx context.Context, clients *actor.Group) error {
 	return actor.Serve(ctx, func() error {
 		for {
 			raw, err := s.listener.Accept()
