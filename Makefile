@@ -36,7 +36,7 @@ build: setup ## build bin/smeshery, and the plugin bin/kubectl-smeshery
 	@$(THRIFTY) scripts/compile ./cmd/smeshery
 	@$(THRIFTY) go build -ldflags "$(GO_LDFLAGS)" -o $(BIN)/ ./cmd/smeshery ./cmd/kubectl-smeshery
 
-cross: ## build for GOOS and GOARCH with the C compiler CC; see docs/operations/platforms.md
+cross: ## build for GOOS and GOARCH with the C compiler CC; see docs/operations/installing.md
 	CGO_ENABLED=$(if $(filter default,$(origin CC)),0,1) go build -ldflags "$(GO_LDFLAGS)" \
 		-o $(BIN)/$$(go env GOOS)-$$(go env GOARCH)/ ./cmd/smeshery
 

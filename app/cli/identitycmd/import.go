@@ -47,7 +47,7 @@ has never run, name its network with the settings of smeshery run, such as --pre
 
 Several directories become one node, which is what go-spacemesh's merge-nodes does. All are
 checked before any is imported. A key that is in several of them gets the records of all.
-See "Importing from go-spacemesh" in docs/operations.`
+See docs/operations/importing.md.`
 
 // importFlags are the flags for an import from a data directory.
 type importFlags struct {

@@ -37,7 +37,7 @@ func StorageWorker(ui *terminal.UI) *cobra.Command {
 ` + joinText + `
 Each file system that is mounted below --disk-root is a disk.
 The worker needs no database, and gets no keys of identities. It also accepts
-the other flags of smeshery run. See docs/tutorials/storage.md.`,
+the other flags of smeshery run. See docs/operations/workers.md.`,
 	}
 	w := newPostWorker(ui, c, contract.StorageRole, "disk", "disk-root", "data-dir", "copy-listener",
 		"copy-address", "allow-system-disk", "metrics-listener")

@@ -8,7 +8,7 @@ import (
 
 // ErrWrong means that the library would give some proofs another verdict than the network does.
 var ErrWrong = errors.New("randomx: this librandomx computes some hashes wrongly on this processor; use the static " +
-	"program of the image smeshery, or a library with the fix for ISUB_R (see Platforms in docs/operations)")
+	"program of the image smeshery, or a library with the fix for ISUB_R (see docs/operations/installing.md)")
 
 // RandomX's test vector 1f. One of its programs subtracts the constant -2^31, which happens in one hash of 2^28.
 const (

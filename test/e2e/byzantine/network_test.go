@@ -129,7 +129,7 @@ func addressOf(t *testing.T, listen, keyFile string) libpeer.AddrInfo {
 	return *info
 }
 
-// switchToStrictRules follows docs/security.md.
+// switchToStrictRules follows docs/operations/networks.md.
 func (n *honestNetwork) switchToStrictRules(from wire.EpochID) {
 	raw, err := os.ReadFile(n.file)
 	require.NoError(n.t, err)

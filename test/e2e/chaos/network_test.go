@@ -167,7 +167,7 @@ func (w *world) snapshot(t *testing.T) string {
 	return path
 }
 
-// restart follows docs/operations/networks.md. With harder, the founder first tries other parameters for PoST.
+// restart follows docs/operations/network-recovery.md. With harder, the founder first tries other PoST parameters.
 func (w *world) restart(state string, harder bool) {
 	w.founder.Interrupt()
 	old, changed := w.settings(), w.settings()

@@ -4,6 +4,6 @@
 // the status all the time. Only the true cause may ever stand at the top, also an epoch later, when its consequences
 // have arrived. The test then does what the advice says, and the problem must end.
 //
-// Healthy nodes with restarts and imports must have no problem at any time. docs/concepts/problems.md has the table of
-// the faults, and make e2e SUITE=faults runs them.
+// Healthy nodes with restarts and imports must have no problem at any time.
+// make e2e SUITE=faults runs the faults.
 package faults

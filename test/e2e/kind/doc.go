@@ -6,6 +6,5 @@
 // has the files of all suites, so that go vet and gopls need no flag. What two suites share is in a file without a tag.
 //
 // A test creates the cluster and its nodes unless they exist, and leaves them running. So one scenario can be repeated
-// with -run. If the programs or the chart have changed, the test first upgrades its nodes. deploy/kind/README.md lists
-// the suites and their scenarios.
+// with -run. If the programs or the chart have changed, the test first upgrades its nodes. See deploy/kind/README.md.
 package kind

@@ -18,7 +18,7 @@ import (
 const databaseBackups = "backups.postgresql.cnpg.io"
 
 // TestPostgresBackup turns on the backups of the example for CloudNativePG, and follows "Restoring Postgres" in
-// docs/operations/kubernetes.md. The other tests of the farm leave these backups out, because they cost CPU time.
+// docs/operations/kubernetes-restore.md. The other farm tests leave these backups out, because they cost CPU time.
 func TestPostgresBackup(t *testing.T) {
 	f := openFarm(t)
 	f.Cluster = f.during(t)

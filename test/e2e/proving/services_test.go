@@ -16,7 +16,7 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-// Two post-services smesh over mTLS, as in docs/operations/post-services.md. One is killed and
+// Two post-services smesh over mTLS, as in docs/operations/post-data.md. One is killed and
 // returns. The node's own data is proven meanwhile, with the queue and its own cores racing for each proof of work.
 func TestPostServices_SmeshOverTLS(t *testing.T) {
 	needs.Suite(t)

@@ -1,5 +1,5 @@
 # Replaces the lost Cluster of cloudnative-pg.yaml from its backups: see "Restoring Postgres" in
-# docs/operations/kubernetes.md. Each Cluster needs a new archive, so for a further restore, raise all three numbers.
+# docs/operations/kubernetes-restore.md. Each Cluster needs a new archive, so raise all three numbers to restore again.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata:
