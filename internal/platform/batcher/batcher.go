@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // ErrPanicked is the error of items whose batch panicked in another caller. They are not handled
@@ -26,6 +28,8 @@ type Batcher[I, O any] struct {
 
 type call[I, O any] struct {
 	item I
+	// alone is set after Postgres has rejected a batch with this item.
+	alone bool
 	// left is closed when the caller does not wait any more.
 	left <-chan struct{}
 	out  O
@@ -37,7 +41,8 @@ type call[I, O any] struct {
 const batchTimeout = time.Minute
 
 // New returns a Batcher that passes up to maxBatch items to run, which returns a result for
-// each. A repeat of an item must be harmless.
+// each. A repeat of an item must be harmless. If Postgres rejects a batch, its items are repeated one by one, so that
+// only the bad ones fail.
 func New[I, O any](maxBatch int, run func(context.Context, []I) ([]O, error)) *Batcher[I, O] {
 	return &Batcher[I, O]{run: run, maxBatch: maxBatch, turn: make(chan struct{}, 1)}
 }
@@ -88,9 +93,14 @@ func (b *Batcher[I, O]) runNext(ctx context.Context) {
 	}
 	bounded, cancel := context.WithTimeout(ctx, batchTimeout)
 	defer cancel()
-	if out, err = b.run(bounded, items); err != nil && ctx.Err() != nil {
+	out, err = b.run(bounded, items)
+	mustSplit := len(calls) > 1 && store.Permanent(err)
+	if mustSplit || err != nil && ctx.Err() != nil {
 		b.mu.Lock()
 		defer b.mu.Unlock()
+		for _, c := range calls {
+			c.alone = c.alone || mustSplit
+		}
 		b.waiting = append(calls, b.waiting...) // for the next caller
 		calls = nil
 	}
@@ -101,7 +111,11 @@ func (b *Batcher[I, O]) next() []*call[I, O] {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.waiting = slices.DeleteFunc(b.waiting, func(c *call[I, O]) bool { return closed(c.left) })
-	calls := slices.Clone(b.waiting[:min(len(b.waiting), b.maxBatch)])
+	size := min(len(b.waiting), b.maxBatch)
+	if size > 0 && b.waiting[0].alone {
+		size = 1
+	}
+	calls := slices.Clone(b.waiting[:size])
 	b.waiting = slices.Delete(b.waiting, 0, len(calls))
 	return calls
 }

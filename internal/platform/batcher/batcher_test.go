@@ -3,11 +3,13 @@ package batcher
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -93,4 +95,28 @@ func TestBatcher_CallerOfABatchEnds(t *testing.T) {
 			require.ErrorAs(t, errors.Join(one, other), new(*actor.PanicError))
 		})
 	}
+}
+
+func TestBatcher_RejectedItemFailsAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const bad = 3
+		rejected := &pgconn.PgError{Code: "22021"} // invalid UTF-8
+		hold := make(chan struct{})
+		b := New(10, func(_ context.Context, items []int) ([]int, error) {
+			<-hold
+			if slices.Contains(items, bad) {
+				return nil, rejected
+			}
+			return items, nil
+		})
+		errs := make([]error, 8)
+		var group sync.WaitGroup
+		for i := range errs {
+			group.Go(func() { _, errs[i] = b.Do(t.Context(), i) })
+			synctest.Wait()
+		}
+		close(hold)
+		group.Wait()
+		require.Equal(t, []error{bad: rejected, 7: nil}, errs)
+	})
 }
