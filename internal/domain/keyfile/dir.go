@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -26,7 +27,7 @@ const (
 	fileMode  = 0o600
 )
 
-// Identity is a key and the name of its file.
+// Identity is a key and the name of its file, as NameOf returns it.
 type Identity struct {
 	Name string
 	Key  signing.Key
@@ -56,6 +57,7 @@ func Load(dir string) ([]Identity, error) {
 			return nil, fmt.Errorf("%w: %s and %s", ErrDuplicate, other, name)
 		}
 		names[file.Key.NodeID()] = name
+		file.Name = NameOf(name)
 		found = append(found, file)
 	}
 	if len(found) == 0 {
@@ -83,10 +85,11 @@ func keyFileNames(dir string) (names []string, _ error) {
 
 // Read reads one key file. It fails with fs.ErrNotExist if there is none.
 func Read(dir, name string) (Identity, error) {
-	if err := checkPrivate(filepath.Join(dir, name)); err != nil {
+	path := filepath.Join(dir, FileOf(dir, name))
+	if err := checkPrivate(path); err != nil {
 		return Identity{}, err
 	}
-	content, err := os.ReadFile(filepath.Join(dir, name))
+	content, err := os.ReadFile(path)
 	if err != nil {
 		return Identity{}, fmt.Errorf("read identity: %w", err)
 	}
@@ -113,7 +116,7 @@ func checkPrivate(path string) error {
 		return fmt.Errorf("read identity: %s is not a regular file", path)
 	}
 	if mode := info.Mode().Perm(); hostos.Shared(mode) {
-		return fmt.Errorf("%w (mode %04o): chmod 600 %s", ErrExposed, mode, path)
+		return fmt.Errorf("%w (mode %04o): chmod 600 %s", ErrExposed, mode, shell.Path(path))
 	}
 	return nil
 }
@@ -124,7 +127,8 @@ func Store(dir string, identity Identity) error {
 	if err := os.MkdirAll(dir, dirMode); err != nil {
 		return fmt.Errorf("create identities directory: %w", err)
 	}
-	if err := atomicfile.Create(filepath.Join(dir, identity.Name), Format(identity.Key), fileMode); err != nil {
+	path := filepath.Join(dir, FileOf(dir, identity.Name))
+	if err := atomicfile.Create(path, Format(identity.Key), fileMode); err != nil {
 		return fmt.Errorf("store identity %s: %w", identity.Name, err)
 	}
 	return nil

@@ -13,7 +13,7 @@ import (
 // Rescue stores a key that no valid file has any more, and returns the name of its file. It destroys nothing: an
 // invalid file of that name is renamed to NAME.key.invalid-TIME, and a file with another key keeps the name.
 func Rescue(dir string, identity Identity, now time.Time) (name string, _ error) {
-	path := filepath.Join(dir, identity.Name)
+	path := filepath.Join(dir, FileOf(dir, identity.Name))
 	found, err := Read(dir, identity.Name)
 	if errors.Is(err, ErrExposed) || errors.Is(err, fs.ErrPermission) {
 		_ = os.Chmod(path, fileMode) // if that fails, the file is still invalid

@@ -60,7 +60,7 @@ func (s *Scanner) Scan(now time.Time) (names map[wire.NodeID]string, faults []er
 			faults = append(faults, fmt.Errorf("%w: %s and %s", ErrDuplicate, other, name))
 			continue
 		}
-		names[file.id] = name
+		names[file.id] = NameOf(name)
 	}
 	s.valid = valid
 	return names, faults
