@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/smeshery/smeshery/internal/platform/shell"
 )
 
 // A verification shows that a copy is there now, but not that it stays. A scan also finds the copies in a recycle bin,
@@ -46,7 +48,7 @@ func (p *Plan) AwaitsAdoption() bool {
 
 // whyNotDependable explains why a redundant copy is kept beside the used copy.
 func (p *Plan) whyNotDependable(c *Copy) string {
-	command := "smeshery disk prune " + c.Place
+	command := "smeshery disk prune " + shell.Quote(c.Place)
 	if c.On.Draining {
 		command = drainCommand(c.On)
 	}

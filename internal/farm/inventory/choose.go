@@ -105,7 +105,7 @@ func (p *Plan) releaseUnusedHome() {
 // whyUnavailable tells operators why data that should exist cannot be used. It is empty if the data is complete, or if
 // an initialization is going to complete it.
 func (p *Plan) whyUnavailable() string {
-	const orInitialize = `, or run "smeshery identity initialize"`
+	const orInitialize = `, or run "smeshery identity initialize IDENTITY"`
 	isFirstInit := !p.Finished && (p.OpenInit().Running || !p.hasBegun())
 	awaitsInit := isFirstInit || p.Reinitialize || !p.hasChosenDisk() && !p.Finished
 	switch {

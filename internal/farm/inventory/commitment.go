@@ -107,7 +107,7 @@ func (p *Plan) adviceOn(rival *Copy) string {
 	case rival.Complete && !rival.Unprovable && !p.hasFailedTrial(rival):
 		return "they are used after a trial proof"
 	default:
-		return `use "smeshery identity move"`
+		return `use "smeshery identity move IDENTITY PLACE"`
 	}
 }
 

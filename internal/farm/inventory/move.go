@@ -52,7 +52,7 @@ func (p *Plan) explainFallback() {
 		return
 	}
 	p.Change = "it was moved to " + movedTo.Place.String() + ", and returns when its copy there can prove; " +
-		`to stay here, run "smeshery identity move --cancel"`
+		"to stay here, run " + p.commandFor("move --cancel")
 	if p.farm.isReachable(movedTo) && !slices.ContainsFunc(p.Copies, p.canReturnTo) {
 		p.Change += "; to restore that copy, repeat the command that has moved it"
 	}
@@ -81,7 +81,7 @@ func (p *Plan) planMove() {
 	if mustCompute && !p.identityBelongsHere() { // it is retired, or has never worked on this node
 		p.Change = "it does not work on this node, so its labels are not computed on another disk"
 		if p.Observed.MoveTo != "" {
-			p.Change += `; end its move with "smeshery identity move --cancel"`
+			p.Change += "; end its move with " + p.commandFor("move --cancel")
 		}
 		return
 	}
@@ -98,7 +98,7 @@ func (p *Plan) planMove() {
 		p.Change = "moving to " + p.Work.Target.Place
 	case p.Observed.MoveTo != "" && !p.farm.HasWritableDiskAt(p.Observed.MoveTo):
 		p.Change = "no disk at " + p.Observed.MoveTo + " can be written now; " +
-			`add one, or run "smeshery identity move --cancel"`
+			"add one, or run " + p.commandFor("move --cancel")
 	case len(p.failedTrials()) > 0:
 		p.Change = "its copy on " + p.failedTrials()[0].Place + " has failed to prove in time, so it waits for " +
 			"a disk of another worker; to try that copy again, repeat the command"

@@ -24,7 +24,7 @@ const notEmpty = 1
 
 // The advice for a copy that the node does not take off its disk.
 const (
-	bringBackAdvice = `bring that disk back, or give it up with "smeshery disk forget"`
+	bringBackAdvice = `bring that disk back, or give it up with "smeshery disk forget DISK"`
 	byHandAdvice    = "to empty the disk anyway, move that directory to another disk by hand"
 )
 
@@ -61,7 +61,7 @@ func borrowerOf(disk *read.Disk, plans []*Plan) string {
 		for _, c := range p.Copies {
 			if c.borrowsFrom(disk) && c.Need == Needed {
 				return fmt.Sprintf(`%s on %s has label files that are mounted from this disk; move its identity to `+
-					`one disk with "smeshery identity move"`, c.Dir, c.Place)
+					`one disk with "smeshery identity move IDENTITY PLACE"`, c.Dir, c.Place)
 			}
 		}
 	}

@@ -57,13 +57,13 @@ func (p *Plan) askForConfirmation(requested uint32, excess uint64) {
 	p.Unconfirmed = excess
 	p.Undecided = true
 	p.Change = fmt.Sprintf(`it has %s of labels beyond %d units, which are not deleted without a confirmation; `+
-		`choose its size with "smeshery identity units"`, humanize.IBytes(excess), requested)
+		`choose its size with %s`, humanize.IBytes(excess), requested, p.commandFor("units UNITS"))
 }
 
 func (p *Plan) askForSize() {
 	p.Undecided = true
 	p.Change = fmt.Sprintf(`it uses a copy with %d of its %d units; restore the larger one, or choose its size `+
-		`with "smeshery identity units"`, p.Units, p.FullUnits)
+		`with %s`, p.Units, p.FullUnits, p.commandFor("units UNITS"))
 }
 
 func (p *Plan) planGrowth(requested uint32) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 )
 
 // A move without a source waits, however long. Nobody can tell a dead disk from one that returns in a minute, so only
@@ -50,7 +51,7 @@ func (p *Plan) chooseSupply(source *Copy) {
 
 // moveCommand returns the command that requests the move again, in quotes.
 func (p *Plan) moveCommand() string {
-	command := fmt.Sprintf("smeshery identity move %s %s", p.Observed.Node, p.Observed.MoveTo)
+	command := shell.Command("smeshery", "identity", "move", p.Observed.Node.String(), p.Observed.MoveTo)
 	if p.Home.Draining {
 		command = drainCommand(p.Home)
 	}
@@ -60,10 +61,15 @@ func (p *Plan) moveCommand() string {
 	return `"` + command + `"`
 }
 
+// commandFor returns a subcommand of "smeshery identity" for this identity, in quotes.
+func (p *Plan) commandFor(subcommand string) string {
+	return fmt.Sprintf(`"smeshery identity %s %.10s"`, subcommand, p.Observed.Node.String())
+}
+
 func drainCommand(disk *read.Disk) string {
-	command := "smeshery disk drain " + disk.Place.String()
+	command := "smeshery disk drain " + shell.Quote(disk.Place.String())
 	if disk.DrainTo != "" {
-		command += " --to " + disk.DrainTo
+		command += " --to " + shell.Quote(disk.DrainTo)
 	}
 	if disk.KeepsDevice {
 		command += " --keep-device"

@@ -132,7 +132,7 @@ func (p *Plan) doubtAboutUnmounted() string {
 		return ""
 	}
 	return "the copy in use has files on a mount or an overlay, which may still lead to this disk; " +
-		`move its identity to one disk with "smeshery identity move"`
+		`move its identity to one disk with "smeshery identity move IDENTITY PLACE"`
 }
 
 // Hides reports whether the verification without p.Verifying has a PostHide, which reads the files of that copy.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -114,7 +115,7 @@ func (p *Plan) adviseMoveToClaim() {
 	best := p.largest(func(c *Copy) bool { return c.Reachable && !c.Invalid && c.Bytes > 0 && p.hasRightCommitment(c) })
 	if best != nil && p.isClaim(best) {
 		p.UnavailableReason += "; another worker reports some of its labels: if you have put them on " + best.Place +
-			`, first "smeshery identity move" it there`
+			`, first run "smeshery identity move IDENTITY ` + shell.Quote(best.Place) + `"`
 	}
 }
 

@@ -47,7 +47,7 @@ func (p *Plan) adviseOnUnfinished() {
 	isBeingInitialized := p.Reinitialize || p.OpenInit().Kind != 0
 	if p.Used != nil && p.wasComplete() && !isBeingInitialized {
 		p.Change = "its copy on " + p.Place + " is unfinished; " +
-			`unless it has another, run "smeshery identity initialize"`
+			"unless it has another, run " + p.commandFor("initialize")
 	}
 }
 
@@ -65,7 +65,7 @@ func (p *Plan) planReinitialization() {
 	p.submitsNoNewTask = !p.isActive() || !p.hasRightCommitment(p.Used)
 	if p.Used.Invalid && p.OpenInit().Kind == 0 {
 		p.Change = "its initialization could not use the files in " + p.Dir + "; rename that directory, " +
-			`and run "smeshery identity initialize" again`
+			"and run " + p.commandFor("initialize") + " again"
 	}
 }
 

@@ -78,7 +78,7 @@ func TestCopies_AdviceKeepsTheLabelsOfAnotherWorker(t *testing.T) {
 	q := withCopies(t, sized(1, 4))
 	q.mount(t, "v:b", contract.DiskStatus{Free: 9 * unit, FreeForData: 9 * unit}, partial)
 	q.mount(t, "w:a", contract.DiskStatus{Error: "dead"})
-	require.Contains(t, q.unavailableReason(t, 1), `v:b, first "smeshery identity move"`)
+	require.Contains(t, q.unavailableReason(t, 1), `v:b, first run "smeshery identity move IDENTITY v:b"`)
 	require.NoError(t, q.Move(t.Context(), contract.MoveRequest{Nodes: []wire.NodeID{node(1)}, Destination: "v:b"}))
 	require.NoError(t, q.Reinitialize(t.Context(), node(1)))
 	require.Equal(t, "v:b", q.plan(t).Work.Target.Place)
