@@ -18,6 +18,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
@@ -32,13 +33,15 @@ var ErrNoToken = errors.New("the worker has neither a certificate nor a token")
 
 var errNotRefreshed = errors.New("the node has not replied yet")
 
-// MemberConfig configures a Member. All fields are required.
+// MemberConfig configures a Member.
 type MemberConfig struct {
 	// Addresses and Dir are the arguments of NewClient.
 	Addresses, Dir string
 	Role           string
 	// Token returns the worker's latest token; empty if it has none.
 	Token func() (string, error)
+	// FixedToken is set if Token always returns the same.
+	FixedToken bool
 }
 
 // Member keeps the credentials and the peers in a worker's data directory current. The rest of the worker only reads
@@ -77,12 +80,12 @@ func (m *Member) LogIn(ctx context.Context, log *slog.Logger) (enrollment.Worker
 	return credentials.Worker(), nil
 }
 
-// AwaitLogIn repeats LogIn until it succeeds or ctx ends.
+// AwaitLogIn repeats LogIn until it succeeds or ctx ends. If the token is fixed, it waits only for the node to start.
 func (m *Member) AwaitLogIn(ctx context.Context, log *slog.Logger) (enrollment.Worker, error) {
 	for failures := 1; ; failures++ {
 		worker, err := m.LogIn(ctx, log)
-		if err == nil {
-			return worker, nil
+		if err == nil || m.cfg.FixedToken && !isNodeAbsent(err) {
+			return worker, err
 		}
 		if m.isNews(ctx, "join", err) {
 			log.Warn("worker waits to join", telemetry.KeyErr, err)
@@ -91,6 +94,12 @@ func (m *Member) AwaitLogIn(ctx context.Context, log *slog.Logger) (enrollment.W
 			return worker, err
 		}
 	}
+}
+
+// isNodeAbsent reports whether the node that has issued a token could not reply, so that it may still accept it.
+func isNodeAbsent(err error) bool {
+	isTemporary := errors.Is(err, bus.Unavailable) || errors.Is(err, bus.Busy) || errors.Is(err, bus.DeadlineExceeded)
+	return isTemporary && errclass.Of(err) != errclass.OtherNode
 }
 
 // Settings returns the network's settings.

@@ -2,6 +2,7 @@ package workerport
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"testing"
 	"time"
@@ -105,4 +106,31 @@ func TestClient_LeavesAReplicaThatCannotServe(t *testing.T) {
 		_, err := c.Request(t.Context(), "name", nil)
 		return err == nil
 	}, 20*time.Second, 10*time.Millisecond)
+}
+
+func TestMember_WithAFixedToken_WaitsOnlyForItsNode(t *testing.T) {
+	n := newNode(t)
+	logIn := func(m *Member) error {
+		m.cfg.FixedToken = true
+		_, err := m.AwaitLogIn(t.Context(), quiet)
+		return err
+	}
+	withdrawn := n.invite("rack1").String()
+	token := n.invite("rack1").String()
+	require.ErrorIs(t, logIn(n.member(t.TempDir(), "")), ErrNoToken)
+	require.ErrorIs(t, logIn(n.member(t.TempDir(), withdrawn)), bus.Forbidden)
+	require.ErrorContains(t, logIn(newNode(t).member(t.TempDir(), token)), ErrOtherNode.Error())
+
+	early := n.member(t.TempDir(), token)
+	stopped, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, stopped.Close())
+	addresses := []string{stopped.Addr().String(), stopped.Addr().String(), n.Addr().String()}
+	early.cfg.Token = func() (string, error) { // each attempt begins with it
+		early.cfg.Addresses = addresses[0]
+		addresses = addresses[1:]
+		return token, nil
+	}
+	require.NoError(t, logIn(early))
+	require.Empty(t, addresses)
 }
