@@ -10,7 +10,7 @@ import (
 
 const (
 	columnGap = 2
-	// minWrapWidth is the width up to which a cell stays in one line, such as a time or an amount.
+	// minWrapWidth is the width up to which a cell stays in one line, such as an amount.
 	minWrapWidth = 20
 )
 
@@ -120,9 +120,14 @@ func wrapRow(row []string, widths []int) string {
 	return text.String()
 }
 
-// unbreakable matches a word. A text in backquotes and a command of smeshery in double quotes count as a part of one
-// word, because a reader could not copy a command with a line break.
-var unbreakable = regexp.MustCompile("(?:`[^`\n]+`|\"smeshery [^\"\n]+\"|\\S)+")
+// unbreakable matches a word. A text in backquotes and a command in double quotes count as a part of one word, because
+// a reader could not copy a command with a line break. So does a time with its zone.
+var unbreakable = regexp.MustCompile("(?:`[^`\n]+`|" + quotedCommand + "|" + timeWithZone + `|\S)+`)
+
+const (
+	quotedCommand = `"(?:smeshery|kubectl|chown) (?:\\'|'[^'\n]*'|[^"\n])+"`
+	timeWithZone  = `\d{4}-\d\d-\d\d \d\d:\d\d:\d\d [A-Z+-]`
+)
 
 // Wrap returns at least one line. A word or a command that is longer than width has a line of its own.
 func Wrap(text string, width int) (wrapped []string) {
