@@ -23,6 +23,10 @@ type fuseFile struct {
 	content []byte
 	// admit is called before each access, which it may delay. The access fails unless it returns 0.
 	admit func(access) unix.Errno
+	// flush, if set, is called for each fsync. A loop device sends one for each flush of its write cache.
+	flush func()
+	// statfs is the reply to that call.
+	statfs []byte
 }
 
 // cover mounts the file over another file, for the time of the test.
@@ -64,8 +68,17 @@ func words(all ...uint32) []byte {
 
 // reply has the numbers and the layouts of linux/fuse.h.
 func (f *fuseFile) reply(operation uint32, in []byte) ([]byte, unix.Errno) {
-	const getattr, open, read, write, initialize, directIO = 3, 14, 15, 16, 26, 1
+	const getattr, open, read, write, statfs, fsync, initialize, directIO = 3, 14, 15, 16, 17, 20, 26, 1
 	switch operation {
+	case statfs:
+		if f.statfs != nil {
+			return f.statfs, 0
+		}
+	case fsync:
+		if f.flush != nil {
+			f.flush()
+			return nil, 0
+		}
 	case initialize:
 		return words(7, 12, 0, 0, 0, 1<<16), 0
 	case getattr:

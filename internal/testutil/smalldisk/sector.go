@@ -16,6 +16,7 @@ import (
 // does nothing else meanwhile.
 type BadSector struct {
 	delay    time.Duration
+	errno    atomic.Uintptr
 	Replaced atomic.Bool
 	Failures atomic.Int32
 }
@@ -26,10 +27,14 @@ func WithBadSector(t *testing.T, path string, delay time.Duration) *BadSector {
 	content, err := os.ReadFile(path)
 	require.NoError(t, err)
 	b := &BadSector{delay: delay}
+	b.FailWith(unix.EIO)
 	file := &fuseFile{content: content, admit: b.admit}
 	file.cover(t, path)
 	return b
 }
+
+// FailWith sets the error of the sector. The reader gets it unchanged, as with O_DIRECT.
+func (b *BadSector) FailWith(errno unix.Errno) { b.errno.Store(uintptr(errno)) }
 
 func (b *BadSector) admit(a access) unix.Errno {
 	coversSector := a.from <= 4096 && a.to >= 8192
@@ -40,7 +45,7 @@ func (b *BadSector) admit(a access) unix.Errno {
 	if touchesSector && !b.Replaced.Load() {
 		b.Failures.Add(1)
 		time.Sleep(b.delay)
-		return unix.EIO
+		return unix.Errno(b.errno.Load())
 	}
 	return 0
 }

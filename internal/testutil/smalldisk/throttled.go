@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -15,18 +16,30 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
-// Throttled is ext4 on a block device of its own. As on a hard disk, reads and writes share one rate, but seeking
-// takes no time.
+// The mechanics of a drive with 7,200 rpm: an average seek with half a rotation, and a rotation for a cache flush.
+const (
+	seekTime  = 12 * time.Millisecond
+	flushTime = 8 * time.Millisecond
+)
+
+// Throttled is ext4 on a block device of its own. As on a hard disk, reads and writes share one rate. Each
+// flush costs a rotation, and each access that does not continue the last one costs a seek.
 type Throttled struct {
 	// Dir is the mount point.
 	Dir string
 	// BytesRead and BytesWritten count what has reached the device.
 	BytesRead, BytesWritten atomic.Int64
+	// Flushes counts the flushes of the write cache, and Busy the nanoseconds that all requests have cost.
+	Flushes, Busy atomic.Int64
+	// IsDead makes each request fail, while the kernel still has the device.
+	IsDead atomic.Bool
 	// WritesAreFree lets a test prepare the disk quickly.
 	WritesAreFree atomic.Bool
 
 	bytesPerSecond float64
-	busyUntil      time.Time
+	// head is the offset at which the last access has ended.
+	head      int
+	busyUntil time.Time
 }
 
 // NewThrottled mounts an empty disk at a new directory, for the time of the test. size is in MiB.
@@ -42,7 +55,7 @@ func NewThrottled(tb testing.TB, dir string, size int, bytesPerSecond float64) *
 	require.NoError(tb, err)
 
 	d := &Throttled{Dir: dir, bytesPerSecond: bytesPerSecond}
-	drive := &fuseFile{content: content, admit: d.admit}
+	drive := &fuseFile{content: content, admit: d.admit, flush: d.flushCache}
 	drive.cover(tb, image)
 	runScript(tb, `mkdir -p "$1" && mount -t ext4 -o loop,noatime,noinit_itable "$0" "$1"`, image, dir)
 	tb.Cleanup(func() { require.NoError(tb, unix.Unmount(dir, unix.MNT_DETACH)) })
@@ -56,6 +69,9 @@ func runScript(tb testing.TB, script string, args ...string) {
 }
 
 func (d *Throttled) admit(a access) unix.Errno {
+	if d.IsDead.Load() {
+		return unix.EIO
+	}
 	if a.isWrite && d.WritesAreFree.Load() {
 		return 0
 	}
@@ -65,12 +81,44 @@ func (d *Throttled) admit(a access) unix.Errno {
 	} else {
 		d.BytesRead.Add(int64(bytes))
 	}
+	cost := time.Duration(float64(bytes) / d.bytesPerSecond * float64(time.Second))
+	if a.from != d.head {
+		cost += seekTime
+	}
+	d.head = a.to
+	d.spend(cost)
+	return 0
+}
+
+func (d *Throttled) flushCache() {
+	if !d.WritesAreFree.Load() {
+		d.Flushes.Add(1)
+		d.spend(flushTime)
+	}
+}
+
+func (d *Throttled) spend(cost time.Duration) {
+	d.Busy.Add(int64(cost))
 	// The next access makes up for a late wake-up, so that a busy machine does not lower the rate.
 	const slack = 20 * time.Millisecond
 	if idleSince := time.Now().Add(-slack); d.busyUntil.Before(idleSince) {
 		d.busyUntil = idleSince
 	}
-	d.busyUntil = d.busyUntil.Add(time.Duration(float64(bytes) / d.bytesPerSecond * float64(time.Second)))
+	d.busyUntil = d.busyUntil.Add(cost)
 	time.Sleep(time.Until(d.busyUntil))
-	return 0
+}
+
+// Vanish takes the drive away from its mounted file system. As for one that was unplugged, its size becomes 0.
+func (d *Throttled) Vanish(tb testing.TB) {
+	const beyondTheEnd = 1 << 40
+	needs.Programs(tb, "findmnt")
+	name, err := exec.Command("findmnt", "--noheadings", "--output", "SOURCE", d.Dir).Output()
+	require.NoError(tb, err)
+	device, err := os.Open(strings.TrimSpace(string(name)))
+	require.NoError(tb, err)
+	defer device.Close()
+	loop, err := unix.IoctlLoopGetStatus64(int(device.Fd()))
+	require.NoError(tb, err)
+	loop.Offset = beyondTheEnd
+	require.NoError(tb, unix.IoctlLoopSetStatus64(int(device.Fd()), loop))
 }
