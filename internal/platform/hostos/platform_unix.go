@@ -69,7 +69,7 @@ func Shared(mode fs.FileMode) bool { return mode&0o077 != 0 }
 func Space(dir string) (free, size uint64, err error) {
 	var s syscall.Statfs_t
 	err = syscall.Statfs(dir, &s)
-	return s.Bavail * uint64(s.Bsize), (s.Blocks - s.Bfree + s.Bavail) * uint64(s.Bsize), err
+	return s.Bavail * blockSize(&s), (s.Blocks - s.Bfree + s.Bavail) * blockSize(&s), err
 }
 
 // Writable returns an error if the process cannot create files in a directory. It writes nothing.
