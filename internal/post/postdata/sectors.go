@@ -94,9 +94,7 @@ func (f *folder) readLabels(name string, file io.ReaderAt, data []byte, offset u
 		overdue := done()
 		waitedBehindSlowRange := addedCount != slow.addedCount.Load()
 		late := overdue && err == nil && !waitedBehindSlowRange
-		if errors.Is(err, syscall.ENODATA) || errors.Is(err, syscall.EILSEQ) { // direct reads name a medium error
-			err = fmt.Errorf("%w: %w", syscall.EIO, err)
-		}
+		err = asIOError(err)
 		lateTwice := late && isRetry
 		failedSlowly := errors.Is(err, syscall.EIO) && time.Since(began) >= slowFailure
 		if lateTwice || failedSlowly {
@@ -106,4 +104,20 @@ func (f *folder) readLabels(name string, file io.ReaderAt, data []byte, offset u
 		}
 	}
 	return 0, errSlow
+}
+
+// handleErrnos say that a file or its mount cannot be used at all. The block layer returns none of them.
+var handleErrnos = []syscall.Errno{
+	syscall.EBADF, syscall.EISDIR, syscall.EACCES, syscall.EPERM, syscall.ESTALE, syscall.ENOTCONN,
+}
+
+// asIOError makes EIO of each failure of a device. The page cache does the same, but a direct read gets the block
+// layer's own errno, such as EREMOTEIO, ETIMEDOUT or even ENOSPC. None of those tells a bad sector from a dead disk,
+// which only isDiskAlive does.
+func asIOError(err error) error {
+	errno, isErrno := errors.AsType[syscall.Errno](err)
+	if !isErrno || errno == syscall.EIO || slices.Contains(handleErrnos, errno) {
+		return err
+	}
+	return fmt.Errorf("%w: %s", syscall.EIO, err.Error()) // the errno would get the advice for a timeout or a full disk
 }
