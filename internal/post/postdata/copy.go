@@ -21,6 +21,10 @@ var ErrCopy = errors.New("postdata: the copy differs from its source")
 // CopyPart is the number of bytes that a copy reads, sends and writes at a time.
 const CopyPart = 4 << 20
 
+// copySyncEvery bounds the dirty pages of a copy on a file system without direct writes, so that its last sync is not
+// taken for a hung disk. Only that sync is for durability, because a crash discards the temporary file.
+const copySyncEvery = 64 * CopyPart
+
 // maxComputed is the number of unreadable parts of a file that a copy computes, on one core.
 const maxComputed = 4
 
@@ -118,7 +122,7 @@ func (c *copier) file(ctx context.Context, k, size uint64) error {
 	if err != nil {
 		return diskError(err)
 	}
-	w := newWriter(out, c.target.path, min(size, CopyPart))
+	w := newWriter(out, c.target.path, min(size, CopyPart), copySyncEvery)
 	written, unreadable := c.transfer(ctx, k, size, w)
 	err = w.close()
 	// The file leaves the kernel's cache, so that the verification reads what the disk has stored.

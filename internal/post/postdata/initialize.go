@@ -149,7 +149,7 @@ func (s *Session) fillFile(ctx context.Context, k uint64, isLastOfRun bool) (err
 	if _, err := f.Seek(int64(have*post.LabelSize), 0); err != nil {
 		return err
 	}
-	w := newWriter(f, s.folder.path, min(s.opts.BatchSize, total-have)*post.LabelSize)
+	w := newWriter(f, s.folder.path, min(s.opts.BatchSize, total-have)*post.LabelSize, maxUnsynced)
 	// Also after an error, so that complete labels are stored.
 	defer func() { err = errors.Join(w.close(), err) }()
 	return s.appendLabels(ctx, w, s.layout.FirstOf(k), have, total)

@@ -17,16 +17,18 @@ type writer struct {
 	uncachedFile
 	dir      string
 	unsynced int
-	free     chan []byte
-	full     chan []byte
-	ended    chan struct{}
-	writing  actor.Group
+	// syncEvery is the most bytes that are written without a sync.
+	syncEvery int
+	free      chan []byte
+	full      chan []byte
+	ended     chan struct{}
+	writing   actor.Group
 }
 
 // newWriter returns a writer for batches of at most size bytes. The caller must close it.
-func newWriter(f *os.File, dir string, size uint64) *writer {
+func newWriter(f *os.File, dir string, size uint64, syncEvery int) *writer {
 	w := &writer{
-		uncachedFile: uncached(f), dir: dir,
+		uncachedFile: uncached(f), dir: dir, syncEvery: syncEvery,
 		free: make(chan []byte, 2), full: make(chan []byte, 2), ended: make(chan struct{}),
 	}
 	for range cap(w.free) {
@@ -71,7 +73,7 @@ func (w *writer) run() error {
 func (w *writer) write(labels []byte) error {
 	defer diskwatch.Call(w.dir)()
 	w.unsynced += len(labels)
-	if w.unsynced > maxUnsynced {
+	if w.unsynced > w.syncEvery {
 		if err := w.file.Sync(); err != nil {
 			return err
 		}

@@ -35,7 +35,7 @@ func TestWriter_AppendsBatchesOfAnySize(t *testing.T) {
 	f, err := os.Create(filepath.Join(t.TempDir(), FileName(0)))
 	require.NoError(t, err)
 	defer f.Close()
-	w := newWriter(f, t.TempDir(), 1<<16)
+	w := newWriter(f, t.TempDir(), 1<<16, maxUnsynced)
 	var expected []byte
 	for _, size := range []uint64{1 << 16, 4096, 4096 + 16, 1 << 16, 16} {
 		batch := w.buffer(size)
