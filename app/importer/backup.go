@@ -48,7 +48,7 @@ func (m *Manifest) EncodeBackup(archive *backup.Archive) (_ []byte, others []str
 func (m *Manifest) restoredIdentity(name string, options backup.Options) object {
 	resource := m.object(operatorAPI, "Identity", m.Namespace, name, identitySpec{
 		Release: m.Release, ExistingKey: true,
-		Units: max(options.Units, 1), Coinbase: options.Coinbase, Placement: options.Placement,
+		Units: options.Units, Coinbase: options.Coinbase, Placement: options.Placement,
 		Schedule: options.Schedule,
 	})
 	if match := memberName.FindStringSubmatch(name); match != nil { // so that its set adopts it, if there is one

@@ -62,7 +62,7 @@ type (
 	}
 	identitySpec struct {
 		Release     string `json:"release"`
-		Units       uint32 `json:"units"`
+		Units       uint32 `json:"units,omitempty"`
 		Coinbase    string `json:"coinbase,omitempty"`
 		Schedule    string `json:"schedule,omitempty"`
 		Placement   string `json:"placement,omitempty"`

@@ -3,6 +3,7 @@ package importer_test
 import (
 	"encoding/json"
 	"maps"
+	"strings"
 	"testing"
 	"time"
 
@@ -45,6 +46,11 @@ func TestPack_RequestsNoDataForAKeyWhoseDataWasNotFound(t *testing.T) {
 		old := &importer.OldSettings{Network: &o.params, Schedules: schedule.Only(&o.params)}
 		p, err := o.plan(4*time.Minute+35*time.Second, false).Pack(old)
 		require.NoError(t, err)
+		raw, err := (&importer.Manifest{Storage: new(importer.Storage), Identities: []importer.Packed{p}}).Encode()
+		require.NoError(t, err)
+		require.Equal(t, p.Units > 0, strings.Contains(string(raw), `"units"`), "units in a resource request data")
+		require.Equal(t, p.Units, p.KnownUnits())
+		p.Units = max(p.Units, 1) // as in a file of 0.4.0
 		return p.KnownUnits()
 	}
 	require.Zero(t, knownUnits())

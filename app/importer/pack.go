@@ -25,13 +25,14 @@ type Packed struct {
 	Key     signing.Key
 	Records []byte
 
+	// Units is 0 if no data was found. Any other number would request new data.
 	Units uint32
 	// Coinbase is empty if it is not known.
 	Coinbase, Schedule string
 }
 
-// KnownUnits returns Units, or 0 if nothing shows that the identity has data. Units is then only the least size that a
-// resource may have, and must not count as a request for new data.
+// KnownUnits returns Units, or 0 if nothing shows that the identity has data. A file of 0.4.0 then has the network's
+// minimum size, which must not count as a request for new data.
 func (p *Packed) KnownUnits() uint32 {
 	var doc records.Document
 	if json.Unmarshal(p.Records, &doc) != nil {
@@ -62,7 +63,7 @@ var (
 
 // Pack returns the identity for a running node.
 func (i *Identity) Pack(old *OldSettings) (p Packed, err error) {
-	p = Packed{Name: i.resourceName(), Key: i.Key, Units: cmp.Or(i.Units(), old.Network.Post.MinNumUnits)}
+	p = Packed{Name: i.resourceName(), Key: i.Key, Units: i.Units()}
 	if i.Coinbase != nil && address.IsEmpty(*i.Coinbase) {
 		return p, ErrCoinbase
 	}

@@ -225,7 +225,7 @@ func concernsOf(identity *importer.Identity) (texts []string) {
 	}
 	if identity.Units() == 0 {
 		texts = append(texts, "it has no ATX, and no data was found; name its disk with --disk. "+
-			"Otherwise it waits for its data, but in Kubernetes its units request new data")
+			"Otherwise it waits for its data")
 	}
 	return texts
 }

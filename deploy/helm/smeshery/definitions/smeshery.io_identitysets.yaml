@@ -108,15 +108,19 @@ spec:
               units:
                 description: |-
                   The size of the PoST data; on mainnet a unit has 64 GiB. A higher number grows existing data, and a lower one
-                  requires a confirmation.
+                  requires a confirmation. An existing key without units waits for its data, and gets no new data.
                 format: int32
                 minimum: 1
                 type: integer
             required:
             - release
             - replicas
-            - units
             type: object
+            x-kubernetes-validations:
+            - message: units is required
+              rule: has(self.units)
+            - message: units is required unless existingKey is set
+              rule: has(self.units) || has(self.existingKey) && self.existingKey
           status:
             description: IdentitySetStatus sums up the identities.
             properties:

@@ -48,12 +48,14 @@ type Identity struct {
 type Release string
 
 // IdentitySpec is what an identity should be.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.units) || has(self.existingKey) && self.existingKey",message="units is required unless existingKey is set"
 type IdentitySpec struct {
 	Release Release `json:"release"`
 	// The size of the PoST data; on mainnet a unit has 64 GiB. A higher number grows existing data, and a lower one
-	// requires a confirmation.
+	// requires a confirmation. An existing key without units waits for its data, and gets no new data.
 	// +kubebuilder:validation:Minimum=1
-	Units int32 `json:"units"`
+	Units int32 `json:"units,omitempty"`
 	// The address for rewards, from the next proof on. The default is the node's.
 	Coinbase string `json:"coinbase,omitempty"`
 	// Wait for the key's Secret, instead of generating a key if there is none.

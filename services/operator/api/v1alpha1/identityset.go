@@ -29,6 +29,8 @@ type IdentitySet struct {
 }
 
 // IdentitySetSpec is the spec of each identity, and their number.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.units)",message="units is required"
 type IdentitySetSpec struct {
 	// The number of identities; a lower number retires the last ones. With fill it is a limit, and retires none.
 	// +kubebuilder:validation:Minimum=0

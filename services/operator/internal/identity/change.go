@@ -1,6 +1,7 @@
 package identity
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,7 +32,8 @@ func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) cha
 	// harmless has only the changes that lose nothing. New units are among them: they stop a growth, and the node then
 	// reports how many bytes on the disk are beyond them.
 	harmless := i.Spec.Options()
-	nodeHasUnits := row.Options.GetUnits() == harmless.Units
+	harmless.Units = cmp.Or(harmless.Units, row.Options.GetUnits())
+	nodeHasUnits := harmless.Units > 0 && row.Options.GetUnits() == harmless.Units
 	if nodeHasUnits { // an earlier confirmation is valid as long as the units stay the same
 		harmless.Shrink = row.Options.GetShrink()
 		harmless.Deletable = row.Options.GetDeletable()

@@ -75,3 +75,13 @@ func TestChange_KeepsATransferredScheduleUntilConfirmed(t *testing.T) {
 	i.Annotations = map[string]string{api.Confirm: "schedule="}
 	require.Equal(t, "-", requested(transferred))
 }
+
+func TestChange_WithoutUnitsRequestsNoData(t *testing.T) {
+	i := &api.Identity{Spec: api.IdentitySpec{ExistingKey: true}}
+	c := changeOf(i, &node.Identity{Unconfirmed: 800}, nil)
+	require.Zero(t, c.options.GetUnits())
+	require.Empty(t, c.costs, "no size was requested, so there is nothing to confirm")
+
+	c = changeOf(i, &node.Identity{Options: &pb.IdentityOptions{Units: 16}}, nil)
+	require.EqualValues(t, 16, c.options.GetUnits(), "the units on the node stay")
+}
