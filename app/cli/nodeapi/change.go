@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"google.golang.org/grpc"
@@ -14,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/platform/literal"
 )
 
 // Change is a reply that describes its effects, such as a pb.Change.
@@ -79,7 +79,7 @@ func DeleteFlag(set *pflag.FlagSet, deletes *bool) {
 func RateFlag(set *pflag.FlagSet, bytesPerSecond *uint64) {
 	set.Func("rate", "most `bytes` that are read from each disk in a second, such as 100MB; default is no limit",
 		func(text string) (err error) {
-			*bytesPerSecond, err = humanize.ParseBytes(strings.TrimSuffix(text, "/s"))
+			*bytesPerSecond, err = literal.Rate(text)
 			return err
 		})
 }

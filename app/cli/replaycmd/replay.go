@@ -22,6 +22,7 @@ import (
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/replay"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/literal"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -65,7 +66,7 @@ func (f *replayFlags) declare(fs *pflag.FlagSet) {
 	fs.StringVarP(&f.config, "config", "c", "",
 		"configuration `FILE` of the state.sql's node, or a file in the format of a recording's manifest.json")
 	fs.Func("genesis-time", "genesis `TIME` of the network of a state.sql", func(text string) (err error) {
-		if f.genesisTime, err = time.Parse(time.RFC3339, text); err != nil {
+		if f.genesisTime, err = literal.Time(text); err != nil {
 			return errors.New("expected a time such as 2023-07-14T08:00:00Z")
 		}
 		f.genesisTime = f.genesisTime.UTC()

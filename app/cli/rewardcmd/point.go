@@ -9,6 +9,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/internal/platform/literal"
 )
 
 // point is the value of --from or --to: a day, a time, an epoch or a layer. It returns the first and the last layer
@@ -23,9 +24,12 @@ func (p *point) parse(text string) error {
 		*p = period(day, day.AddDate(0, 0, 1))
 		return nil
 	}
-	if instant, err := time.Parse(time.RFC3339, text); err == nil {
+	switch instant, err := literal.Time(text); {
+	case err == nil:
 		*p = period(instant, instant.Add(time.Nanosecond))
 		return nil
+	case errors.Is(err, literal.ErrAmbiguous):
+		return err
 	}
 	unit, digits, _ := strings.Cut(text, ":")
 	number, err := strconv.ParseInt(digits, 10, 32)
