@@ -7,10 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // ErrCertificate means that a file of [TLS] is unreadable or invalid. It wraps the cause.
@@ -43,7 +44,7 @@ func (t TLS) load() (credentials.TransportCredentials, error) {
 	}
 	config := &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
 	if t.CertFile != "" || t.KeyFile != "" {
-		pair, err := tls.LoadX509KeyPair(t.CertFile, t.KeyFile)
+		pair, err := textfile.KeyPair(t.CertFile, t.KeyFile)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrCertificate, err)
 		}
@@ -57,7 +58,7 @@ func (t TLS) loadRoots() (*x509.CertPool, error) {
 	if t.CAFile == "" {
 		return nil, nil
 	}
-	bundle, err := os.ReadFile(t.CAFile)
+	bundle, err := textfile.Read(t.CAFile, textfile.Small)
 	if err != nil {
 		return nil, fmt.Errorf("%w: the CA: %w", ErrCertificate, err)
 	}

@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
 	"strings"
 	"syscall"
 
 	"google.golang.org/grpc"
+
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // ErrToken means that the file of the token cannot be read. It wraps the error of the operating system.
@@ -32,7 +33,7 @@ func (f tokenFile) options() ([]grpc.DialOption, error) {
 }
 
 func (f tokenFile) read() (string, error) {
-	raw, err := os.ReadFile(string(f))
+	raw, err := textfile.Read(string(f), textfile.Small)
 	if err != nil {
 		return "", fmt.Errorf("%w: %w", ErrToken, err)
 	}

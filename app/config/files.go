@@ -1,7 +1,6 @@
 package config
 
 import (
-	"crypto/tls"
 	"errors"
 	"io/fs"
 	"net/url"
@@ -11,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/internal/post/gpuworker"
 )
 
@@ -60,7 +60,7 @@ func (c *checker) natsFiles() {
 	case key == "":
 		c.add("smeshery.nats-tls-key", "missing: --nats-tls-cert requires it")
 	default:
-		if _, err := tls.LoadX509KeyPair(cert, key); err != nil {
+		if _, err := textfile.KeyPair(cert, key); err != nil {
 			c.add("smeshery.nats-tls-cert", "%v", err)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/download"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -182,10 +183,12 @@ func (n *Network) convert(ctx context.Context, path string, to io.Writer) error 
 	case bytes.HasPrefix(head, []byte{0x28, 0xb5, 0x2f, 0xfd}):
 		return fmt.Errorf("%s is compressed; decompress it with zstd -d", path)
 	case string(head) != "SQLite format 3\x00":
+		text := bufio.NewReader(textfile.NewReader(in))
+		head, _ = text.Peek(16)
 		if rest := bytes.TrimSpace(head); len(rest) > 0 && rest[0] != '{' {
 			return fmt.Errorf("%s is neither a checkpoint nor a state.sql", path)
 		}
-		_, err := io.Copy(to, in)
+		_, err := io.Copy(to, text)
 		return err
 	}
 	if rowfile.LacksLog(path) {

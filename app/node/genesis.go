@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -56,12 +56,12 @@ func ReadGenesis(dir string) (out network.Genesis, err error) {
 }
 
 func readGenesis(path string) (g genesis, err error) {
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path, textfile.Large)
 	if err != nil {
 		return g, err
 	}
 	if err := json.Unmarshal(raw, &g); err != nil {
-		return g, fmt.Errorf("%s: %w", path, err)
+		return g, fmt.Errorf("%s: %w", path, textfile.WithLine(raw, err))
 	}
 	return g, nil
 }

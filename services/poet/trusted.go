@@ -1,6 +1,7 @@
 package poet
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
@@ -59,11 +61,11 @@ func readPublicKeys(dir string) (keys []ed25519.PublicKey, err error) {
 }
 
 func readPublicKey(path string) (ed25519.PublicKey, error) {
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path, textfile.Small)
 	if err != nil {
 		return nil, err
 	}
-	key, err := rest.ParseKeyFile(raw)
+	key, err := rest.ParseKeyFile(bytes.TrimSpace(raw))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

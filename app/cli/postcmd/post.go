@@ -151,16 +151,12 @@ func (f *postFlags) metadata() (*post.Metadata, error) {
 
 // key returns the identity of the key file next to the data; ok is false without one.
 func (f *postFlags) key() (id wire.NodeID, ok bool, err error) {
-	raw, err := os.ReadFile(filepath.Join(*f.dir, postKeyFile))
+	key, err := keyfile.ReadKey(filepath.Join(*f.dir, postKeyFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return id, false, nil
 	}
 	if err != nil {
-		return id, false, fmt.Errorf("%s: %w", postKeyFile, err)
-	}
-	key, err := keyfile.Parse(raw)
-	if err != nil {
-		return id, false, fmt.Errorf("%s: %w", postKeyFile, err)
+		return id, false, err
 	}
 	return key.NodeID(), true, nil
 }

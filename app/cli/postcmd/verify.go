@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/hardware"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -124,7 +124,7 @@ func verifyProof(ui *terminal.UI, f *postFlags, path string, params post.Params,
 	}
 	var in ProofFile
 	if err := json.Unmarshal(raw, &in); err != nil {
-		return fmt.Errorf("proof: %w", err)
+		return fmt.Errorf("proof %s: %w", path, textfile.WithLine(raw, err))
 	}
 	if data != nil && data.NodeID != in.Metadata.NodeID {
 		return f.printVerdict(ui, fmt.Errorf("the proof is of %s, but the data belongs to %s",
@@ -170,16 +170,10 @@ func (f *postFlags) printVerdict(ui *terminal.UI, invalid error, text string) er
 	return command.Verdict(invalid == nil, nil)
 }
 
-// readAll reads at most 1 MiB of a file, or of standard input.
+// readAll reads a file, or standard input.
 func readAll(path string) ([]byte, error) {
-	in := os.Stdin
-	if path != "-" {
-		f, err := os.Open(path)
-		if err != nil {
-			return nil, err
-		}
-		defer f.Close()
-		in = f
+	if path == "-" {
+		return textfile.ReadFrom(os.Stdin, "standard input", textfile.Small)
 	}
-	return io.ReadAll(io.LimitReader(in, 1<<20))
+	return textfile.Read(path, textfile.Small)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -92,7 +93,7 @@ func (f *replayFlags) configured(genesis network.Genesis) (*network.Params, erro
 
 // readNetwork reads a manifest or a node's configuration.
 func readNetwork(path, preset string) (*network.Params, error) {
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path, textfile.Large)
 	if err != nil {
 		return nil, fmt.Errorf("--config: %w", err)
 	}

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/history/rowfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -62,19 +62,9 @@ func IsManifest(raw []byte) bool {
 	return false
 }
 
-// maxManifest is the most bytes of a manifest.
-const maxManifest = 16 << 20
-
 // ReadManifest reads a manifest. Unknown keys are an error.
 func ReadManifest(path string) (*Manifest, error) {
-	st, err := os.Stat(path)
-	if err != nil {
-		return nil, &history.Error{Path: path, Err: rowfile.WithoutPath(err)}
-	}
-	if st.Size() > maxManifest {
-		return nil, &history.Error{Path: path, Err: fmt.Errorf("longer than %d bytes", maxManifest)}
-	}
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path, textfile.Large)
 	if err != nil {
 		return nil, &history.Error{Path: path, Err: rowfile.WithoutPath(err)}
 	}
@@ -82,17 +72,13 @@ func ReadManifest(path string) (*Manifest, error) {
 	dec.DisallowUnknownFields()
 	m := new(Manifest)
 	if err := dec.Decode(m); err != nil {
-		return nil, &history.Error{Path: path, Line: lineAt(raw, dec.InputOffset()), Err: jsonError(err)}
+		return nil, &history.Error{Path: path, Line: textfile.LineAt(raw, dec.InputOffset()), Err: jsonError(err)}
 	}
 	if _, err := dec.Token(); !errors.Is(err, io.EOF) {
-		return nil, &history.Error{Path: path, Line: lineAt(raw, dec.InputOffset()),
+		return nil, &history.Error{Path: path, Line: textfile.LineAt(raw, dec.InputOffset()),
 			Err: errors.New("unexpected data after the JSON object")}
 	}
 	return m, nil
-}
-
-func lineAt(raw []byte, offset int64) int {
-	return 1 + bytes.Count(raw[:min(int(offset), len(raw))], []byte("\n"))
 }
 
 func jsonError(err error) error {

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -326,7 +327,7 @@ func (p *preparation) write() error {
 
 // HRP returns the address prefix of a directory's network; empty if the directory has none.
 func HRP(dir string) string {
-	raw, err := os.ReadFile(filepath.Join(dir, NetworkFile))
+	raw, err := textfile.Read(filepath.Join(dir, NetworkFile), textfile.Large)
 	if err != nil {
 		return ""
 	}

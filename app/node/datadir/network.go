@@ -7,11 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/literal"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // stoppedFile has the time at which the node stopped. It does not exist while the node runs, nor
@@ -22,7 +23,7 @@ const stoppedFile = "stopped"
 // config.Config.Resume. It changes nothing. The error is fs.ErrNotExist for a new directory.
 func Resume(cfg *config.Config, now time.Time) (*config.Config, error) {
 	path := filepath.Join(cfg.Main.DataFolder, NetworkFile)
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path, textfile.Large)
 	if err != nil {
 		return nil, err
 	}
@@ -60,8 +61,9 @@ func Pin(cfg *config.Config) error {
 
 // reached returns the time after which a directory has no history.
 func reached(dir string, now time.Time) time.Time {
-	raw, _ := os.ReadFile(filepath.Join(dir, stoppedFile)) // without it, the node may have run until now
-	if stopped, err := time.Parse(time.RFC3339Nano, strings.TrimSpace(string(raw))); err == nil {
+	// Without the file, the node may have run until now.
+	raw, _ := textfile.Read(filepath.Join(dir, stoppedFile), textfile.Small)
+	if stopped, err := literal.Time(string(raw)); err == nil {
 		return stopped
 	}
 	return now

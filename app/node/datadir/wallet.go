@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/wallet"
 )
 
@@ -49,15 +50,24 @@ func SaveWallet(path string, s *wallet.Secrets, password string, now time.Time, 
 	return atomicfile.Create(path, raw, 0o600)
 }
 
+// ReadWallet reads a wallet file.
+func ReadWallet(path string) (wallet.File, error) {
+	text, err := textfile.Read(path, textfile.Small)
+	if err != nil {
+		return wallet.File{}, err
+	}
+	file, err := wallet.Parse(text)
+	if err != nil {
+		return file, fmt.Errorf("%s is not a wallet: %w", path, textfile.WithLine(text, err))
+	}
+	return file, nil
+}
+
 // OpenWallet reads and decrypts a wallet file.
 func OpenWallet(path, password string) (wallet.Secrets, error) {
-	raw, err := os.ReadFile(path)
+	file, err := ReadWallet(path)
 	if err != nil {
 		return wallet.Secrets{}, err
-	}
-	file, err := wallet.Parse(raw)
-	if err != nil {
-		return wallet.Secrets{}, fmt.Errorf("%s is not a wallet: %w", path, err)
 	}
 	return wallet.Open(&file, password)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/services/activation"
@@ -83,7 +84,7 @@ func read(cfg *Config, file io.Reader, send func(*checkpoint.Batch) error) error
 		return err
 	}
 	hash := sha256.New()
-	if err := checkpoint.Read(io.TeeReader(file, hash), cfg.Layer, send); err != nil {
+	if err := checkpoint.Read(textfile.NewReader(io.TeeReader(file, hash)), cfg.Layer, send); err != nil {
 		return err
 	}
 	return expected.Match(hash.Sum(nil))

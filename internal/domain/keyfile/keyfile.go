@@ -5,7 +5,9 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"path/filepath"
 
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
@@ -36,6 +38,28 @@ func Parse(content []byte) (signing.Key, error) {
 	key := signing.NewKey([32]byte(raw))
 	if id := key.NodeID(); !bytes.Equal(id[:], raw[32:n]) {
 		return signing.Key{}, ErrMismatch
+	}
+	return key, nil
+}
+
+// ReadKey reads a key file as an editor has saved it. Spec 01 §19 refuses even a line break, but one such file must
+// not stop a node with thousands.
+func ReadKey(path string) (signing.Key, error) {
+	content, err := textfile.ReadRaw(path, textfile.Small)
+	if err != nil {
+		return signing.Key{}, err
+	}
+	if len(content) == 0 {
+		return signing.Key{}, fmt.Errorf("%w: %s is empty, as a full disk can leave it; restore it from a backup, "+
+			"or remove it", ErrLength, filepath.Base(path))
+	}
+	text, err := textfile.Decode(content)
+	if err != nil {
+		return signing.Key{}, fmt.Errorf("identity file %s: %w: %w", filepath.Base(path), ErrHex, err)
+	}
+	key, err := Parse(bytes.TrimSpace(text))
+	if err != nil {
+		return signing.Key{}, fmt.Errorf("identity file %s: %w", filepath.Base(path), err)
 	}
 	return key, nil
 }

@@ -10,10 +10,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
@@ -78,7 +78,8 @@ func (t TransferSecret) Open(sealed []byte, s Statement) (signing.Key, error) {
 
 // DeriveKey returns 32 bytes for a purpose. It reads the file each time, so that a new secret needs no restart.
 func (t TransferSecret) DeriveKey(purpose string) ([]byte, error) {
-	secret, err := os.ReadFile(string(t))
+	// The bytes are not decoded: they may be random, and the CA of enrolled workers is derived from them.
+	secret, err := textfile.ReadRaw(string(t), textfile.Small)
 	if err != nil {
 		return nil, fmt.Errorf("key-transfer-secret-file: %w", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -167,7 +168,11 @@ func Parse(raw []byte, n *network.Params) (*Document, error) {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&doc); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
+		return nil, fmt.Errorf("%w: %w", ErrDocument, textfile.WithLine(raw, err))
+	}
+	if d.More() {
+		return nil, fmt.Errorf("%w: more follows after line %d; expected one export in each file",
+			ErrDocument, textfile.LineAt(raw, d.InputOffset()))
 	}
 	if err := doc.Check(n); err != nil {
 		return nil, err

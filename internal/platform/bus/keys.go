@@ -16,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // Keys has the secret keys of all accounts, by service.
@@ -71,7 +72,7 @@ func readExistingKeys(dir string) (Keys, error) {
 // readKey reads a file with the seed of a key: in the format of NATS, or as 64 hexadecimal
 // digits, which Helm and secret stores can generate.
 func readKey(path string) (nkeys.KeyPair, error) {
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path, textfile.Small)
 	if err != nil {
 		return nil, fmt.Errorf("nats key: %w", err)
 	}

@@ -1,6 +1,9 @@
 package bus
 
 import (
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
 	"net"
 	"os"
 	"sync/atomic"
@@ -9,6 +12,7 @@ import (
 	"github.com/nats-io/nkeys"
 
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // dial connects to the server. Each reconnect reads the files of the credentials and of TLS again.
@@ -22,15 +26,24 @@ func (cfg Config) dial(options ...nats.Option) (*nats.Conn, error) {
 	options = append(options, dialer.credentials, nats.SetCustomDialer(dialer))
 	// The metrics report when these certificates expire.
 	mtls.Files{CA: cfg.RootCAs, Cert: cfg.CertFile}.Watch()
-	if cfg.RootCAs != "" {
-		options = append(options, nats.RootCAs(cfg.RootCAs))
-	}
-	if cfg.CertFile != "" {
-		options = append(options, nats.ClientCert(cfg.CertFile, cfg.KeyFile))
+	if cfg.RootCAs != "" || cfg.CertFile != "" {
+		options = append(options, cfg.tlsFiles())
 	}
 	client, err := connectVerified(cfg.URL, options...)
 	dialer.client.Store(client)
 	return client, err
+}
+
+func (cfg Config) tlsFiles() nats.Option {
+	var pair nats.TLSCertHandler
+	var roots nats.RootCAsHandler
+	if cfg.CertFile != "" {
+		pair = func() (tls.Certificate, error) { return textfile.KeyPair(cfg.CertFile, cfg.KeyFile) }
+	}
+	if cfg.RootCAs != "" {
+		roots = func() (*x509.CertPool, error) { return mtls.CertPool(cfg.RootCAs) }
+	}
+	return nats.ClientTLSConfig(pair, roots)
 }
 
 // readCredentials is a nats.Option.
@@ -39,7 +52,11 @@ func (cfg Config) readCredentials(options *nats.Options) error {
 		return nil
 	}
 	if st, err := os.Stat(cfg.Credentials); err == nil && !st.IsDir() {
-		return nats.UserCredentials(cfg.Credentials)(options)
+		text, err := textfile.Read(cfg.Credentials, textfile.Small)
+		if err != nil {
+			return fmt.Errorf("nats credentials: %w", err)
+		}
+		return nats.UserCredentialBytes(text)(options)
 	}
 	pair, err := readKey(keyFile(cfg.Credentials, cfg.Service))
 	if err != nil {

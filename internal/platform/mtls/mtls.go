@@ -5,9 +5,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // Errors of Load. They wrap the error of the operating system or the parser.
@@ -50,7 +50,7 @@ func (f Files) Load() (*tls.Config, error) {
 }
 
 func (f Files) readPair() (tls.Certificate, error) {
-	pair, err := tls.LoadX509KeyPair(f.Cert, f.Key)
+	pair, err := textfile.KeyPair(f.Cert, f.Key)
 	if err != nil {
 		return pair, fmt.Errorf("%w: %w", ErrPair, err)
 	}
@@ -77,7 +77,7 @@ func (f Files) LoadClient(serverName string) (*tls.Config, error) {
 
 // CertPool reads CA certificates from a PEM file.
 func CertPool(path string) (*x509.CertPool, error) {
-	pem, err := os.ReadFile(path)
+	pem, err := textfile.Read(path, textfile.Small)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrCA, err)
 	}

@@ -4,8 +4,9 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
-	"os"
 	"slices"
+
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // Limiting returns the certificate with which a file expires. In a chain that is the first one to expire. In a bundle
@@ -23,7 +24,7 @@ func Limiting(path string, bundle bool) (*x509.Certificate, error) {
 
 // readCertificates returns the certificates of a PEM file. It fails if there is none.
 func readCertificates(path string) (all []*x509.Certificate, _ error) {
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path, textfile.Small)
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // maxWatched bounds the series. All peers have a certificate of a configured CA.
@@ -101,7 +102,7 @@ func (l *watchlist) current(name string) *x509.Certificate {
 		func(context.Context) (*x509.Certificate, error) {
 			defer diskwatch.Call(name)()
 			if w.key != "" { // a server continues with its old pair until both files match
-				if _, err := tls.LoadX509KeyPair(name, w.key); err != nil {
+				if _, err := textfile.KeyPair(name, w.key); err != nil {
 					return nil, err
 				}
 			}

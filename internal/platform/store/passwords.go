@@ -9,8 +9,11 @@ import (
 	"io/fs"
 	"os"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/jackc/pgpassfile"
+
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // SetPasswords sets the passwords of all roles of the schemas to those in
@@ -41,23 +44,31 @@ func SetPasswords(ctx context.Context, url, passfile string, schemas ...Schema) 
 
 // readPasswords returns the passwords of roles, and appends missing ones to the file.
 func readPasswords(path string, roles []string) (map[string]string, error) {
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.ReadRaw(path, textfile.Small)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("passwords of services: %w", err)
 	}
-	found, err := parsePasswords(path, raw)
+	text, err := textfile.Decode(raw)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	found, err := parsePasswords(path, text)
 	if err != nil {
 		return nil, err
 	}
 	var added strings.Builder
-	if len(raw) > 0 && raw[len(raw)-1] != '\n' {
+	if len(text) > 0 && text[len(text)-1] != '\n' {
 		added.WriteByte('\n')
 	}
 	for _, role := range roles {
-		if found[role] == "" {
-			found[role] = rand.Text()
-			fmt.Fprintf(&added, "*:*:*:%s:%s\n", role, found[role])
+		if found[role] != "" {
+			continue
 		}
+		if !utf8.Valid(raw) {
+			return nil, fmt.Errorf("%s: cannot add a password for %s: %w", path, role, textfile.ErrNotText)
+		}
+		found[role] = rand.Text()
+		fmt.Fprintf(&added, "*:*:*:%s:%s\n", role, found[role])
 	}
 	return found, appendTo(path, added.String())
 }

@@ -9,7 +9,6 @@ import (
 	"os"
 	"unicode/utf8"
 
-	"github.com/dustin/go-humanize"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
@@ -68,7 +67,7 @@ func rawFrom(r io.Reader, name string, limit int64) ([]byte, error) {
 			return raw, err
 		}
 	}
-	err := fmt.Errorf("%w: the limit is %s", ErrTooLarge, humanize.IBytes(uint64(limit)))
+	err := fmt.Errorf("%w: more than %d bytes", ErrTooLarge, limit)
 	return nil, &fs.PathError{Op: "read", Path: name, Err: err}
 }
 
@@ -85,7 +84,7 @@ func sizeOf(r io.Reader) int64 {
 // Decode returns the content of a file as UTF-8 without a byte order mark. It refuses all other encodings, and NUL
 // characters, which are the sign of a binary file or of UTF-16 without the mark.
 func Decode(raw []byte) ([]byte, error) {
-	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw)
+	text, _, err := transform.Bytes(decoder(), raw)
 	if err != nil {
 		return nil, err
 	}
@@ -103,3 +102,8 @@ func Decode(raw []byte) ([]byte, error) {
 func LineAt(text []byte, offset int64) int {
 	return 1 + bytes.Count(text[:max(0, min(offset, int64(len(text))))], []byte("\n"))
 }
+
+// NewReader decodes a stream that is too large for memory. Its parser must limit and validate what it reads.
+func NewReader(r io.Reader) io.Reader { return transform.NewReader(r, decoder()) }
+
+func decoder() transform.Transformer { return unicode.BOMOverride(transform.Nop) }

@@ -2,6 +2,7 @@ package textfile_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"io/fs"
 	"math/rand/v2"
 	"os"
@@ -54,7 +55,7 @@ func TestRead_Limit(t *testing.T) {
 	path := textfiletest.Write(t, "labels", nil)
 	require.NoError(t, os.Truncate(path, 2<<30))
 	_, err := textfile.Read(path, textfile.Small)
-	require.EqualError(t, err, "read "+path+": the file is too large: the limit is 1.0 MiB")
+	require.EqualError(t, err, "read "+path+": the file is too large: more than 1048576 bytes")
 	_, err = textfile.ReadRaw(path, textfile.Small)
 	require.ErrorIs(t, err, textfile.ErrTooLarge)
 
@@ -89,4 +90,17 @@ func FuzzDecode(f *testing.F) {
 			require.Equal(t, strings.TrimPrefix(string(raw), "\ufeff"), string(text))
 		}
 	})
+}
+
+func TestWithLine(t *testing.T) {
+	for text, want := range map[string]string{
+		"{\n\"a\": 1\n\"b\": 2}": "line 3: invalid character",
+		"{\n“a”: 1}":             "line 2: invalid character U+201C",
+		"{\n\n\"a\": \"x\"}":     "line 3: json: cannot unmarshal",
+		"{\n\"a\":":              "line 2: unexpected end",
+		"":                       "unexpected end",
+	} {
+		err := json.Unmarshal([]byte(text), new(map[string]int))
+		require.ErrorContains(t, textfile.WithLine([]byte(text), err), want)
+	}
 }

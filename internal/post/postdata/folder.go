@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -192,11 +193,21 @@ func (f *folder) metadata() (*post.Metadata, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read metadata: %w", err)
 	}
-	m, err := post.ParseMetadata(raw)
+	m, err := parseMetadata(raw)
 	if err != nil {
 		return nil, errclass.With(errclass.Metadata, fmt.Errorf("%s: %w", post.MetadataFile, err))
 	}
 	return m, nil
+}
+
+// parseMetadata accepts the file as an editor has saved it, because owners of PoST data often edit it by hand.
+func parseMetadata(raw []byte) (*post.Metadata, error) {
+	text, err := textfile.Decode(raw)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", post.ErrMetadata, err)
+	}
+	m, err := post.ParseMetadata(text)
+	return m, textfile.WithLine(text, err)
 }
 
 // metadataAndLayout returns the metadata, and the layout that follows from it.

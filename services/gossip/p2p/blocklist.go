@@ -14,6 +14,8 @@ import (
 
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/peerstore"
+
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 const (
@@ -62,7 +64,7 @@ func (b *blocklist) reload() (blocked, allowed []libpeer.ID) {
 	}
 	b.modified = modified
 	b.size = size
-	raw, err := os.ReadFile(b.path)
+	raw, err := textfile.Read(b.path, textfile.Large)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		b.log.Warn("blocked peers not available", "err", err)
 		return nil, nil

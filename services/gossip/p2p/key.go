@@ -13,6 +13,7 @@ import (
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/peer"
 )
 
@@ -24,7 +25,7 @@ func loadKey(dir, file string) (crypto.PrivKey, error) {
 		return nil, fmt.Errorf("p2p key: %w", err)
 	}
 	path := cmp.Or(file, filepath.Join(dir, keyFile))
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path, textfile.Small)
 	if errors.Is(err, fs.ErrNotExist) && file == "" {
 		return createKey(path)
 	}
@@ -33,7 +34,7 @@ func loadKey(dir, file string) (crypto.PrivKey, error) {
 	}
 	key, err := peer.ParseKeyFile(raw)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s: %w", path, textfile.WithLine(raw, err))
 	}
 	return crypto.UnmarshalPrivateKey(key.Protobuf())
 }

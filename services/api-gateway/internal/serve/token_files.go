@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 const (
@@ -43,7 +43,7 @@ func (f *TokenFiles) Read(file string) (string, error) {
 func (f *TokenFiles) content(file string) ([]byte, error) {
 	content, err := diskwatch.Run(context.Background(), file, tokenTimeout, func(context.Context) ([]byte, error) {
 		defer diskwatch.Call(file)()
-		content, err := os.ReadFile(file)
+		content, err := textfile.Read(file, textfile.Small)
 		f.last.Store(file, content)
 		return content, err
 	})
