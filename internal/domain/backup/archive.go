@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"filippo.io/age"
@@ -20,12 +19,8 @@ import (
 // Version is the format of archives and indexes.
 const Version = 1
 
-// Errors of backups.
-var (
-	ErrInvalid = errors.New("invalid backup")
-	// ErrRecipient does not quote the value, which may be a private key by mistake.
-	ErrRecipient = errors.New("expected public keys of age, which begin with age1; age-keygen creates one")
-)
+// ErrInvalid is returned for a backup that cannot be restored.
+var ErrInvalid = errors.New("invalid backup")
 
 // Archive is the content of a backup.
 type Archive struct {
@@ -79,19 +74,10 @@ func (k *Key) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// Recipients are the public keys to which a backup is encrypted. Each of their private keys decrypts it.
-type Recipients []string
-
-// Check returns why nothing can be encrypted to the recipients.
-func (r Recipients) Check() error {
-	_, err := r.encrypt(nil)
-	return err
-}
-
 func (r Recipients) encrypt(plain []byte) ([]byte, error) {
-	parsed, err := age.ParseRecipients(strings.NewReader(strings.Join(r, "\n")))
+	parsed, err := r.parse()
 	if err != nil {
-		return nil, ErrRecipient
+		return nil, err
 	}
 	encrypted, err := age.EncryptReader(bytes.NewReader(plain), parsed...)
 	if err != nil {

@@ -164,7 +164,7 @@ func TestPrune_KeepsTheLastBackupOfEachKeyAndRecipient(t *testing.T) {
 
 func TestRecipients_RefuseAPrivateKeyWithoutQuotingIt(t *testing.T) {
 	keys, _ := newKey(t)
-	require.Equal(t, ErrRecipient, Recipients{fmt.Sprint(keys[0])}.Check())
+	require.EqualError(t, Recipients{fmt.Sprint(keys[0])}.Check(), "recipient 1: "+ErrRecipient.Error())
 	require.Equal(t, ErrRecipient, Recipients{}.Check())
 }
 

@@ -23,7 +23,7 @@ type IndexEntry struct {
 }
 
 func indexOf(archive *Archive, recipients Recipients) *Index {
-	index := &Index{Version: Version, Recipients: recipients, Keys: make(map[string]IndexEntry)}
+	index := &Index{Version: Version, Recipients: recipients.keys(), Keys: make(map[string]IndexEntry)}
 	for i := range archive.Identities {
 		identity := &archive.Identities[i]
 		index.Keys[identity.Name] = IndexEntry{ID: identity.Key.NodeID(), Retired: identity.Retired}
@@ -44,7 +44,7 @@ func decodeIndex(content []byte) (*Index, error) {
 
 // supersedes reports whether each recipient of an older backup finds each of its keys in this one.
 func (i *Index) supersedes(older *Index) bool {
-	for _, recipient := range older.Recipients {
+	for _, recipient := range older.Recipients.keys() {
 		if !slices.Contains(i.Recipients, recipient) {
 			return false
 		}
