@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 )
 
 // Errors of CheckMnemonic (spec 09 §15.2); the texts are smcli's.
@@ -58,27 +60,55 @@ func CheckMnemonic(mnemonic string) error {
 	if strings.Join(parts, " ") != mnemonic {
 		return ErrWhitespace
 	}
-	n := len(parts)
-	outOfRange := n < 12 || n > 24
-	if outOfRange || n%3 != 0 {
+	if checkWords(parts) != nil {
 		return ErrMnemonic
 	}
+	return nil
+}
+
+// ParseMnemonic returns the mnemonic in a text as people write it down: in any case, with any blanks or punctuation
+// between the words, and optionally with the number of each word before it. An error is an ErrMnemonic that names the
+// position of the fault, but no word.
+func ParseMnemonic(text string) (string, error) {
+	isSeparator := func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) }
+	var parts []string
+	for part := range strings.FieldsFuncSeq(strings.ToLower(text), isSeparator) {
+		switch number, err := strconv.Atoi(part); {
+		case err != nil:
+			parts = append(parts, part)
+		case number != len(parts)+1:
+			return "", fmt.Errorf("%w: word %d has another number; write the words in their order",
+				ErrMnemonic, len(parts)+1)
+		}
+	}
+	if err := checkWords(parts); err != nil {
+		return "", err
+	}
+	return strings.Join(parts, " "), nil // BIP 39 hashes the words with single spaces
+}
+
+func checkWords(parts []string) error {
+	n := len(parts)
 	list := words()
 	bits := make([]byte, (n*bitsPerWord+7)/8)
 	for i, word := range parts {
 		index, ok := slices.BinarySearch(list, word)
 		if !ok {
-			return ErrMnemonic
+			return fmt.Errorf("%w: word %d is not in the English word list of BIP 39", ErrMnemonic, i+1)
 		}
 		for b := range bitsPerWord {
 			at := i*bitsPerWord + b
 			bits[at/8] |= byte(index>>(bitsPerWord-1-b)&1) << (7 - at%8)
 		}
 	}
+	outOfRange := n < 12 || n > 24
+	if outOfRange || n%3 != 0 {
+		return fmt.Errorf("%w: %d words, expected 12, 15, 18, 21 or 24", ErrMnemonic, n)
+	}
 	// n words are n/3·32 bits of entropy and n/3 bits of its hash.
 	sum := sha256.Sum256(bits[:n/3*4])
 	if shift := 8 - n/3; sum[0]>>shift != bits[n/3*4]>>shift {
-		return ErrMnemonic
+		return fmt.Errorf("%w: the checksum does not match, so a word is wrong or out of order", ErrMnemonic)
 	}
 	return nil
 }

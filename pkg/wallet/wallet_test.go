@@ -2,6 +2,7 @@ package wallet_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -165,10 +166,39 @@ func FuzzFile(f *testing.F) {
 	})
 }
 
+func TestParseMnemonic_AsPeopleWriteIt(t *testing.T) {
+	want := strings.Repeat("abandon ", 11) + "about"
+	var numbered string
+	for i, word := range strings.Fields(want) {
+		numbered += fmt.Sprintf("%d. %s\r\n", i+1, word)
+	}
+	for _, text := range []string{numbered, strings.ToUpper(want), strings.ReplaceAll(want, " ", ",\u00a0") + ". "} {
+		got, err := wallet.ParseMnemonic(text)
+		require.NoError(t, err)
+		require.Equal(t, want, got)
+	}
+	for text, reason := range map[string]string{
+		"abandon abandon abandom":                "word 3 is not in",
+		strings.Repeat("abandon ", 23):           "23 words",
+		strings.Repeat("abandon ", 12):           "checksum",
+		strings.Replace(numbered, "2.", "7.", 1): "word 2 has another number",
+	} {
+		_, err := wallet.ParseMnemonic(text)
+		require.ErrorIs(t, err, wallet.ErrMnemonic)
+		require.ErrorContains(t, err, reason)
+		require.NotContains(t, err.Error(), "aband")
+	}
+}
+
 func FuzzMnemonic(f *testing.F) {
 	f.Add(strings.Repeat("abandon ", 11) + "about")
 	f.Fuzz(func(t *testing.T, text string) {
+		mnemonic, err := wallet.ParseMnemonic(text)
+		if err == nil {
+			require.NoError(t, wallet.CheckMnemonic(mnemonic))
+		}
 		if wallet.CheckMnemonic(text) == nil {
+			require.Equal(t, text, mnemonic)
 			_, err := wallet.Seed(text)
 			require.NoError(t, err)
 		}

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/wallet"
 )
 
@@ -88,13 +88,15 @@ func newSecrets(wordsFile string, accounts int) (wallet.Secrets, error) {
 	if wordsFile == "" {
 		return datadir.NewWallet(accounts, time.Now(), rand.Reader)
 	}
-	raw, err := os.ReadFile(wordsFile)
+	raw, err := textfile.Read(wordsFile, textfile.Small)
 	if err != nil {
 		return wallet.Secrets{}, err
 	}
-	const byteOrderMark = "\ufeff"
-	words := strings.Fields(strings.TrimPrefix(string(raw), byteOrderMark))
-	return wallet.Derive(strings.Join(words, " "), accounts, time.Now()) // BIP 39 hashes them with single spaces
+	mnemonic, err := wallet.ParseMnemonic(string(raw))
+	if err != nil {
+		return wallet.Secrets{}, fmt.Errorf("%s: %w", wordsFile, err)
+	}
+	return wallet.Derive(mnemonic, accounts, time.Now())
 }
 
 // newWalletPath returns the path of a new wallet, by default in smcli's directory.
@@ -118,7 +120,7 @@ func newWalletPath(f *walletFlags) (string, error) {
 
 func newPassword(ui *terminal.UI, f *walletFlags) (string, error) {
 	if *f.password != "" {
-		return firstLine(*f.password)
+		return readNewPassword(*f.password)
 	}
 	password, err := ui.AskHidden("password of the new wallet (may be empty): ")
 	if err != nil || password == "" {

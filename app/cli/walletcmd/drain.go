@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wallet"
@@ -78,13 +79,13 @@ func (f *drainFlags) run(ctx context.Context, ui *terminal.UI, args []string) (e
 
 // choose returns the one vault in a file that has a key of the accounts, and the address of --vault.
 func (f *drainFlags) choose(path string, accounts []wallet.KeyPair) (*coins.Vault, error) {
-	raw, err := command.ReadDocument(path)
+	raw, err := textfile.Read(path, textfile.Large)
 	if err != nil {
 		return nil, err
 	}
 	var all []coins.Vault
 	if err := json.Unmarshal(raw, &all); err != nil {
-		return nil, fmt.Errorf("%s is not a vaults.json: %w", path, err)
+		return nil, fmt.Errorf("%s is not a vaults.json: %w", path, textfile.WithLine(raw, err))
 	}
 	all = slices.DeleteFunc(all, func(v coins.Vault) bool {
 		isSelected := f.vault == "" || v.Address == f.vault
@@ -99,7 +100,7 @@ func (f *drainFlags) choose(path string, accounts []wallet.KeyPair) (*coins.Vaul
 
 // sign adds the signatures of the file and of the accounts. It ends the command if more are required.
 func (f *drainFlags) sign(ui *terminal.UI, drain *coins.Drain, accounts []wallet.KeyPair) error {
-	others, err := command.ReadDocument(f.signatures)
+	others, err := textfile.Read(f.signatures, textfile.Small)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

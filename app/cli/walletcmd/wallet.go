@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -77,7 +75,7 @@ func (f *walletFlags) open(ui *terminal.UI) (wallet.Secrets, error) {
 	if err != nil {
 		return wallet.Secrets{}, err
 	}
-	raw, err := os.ReadFile(path)
+	file, err := datadir.ReadWallet(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return wallet.Secrets{}, fmt.Errorf("wallet %s not found; select one with --file or --data-dir, "+
 			"or create one with smeshery wallet create", path)
@@ -85,19 +83,12 @@ func (f *walletFlags) open(ui *terminal.UI) (wallet.Secrets, error) {
 	if err != nil {
 		return wallet.Secrets{}, err
 	}
-	file, err := wallet.Parse(raw)
-	if err != nil {
-		return wallet.Secrets{}, fmt.Errorf("%s is not a wallet: %w", path, err)
-	}
 	if file.Weak() {
 		fmt.Fprintf(ui.Stderr, "warning: the key derivation of %s is weak, so its password is easy to guess\n", path)
 	}
 	if *f.password != "" {
-		password, err := firstLine(*f.password)
-		if err != nil {
-			return wallet.Secrets{}, err
-		}
-		return decrypt(path, &file, password)
+		secrets, err := openWithPasswordFile(&file, *f.password)
+		return secrets, decryptionError(path, err)
 	}
 	if s, err := wallet.Open(&file, ""); err == nil {
 		return s, nil
@@ -106,27 +97,18 @@ func (f *walletFlags) open(ui *terminal.UI) (wallet.Secrets, error) {
 	if err != nil {
 		return wallet.Secrets{}, err
 	}
-	return decrypt(path, &file, password)
+	secrets, err := wallet.Open(&file, password)
+	return secrets, decryptionError(path, err)
 }
 
-func decrypt(path string, file *wallet.File, password string) (wallet.Secrets, error) {
-	s, err := wallet.Open(file, password)
+func decryptionError(path string, err error) error {
 	if errors.Is(err, wallet.ErrPassword) {
-		return s, fmt.Errorf("wrong password for %s, or the file is damaged", path)
+		return fmt.Errorf("wrong password for %s, or the file is damaged", path)
 	}
 	if err != nil {
-		return s, fmt.Errorf("%s: %w", path, err)
+		return fmt.Errorf("%s: %w", path, err)
 	}
-	return s, nil
-}
-
-func firstLine(path string) (string, error) {
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		return "", err
-	}
-	line, _, _ := strings.Cut(string(raw), "\n")
-	return strings.TrimSuffix(line, "\r"), nil
+	return nil
 }
 
 func walletShow(ui *terminal.UI) *cobra.Command {
