@@ -64,7 +64,5 @@ func execute(ctx context.Context, ui *terminal.UI, args []string) (*cobra.Comman
 	if err != nil {
 		return root, err
 	}
-	root.SetArgs(withTwoDashes(root, args))
-
-	return root.ExecuteContextC(ctx)
+	return executeChecked(ctx, root, withTwoDashes(root, args))
 }

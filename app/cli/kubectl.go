@@ -37,8 +37,7 @@ func executeForKubectl(ctx context.Context, root *cobra.Command, user string, ar
 	root.Annotations[cobra.CommandDisplayNameAnnotation] = "kubectl smeshery"
 	root.Long = kubectlText
 	confine(root)
-	root.SetArgs(args)
-	return root.ExecuteContextC(nodeapi.WithKubectlUser(ctx, user))
+	return executeChecked(nodeapi.WithKubectlUser(ctx, user), root, args)
 }
 
 // confine replaces the subcommands that kubectl does not offer, and locks the local flags of the others.
