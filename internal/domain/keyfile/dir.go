@@ -1,7 +1,6 @@
 package keyfile
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -89,18 +88,9 @@ func Read(dir, name string) (Identity, error) {
 	if err := checkPrivate(path); err != nil {
 		return Identity{}, err
 	}
-	content, err := os.ReadFile(path)
+	key, err := ReadKey(path)
 	if err != nil {
-		return Identity{}, fmt.Errorf("read identity: %w", err)
-	}
-	if len(content) == 0 {
-		return Identity{}, fmt.Errorf(
-			"%w: %s is empty, as a full disk can leave it; restore it from a backup, or remove it", ErrLength, name)
-	}
-	// Editors add a line break. Spec 01 §19 refuses that, but one such file must not stop a node with thousands.
-	key, err := Parse(bytes.TrimRight(content, "\r\n"))
-	if err != nil {
-		return Identity{}, fmt.Errorf("identity file %s: %w", name, err)
+		return Identity{}, err
 	}
 	return Identity{Name: name, Key: key}, nil
 }

@@ -47,19 +47,20 @@ func Parse(content []byte) (signing.Key, error) {
 func ReadKey(path string) (signing.Key, error) {
 	content, err := textfile.ReadRaw(path, textfile.Small)
 	if err != nil {
-		return signing.Key{}, err
+		return signing.Key{}, fmt.Errorf("read identity: %w", err)
 	}
+	name := NameOf(filepath.Base(path))
 	if len(content) == 0 {
 		return signing.Key{}, fmt.Errorf("%w: %s is empty, as a full disk can leave it; restore it from a backup, "+
-			"or remove it", ErrLength, filepath.Base(path))
+			"or remove it", ErrLength, name)
 	}
 	text, err := textfile.Decode(content)
 	if err != nil {
-		return signing.Key{}, fmt.Errorf("identity file %s: %w: %w", filepath.Base(path), ErrHex, err)
+		return signing.Key{}, fmt.Errorf("identity file %s: %w: %w", name, ErrHex, err)
 	}
 	key, err := Parse(bytes.TrimSpace(text))
 	if err != nil {
-		return signing.Key{}, fmt.Errorf("identity file %s: %w", filepath.Base(path), err)
+		return signing.Key{}, fmt.Errorf("identity file %s: %w", name, err)
 	}
 	return key, nil
 }

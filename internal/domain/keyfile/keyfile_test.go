@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/smeshery/smeshery/internal/platform/textfile/textfiletest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
@@ -138,6 +139,11 @@ func TestLoad_AfterAnEditor(t *testing.T) {
 		require.NoError(t, err, "%q", ending)
 		require.Equal(t, []Identity{{"a.key", key}}, found)
 	}
+	textfiletest.Each(t, "a.key", string(Format(key))+" \n", func(t *testing.T, path string) {
+		found, err := Load(filepath.Dir(path))
+		require.NoError(t, err)
+		require.Equal(t, []Identity{{"a.key", key}}, found)
+	})
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "a.key"), append(Format(key), "\nmore\n"...), 0o600))
 	_, err := Load(dir)
 	require.ErrorIs(t, err, ErrLength)
