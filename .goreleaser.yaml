@@ -60,6 +60,7 @@ archives:
       - README.md
       - CHANGELOG*
       - {src: "deploy/release/debian/*.service", strip_parent: true}
+      - {src: deploy/release/debian/nvidia-devices, strip_parent: true}
 
 nfpms:
   - ids: [amd64, arm64]
@@ -83,6 +84,7 @@ nfpms:
       - {src: deploy/release/debian/default-storage-worker, dst: /etc/default/smeshery-storage-worker, type: config|noreplace, file_info: {mode: 0600}}
       - {src: deploy/release/debian/smeshery-gpu-worker.service, dst: /lib/systemd/system/smeshery-gpu-worker.service, file_info: {mode: 0644}}
       - {src: deploy/release/debian/default-gpu-worker, dst: /etc/default/smeshery-gpu-worker, type: config|noreplace, file_info: {mode: 0600}}
+      - {src: deploy/release/debian/nvidia-devices, dst: /usr/libexec/smeshery/nvidia-devices, file_info: {mode: 0755}}
       - {dst: /etc/smeshery, type: dir, file_info: {mode: 0755}}
       - {src: LICENSE, dst: /usr/share/doc/smeshery/copyright, file_info: {mode: 0644}}
     scripts:

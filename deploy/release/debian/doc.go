@@ -1,0 +1,2 @@
+// Package debian tests the systemd units of the Debian package.
+package debian
