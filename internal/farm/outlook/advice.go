@@ -41,8 +41,10 @@ type change struct {
 	chooseNonces       bool
 	cores, remoteCores int
 	move               int
-	// to is the name of the schedule whose gap is estimated after the move; empty for the current one.
-	to string
+	// to is the name of the schedule that gets the moved identities; empty if they leave the disk. With atTarget, the
+	// estimate is for the gap of that schedule instead of the current one.
+	to       string
+	atTarget bool
 }
 
 func newAdviser(g *gap, proofs []proof, current estimate) *adviser {
@@ -64,7 +66,10 @@ func (a *adviser) advise(device int) (advice Advice) {
 		}
 		costsEpoch := timing(a.Schedule).CostsEpoch(timing(target))
 		isBetter := advice.To == "" || (advice.CostsEpoch && !costsEpoch)
-		if isBetter && fits(change{move: advice.Move, to: target.Name}) {
+		// If the two gaps overlap, the moved identities may still delay the others.
+		remaining := change{move: advice.Move, to: target.Name}
+		moved := change{move: advice.Move, to: target.Name, atTarget: true}
+		if isBetter && fits(moved) && fits(remaining) {
 			advice.To = target.Name
 			advice.CostsEpoch = costsEpoch
 		}
@@ -104,7 +109,7 @@ func (a *adviser) estimateWith(c change) estimate {
 	case c.chooseNonces:
 		nonces = 0 // the storage worker chooses
 	case c.move > 0:
-		g = a.gapAfterMove(c.move, c.to)
+		g = a.gapAfterMove(c)
 	}
 	a.tried[c] = g.estimate(cpu, nonces)
 	return a.tried[c]
@@ -130,14 +135,14 @@ func (a *adviser) takeLargest(count int) (taken, rest []proof) {
 	return taken, rest
 }
 
-// gapAfterMove takes count identities of each late device out of this gap. Without a target it returns what remains of
-// this gap. Otherwise it returns the next gap of the target schedule, with these identities added.
-func (a *adviser) gapAfterMove(count int, target string) *gap {
-	moved, rest := a.takeLargest(count)
-	if target == "" {
+// gapAfterMove takes identities of each late device out of this gap, and adds them to the next gap of the target
+// schedule, if there is one. It returns either of these gaps.
+func (a *adviser) gapAfterMove(c change) *gap {
+	moved, rest := a.takeLargest(c.move)
+	if c.to == "" {
 		return a.newGap(rest, a.Window)
 	}
-	state := &schedule.State{Option: target}
+	state := &schedule.State{Option: c.to}
 	publish := moved[0].publish
 	window := a.Schedules.Window(a.Network, state, publish)
 	if !window.Opens.After(a.now) { // a gap that has begun does not show its room
@@ -147,6 +152,9 @@ func (a *adviser) gapAfterMove(count int, target string) *gap {
 		// In its new gap the proof starts from the beginning, so it keeps only its size and its slowness.
 		p.Identity = &Identity{Units: p.Units, slowness: p.slowness}
 		rest = append(rest, a.placeInWindow(p, window))
+	}
+	if !c.atTarget {
+		window = a.Window
 	}
 	return a.newGap(rest, window)
 }

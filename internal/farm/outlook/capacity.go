@@ -2,6 +2,7 @@ package outlook
 
 import (
 	"slices"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
@@ -64,7 +65,9 @@ func (d *device) reduce(counts []int) bool {
 
 // with returns the server before an ordinary epoch, with further identities on each disk.
 func (s *server) with(added Identity, counts []int) *server {
-	grown := &server{Node: s.Node, model: s.model, now: s.Network.Clock().Genesis, cpu: s.cpu, nonces: s.nonces}
+	grown := &server{
+		Node: s.Node, model: s.model, now: s.Network.Clock().Genesis, cpu: s.cpu, nonces: s.nonces, repeats: true,
+	}
 	for _, d := range s.devices {
 		identities := slices.Clone(d.identities)
 		for _, disk := range d.disks {
@@ -106,13 +109,21 @@ func (s *server) schedulesOf(identities []Identity, rate float64) []string {
 }
 
 // lateDevices reports for each device whether one of its gaps has a negative margin.
-func (s *server) lateDevices() []bool {
-	late := make([]bool, len(s.devices))
+func (s *server) lateDevices() (late []bool) {
+	for _, margin := range s.leastMargins() {
+		late = append(late, margin < 0)
+	}
+	return late
+}
+
+// leastMargins returns for each device the margin of its worst gap.
+func (s *server) leastMargins() []time.Duration {
+	least := slices.Repeat([]time.Duration{forecast.Never}, len(s.devices))
 	proofs, windows := s.nextProofs()
 	for _, w := range windows {
 		for i, margin := range s.newGap(proofs, w).estimate(s.cpu, s.nonces).margins {
-			late[i] = late[i] || margin < 0
+			least[i] = min(least[i], margin)
 		}
 	}
-	return late
+	return least
 }

@@ -5,6 +5,7 @@
 //	Node.Forecast   margins before and during gaps, for the status
 //	Node.Paces      the rates by which auto divides disks among schedules
 //	Plans           the same for hardware that does not exist yet
+//	ShortestTiming  the epoch and the gap that such hardware needs in a new network
 //	Placement       whether one more identity on a disk would make proofs late
 //	Ends            when the tasks end that are no proofs for ATXs
 //

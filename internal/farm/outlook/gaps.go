@@ -77,9 +77,34 @@ func (s *server) forecast() {
 			isNextGap := len(g.own[n]) > 0 && !listed
 			if d.measured && isNextGap {
 				d.Gaps = append(d.Gaps, g.describe(n, result, a))
+				// The last gap decides, because the nonces of a running gap suit only its remaining proofs.
+				d.YearlyReads = s.model.YearlyReads(d.units(), result.nonces, s.epoch())
 			}
 		}
 	}
+}
+
+func (d *device) units() (sum uint64) {
+	for i := range d.identities {
+		sum += uint64(d.identities[i].Units)
+	}
+	return sum
+}
+
+// withEpochBefore returns a copy of the proofs. For an ordinary epoch it adds those of the epoch before, because the
+// last gap of one epoch can overlap the first gap of the next.
+func (s *server) withEpochBefore(proofs []proof) []proof {
+	all := slices.Clone(proofs)
+	if !s.repeats {
+		return all
+	}
+	for _, p := range proofs {
+		earlier := p.Window
+		earlier.Opens = earlier.Opens.Add(-s.epoch())
+		earlier.Closes = earlier.Closes.Add(-s.epoch())
+		all = append(all, s.placeInWindow(p, earlier))
+	}
+	return all
 }
 
 // gap is the work of a server until a window closes.
@@ -99,7 +124,7 @@ func (s *server) newGap(proofs []proof, window schedule.Window) *gap {
 	latestDeadlineFirst := func(a, b proof) int {
 		return cmp.Or(b.Closes.Compare(a.Closes), cmp.Compare(b.Read, a.Read), cmp.Compare(a.Task, b.Task))
 	}
-	proofs = slices.Clone(proofs)
+	proofs = s.withEpochBefore(proofs)
 	slices.SortStableFunc(proofs, latestDeadlineFirst)
 
 	g := &gap{server: s, Window: window, own: make([][]proof, len(s.devices)), rivals: s.rivalsOf(proofs, &window)}

@@ -51,6 +51,8 @@ type Device struct {
 	measured bool
 	// CPU describes its storage worker; zero if it was not measured.
 	CPU forecast.CPU
+	// YearlyReads is the bytes that its proofs read in a year.
+	YearlyReads float64
 	// Gaps has the next one of each schedule in which it has proofs, the earliest first.
 	Gaps []Gap
 }

@@ -3,6 +3,7 @@ package outlook
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -11,8 +12,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// MaxPlannedSchedules is the most schedules that a plan has.
-const MaxPlannedSchedules = 8
+// Limits of a plan.
+const (
+	MaxPlannedSchedules = 8
+	// MaxPlannedProofs is what a storage worker can hold.
+	MaxPlannedProofs = 8000
+)
 
 // anyFutureEpoch stands for an ordinary epoch, in forecasts that are made for the time of genesis.
 const anyFutureEpoch = 3
@@ -38,6 +43,8 @@ type Plan struct {
 	// Schedules are the planned schedules. Gaps has a disk's gap for each of them that auto gives identities.
 	Schedules []schedule.Schedule
 	Gaps      []Gap
+	// YearlyReads is the bytes that the proofs of a disk read in a year.
+	YearlyReads float64
 }
 
 // Fits reports whether no margin is negative.
@@ -45,9 +52,51 @@ func (p *Plan) Fits() bool {
 	return !slices.ContainsFunc(p.Gaps, func(g Gap) bool { return g.Margin < 0 })
 }
 
-// PlanWith returns the plan for one or more schedules with different names. It makes up the measurements of one server
-// with this hardware, divides its identities among the schedules, and forecasts its gaps as for a real node.
+// PlanWith returns the plan for one or more schedules with different names.
 func PlanWith(params *network.Params, h *Hardware, schedules []schedule.Schedule) Plan {
+	s := h.server(params, schedules)
+	s.forecast()
+	bytes := s.model.Bytes(h.Units) * float64(h.Identities) * float64(h.Disks) * float64(h.Servers)
+	// A storage worker writes one identity at a time.
+	seconds := bytes / min(h.LabelRate, float64(h.Servers)*h.DiskRate)
+	return Plan{
+		Bytes: bytes, Initializing: time.Duration(min(seconds, 10*forecast.Never.Seconds()) * float64(time.Second)),
+		Schedules: schedules, Gaps: s.devices[0].Gaps, YearlyReads: s.devices[0].YearlyReads,
+	}
+}
+
+// Earning is the part of a disk whose proofs fit their gaps.
+type Earning struct {
+	Identities         int
+	Bytes, YearlyReads float64
+}
+
+// Earning returns how much of each disk can earn with the schedules.
+func (h *Hardware) Earning(params *network.Params, schedules []schedule.Schedule) Earning {
+	fewer := *h
+	if h.margin(params, schedules) < 0 {
+		fewer.Identities = sort.Search(h.Identities-1, func(count int) bool {
+			fewer.Identities = count + 1
+			return fewer.margin(params, schedules) < 0
+		})
+	}
+	if fewer.Identities == 0 {
+		return Earning{}
+	}
+	plan := PlanWith(params, &fewer, schedules)
+	return Earning{
+		Identities: fewer.Identities, Bytes: plan.Bytes / float64(h.Disks*h.Servers), YearlyReads: plan.YearlyReads,
+	}
+}
+
+// margin returns the margin of a disk's worst gap.
+func (h *Hardware) margin(params *network.Params, schedules []schedule.Schedule) time.Duration {
+	return h.server(params, schedules).leastMargins()[0]
+}
+
+// server makes up the measurements of one server with this hardware, and divides its identities among the schedules.
+// Its gaps can then be forecast like those of a real node.
+func (h *Hardware) server(params *network.Params, schedules []schedule.Schedule) *server {
 	node := &Node{Network: params, Schedules: schedule.Set{All: slices.Clone(schedules)}}
 	node.Schedules.All[0].PoETs = []string{"any"} // otherwise it is not usable
 	identities := slices.Repeat([]Identity{{Units: h.Units, Pending: anyFutureEpoch}}, h.Identities)
@@ -66,13 +115,10 @@ func PlanWith(params *network.Params, h *Hardware, schedules []schedule.Schedule
 	for i, s := range model.Divide(division).Schedules {
 		identities[i].State.Option = schedules[s].Name // the disks share them
 	}
-	bytes := model.Bytes(h.Units) * float64(h.Identities) * float64(h.Disks) * float64(h.Servers)
-	// A storage worker writes one identity at a time.
-	seconds := bytes / min(h.LabelRate, float64(h.Servers)*h.DiskRate)
-	return Plan{
-		Bytes: bytes, Initializing: time.Duration(min(seconds, 10*forecast.Never.Seconds()) * float64(time.Second)),
-		Schedules: schedules, Gaps: node.Forecast(disks, params.Clock().Genesis)[0].Gaps,
-	}
+	s := node.servers(disks)[0]
+	s.now = params.Clock().Genesis
+	s.repeats = true
+	return s
 }
 
 // Plans tries the network's schedule, and then more and more with its gap, until one plan fits or no further gap has

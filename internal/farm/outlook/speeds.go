@@ -36,6 +36,8 @@ type server struct {
 	cpu     forecast.CPU
 	nonces  uint32
 	devices []*device
+	// repeats is set in the forecast of an ordinary epoch, whose proofs were also made in the epoch before.
+	repeats bool
 }
 
 type device struct {

@@ -3,10 +3,13 @@ package outlook
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
+
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 )
 
 // Shortage describes the gaps with a negative margin.
@@ -88,6 +91,19 @@ func counted(n int, one, many string) string {
 	}
 	return fmt.Sprint(n, " ", many)
 }
+
+// Wear describes the bytes that a disk reads in a year.
+func Wear(yearlyReads float64) string {
+	relation := "within"
+	if yearlyReads > forecast.RatedYearlyReads {
+		relation = "more than"
+	}
+	return fmt.Sprintf("%s a year, %s the %s for which data center hard disks are rated", Terabytes(yearlyReads),
+		relation, Terabytes(forecast.RatedYearlyReads))
+}
+
+// Terabytes returns a number of bytes in the unit of workload ratings.
+func Terabytes(bytes float64) string { return humanize.Comma(int64(math.Round(bytes/1e12))) + " TB" }
 
 // Duration returns a time as precisely as a forecast knows it.
 func Duration(d time.Duration) string {
