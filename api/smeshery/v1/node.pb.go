@@ -4442,9 +4442,11 @@ type Disk struct {
 	RemoteHashesPerSecond float64 `protobuf:"fixed64,33,opt,name=remote_hashes_per_second,json=remoteHashesPerSecond,proto3" json:"remote_hashes_per_second,omitempty"`
 	// The next gap of each schedule in which its physical device has proofs, the earliest first. Disks on one device have
 	// the same. Empty until its speed is known, and while it cannot be used.
-	Gaps          []*GapForecast `protobuf:"bytes,34,rep,name=gaps,proto3" json:"gaps,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Gaps []*GapForecast `protobuf:"bytes,34,rep,name=gaps,proto3" json:"gaps,omitempty"`
+	// What the proofs on its physical device read in a year, to compare with the drive's workload rating. 0 without gaps.
+	BytesReadPerYear float64 `protobuf:"fixed64,35,opt,name=bytes_read_per_year,json=bytesReadPerYear,proto3" json:"bytes_read_per_year,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Disk) Reset() {
@@ -4678,6 +4680,13 @@ func (x *Disk) GetGaps() []*GapForecast {
 		return x.Gaps
 	}
 	return nil
+}
+
+func (x *Disk) GetBytesReadPerYear() float64 {
+	if x != nil {
+		return x.BytesReadPerYear
+	}
+	return 0
 }
 
 // Drive is a hard disk or an SSD. What is not known is empty.
@@ -6058,7 +6067,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xd3\a\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x82\b\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -6091,7 +6100,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05cores\x18\x1f \x01(\rR\x05cores\x12*\n" +
 	"\x11hashes_per_second\x18  \x01(\x01R\x0fhashesPerSecond\x127\n" +
 	"\x18remote_hashes_per_second\x18! \x01(\x01R\x15remoteHashesPerSecond\x12,\n" +
-	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gaps\"b\n" +
+	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gaps\x12-\n" +
+	"\x13bytes_read_per_year\x18# \x01(\x01R\x10bytesReadPerYear\"b\n" +
 	"\x05Drive\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05model\x18\x02 \x01(\tR\x05model\x12\x16\n" +

@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -168,19 +169,21 @@ func Copies(t *terminal.Table, r *pb.Work) {
 // Forecast writes a row for each cycle gap of each disk, and then what to do about disks that are too slow.
 func Forecast(t *terminal.Table, r *pb.Work) {
 	list := t.List("disk", "speed", wide("measured"), "schedule", "proofs", wide("nonces"), wide("last proof"),
-		"gap closes", "margin")
-	var notes, unmeasured []string
+		"gap closes", "margin", wide("yearly reads"))
+	var notes, unmeasured, worn []string
 	for _, d := range r.Disks {
 		switch {
 		case d.Error != "":
 			notes = append(notes, fmt.Sprintf("%s is not available: %s", d.Place, d.Error))
 		case d.BytesPerSecond == 0 && d.Identities > 0:
 			unmeasured = append(unmeasured, d.Place)
+		case d.BytesReadPerYear > forecast.RatedYearlyReads:
+			worn = append(worn, d.Place)
 		}
 		for _, g := range d.Gaps {
 			list.Row(d.Place, humanize.Bytes(uint64(d.BytesPerSecond))+"/s", Time(d.Measured), g.Schedule,
 				g.Proofs, g.Nonces, Time(g.Expected), Time(g.Gap.GetCloses()),
-				outlook.Duration(g.Margin.AsDuration()))
+				outlook.Duration(g.Margin.AsDuration()), outlook.Terabytes(d.BytesReadPerYear))
 			if g.Advice != "" {
 				notes = append(notes, fmt.Sprintf("%s is too slow for %s. %s", d.Place, g.Schedule, g.Advice))
 			}
@@ -189,10 +192,14 @@ func Forecast(t *terminal.Table, r *pb.Work) {
 	if len(unmeasured) > 0 {
 		notes = append(notes, "Not measured yet, which needs complete PoST data: "+firstNames(unmeasured))
 	}
-	for i, note := range notes {
-		if i == 0 {
-			fmt.Fprintln(t)
-		}
+	if len(worn) > 0 {
+		notes = append(notes, fmt.Sprintf("These disks read more than %s a year, the rating of data center hard "+
+			"disks: %s", outlook.Terabytes(forecast.RatedYearlyReads), firstNames(worn)))
+	}
+	if len(notes) > 0 {
+		fmt.Fprintln(t)
+	}
+	for _, note := range notes {
 		terminal.Row(t, note)
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -49,7 +50,7 @@ func (c *Console) functions() template.FuncMap {
 		"time":     func(t *timestamppb.Timestamp) template.HTML { return timeElement(t, "") },
 		"relative": func(t *timestamppb.Timestamp) template.HTML { return timeElement(t, ` class="relative"`) },
 		"count":    count, "coins": rewards.Coins, "smh": rewards.Rounded, "bytes": humanize.IBytes,
-		"duration": duration, "speed": speed, "totalLost": pb.TotalLost,
+		"duration": duration, "speed": speed, "totalLost": pb.TotalLost, "wear": outlook.Wear,
 		"percent": percent, "hex": hexOf, "short": short, "words": words, "tone": tone, "lower": strings.ToLower,
 		"conditionOf": conditionOf,
 		"isHot":       isHot,

@@ -89,6 +89,7 @@ func (v *FarmView) forecastDisks() map[int64]time.Time {
 		disk.Cores = uint32(device.CPU.Cores)
 		disk.HashesPerSecond = device.CPU.HashRate
 		disk.RemoteHashesPerSecond = device.CPU.RemoteHashRate
+		disk.BytesReadPerYear = device.YearlyReads
 		disk.Gaps = slicesx.Map(device.Gaps, describeGap)
 		for _, gap := range device.Gaps {
 			maps.Copy(proofEnds, gap.Ends)

@@ -64,6 +64,7 @@ func TestForecast_WarnsDaysAheadUntilItsAdviceIsFollowed(t *testing.T) {
 	require.Equal(t, p.advice, gap.Advice)
 	require.WithinDuration(t, mainnet.RoundStart(31), gap.Gap.Closes.AsTime(), 0)
 	require.Negative(t, gap.Margin.AsDuration())
+	require.InEpsilon(t, 16*(1<<40)*0.8*365/14, v.work.Disks[0].BytesReadPerYear, 0.05)
 
 	for i := range byte(8) {
 		st := f.scheduled[wire.NodeID{i}]
