@@ -46,6 +46,8 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		"":                                                 "--name is required",
 		"--name a --from-checkpoint=":                      "--from-checkpoint is empty",
 		"--name a --unit-size 100":                         "multiple of 16",
+		"--name a --disk-size large":                       "such as 20TB",
+		"--name a --disk-size 20":                          "the smallest identity needs",
 		"--name a --genesis-time tomorrow":                 "expected a time",
 		"--name a --vault amount=1,end=2":                  "has no unit",
 		"--name a --account a=1":                           "has no unit",
@@ -70,13 +72,14 @@ func TestNetworkCreate_AsksUntilTheRepliesWork(t *testing.T) {
 	account := address.Text("sm", wire.Address{9: 1})
 	replies := []string{
 		"", "Demo", "demo", "", // the name three times, the preset
-		"2h", "soon", "1m", "30", "", "", // the genesis, the layer twice, the epoch, the gap, the unit
+		"2h", "soon", "1m", "", "", "30", "", // the genesis, the layer twice, the unit, the disk, the epoch, the gap
 		account + "=2SMH", "", "", // accounts, vaults
-		"", "", "", "", "1MiB", // a unit of 64 GiB does not fit
+		"", "", "1MiB", "", "", "", // a unit of 64 GiB does not fit
 	}
 	in := strings.NewReader(strings.Join(replies, "\n") + "\n")
 	require.Equal(t, exitOK, run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out, Keyboard: in}, args), &out)
 	require.Contains(t, out.String(), "proofs do not fit the gap")
+	require.Contains(t, out.String(), "Layers in an epoch [16384]: ")
 	require.Contains(t, out.String(), "Layers in an epoch [30]: ")
 	cfg := createdConfig(t, dir)
 	require.Equal(t, time.Minute, cfg.Main.LayerDuration)

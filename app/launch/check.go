@@ -24,9 +24,8 @@ const (
 	internetRound = 2 * time.Second
 	// minGracePeriod is the least time to register at a PoET, which also means to sign, send and validate a message.
 	minGracePeriod = minRound
-	// The smallest member has one hard disk and memberCores, and proves with memberNonces.
-	memberCores  = 4
-	memberNonces = 128
+	// The smallest member has one hard disk and memberCores.
+	memberCores = 4
 	// maxNoProof is the highest chance that none of all nonces has a proof.
 	maxNoProof = 0.01
 	// slowPoETLeafRate is the leaves in a second of a slow core; the fastest make 78,000 (spec 03 §20).
@@ -135,16 +134,12 @@ func (c *checker) checkSmallestIdentity() bool {
 	return false
 }
 
-// proofSeconds returns the time that the smallest member needs for a proof of each unit.
-func proofSeconds(p *network.PostParams) float64 {
-	hashes := forecast.Hashes(p.PowDifficulty) * memberNonces / post.NoncesPerGroup
-	return float64(p.LabelsPerUnit)*post.LabelSize/forecast.AssumedReadRate +
-		hashes/(forecast.AssumedHashRate*memberCores)
-}
-
-// provableUnits returns how many units the smallest member proves in a gap.
-func provableUnits(p *network.PostParams, gap time.Duration) float64 {
-	return (gap - forecast.Schedule{Gap: gap}.Overhead()).Seconds() / proofSeconds(p)
+// smallestProof returns the time that the smallest member needs for the proof of the smallest identity.
+func smallestProof(p *network.PostParams) time.Duration {
+	return forecast.New(*p).Best(forecast.Server{
+		CPU:   forecast.CPU{Cores: memberCores, HashRate: forecast.AssumedHashRate, ScanRate: forecast.AssumedScanRate},
+		Disks: []forecast.Disk{{Rate: forecast.AssumedReadRate, Units: []uint32{p.MinNumUnits}}},
+	}).Expected
 }
 
 // schedule checks that the smallest identity proves within the gap, that its ATX is early enough to count, and that a
@@ -159,8 +154,8 @@ func (c *checker) schedule(s schedule.Schedule) {
 		which = s.Name + ": "
 	}
 	units := c.Post.MinNumUnits
-	proof := time.Duration(min(proofSeconds(&c.Post)*float64(units), 1e9) * float64(time.Second))
-	if provableUnits(&c.Post, s.CycleGap) < float64(units) {
+	proof := smallestProof(&c.Post)
+	if overhead := (forecast.Schedule{Gap: s.CycleGap}).Overhead(); proof+overhead > s.CycleGap {
 		c.add(gapPath, "%sproofs do not fit the gap of %v: the smallest identity has %d units of %s, and a disk "+
 			"with %s/s and %d cores need %v to prove them, so that it would earn only in every second epoch; "+
 			"make the gap or the epoch longer, or set --unit-size or --min-units lower",

@@ -10,12 +10,8 @@ import (
 // The presets assume thousands of nodes, of which most are always online. These defaults are for a network of five
 // machines (docs/design/consensus.md).
 const (
-	// maxDefaultLayers make an epoch of a day. A network that has lost its registrations pauses for up to three epochs.
-	maxDefaultLayers = 288
 	// committeeSeats still have a majority in each round when a third of the weight is offline.
 	committeeSeats = 800
-	// maxDefaultGap is mainnet's. In a longer one, a prover could compute more labels instead of storing them.
-	maxDefaultGap = 12 * time.Hour
 	// The tortoise's window is twice the partition that must heal. In short layers, two weeks would cost too much CPU
 	// time, so it is then as many epochs.
 	windowTime      = 14 * 24 * time.Hour
@@ -25,27 +21,15 @@ const (
 	maxDefaultWindow = 1 << 15
 )
 
-// LayersPerEpoch returns the length of the epochs of a new network with these settings.
-func LayersPerEpoch(c *config.Config) uint32 {
-	if c.IsSet("main.layers-per-epoch") {
-		return c.Main.LayersPerEpoch
-	}
-	return min(c.Main.LayersPerEpoch, maxDefaultLayers)
-}
-
-// deriveSchedule puts the gap into the middle of the epoch. An outage at either end of it then leaves time to publish.
-// The epochs of fastnet are too short for that.
-func deriveSchedule(c *config.Config) {
-	epoch := epochOf(c)
+// derivePhase ends the gap a quarter of an epoch before the epoch does. An outage at either end of the gap then leaves
+// time to publish. The epochs of fastnet are too short for that.
+func derivePhase(c *config.Config) {
 	roundStart := 0.75
 	if c.Preset == network.FastnetName {
 		roundStart = 0.5
 	}
 	if !c.IsSet("poet.phase-shift") {
-		c.Poet.PhaseShift = times(epoch, roundStart)
-	}
-	if !c.IsSet("poet.cycle-gap") {
-		c.Poet.CycleGap = min(times(epoch, 0.5), maxDefaultGap)
+		c.Poet.PhaseShift = times(epochOf(c), roundStart)
 	}
 }
 

@@ -64,7 +64,7 @@ func derive(c *config.Config, goSpacemesh bool) error {
 	for _, group := range scaledDurations {
 		group.apply(c, preset, fastnet)
 	}
-	deriveSchedule(c)
+	derivePhase(c)
 	deriveGrace(c, goSpacemesh)
 	deriveConsensus(c)
 	forgetHistory(c)

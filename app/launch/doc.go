@@ -1,8 +1,11 @@
 // Package launch creates the files of a network: the configuration that all nodes share, the keys of its services,
 // and values for the Helm chart (docs/design/consensus.md).
 //
-// A new network starts from a preset, whose times are scaled to its layers and epochs. A restarted network keeps
-// its genesis and its calendar, and continues from a checkpoint in the epoch in which its first new ATXs count.
+// A new network starts from a preset, whose times are scaled to its layers and epochs. The epoch and the cycle gap are
+// the shortest with which the members' largest hard disk earns in full, within its workload rating.
+//
+// A restarted network keeps its genesis and its calendar, and continues from a checkpoint in the epoch in which its
+// first new ATXs count.
 //
 // The services of a network are its bootnodes, PoETs, bootstrap server and certifier. A member is any node that joins
 // with the public file. In a PoST proof, a nonce finds about K1 labels and needs K2, of which a node verifies K3.

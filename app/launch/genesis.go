@@ -86,7 +86,12 @@ func (n *Network) prepareNew(o *Options) error {
 			genesis.Time.Format(time.RFC3339))}}
 	}
 	genesis.Time = genesis.Time.Truncate(time.Second)
-	n.cfg.Main.LayersPerEpoch = LayersPerEpoch(n.cfg)
+	timing, err := o.Timing()
+	if err != nil {
+		return err
+	}
+	n.cfg.Main.LayersPerEpoch = timing.Layers
+	n.cfg.Poet.CycleGap = timing.Gap
 	if hadVersion2 := n.useVersion1(); hadVersion2 {
 		return config.Problems{{Path: "main.atx-versions", Text: "Smeshery has only a draft of version 2, which " +
 			"go-spacemesh v1.8 refuses; remove the setting"}}

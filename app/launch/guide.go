@@ -2,7 +2,6 @@ package launch
 
 import (
 	"fmt"
-	"math"
 	"net"
 	"net/url"
 	"path/filepath"
@@ -39,9 +38,7 @@ func (n *Network) Summary() string {
 		fmt.Fprintf(w, "PoET %s\t%s, phase shift %v, cycle gap %v\n", poet.Name, poet.URL, poet.PhaseShift,
 			poet.CycleGap)
 	}
-	fmt.Fprintf(w, "PoST data\tunits of %s, at least %d; one hard disk and %d cores prove about %s in the gap\n",
-		humanize.IBytes(unit), p.Post.MinNumUnits, memberCores,
-		humanize.IBytes(uint64(math.Floor(provableUnits(&p.Post, p.Poet.CycleGap)))*unit))
+	fmt.Fprintf(w, "PoST data\tunits of %s, at least %d\n", humanize.IBytes(unit), p.Post.MinNumUnits)
 	members := "Smeshery and go-spacemesh"
 	if len(p.RuleVersions) > 0 {
 		members = "Smeshery, with strict rules that have had no outside review; see --allow-go-spacemesh"
@@ -49,8 +46,7 @@ func (n *Network) Summary() string {
 	fmt.Fprintf(w, "members\t%s\n%s\n", members, n.funds())
 	fmt.Fprintf(w, "register by\t%s: by then the services, two nodes, and an identity with its data must be ready\n",
 		at(calendar.RoundStart(first-1)))
-	fmt.Fprintf(w, "first rewards\t%s, in layer %d, the first of epoch %d\n", at(calendar.EpochStart(first)),
-		p.FirstLayer(first), first)
+	n.describeTradeoffs(w)
 	_ = w.Flush() // a builder never fails
 	return b.String()
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -41,6 +42,8 @@ type Options struct {
 	// Start is the genesis time of a new network; zero is the genesis time of Config, or else in DefaultDelay. For a
 	// restart, it is the time by which services and nodes run.
 	Start When
+	// DiskSize is the bytes of the members' largest hard disk. Zero is DefaultDiskSize, or no disk in a test network.
+	DiskSize uint64
 	// Accounts and Vaults are funded at the genesis.
 	Accounts []network.GenesisAccount
 	Vaults   []Vault
@@ -52,7 +55,7 @@ type Options struct {
 	Pow post.PowHasher
 	// GoSpacemesh omits the rule against weak PoST proofs, which that program cannot enforce.
 	GoSpacemesh bool
-	// Test accepts weak PoST parameters for a new network with a public address.
+	// Test accepts weak PoST parameters for a new network with a public address, and keeps its epochs short.
 	Test     bool
 	Services Services
 	Now      func() time.Time
@@ -83,14 +86,16 @@ type Network struct {
 	// Params.Restored is the first layer of a restarted network.
 	Params network.Params
 	// Notes are about what is valid, but may be unexpected.
-	Notes []string
+	Notes     []string
+	Tradeoffs Tradeoffs
 
-	dir      string
-	cfg      *config.Config
-	public   []byte
-	services *services
-	vaults   []spawnedVault
-	old      *oldNetwork
+	dir       string
+	cfg       *config.Config
+	public    []byte
+	services  *services
+	schedules []schedule.Schedule
+	vaults    []spawnedVault
+	old       *oldNetwork
 }
 
 // Create checks the options, and writes the files of the network to a directory that is new or empty. Parameters that
@@ -126,6 +131,7 @@ func Create(ctx context.Context, dir string, o Options) (_ *Network, err error) 
 		err = n.restart(ctx, &o)
 	}
 	if err == nil {
+		n.weigh(&o)
 		err = n.write()
 	}
 	if err != nil {
@@ -160,6 +166,7 @@ func (n *Network) resolve() (err error) {
 		return err
 	}
 	n.Params.Restored = wire.LayerID(member.Recovery.Layer)
+	n.schedules = member.Schedules().All
 	return check(member, &n.Params)
 }
 

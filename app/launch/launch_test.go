@@ -75,16 +75,13 @@ func TestCreate_InheritsNothingOfMainnetButItsRules(t *testing.T) {
 	}
 	expected.Hare3.EnableLayer, expected.Hare3.Committee, expected.Hare3.Upgrade.Layer = 0, 800, 0
 	expected.Hare3.Upgrade.Size = 800
-	expected.LayersPerEpoch, expected.Tortoise.BadBeaconDelayLayers, expected.EligibilityConfidence = 288, 288, 14
-	expected.Poet.PhaseShift, expected.Poet.GracePeriod = 18*time.Hour, 11*time.Hour
-	expected.Poet.PositioningATXSelectionTimeout, expected.Poet.RequestTimeout = 528*time.Minute, 79*time.Second
-	expected.TickSize, expected.ATXGradeDelay, expected.RegossipATXInterval = 666_514, 129*time.Second, 514*time.Second
-	expected.ActiveSet.Window, expected.ActiveSet.RetryInterval = 257*time.Second, 4286*time.Millisecond
-	expected.Beacon = n.Params.Beacon // the protocol does not run
+	expected.Poet.PhaseShift, expected.Poet.CycleGap = 252*time.Hour, 30*time.Hour
+	expected.Poet.GracePeriod, expected.Poet.PositioningATXSelectionTimeout = 1650*time.Minute, 22*time.Hour
+	expected.Tortoise.WindowSize = 8064
 	expected.Beacon.RoundsNumber = 0
-	expected.Tortoise.HistoricalWindows = []network.WindowInterval{{Window: 4032}}
+	expected.Tortoise.HistoricalWindows = []network.WindowInterval{{Window: 8064}}
 	expected.Tortoise.MinimalActiveSetWeight = []network.EpochWeight{{}}
-	expected.ATXVersions = []network.ATXVersion{{Epoch: 45, Version: 1}, {Epoch: 14913080, Version: 2}}
+	expected.ATXVersions = []network.ATXVersion{{Epoch: 45, Version: 1}, {Epoch: 1065220, Version: 2}}
 	expected.Post.K3 = 37
 	expected.RuleVersions = network.RuleSchedule{{Epoch: 1, Version: network.StrictRules}}
 	require.Equal(t, expected, n.Params)
@@ -158,7 +155,7 @@ func TestCreate_ExplainsWhatDoesNotWorkTogether(t *testing.T) {
 		"--post-k2 1000":                                      "that an ATX has for it",
 		"--post-k1 5":                                         "no proof at all",
 		`{"hare3":{"leaders":0}}`:                             "0 leaders",
-		"--cycle-gap 400h":                                    "no time is left for PoET rounds",
+		"--cycle-gap 400h --layers-per-epoch 4032":            "no time is left for PoET rounds",
 		"--tick-size 99999999999":                             "less than one tick",
 		fast + "--phase-shift 58s --cycle-gap 10s":            "count for the next one only until 45s",
 		`{"hare3":{"enable":false}}`:                          "no version of hare",

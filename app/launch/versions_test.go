@@ -13,7 +13,7 @@ import (
 
 func TestCreate_NamesATXVersion1AndOffersNoDraft(t *testing.T) {
 	_, member := create(t, options(t))
-	require.Equal(t, config.Versions{45: 1, 14913080: 2}, member.Main.ATXVersions)
+	require.Equal(t, config.Versions{45: 1, 1065220: 2}, member.Main.ATXVersions)
 	_, member = create(t, options(t, `{"preset":"fastnet","main":{"atx-versions":{"1000000":2}}}`))
 	require.Equal(t, config.Versions{2: 1, 1<<30 - 1: 2}, member.Main.ATXVersions)
 	require.ErrorContains(t, refusal(t, options(t, `{"main":{"atx-versions":{"9":2}}}`)), "only a draft")

@@ -51,6 +51,8 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs.StringVar(&f.preset, "preset", "", "`NAME` of the base parameters: mainnet (default), testnet or fastnet")
 	fs.StringVarP(&f.config, "config", "c", "", "`FILE` with more settings; for a restart, those of an old node")
 	fs.StringVar(&f.network, "network", "", "`FILE` or https URL of the network to restart")
+	fs.Func("disk-size", "`SIZE` of the members' largest hard disk, which decides the epoch and the gap (default 20TB)",
+		f.setDiskSize)
 	f.declareSettings()
 	fs.Func("unit-size", "`SIZE` of a unit of PoST data, such as 64GiB", f.setUnitSize)
 	fs.Func("min-units", "`NUMBER` of units of the smallest identity", f.setting("post-min-numunits"))
@@ -61,7 +63,7 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	f.declareServices()
 	fs.BoolVar(&f.GoSpacemesh, "allow-go-spacemesh", false,
 		"let go-spacemesh join; one participant can then stop the network, or take its rewards")
-	fs.BoolVar(&f.Test, "test", false, "accept weak PoST parameters although the network has a public address")
+	fs.BoolVar(&f.Test, "test", false, "keep the epochs short, and accept weak PoST parameters at a public address")
 	fs.StringVar(&f.Checkpoint, "from-checkpoint", "",
 		"restart the network of this checkpoint, snapshot or state.sql `FILE`")
 	fs.BoolVar(&f.TrustPost, "trust-post-parameters", false, "restart also if the file lacks the proofs to verify them")
@@ -172,6 +174,15 @@ func (f *launchFlags) setUnitSize(text string) error {
 		return fmt.Errorf("expected a size such as 64GiB that is a multiple of %d bytes", post.LabelSize)
 	}
 	return f.setting("post-labels-per-unit")(strconv.FormatUint(size/post.LabelSize, 10))
+}
+
+func (f *launchFlags) setDiskSize(text string) error {
+	size, err := humanize.ParseBytes(text)
+	if err != nil || size == 0 {
+		return errors.New("expected a size such as 20TB")
+	}
+	f.DiskSize = size
+	return nil
 }
 
 func (f *launchFlags) addAccount(text string) error {

@@ -47,6 +47,13 @@ func currentStart(f *launchFlags, c *config.Config) any {
 	return cmp.Or(f.Start.Delay, launch.DefaultDelay)
 }
 
+func currentTiming(f *launchFlags, c *config.Config) launch.Timing {
+	options := f.Options
+	options.Config = c
+	timing, _ := options.Timing() // launch.Create reports the error after the last question
+	return timing
+}
+
 var (
 	nameQuestion = question{"name", "Name of the network", func(f *launchFlags, _ *config.Config) any { return f.Name }}
 	hostQuestion = question{"host", "Host name or IP address at which members reach the services",
@@ -60,18 +67,17 @@ var (
 		{"genesis-time", "Genesis time, such as 2030-01-02T15:00:00Z, or a delay", currentStart},
 		{"layer-duration", "Duration of a layer",
 			func(_ *launchFlags, c *config.Config) any { return c.Main.LayerDuration }},
-		{"layers-per-epoch", "Layers in an epoch",
-			func(_ *launchFlags, c *config.Config) any { return launch.LayersPerEpoch(c) }},
-		{"cycle-gap", "Cycle gap, in which identities prove their data", func(_ *launchFlags, c *config.Config) any {
-			if c.IsSet("poet.cycle-gap") {
-				return c.Poet.CycleGap
-			}
-			return "half an epoch, at most 12h"
-		}},
 		{"unit-size", "Size of a unit of PoST data",
 			func(_ *launchFlags, c *config.Config) any {
 				return humanize.IBytes(c.Post.LabelsPerUnit * post.LabelSize)
 			}},
+		{"disk-size", "Size of the members' largest hard disk", func(f *launchFlags, _ *config.Config) any {
+			return humanize.SI(float64(cmp.Or(f.DiskSize, launch.DefaultDiskSize)), "B")
+		}},
+		{"layers-per-epoch", "Layers in an epoch",
+			func(f *launchFlags, c *config.Config) any { return currentTiming(f, c).Layers }},
+		{"cycle-gap", "Cycle gap, in which identities prove their data",
+			func(f *launchFlags, c *config.Config) any { return currentTiming(f, c).Gap }},
 	}
 	fundQuestions = []question{
 		{"account", "A funded account as ADDRESS=AMOUNT, such as …=100SMH", nil},
@@ -104,12 +110,14 @@ func (i *interview) all(ctx context.Context) error {
 func (i *interview) again(ctx context.Context) error {
 	settings := len(i.flags.settings)
 	when := i.flags.Start
+	diskSize := i.flags.DiskSize
 	for _, q := range parameterQuestions {
 		if err := i.ask(ctx, q); err != nil {
 			return err
 		}
 	}
-	if len(i.flags.settings) == settings && i.flags.Start == when {
+	isUnchanged := len(i.flags.settings) == settings && i.flags.Start == when && i.flags.DiskSize == diskSize
+	if isUnchanged {
 		return errors.New("no parameter was changed, and nothing was written")
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,8 +25,12 @@ join it, the private keys of its bootnodes, PoETs and certifier, values for the 
 chart, and a README.md with the commands that start it. It starts nothing. go-spacemesh can join
 only with --allow-go-spacemesh.
 
-On a terminal it asks for what no flag states. Times that you do not set are scaled from the
-preset. If parameters do not work together, it explains why and writes nothing.
+The epoch and the cycle gap are the shortest with which the members' largest hard disk earns in
+full, and reads at most 550 TB a year. A test network keeps short epochs: one with --test, another
+preset, or identities below 1 GiB. Other times that you do not set are scaled from the preset.
+
+On a terminal it asks for what no flag states. If parameters do not work together, it explains why
+and writes nothing.
 
 With --from-checkpoint it restarts a network that has stopped. Balances, vaults and identities
 remain, and so do the genesis and the numbers of layers. Existing PoST data earns again.
@@ -70,10 +75,18 @@ func createNetwork(ctx context.Context, ui *terminal.UI, f *launchFlags, ask *in
 	}
 	genesis := created.Params.Genesis
 	id := genesis.ID()
-	return ui.PrintJSON(terminal.Object{
+	tradeoffs := &created.Tradeoffs
+	result := terminal.Object{
 		"name": created.Name, "directory": f.dir(), "config": filepath.Join(f.dir(), "config.json"),
 		"genesis_id": hex.EncodeToString(id[:]), "genesis_time": genesis.Time.UTC(), "hrp": created.Params.HRP,
-	})
+		"first_rewards": tradeoffs.FirstRewards.UTC(), "longest_pause_seconds": tradeoffs.LongestPause.Seconds(),
+		"first_year_issuance": strconv.FormatUint(tradeoffs.Issuance, 10),
+	}
+	if disk := tradeoffs.Disk; disk != nil {
+		result["earning_share"] = disk.Share
+		result["disk_bytes_read_per_year"] = disk.YearlyReads
+	}
+	return ui.PrintJSON(result)
 }
 
 // createOrAskAgain asks for other parameters as long as they do not work together. A restart cannot change them.

@@ -22,9 +22,9 @@
 //   - No node bans another node, or rejects a message that another node has sent or relayed.
 //   - No service ends, and none logs an error.
 //
-// TestLife and the stories run launched networks, which have the defaults of `smeshery network create`. Two of their
-// nodes have a PoET and a bootstrap server, which are models that fail with their nodes. Such a network grows, shrinks,
-// stops and splits, and must keep what docs/concepts/assumptions.md says.
+// TestLife and the stories run launched networks from `smeshery network create`, with its default timing or with daily
+// epochs. Two of their nodes have a PoET and a bootstrap server, which are models that fail with their nodes. Such a
+// network grows, shrinks, stops and splits, and must keep what docs/concepts/assumptions.md says.
 //
 // TestFinality splits and shrinks such networks, and checks which layers the nodes report as final.
 //

@@ -83,6 +83,25 @@ func (w *network) splitInHalves(before int) {
 	w.awaitFinality(1)
 }
 
+// The partition lasts half of the window, and contains a gap and the change of an epoch.
+func TestFinality_ReturnsAfterAPartitionWithTheDefaultTiming(t *testing.T) {
+	storyOf(t, 2*shortDefaultEpoch, launchDefault, func(w *network) {
+		reported := make(map[wire.LayerID]wire.BlockID)
+		w.launch(4, 4, 4, 4)
+		w.passFinal(w.epoch()/2, reported)
+		split := w.layer
+		w.cutOff(1, w.nodes[1], w.nodes[3])
+		w.passFinal(w.window()/2, reported)
+		for _, n := range w.nodes {
+			require.InDelta(w.t, float64(split), float64(n.final()), 1)
+		}
+		w.cutOff(0, w.nodes...)
+		w.passFinal(w.window()/2, reported)
+		w.awaitOneLedger(maxLag)
+		w.awaitFinality(1)
+	})
+}
+
 func TestFinality_FollowsTheTortoiseInAnHonestNetwork(t *testing.T) {
 	for _, units := range [][]uint32{{4, 4}, {1, 1, 300}, {1, 3, 9, 27}} {
 		t.Run(fmt.Sprint(units), func(t *testing.T) {

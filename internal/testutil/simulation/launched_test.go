@@ -15,16 +15,19 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// day is the default number of layers in an epoch, and hour the number of layers in an hour.
+// day and hour are numbers of layers of the default duration.
 const day, hour = 288, 12
 
 var (
-	launchStrict         = launch.Options{Name: "simulation", Now: time.Now}
-	launchForGoSpacemesh = launch.Options{Name: "simulation", Now: time.Now, GoSpacemesh: true}
+	// launchDefault has epochs of two weeks, a gap of 30 hours and a window of two epochs.
+	launchDefault = launch.Options{Name: "simulation", Now: time.Now}
+	// The others have epochs of a day, a gap of half an epoch and a window of 14 epochs.
+	launchDaily          = launch.Options{Name: "simulation", Now: time.Now, Test: true}
+	launchForGoSpacemesh = launch.Options{Name: "simulation", Now: time.Now, Test: true, GoSpacemesh: true}
 )
 
-// launchedParams returns the defaults of `smeshery network create`, with shorter layers and cheap proofs. The window
-// and the exceptions of a ballot are scaled with the epoch.
+// launchedParams returns the result of `smeshery network create`, with shorter layers and cheap proofs. The gap, the
+// window and the exceptions of a ballot are scaled with the epoch.
 func launchedParams(t *testing.T, layers uint32, options launch.Options) params.Params {
 	create := func(flags ...string) params.Params {
 		cfg, _, err := config.Resolve(config.Input{Optional: true, Args: flags})
@@ -34,11 +37,12 @@ func launchedParams(t *testing.T, layers uint32, options launch.Options) params.
 		require.NoError(t, err)
 		return created.Params
 	}
-	defaults := create()
-	require.EqualValues(t, day, defaults.LayersPerEpoch)
+	full := create()
+	gap := full.Poet.CycleGap / (full.LayerDuration / time.Minute)
 	return create("--layer-duration=1m", "--post-labels-per-unit=1024", fmt.Sprint("--layers-per-epoch=", layers),
-		fmt.Sprint("--tortoise-window-size=", defaults.Tortoise.WindowSize*layers/day),
-		fmt.Sprint("--tortoise-max-exceptions=", defaults.Tortoise.MaxExceptions*layers/day))
+		fmt.Sprint("--cycle-gap=", gap*time.Duration(layers)/time.Duration(full.LayersPerEpoch)),
+		fmt.Sprint("--tortoise-window-size=", full.Tortoise.WindowSize*layers/full.LayersPerEpoch),
+		fmt.Sprint("--tortoise-max-exceptions=", full.Tortoise.MaxExceptions*layers/full.LayersPerEpoch))
 }
 
 // launch starts a node with one identity for each number of units. The first two nodes have the services.

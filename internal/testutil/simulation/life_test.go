@@ -6,22 +6,30 @@ import (
 	"testing"
 
 	"github.com/smeshery/smeshery/internal/testutil/needs"
+	params "github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// shortEpoch is the shortest epoch that is longer than the distance of hare.
-const shortEpoch = 12
+const (
+	// shortEpoch is the shortest epoch that is longer than the distance of hare.
+	shortEpoch = 12
+	// shortDefaultEpoch is the shortest whose default gap has two layers: one to publish, and one to register.
+	shortDefaultEpoch = 24
+)
 
-// A network with the defaults of `smeshery network create` has random growth, departures, outages and partitions. After
-// each, payments return within three epochs, all nodes end with one ledger, and no final layer is reverted.
+// A network from `smeshery network create` has random growth, departures, outages and partitions. After each, payments
+// return within three epochs, all nodes end with one ledger, and no final layer is reverted. Odd seeds have the ratios
+// of the default timing, and even seeds those of daily epochs.
 func TestLife(t *testing.T) {
 	needs.Time(t)
-	p := launchedParams(t, shortEpoch, launchStrict)
+	timings := []params.Params{
+		launchedParams(t, shortEpoch, launchDaily), launchedParams(t, shortDefaultEpoch, launchDefault),
+	}
 	for i := range uint64(*seeds) {
 		seed := *first + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			inNetwork(t, seed, p, (*network).live)
+			inNetwork(t, seed, timings[seed%2], (*network).live)
 		})
 	}
 }

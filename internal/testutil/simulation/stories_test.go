@@ -1,19 +1,33 @@
 package simulation
 
 import (
+	"flag"
 	"fmt"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/launch"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// story runs a launched network with epochs of some layers.
+var epochLayers = flag.Uint("epoch", 48, "layers in an epoch of TestPartition_WithTheDefaultTiming; 4032 is unscaled")
+
+// story runs a launched network whose daily epochs are scaled to some layers.
 func story(t *testing.T, layers uint32, play func(*network)) {
-	storyOf(t, layers, launchStrict, play)
+	storyOf(t, layers, launchDaily, play)
+}
+
+// storyWithEachTiming runs a story with daily epochs, and with the default timing.
+func storyWithEachTiming(t *testing.T, layers uint32, play func(*network)) {
+	t.Parallel()
+	t.Run("daily", func(t *testing.T) { story(t, layers, play) })
+	t.Run("default", func(t *testing.T) { storyOf(t, max(layers, shortDefaultEpoch), launchDefault, play) })
 }
 
 func storyOf(t *testing.T, layers uint32, options launch.Options, play func(*network)) {
@@ -36,14 +50,19 @@ func (n *node) emptyLayers(after wire.LayerID) (count int) {
 }
 
 // The outages cover the end of the PoET's round, the deadline for its proof, the start of the next round, which is also
-// the time of the beacon, and the change of the epoch.
+// the time of the beacon, and the change of the epoch. In the scaled default timing, each lasts 14 hours.
 func TestOutage_OfAnHourCostsAtMostAnother(t *testing.T) {
 	for name, down := range map[string]int{"services": 2, "all": 4} {
 		t.Run(name, func(t *testing.T) {
-			story(t, day, func(w *network) {
+			storyWithEachTiming(t, day, func(w *network) {
 				w.launch(4, 4, 2, 3)
-				for quarter := range wire.LayerID(4) {
-					w.passTo(w.genesis + (quarter+1)*day/4 - hour/2)
+				calendar := atx.CalendarOf(&w.params)
+				moments := []time.Time{
+					calendar.RoundEnds(2), calendar.ProofDeadline(2), calendar.RoundStart(3), calendar.EpochStart(3),
+				}
+				slices.SortFunc(moments, time.Time.Compare)
+				for _, moment := range moments {
+					w.passTo(w.calendar.LayerAt(moment) - 1 - hour/2)
 					w.outage(hour, w.nodes[:down]...)
 					waited := w.awaitPayments(hour)
 					w.awaitOneLedger(hour - waited)
@@ -91,13 +110,13 @@ func TestGrowth_RevertsNoBlock(t *testing.T) {
 	}
 }
 
-// Nothing is verified for seventeen epochs, which is longer than the window. Nodes restart, prune and join meanwhile.
+// Nothing is verified for three epochs more than the window. Nodes restart, prune and join meanwhile.
 func TestVisitor_StopsPaymentsOnlyForItsEpoch(t *testing.T) {
-	story(t, shortEpoch, func(w *network) {
+	storyWithEachTiming(t, shortEpoch, func(w *network) {
 		w.launch(4, 4)
 		w.do(func() { w.nodes[1].retainEpochs = 2 })
 		w.outage(1, w.nodes[1])
-		w.outsider(36*w.onlineUnits(), 2)
+		w.outsider(uint32(2*(w.window()/w.epoch()+4))*w.onlineUnits(), 2)
 		w.passTo(w.params.FirstLayer(4))
 		w.awaitPayments(int(w.params.EligibilityConfidence) + 2)
 		w.pass(w.window() + w.epoch())
@@ -105,7 +124,7 @@ func TestVisitor_StopsPaymentsOnlyForItsEpoch(t *testing.T) {
 		w.outage(1, w.nodes[1])
 		w.resume(w.newcomer())
 		w.awaitPayments(hour)
-		w.awaitOneLedger(w.window())
+		w.awaitOneLedger(5 * w.epoch())
 		require.Empty(w.t, w.nodes[0].state.reverted)
 	})
 }
@@ -122,9 +141,30 @@ func TestPartition_OfAWeekHeals(t *testing.T) {
 	})
 }
 
+// A week is half of the default epoch, so it matters where the partition begins: it may contain the gap, the beacon or
+// the change of the epoch. The summary of a new network promises half of the window, which is two weeks.
+func TestPartition_WithTheDefaultTiming(t *testing.T) {
+	epoch := int(*epochLayers)
+	for name, side := range map[string][]int{"halves": {1, 3}, "services": {0, 1}} {
+		for _, c := range []struct{ after, weeks int }{{1, 1}, {3, 1}, {5, 1}, {7, 1}, {3, 2}, {7, 2}} {
+			t.Run(fmt.Sprintf("%s/%d weeks after %d eighths", name, c.weeks, c.after), func(t *testing.T) {
+				storyOf(t, uint32(epoch), launchDefault, func(w *network) {
+					w.launch(4, 4, 4, 4)
+					w.pass(c.after * epoch / 8)
+					length := c.weeks * epoch / 2
+					require.LessOrEqual(w.t, length, w.window()/2)
+					w.partition(length, slicesx.Map(side, func(i *int) *node { return w.nodes[*i] })...)
+					waited := w.awaitPayments(length)
+					w.awaitOneLedger(length - waited)
+				})
+			})
+		}
+	}
+}
+
 // Three fifths of the weight publish ATXs and never vote, so that hare fails for longer than the window.
 func TestBallots_HaveABaseAfterHareHasFailedForLong(t *testing.T) {
-	story(t, shortEpoch, func(w *network) {
+	storyWithEachTiming(t, shortEpoch, func(w *network) {
 		w.launch(4, 4)
 		for range w.window()/w.epoch() + 6 {
 			w.pass(w.epoch() / 2)
@@ -139,7 +179,7 @@ func TestBallots_HaveABaseAfterHareHasFailedForLong(t *testing.T) {
 // The first ballot after the pause builds on one that is more than two windows old. The newcomer first finds only a
 // peer without a bootstrap server.
 func TestJoin_AfterAPauseOfSeveralWindows(t *testing.T) {
-	story(t, shortEpoch, func(w *network) {
+	storyWithEachTiming(t, shortEpoch, func(w *network) {
 		w.launch(1, 1, 8)
 		w.pass(w.epoch())
 		w.outage(3*w.window(), w.nodes...)
