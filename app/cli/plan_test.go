@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -78,4 +79,26 @@ func TestPlan_RefusesMistakes(t *testing.T) {
 func TestPlan_CoresAreThoseOfTheMachine(t *testing.T) {
 	r := planOf(t, "--gpus 0 --cores 32 --disks 1 --identities 1")
 	require.InEpsilon(t, float64(1<<40)/(24*0.04e6), float64(r.Initializing), 1e-6)
+}
+
+func TestPlan_ForACreatedNetwork(t *testing.T) {
+	network := func(flags ...string) string {
+		var out strings.Builder
+		dir := filepath.Join(t.TempDir(), "net")
+		args := append([]string{"network", "create", "--yes", "--name", "demo", "--out", dir}, flags...)
+		require.Zero(t, run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out}, args), &out)
+		return "--disk-size 20TB --network " + filepath.Join(dir, "config.json")
+	}
+	r := planOf(t, network())
+	require.True(t, r.Fits)
+	require.Len(t, r.Schedules, 1)
+	require.InDelta(t, 0.99, r.EarningShare, 0.005)
+	require.Less(t, r.YearlyReads, 550e12)
+
+	daily := network("--layers-per-epoch", "288")
+	require.InDelta(t, 0.44, planOf(t, daily).EarningShare, 0.005)
+	out, code := runPlan(t, daily+" --schedule 6h/12h,18h/12h,23h/12h")
+	require.NotZero(t, code)
+	require.NotContains(t, out, "Every gap fits")
+	require.Regexp(t, `An epoch lasts 24.0 h. Each disk reads [\d,]+ TB a year, more than the 550 TB`, out)
 }

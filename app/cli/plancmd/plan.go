@@ -23,17 +23,13 @@ import (
 )
 
 const planText = `Calculates how long a farm needs to initialize its disks, how many nonces and PoET schedules it
-needs, and the margin to the end of each cycle gap. It needs no node, and uses the arithmetic of a
-node's forecast. The exit code is 1 if a gap does not fit.
+needs, the margin to the end of each cycle gap, and how much each disk reads in a year. It needs no
+node, and uses the arithmetic of a node's forecast. It plans for mainnet, unless --network names
+the config.json of your network. The exit code is 1 if a gap does not fit.
 
 All defaults are assumptions, not measurements; the output marks them. They describe one server
 with 12 hard disks and 8 GPUs. The speed of a GPU is taken from an RTX 3080 with postcli; measure
 yours with "smeshery post bench", at 16 bytes a label.`
-
-const (
-	// maxPlannedProofs is what a storage worker can hold.
-	maxPlannedProofs = 8000
-)
 
 // quantity is a flag for a number within limits. It may have a unit of bytes, such as 18TB or 16TiB.
 type quantity struct {
@@ -80,7 +76,6 @@ type planFlags struct {
 	cores, k2powCores, hashRate, scanSpeed, gpus, gpuSpeed         *quantity
 	// all has those above, in the order of the output.
 	all       []*quantity
-	network   string
 	schedules []string
 }
 
@@ -93,18 +88,19 @@ func newPlanFlags(set *pflag.FlagSet) *planFlags {
 		return q
 	}
 	f.servers = add("servers", "", 1, 1, 10_000, "storage servers")
-	f.disks = add("disks", "", 12, 1, 256, "disks of a server")
+	f.disks = add("disks", "", outlook.AssumedDisks, 1, 256, "disks of a server")
 	f.diskSize = add("disk-size", "B", 18e12, 1, 1e16, "size of a disk")
 	f.diskSpeed = add("disk-speed", "B/s", forecast.AssumedReadRate, 1e3, 1e12, "mean sequential speed of a disk")
 	f.units = add("units", "", 16, 1, 1<<20, "units of an identity")
-	f.identities = add("identities", "", 0, 0, maxPlannedProofs, "identities on a disk; 0 fills it")
-	f.cores = add("cores", "", 32, 1, 4096, "cores of a server; its storage worker uses three quarters")
+	f.identities = add("identities", "", 0, 0, outlook.MaxPlannedProofs, "identities on a disk; 0 fills it")
+	f.cores = add("cores", "", outlook.AssumedCores, 1, 4096,
+		"cores of a server; its storage worker uses three quarters")
 	f.k2powCores = add("k2pow-cores", "", 0, 0, 1e6, "cores of all k2pow workers")
 	f.hashRate = add("hash-rate", "", forecast.AssumedHashRate, 1, 1e5, "RandomX hashes of a core in a second")
 	f.scanSpeed = add("scan-speed", "B/s", forecast.AssumedScanRate, 1e3, 1e12, "what a core scans for 16 nonces")
 	f.nonces = add("nonces", "", 0, 0, post.NumNonces, "nonces of a pass; 0 chooses them")
 	f.gpus = add("gpus", "", 8, 0, 1e5, "GPUs of the farm; with 0 the cores of the servers initialize")
-	f.gpuSpeed = add("gpu-speed", "B/s", 3.2e6, 1e3, 1e12, "labels that a GPU computes")
+	f.gpuSpeed = add("gpu-speed", "B/s", outlook.AssumedGPULabels, 1e3, 1e12, "labels that a GPU computes")
 	nodeconfig.NetworkFlag(set)
 	set.StringP("preset", "p", network.MainnetName, "`name` of the network, without --network")
 	set.StringSliceVar(&f.schedules, "schedule", nil,
@@ -140,9 +136,8 @@ func (f *planFlags) plan(set *pflag.FlagSet) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.network = n.Name
 	if !set.Changed("units") {
-		f.units.value = min(f.units.value, uint64(n.Post.MaxNumUnits))
+		f.units.value = max(min(f.units.value, uint64(n.Post.MaxNumUnits)), uint64(n.Post.MinNumUnits))
 	}
 	h, err := f.hardware(&n.Post)
 	if err != nil {
@@ -153,9 +148,9 @@ func (f *planFlags) plan(set *pflag.FlagSet) (*Report, error) {
 		return nil, err
 	}
 	if len(schedules) == 0 {
-		return f.report(set, h, outlook.Plans(&n, h)), nil
+		return f.report(set, &n, h, outlook.Plans(&n, h)), nil
 	}
-	return f.report(set, h, []outlook.Plan{outlook.PlanWith(&n, h, schedules)}), nil
+	return f.report(set, &n, h, []outlook.Plan{outlook.PlanWith(&n, h, schedules)}), nil
 }
 
 // hardware returns the farm that the flags describe, if its identities are valid and fit on its disks.
@@ -165,7 +160,7 @@ func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, erro
 		Units: uint32(f.units.value), Nonces: uint32(f.nonces.value), DiskRate: float64(f.diskSpeed.value),
 		LabelRate: float64(f.gpus.value * f.gpuSpeed.value),
 		CPU: forecast.CPU{
-			Cores:    max(1, int(f.cores.value)*3/4),
+			Cores:    outlook.ProvingCores(int(f.cores.value)),
 			HashRate: float64(f.hashRate.value), ScanRate: float64(f.scanSpeed.value),
 			RemoteHashRate: float64(f.k2powCores.value*f.hashRate.value) / float64(f.servers.value),
 		},
@@ -176,7 +171,7 @@ func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, erro
 	identitySize := uint64(forecast.New(*rules).Bytes(farm.Units))
 	capacity := f.diskSize.value / identitySize
 	if farm.Identities == 0 {
-		farm.Identities = int(min(capacity, maxPlannedProofs+1))
+		farm.Identities = int(min(capacity, outlook.MaxPlannedProofs+1))
 	}
 	switch {
 	case farm.Units < rules.MinNumUnits || farm.Units > rules.MaxNumUnits:
@@ -187,9 +182,9 @@ func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, erro
 	case capacity < uint64(max(farm.Identities, 1)):
 		return nil, fmt.Errorf("a disk of %s has free space for %d identities of %s; lower --units or --identities",
 			f.diskSize, capacity, humanize.IBytes(identitySize))
-	case farm.Identities*farm.Disks > maxPlannedProofs:
+	case farm.Identities*farm.Disks > outlook.MaxPlannedProofs:
 		return nil, fmt.Errorf("a server would have more than %d identities; raise --units, or set --identities",
-			maxPlannedProofs)
+			outlook.MaxPlannedProofs)
 	}
 	return farm, nil
 }

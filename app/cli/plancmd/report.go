@@ -8,16 +8,19 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 // Report is the output of smeshery disk plan.
 type Report struct {
 	Network    string  `json:"network"`
+	Epoch      seconds `json:"epoch_seconds"`
 	Inputs     []Input `json:"inputs"`
 	Identities int     `json:"identities"`
 	Bytes      float64 `json:"bytes"`
@@ -25,6 +28,11 @@ type Report struct {
 	LabelRate    float64 `json:"label_bytes_per_second"`
 	Initializing seconds `json:"initializing_seconds"`
 	Fits         bool    `json:"fits"`
+	// YearlyReads is the bytes that each disk reads with all its identities.
+	YearlyReads float64 `json:"disk_bytes_read_per_year"`
+	// EarningIdentities is how many identities of a disk fit the gaps, and EarningShare their share of its size.
+	EarningIdentities int     `json:"earning_identities_per_disk"`
+	EarningShare      float64 `json:"earning_share"`
 	// Schedules are those that get identities.
 	Schedules []plannedGap `json:"schedules"`
 	// Fewer has the worst gap of each plan with fewer schedules: one, two, and so on.
@@ -66,10 +74,14 @@ func (s seconds) exact() string {
 }
 
 // report describes the last of the plans.
-func (f *planFlags) report(set *pflag.FlagSet, h *outlook.Hardware, tried []outlook.Plan) *Report {
+func (f *planFlags) report(set *pflag.FlagSet, n *network.Params, h *outlook.Hardware, tried []outlook.Plan) *Report {
 	plan := &tried[len(tried)-1]
+	earning := h.Earning(n, plan.Schedules)
 	r := &Report{
-		Network: f.network, Identities: h.Servers * h.Disks * h.Identities, Bytes: plan.Bytes, LabelRate: h.LabelRate,
+		Network: n.Name, Epoch: secondsOf(n.LayerDuration * time.Duration(n.LayersPerEpoch)),
+		Identities: h.Servers * h.Disks * h.Identities, Bytes: plan.Bytes, LabelRate: h.LabelRate,
+		YearlyReads: plan.YearlyReads, EarningIdentities: earning.Identities,
+		EarningShare: earning.Bytes / float64(f.diskSize.value),
 		Initializing: secondsOf(plan.Initializing), Fits: plan.Fits(), Schedules: gapsOf(plan), Fewer: []plannedGap{},
 	}
 	for _, q := range f.all {
@@ -108,8 +120,11 @@ func (r *Report) print(w *terminal.Table) error {
 	}
 	fmt.Fprintf(w, "\n%s identities on %s with %s of data.\n", humanize.Comma(int64(r.Identities)), r.Network,
 		humanize.SIWithDigits(r.Bytes, 1, "B"))
-	fmt.Fprintf(w, "Initializing takes %s, with labels computed at %s.\n\n", r.Initializing,
+	fmt.Fprintf(w, "Initializing takes %s, with labels computed at %s.\n", r.Initializing,
 		humanize.SIWithDigits(r.LabelRate, 2, "B/s"))
+	fmt.Fprintf(w, "An epoch lasts %s. Each disk reads %s.\n", r.Epoch, outlook.Wear(r.YearlyReads))
+	fmt.Fprintf(w, "With these schedules, %.0f%% of each disk can earn: %s.\n\n", 100*r.EarningShare,
+		english.Plural(r.EarningIdentities, "identity", "identities"))
 	list := w.List("schedule", "phase shift", "cycle gap", terminal.Wide("identities of a disk"),
 		terminal.Wide("nonces"), "last proof after", "margin")
 	for _, g := range r.Schedules {
