@@ -1,15 +1,15 @@
-// Package textfiletest saves a text in the ways in which editors and shells do.
 package textfiletest
 
 import (
 	"encoding/binary"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 )
 
 // Encodings returns a text in each encoding that package textfile reads, by the name of the encoding.
@@ -44,6 +44,6 @@ func Each(t *testing.T, name, text string, test func(t *testing.T, path string))
 func Write(t testing.TB, name string, raw []byte) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
-	require.NoError(t, os.WriteFile(path, raw, 0o600))
+	require.NoError(t, atomicfile.Create(path, raw, 0o600))
 	return path
 }

@@ -1,0 +1,2 @@
+// Package textfiletest saves a text in the ways in which editors and shells do.
+package textfiletest
