@@ -23,6 +23,8 @@ type Config struct {
 	sources map[string]string
 	// hasFile is set if a file has any setting.
 	hasFile bool
+	// networkCopy is the file that was read instead of the URL of the network; may be empty.
+	networkCopy string
 	// listenInstead has the addresses of --listen, if the only other ones are those of the preset.
 	listenInstead []string
 	// unknown are variables that name no setting: they belong to another program, or have a typo. The settings of a

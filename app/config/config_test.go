@@ -197,11 +197,11 @@ func TestPoetURLs_LocalAndExternal(t *testing.T) {
 func TestResolve_NotesChangedNumbers(t *testing.T) {
 	c := resolve(t,
 		`{"main":{"layers-per-epoch":1.5,"tick-size":18446744073709551615,"txs-per-proposal":9223372036854775808,`+
-			`"layer-duration":-1e3}}`)
+			`"layer-duration":-1e6}}`)
 	require.EqualValues(t, 1, c.Main.LayersPerEpoch)
 	require.EqualValues(t, uint64(1<<63), c.Main.TickSize)
 	require.EqualValues(t, int64(-1<<63), c.Main.TxsPerProposal)
-	require.Equal(t, -time.Microsecond, c.Main.LayerDuration)
+	require.Equal(t, -time.Millisecond, c.Main.LayerDuration)
 	require.Len(t, c.Inexact(), 3)
 	require.Contains(t, problems(c), "main.txs-per-proposal")
 	c = resolve(t, `{"main":{"tick-size":"18446744073709551615"},"genesis":{"accounts":{"a":9007199254740993,`+
@@ -227,9 +227,7 @@ func TestResolve_CompletesValues(t *testing.T) {
 func TestResolve_KeysInEverySpelling(t *testing.T) {
 	for file, want := range map[string]uint64{
 		`{"main.layers-per-epoch":7}`:                                             7,
-		`{"main":{"layers-per-epoch":5},"Main.Layers-Per-Epoch":7}`:               7,
-		`{"main":{"layers-per-epoch":5},"MAIN":{"layers-per-epoch":7}}`:           7,
-		`{"main":{"layers-per-epoch":5,"Layers-Per-Epoch":7,"tick-size":null}}`:   7,
+		`{"MAIN":{"Layers-Per-Epoch":7,"tick-size":null}}`:                        7,
 		`{"main":{"tick-size":1},"main.layers-per-epoch":7,"main.nonsense.x":{}}`: 7,
 	} {
 		require.EqualValues(t, want, resolve(t, file).Main.LayersPerEpoch, file)

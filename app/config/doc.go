@@ -14,8 +14,8 @@
 // directory, and scheduled settings only for layers that have not passed yet.
 //
 // Invariants:
-//   - Resolve reads files and flags exactly as go-spacemesh does, with the same libraries, so the
-//     texts of errors are the same. Check refuses a number that is read as another one.
+//   - A file or a flag means what it means to go-spacemesh, or is refused. Resolve refuses what has two readings, and
+//     Check a number that is read as another one.
 //   - A resolved configuration is complete: services receive its values unchanged, and do not ask
 //     whether one was set. So the values of Export resolve to the same configuration.
 //   - The author of a network's file cannot reach a member's keys. The file of --network has only parameters of the

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net/http"
 	"os"
@@ -14,9 +13,14 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/configfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
-const downloadTimeout = 20 * time.Second
+const (
+	downloadTimeout = 20 * time.Second
+	maxFile         = configfile.MaxSize
+)
 
 var (
 	errPlainHTTP    = errors.New("expected https, because anyone on the way could change a file that comes over http")
@@ -58,13 +62,15 @@ func (c *Config) readFiles(dataDirIsFlag bool) (err error) {
 	return nil
 }
 
-func readBounded(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
+func readBounded(path string) ([]byte, error) { return textfile.Read(path, maxFile) }
+
+// networkError adds to an error in the network's file where that was read from.
+func (c *Config) networkError(err error) error {
+	if c.networkCopy != "" {
+		return fmt.Errorf("--network %w\nThe node reads its copy %s; correct it, or delete it for a new download",
+			err, c.networkCopy)
 	}
-	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, maxFile+1)) // parse refuses that size
+	return fmt.Errorf("--network %w", err)
 }
 
 // readURL returns the network's file at a URL. It prefers the copy that SaveDownload has left in the data
@@ -80,7 +86,8 @@ func (c *Config) readURL(dataDirIsFlag bool) ([]byte, error) {
 		dirs = []string{c.Main.DataFolder}
 	}
 	for _, dir := range dirs {
-		if raw, err := os.ReadFile(c.copyIn(dir)); !errors.Is(err, fs.ErrNotExist) {
+		if raw, err := readBounded(c.copyIn(dir)); !errors.Is(err, fs.ErrNotExist) {
+			c.networkCopy = c.copyIn(dir)
 			return raw, err
 		}
 	}
@@ -124,7 +131,7 @@ func (in *Input) download() ([]byte, error) {
 	if reply.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s returned status %d", request.URL.Redacted(), reply.StatusCode)
 	}
-	return io.ReadAll(io.LimitReader(reply.Body, maxFile+1)) // parse refuses that size
+	return textfile.ReadFrom(reply.Body, request.URL.Redacted(), maxFile)
 }
 
 func checkRequest(r *http.Request, before []*http.Request) error {

@@ -3,12 +3,15 @@ package config
 import (
 	"cmp"
 	"encoding"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/literal"
 )
 
 // shorts are the one-letter names of flags.
@@ -62,6 +65,27 @@ func (c *Config) flags() *pflag.FlagSet {
 	return set
 }
 
+// checkFlags refuses the arguments that the parsed flags have accepted, but misread.
+func (c *Config) checkFlags(parsed *pflag.FlagSet) error {
+	if parsed.Changed("network") && c.in.Network == "" { // an unset variable must not select mainnet
+		return errEmptyNetwork
+	}
+	var accounts []string
+	err := parsed.ParseAll(c.in.Args, func(flag *pflag.Flag, value string) error {
+		if flag.Name == "accounts" {
+			accounts = append(accounts, value)
+		}
+		return literal.CheckFlag(flag.Name, flag.Value.Type(), value)
+	})
+	if err != nil || len(accounts) == 0 {
+		return err
+	}
+	if err := new(Accounts).UnmarshalText([]byte(strings.Join(accounts, ","))); err != nil {
+		return fmt.Errorf("--accounts: %w", err)
+	}
+	return nil
+}
+
 // declare adds a flag that writes to a field. The type of the field chooses the kind of flag.
 func declare(set *pflag.FlagSet, name, short string, to any) {
 	switch to := to.(type) {
@@ -89,6 +113,8 @@ func declare(set *pflag.FlagSet, name, short string, to any) {
 		set.StringSliceVarP((*[]string)(to), name, short, *to, "")
 		f := set.Lookup(name)
 		f.Value = addresses{f.Value, (*multiaddresses)(to)}
+	case *time.Time:
+		set.VarP(textFlag{(*timestamp)(to)}, name, short, "")
 	case encoding.TextUnmarshaler:
 		set.VarP(textFlag{to}, name, short, "")
 	default:
@@ -107,6 +133,15 @@ func (a addresses) Set(text string) error {
 		return err
 	}
 	return a.to.check()
+}
+
+// timestamp is a time in any form of package literal.
+type timestamp time.Time
+
+func (t *timestamp) UnmarshalText(text []byte) error {
+	instant, err := literal.Time(string(text))
+	*t = timestamp(instant)
+	return err
 }
 
 // textFlag is the flag of an encoding.TextUnmarshaler.

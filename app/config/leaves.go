@@ -12,6 +12,7 @@ import (
 	"github.com/mitchellh/mapstructure"
 
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/configfile"
 )
 
 // decode decodes the values of a file into settings, as go-spacemesh does, and returns the
@@ -29,6 +30,15 @@ func decode(raw, to any) (paths []string, err error) {
 	return seen.Keys, err
 }
 
+// decodeList decodes the JSON of a flag.
+func decodeList(text []byte, to any) error {
+	raw, err := configfile.ParseJSON[[]any](text)
+	if err == nil {
+		_, err = decode(raw, to)
+	}
+	return err
+}
+
 // fromText are the hooks of go-spacemesh for strings.
 var fromText = mapstructure.ComposeDecodeHookFunc(mapstructure.TextUnmarshallerHookFunc(),
 	mapstructure.StringToTimeDurationHookFunc(), mapstructure.StringToSliceHookFunc(","))
@@ -39,11 +49,15 @@ func convert(from, to reflect.Type, value any) (any, error) {
 	if to == reflect.TypeFor[settings.Addresses]() {
 		to = reflect.TypeFor[multiaddresses]()
 	}
+	value, err := configfile.Convert(from, to, value)
+	if err != nil {
+		return nil, err
+	}
 	target := reflect.New(to)
 	if r, ok := target.Interface().(reader); ok {
 		return r, r.read(value)
 	}
-	if from.Kind() != reflect.String || to == reflect.TypeFor[string]() {
+	if _, isText := value.(string); !isText || to == reflect.TypeFor[string]() {
 		return value, nil
 	}
 	return mapstructure.DecodeHookExec(fromText, reflect.ValueOf(value), target.Elem())

@@ -40,12 +40,10 @@ type PoetSchedules []PoetSchedule
 
 // UnmarshalText parses the flag.
 func (p *PoetSchedules) UnmarshalText(text []byte) error {
-	var raw []any
-	if err := json.Unmarshal(text, &raw); err != nil {
+	if err := decodeList(text, p); err != nil {
 		return fmt.Errorf("parsing PoET schedules: %w", err)
 	}
-	_, err := decode(raw, p)
-	return err
+	return nil
 }
 
 // completeSchedules gives a schedule without a grace period the grace period of the default one, if it fits.

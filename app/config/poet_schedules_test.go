@@ -52,7 +52,7 @@ func TestSchedules_Mistakes(t *testing.T) {
 		"the name default is reserved":          with("late", "default"),
 		"two schedules have the name late":      with("}]}", "}]}, "+lateSchedule),
 		"late: phase-shift is 0s":               with(`"phase-shift": "288h",`, ""),
-		"late: phase-shift is 288ns":            with(`"288h"`, "288"),
+		"late: phase-shift is 288ns":            with("288h", "288ns"),
 		"less than an epoch, 336h0m0s":          with("288h", "336h"),
 		"late: cycle-gap is -1h0m0s":            with("24h", "-1h"),
 		"less than the cycle gap, 24h0m0s":      with("30m", "24h"),
@@ -66,4 +66,6 @@ func TestSchedules_Mistakes(t *testing.T) {
 	}
 	_, _, err := Resolve(Input{Optional: true, Args: with("cycle-gap", "gap")})
 	require.ErrorContains(t, err, "invalid keys: gap")
+	_, _, err = Resolve(Input{Optional: true, Args: with(`"288h"`, "288")})
+	require.ErrorContains(t, err, "288 is ambiguous without a unit")
 }

@@ -1,21 +1,19 @@
 package config
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"math/big"
 	"net/http"
-	"path/filepath"
+	"reflect"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/mitchellh/mapstructure"
 	"github.com/spf13/pflag"
-	"github.com/spf13/viper"
 
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -95,8 +93,8 @@ func read(in Input, rows []Setting, presets []string) (*Config, []string, error)
 	if err := flags.Parse(in.Args); err != nil {
 		return nil, nil, &Error{StageFlags, err}
 	}
-	if flags.Changed("network") && c.in.Network == "" { // an unset variable must not select mainnet
-		return nil, nil, &Error{StageFlags, errEmptyNetwork}
+	if err := c.checkFlags(flags); err != nil {
+		return nil, nil, &Error{StageFlags, err}
 	}
 	listen := slices.Clone(c.P2P.Listen)
 	if err := c.readFiles(flags.Changed("data-folder")); err != nil {
@@ -117,6 +115,7 @@ func read(in Input, rows []Setting, presets []string) (*Config, []string, error)
 		return nil, nil, &Error{StageLoad, err}
 	}
 	c.Genesis.Time = c.Genesis.Time.UTC()
+	c.trimLists()
 	for _, s := range rows {
 		if s.Flag != "" && flags.Changed(s.Flag) {
 			name, _, _ := s.Names()
@@ -147,19 +146,19 @@ func clearOwnLists(flags *pflag.FlagSet, rows []Setting) {
 func (c *Config) load(rows []Setting, presets []string, presetIsFlag bool) error {
 	shared, err := parseIfAny(c.in.NetworkFile, c.in.Network)
 	if err != nil {
-		return fmt.Errorf("--network %s: %w", c.in.Network, err)
+		return c.networkError(err)
 	}
 	own, err := parseIfAny(c.in.File, c.in.Path)
 	if err != nil {
 		return err
 	}
-	c.hasFile = len(shared.AllKeys())+len(own.AllKeys()) > 0
-	variables := c.environ(own)
-	name := own.GetString("preset")
+	c.hasFile = len(shared.values)+len(own.values) > 0
+	variables := c.variables()
+	name := cmp.Or(variables["preset"], own.preset())
 	if presetIsFlag {
 		name = c.Preset
 	}
-	ofNetwork := shared.GetString("preset")
+	ofNetwork := shared.preset()
 	c.named = cmp.Or(name, ofNetwork)
 	if ofNetwork != "" && c.named != ofNetwork {
 		return fmt.Errorf("the preset is %s, but the network of %s is based on %s; leave the preset out",
@@ -168,14 +167,13 @@ func (c *Config) load(rows []Setting, presets []string, presetIsFlag bool) error
 	if err := c.usePreset(rows, presets); err != nil {
 		return err
 	}
-	if err := c.applyFile(c.in.Network, c.in.NetworkFile, shared); err != nil {
-		return fmt.Errorf("--network %s: %w", c.in.Network, err)
+	if err := c.applyFile(shared); err != nil {
+		return c.networkError(err)
 	}
-	if err := c.applyFile(c.in.Path, c.in.File, own); err != nil {
+	if err := c.applyFile(own); err != nil {
 		return err
 	}
-	maps.Copy(c.sources, variables)
-	return nil
+	return c.applyVariables(variables)
 }
 
 // usePreset replaces all settings by the defaults of the preset that the user has named, if any.
@@ -188,54 +186,6 @@ func (c *Config) usePreset(rows []Setting, presets []string) (err error) {
 	}
 	c.Settings, err = defaults(rows, c.named, c.in.Place)
 	return err
-}
-
-// applyFile applies the parsed values of a file with that name and content.
-func (c *Config) applyFile(name string, raw []byte, values *viper.Viper) error {
-	if len(values.AllKeys()) == 0 {
-		return nil
-	}
-	paths, err := c.apply(values.AllSettings())
-	if err != nil {
-		return err
-	}
-	for _, path := range paths {
-		c.sources[path] = name
-	}
-	c.findInexact("", valuesAsWritten(raw, values), c.nested(func(leaf) bool { return true }))
-	return nil
-}
-
-// parseIfAny returns no values if there is no file.
-func parseIfAny(raw []byte, name string) (*viper.Viper, error) {
-	if raw == nil {
-		return viper.New(), nil
-	}
-	return parse(raw, filepath.Ext(name))
-}
-
-// maxFile is the most bytes of a configuration file.
-const maxFile = 4 << 20
-
-// parse parses a file: JSON, unless its extension is for YAML or TOML.
-func parse(raw []byte, extension string) (*viper.Viper, error) {
-	if len(raw) > maxFile {
-		return nil, fmt.Errorf("can't load config: more than %d bytes", maxFile)
-	}
-	v := viper.New()
-	v.SetConfigType("json")
-	if kind := strings.TrimPrefix(extension, "."); slices.Contains([]string{"yaml", "yml", "toml"}, kind) {
-		v.SetConfigType(kind)
-	}
-	if err := v.ReadConfig(withoutBOM(raw)); err != nil {
-		return nil, fmt.Errorf("can't load config: %w", err)
-	}
-	return v, nil
-}
-
-// withoutBOM omits the byte order mark that some editors add.
-func withoutBOM(raw []byte) *bytes.Reader {
-	return bytes.NewReader(bytes.TrimPrefix(raw, []byte("\ufeff")))
 }
 
 // apply applies the values of a file, and returns their paths.
@@ -262,9 +212,9 @@ func (c *Config) apply(values map[string]any) ([]string, error) {
 	return paths, nil
 }
 
-// environ overrides the file with environment variables, and returns their names by the paths of their settings.
-func (c *Config) environ(v *viper.Viper) map[string]string {
-	names := make(map[string]string)
+// variables returns the values of the environment variables, by the paths of their settings.
+func (c *Config) variables() map[string]string {
+	values := make(map[string]string)
 	for _, entry := range c.in.Environ {
 		name, value, _ := strings.Cut(entry, "=")
 		if !strings.HasPrefix(name, "SMESHERY_") {
@@ -272,60 +222,42 @@ func (c *Config) environ(v *viper.Viper) map[string]string {
 		}
 		switch i := slices.IndexFunc(table(), func(s Setting) bool { return s.Variable() == name }); {
 		case name == "SMESHERY_STRICT_FROM":
-			v.Set(strictFromPath, value) // apply refuses it
+			values[strictFromPath] = value // apply refuses it
 		case i < 0:
 			c.unknown = append(c.unknown, "$"+name)
 		case value != "":
-			v.Set(table()[i].Path, value)
-			names[table()[i].Path] = "$" + name
+			values[table()[i].Path] = value
 		}
 	}
-	return names
+	return values
 }
 
-// valuesAsWritten returns the values of a file, with JSON's numbers as they are written.
-func valuesAsWritten(raw []byte, v *viper.Viper) map[string]any {
-	d := json.NewDecoder(withoutBOM(raw))
-	d.UseNumber()
-	var values map[string]any
-	if d.Decode(&values) == nil {
-		v = viper.New()
-		_ = v.MergeConfigMap(values) // it always succeeds
+func (c *Config) applyVariables(variables map[string]string) error {
+	for _, path := range slices.Sorted(maps.Keys(variables)) {
+		name := "$" + Setting{Path: path}.Variable()
+		if strings.HasSuffix(variables[path], "\r") {
+			return fmt.Errorf("%s ends in a carriage return; save the file that sets it with Unix line ends", name)
+		}
+		var value any = variables[path]
+		if id, err := strconv.ParseUint(variables[path], 10, 32); path == providerPath && err == nil {
+			value = id // go-spacemesh refuses a text
+		}
+		if _, err := c.apply(nest(map[string]any{path: value})); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		c.sources[path] = name
 	}
-	return v.AllSettings()
+	return nil
 }
 
-// findInexact records each number that was read as another one. go-spacemesh reads
-// numbers of files as floats, which have 53 bits for an integer, and truncates them to the
-// type of the setting.
-func (c *Config) findInexact(path string, written, stored any) {
-	switch written := written.(type) {
-	case map[string]any:
-		stored, _ := stored.(map[string]any)
-		for name, v := range stored {
-			c.findInexact(strings.TrimPrefix(path+"."+name, "."), written[strings.ToLower(name)], v)
+// trimLists removes the blanks that people write after the commas of a list.
+func (c *Config) trimLists() {
+	for _, l := range c.leaves() {
+		if l.value.Kind() != reflect.Slice || l.value.Type().Elem().Kind() != reflect.String {
+			continue
 		}
-	case []any:
-		stored, _ := stored.([]any)
-		for i := range min(len(written), len(stored)) {
-			c.findInexact(fmt.Sprintf("%s[%d]", path, i), written[i], stored[i])
-		}
-	case string, bool, nil:
-	default:
-		before := number(written)
-		after := number(stored)
-		areNumbers := before != nil && after != nil
-		if areNumbers && before.Cmp(after) != 0 {
-			text := fmt.Sprintf("%v is read as %v; write it as a string to have it exact", written, stored)
-			c.inexact = append(c.inexact, Problem{path, text})
+		for _, item := range l.value.Seq2() {
+			item.SetString(strings.TrimLeftFunc(item.String(), unicode.IsSpace))
 		}
 	}
-}
-
-func number(v any) *big.Float {
-	n, _, err := big.ParseFloat(fmt.Sprint(v), 10, 2048, big.ToNearestEven)
-	if err != nil {
-		return nil
-	}
-	return n
 }

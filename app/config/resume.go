@@ -64,7 +64,7 @@ func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
 
 // readSaved reads a file of SaveNetwork, without any defaults.
 func readSaved(file []byte) (*Config, error) {
-	v, err := parse(file, "")
+	v, err := parseIfAny(file, "")
 	if err != nil {
 		return nil, err
 	}

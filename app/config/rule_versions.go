@@ -1,15 +1,13 @@
 package config
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"math"
 	"slices"
 
-	"github.com/mitchellh/mapstructure"
-
+	"github.com/smeshery/smeshery/internal/platform/configfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -27,8 +25,8 @@ type RuleVersions map[uint32]network.RuleVersion
 
 // UnmarshalText parses the flag.
 func (v *RuleVersions) UnmarshalText(text []byte) error {
-	var raw map[string]any
-	if err := json.Unmarshal(text, &raw); err != nil {
+	raw, err := configfile.ParseJSON[map[string]any](text)
+	if err != nil {
 		return fmt.Errorf(`expected versions by epoch, such as {"5": 1}: %w`, err)
 	}
 	return v.read(raw)
@@ -38,8 +36,8 @@ func (v *RuleVersions) read(raw any) error {
 	if text, isText := raw.(string); isText {
 		return v.UnmarshalText([]byte(text))
 	}
-	var all map[uint32]int
-	if err := mapstructure.WeakDecode(raw, &all); err != nil {
+	all, err := byEpoch(raw)
+	if err != nil {
 		return err
 	}
 	*v = make(RuleVersions, len(all))

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
@@ -16,6 +17,8 @@ import (
 	"github.com/mitchellh/mapstructure"
 
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/configfile"
+	"github.com/smeshery/smeshery/internal/platform/literal"
 )
 
 // Layer is the number of a layer. In files of go-spacemesh it is a string.
@@ -51,12 +54,10 @@ type Poets []PoetServer
 
 // UnmarshalText parses the flag.
 func (p *Poets) UnmarshalText(text []byte) error {
-	var raw []any
-	if err := json.Unmarshal(text, &raw); err != nil {
+	if err := decodeList(text, p); err != nil {
 		return fmt.Errorf("parsing PoET servers: %w", err)
 	}
-	_, err := decode(raw, p)
-	return err
+	return nil
 }
 
 // Base64 is bytes that files encode as base64.
@@ -93,11 +94,16 @@ func (a *Accounts) UnmarshalText(text []byte) error {
 	if out == nil {
 		out = make(Accounts)
 	}
+	seen := make(map[string]bool)
 	for pair := range strings.SplitSeq(string(text), ",") {
-		address, amount, ok := strings.Cut(pair, "=")
+		address, amount, ok := strings.Cut(strings.TrimSpace(pair), "=")
 		if !ok {
 			return fmt.Errorf("%s must be formatted as key=value", pair)
 		}
+		if seen[strings.ToLower(address)] {
+			return fmt.Errorf("%s %w; give each address once, with the sum", address, configfile.ErrRepeated)
+		}
+		seen[strings.ToLower(address)] = true
 		n, err := strconv.ParseUint(amount, 10, 64)
 		if err != nil {
 			return err
@@ -127,6 +133,10 @@ var errRatio = errors.New("malformed string representing big.Rat was provided")
 // UnmarshalText parses numbers such as 1/3 and 0.25. The length is limited because parsing
 // large exponents is slow.
 func (r *Ratio) UnmarshalText(text []byte) (err error) {
+	numerator, denominator, isFraction := strings.Cut(string(text), "/")
+	if err := cmp.Or(literal.CheckOctal(numerator), literal.CheckOctal(denominator)); isFraction && err != nil {
+		return err
+	}
 	var ok bool
 	if len(text) <= 64 {
 		r.Rat, ok = new(big.Rat).SetString(string(text))
@@ -138,14 +148,14 @@ func (r *Ratio) UnmarshalText(text []byte) (err error) {
 }
 
 func (r *Ratio) read(raw any) error {
-	f, ok := raw.(float64)
-	isFinite := ok && !math.IsNaN(f) && !math.IsInf(f, 0)
-	if isFinite {
+	if f, ok := raw.(float64); ok {
 		r.Rat = new(big.Rat).SetFloat64(f)
 		return nil
 	}
 	return r.UnmarshalText(fmt.Append(nil, raw))
 }
+
+const providerPath = "smeshing.smeshing-opts.smeshing-opts-provider"
 
 // Provider is the number of the device for initialization; nil if none is selected.
 type Provider struct{ id *uint32 }
@@ -172,9 +182,10 @@ func (p *Provider) UnmarshalText(text []byte) error {
 }
 
 func (p *Provider) read(raw any) error {
-	n, ok := raw.(float64)
+	var n float64
+	err := mapstructure.Decode(raw, &n) // YAML and TOML have integers
 	isNoID := n != math.Trunc(n) || n < 0 || n > math.MaxUint32
-	if !ok || isNoID {
+	if err != nil || isNoID {
 		return fmt.Errorf("invalid provider ID value: %v", raw)
 	}
 	p.id = new(uint32(n))
@@ -192,9 +203,20 @@ func (*Deprecated) read(any) error { return errors.New("use of deprecated config
 // Versions are the versions of ATXs, by the epoch from which on each is published.
 type Versions map[uint32]uint8
 
+// byEpoch decodes numbers by epoch.
+func byEpoch(raw any) (all map[uint32]int, _ error) {
+	if _, err := decode(raw, &all); err != nil {
+		return nil, err
+	}
+	if written, ok := raw.(map[string]any); ok && len(written) != len(all) {
+		return nil, fmt.Errorf("an epoch %w in another spelling", configfile.ErrRepeated)
+	}
+	return all, nil
+}
+
 func (v *Versions) read(raw any) error {
-	var all map[uint32]int
-	if err := mapstructure.WeakDecode(raw, &all); err != nil {
+	all, err := byEpoch(raw)
+	if err != nil {
 		return err
 	}
 	*v = make(Versions, len(all))
@@ -220,7 +242,7 @@ func (a *multiaddresses) read(raw any) error {
 	if text, ok := raw.(string); ok {
 		raw = strings.Split(text, ",")
 	}
-	if err := mapstructure.WeakDecode(raw, (*[]string)(a)); err != nil {
+	if _, err := decode(raw, (*[]string)(a)); err != nil {
 		return err
 	}
 	return a.check()

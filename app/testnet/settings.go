@@ -5,12 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/launch"
+	"github.com/smeshery/smeshery/internal/platform/configfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -20,16 +21,16 @@ type section = map[string]any
 
 // readSections reads a configuration file, without its preset.
 func readSections(path string) (map[string]section, error) {
-	raw, err := os.ReadFile(path)
+	text, err := textfile.Read(path, configfile.MaxSize)
 	if err != nil {
 		return nil, err
 	}
-	var file section
-	if err := decodeExactly(raw, &file); err != nil {
+	file, err := configfile.Parse(path, text)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	out := make(map[string]section)
-	for name, value := range file {
+	for name, value := range file.Values() {
 		if s, ok := value.(section); ok {
 			out[name] = s
 		}

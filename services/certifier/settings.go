@@ -1,22 +1,21 @@
 package certifier
 
 import (
-	"bytes"
 	"crypto/ed25519"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"path/filepath"
+	"os"
 	"runtime"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/mitchellh/mapstructure"
-	"github.com/spf13/viper"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/configfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -59,40 +58,41 @@ type Settings struct {
 	} `mapstructure:"limits"`
 }
 
-// environment is the prefix of variables that replace settings.
-const environment = "CERTIFIER"
-
 // Parse reads a configuration file, whose name tells its format, and the environment. Unknown
 // settings are errors.
-func Parse(name string, raw []byte) (*Settings, error) {
-	v := viper.New()
-	v.SetConfigType(strings.TrimPrefix(filepath.Ext(name), "."))
-	v.SetEnvPrefix(environment)
-	for _, key := range []string{
-		"listen", "signing_key", "signing_key_file", "randomx_mode", "certificate_expiration", "metrics",
-	} {
-		if err := v.BindEnv(key); err != nil {
-			return nil, err
-		}
-	}
-	v.SetDefault("randomx_mode", "Light")
-	v.SetDefault("limits.max_concurrent_requests", runtime.GOMAXPROCS(0))
-	v.SetDefault("limits.max_body_size", 1024)
-	if err := v.ReadConfig(bytes.NewReader(raw)); err != nil {
-		return nil, fmt.Errorf("read %s: %w", name, err)
-	}
-	s := new(Settings)
-	decoder, err := mapstructure.NewDecoder(&mapstructure.DecoderConfig{Result: s, ErrorUnused: true})
-	if err != nil {
-		return nil, err
-	}
-	if err = decoder.Decode(v.AllSettings()); err == nil {
-		err = s.check()
-	}
-	if err != nil {
+func Parse(name string, text []byte) (*Settings, error) {
+	s := &Settings{RandomX: "Light"}
+	s.Limits.Concurrent = runtime.GOMAXPROCS(0)
+	s.Limits.Body = 1024
+	if err := s.read(name, text); err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
 	return s, nil
+}
+
+func (s *Settings) read(name string, text []byte) error {
+	file, err := configfile.Parse(name, text)
+	if err != nil {
+		return err
+	}
+	values := file.Values()
+	for _, key := range []string{
+		"listen", "signing_key", "signing_key_file", "randomx_mode", "certificate_expiration", "metrics",
+	} {
+		if value := os.Getenv("CERTIFIER_" + strings.ToUpper(key)); value != "" {
+			values[key] = value
+		}
+	}
+	decoder, err := mapstructure.NewDecoder(&mapstructure.DecoderConfig{
+		Result: s, ErrorUnused: true, DecodeHook: mapstructure.DecodeHookFuncType(configfile.Convert),
+	})
+	if err != nil {
+		return err
+	}
+	if err := decoder.Decode(values); err != nil {
+		return file.WithLines(err)
+	}
+	return s.check()
 }
 
 func (s *Settings) check() error {

@@ -19,8 +19,10 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/configfile"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -41,7 +43,7 @@ func Certifier(ui *terminal.UI) *cobra.Command {
 		if at := os.Getenv("CERTIFIER_CONFIG_PATH"); at != "" && !c.Flags().Changed("config") {
 			*path = at
 		}
-		raw, err := os.ReadFile(*path)
+		raw, err := textfile.Read(*path, configfile.MaxSize)
 		if err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/history/rowfile"
+	"github.com/smeshery/smeshery/internal/platform/configfile"
 	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/eligibility"
@@ -67,6 +68,9 @@ func ReadManifest(path string) (*Manifest, error) {
 	raw, err := textfile.Read(path, textfile.Large)
 	if err != nil {
 		return nil, &history.Error{Path: path, Err: rowfile.WithoutPath(err)}
+	}
+	if _, err := configfile.Parse("", raw); errors.Is(err, configfile.ErrRepeated) {
+		return nil, &history.Error{Path: path, Err: err}
 	}
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.DisallowUnknownFields()
