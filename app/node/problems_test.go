@@ -77,7 +77,7 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	require.Len(t, exported(100), 1)
 	require.Equal(t, contract.ProblemReport{
 		Replica: "state-1", Findings: []contract.ProblemFinding{{
-			Problem: "MessagesStuck", Subject: "A message has waited {duration} in the outbox of state",
+			Problem: "MessagesStuck", Subject: "A message has waited {duration} in the state outbox",
 			Value: 100, Error: "publishing the outbox failed: no stream",
 		}},
 	}, <-reports)

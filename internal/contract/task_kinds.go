@@ -22,6 +22,28 @@ var taskKindNames = map[TaskKind]string{
 	PostChecksum: "PostChecksum",
 }
 
+// taskTitles has what users read for each kind. A title can be the subject of a sentence, as in "Proving failed".
+var taskTitles = map[TaskKind]string{
+	PostInit:     "Initialization",
+	PostProve:    "Proving",
+	K2Pow:        "Proof of work",
+	PostDelete:   "Data deletion",
+	PostCheck:    "Data check",
+	PostRepair:   "Data repair",
+	PostRehearse: "Read benchmark",
+	PostHide:     "Hiding an unused copy",
+	PostChecksum: "Copy verification",
+}
+
+// TaskTitle returns the title of the kind with a name such as PostProve. It returns any other name unchanged.
+func TaskTitle(name string) string {
+	var kind TaskKind
+	if err := kind.Scan(name); err != nil {
+		return name
+	}
+	return taskTitles[kind]
+}
+
 // TaskKinds returns all kinds.
 func TaskKinds() []TaskKind { return slices.Sorted(maps.Keys(taskKindNames)) }
 

@@ -17,7 +17,7 @@ import (
 func TestConsole_CookieAloneAllowsNoAction(t *testing.T) {
 	t.Parallel()
 	const action = "POST /actions/log-level module=hare&level=debug"
-	const refused = "a cookie alone allows no action"
+	const refused = "a cookie alone does not authorize actions"
 	v := replica(t, nil)
 	v.signIn(operatorToken)
 	keyOfAnotherSession := v.key

@@ -104,7 +104,7 @@ func (v *visitor) expect(code int, text, line string, headers ...string) http.He
 	return resp.Header
 }
 
-const unaudited = "nothing was done, because activation did not write the audit"
+const unaudited = "nothing was done, because activation could not write the audit log"
 
 func TestConsole_Sessions(t *testing.T) {
 	t.Parallel()
@@ -127,12 +127,12 @@ func TestConsole_Sessions(t *testing.T) {
 		"start", "stop", "coinbase", "add-identities", "initialize", "check-data", "schedule", "log-level",
 		"test-webhook",
 	} {
-		v.expect(403, "actions need the operator", "POST /actions/"+action)
+		v.expect(403, "actions require the operator", "POST /actions/"+action)
 	}
 	require.Contains(t, v.expect(303, "", "POST /login token="+operatorToken).Get("Set-Cookie"),
 		"HttpOnly; SameSite=Lax")
 	v.expect(503, unaudited, "POST /actions/log-level module=hare&level=debug")
-	v.expect(200, "logs at <code>info</code>.", "GET /actions/log-level")
+	v.expect(200, "log level is <code>info</code>.", "GET /actions/log-level")
 	v.expect(403, "another site", "POST /actions/stop", "Sec-Fetch-Site", "same-site")
 	v.expect(403, "another site", "POST /actions/stop", "Origin", "http://127.0.0.1:1")
 	v.expect(200, `name="coinbase" value=""`, "GET /actions/coinbase?coinbase=thief")
@@ -177,21 +177,21 @@ func TestConsole_Forwarded(t *testing.T) {
 	v := visit(t, nil, settings.Console{Auth: "forwarded"})
 	v.expect(200, "Overview", "GET /", "Host", "127.0.0.1:10088")
 	v.expect(403, "as localhost", "GET /", "Host", "rebound.example")
-	v.expect(403, "actions need the operator", "POST /actions/stop")
+	v.expect(403, "actions require the operator", "POST /actions/stop")
 
 	cfg := gatewaytest.Config()
 	cfg.Standalone = true
 	cfg.Console = settings.Console{Auth: "forwarded", Listener: ":80"}
 	require.NoError(t, cfg.Pages().Validate())
 	cfg.Console.Auth = "local"
-	require.ErrorContains(t, cfg.Pages().Validate(), "everyone who reaches :80")
+	require.ErrorContains(t, cfg.Pages().Validate(), "anyone who can reach :80")
 }
 
 func TestConsole_RefusesToBeOpen(t *testing.T) {
 	for expected, c := range map[string]settings.Console{
-		"everyone who reaches :81":        {Listener: ":81", Auth: "forwarded"},
-		"everyone who reaches :80":        {Listener: ":80", Auth: "local"},
-		"everyone who reaches 0.0.0.0:80": {Listener: "0.0.0.0:80", Auth: "local"},
+		"anyone who can reach :81":        {Listener: ":81", Auth: "forwarded"},
+		"anyone who can reach :80":        {Listener: ":80", Auth: "local"},
+		"anyone who can reach 0.0.0.0:80": {Listener: "0.0.0.0:80", Auth: "local"},
 		`not "none"`:                      {Listener: ":80", Auth: "none"},
 		"needs console-user-header":       {Listener: ":80", Auth: "proxy", UserHeader: "User"},
 		"expected a network": {
@@ -228,7 +228,7 @@ func TestConsole_BadInput(t *testing.T) {
 		"POST /actions/stop identity=%zz":                   "invalid URL escape",
 		"POST /actions/stop " + strings.Repeat("a", 65<<10): "too large",
 
-		"POST /actions/coinbase coinbase=" + address.Text(v.Seed.Network().HRP, wire.Address{}): "the empty address",
+		"POST /actions/coinbase coinbase=" + address.Text(v.Seed.Network().HRP, wire.Address{}): "the zero address",
 	} {
 		v.expect(400, text, line)
 	}
@@ -363,14 +363,14 @@ func TestConsole_DatabaseUnavailable(t *testing.T) {
 	require.Equal(t, codes.Unavailable, status.Code(err))
 	v.expect(200, "permission denied for schema", "GET /")
 	v.expect(200, "known.key", "GET /identities")
-	v.expect(200, "The history is unavailable", "GET /identities/known")
+	v.expect(200, "The history is currently unavailable", "GET /identities/known")
 	v.expect(503, "could not be read.</strong> Their values are from <time", "GET /layers")
 }
 
 func TestConsole_FutureIsNotPast(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "forwarded"})
-	v.expect(200, `<span class="badge idle">not begun</span></td><td class="number">–</td><td class="number">0 SMH`,
+	v.expect(200, `<span class="badge idle">not started</span></td><td class="number">–</td><td class="number">0 SMH`,
 		"GET /")
 
 	token := filepath.Join(t.TempDir(), "token")
@@ -379,7 +379,7 @@ func TestConsole_FutureIsNotPast(t *testing.T) {
 		cfg.Console = settings.Console{Auth: "forwarded", Listener: "127.0.0.1:0", OperatorTokenFile: token}
 		cfg.Network.Genesis.Time = v.Seed.Now().Add(time.Hour)
 	})
-	v.expect(200, "The network has not begun", "GET /")
+	v.expect(200, "The network has not started", "GET /")
 	v.expect(200, "The first layer begins", "GET /layers")
-	v.expect(404, "Layer 0 has not begun", "GET /layers/0")
+	v.expect(404, "Layer 0 has not started", "GET /layers/0")
 }

@@ -69,7 +69,8 @@ func TestFinality_AllAPIsReportTheSameLayers(t *testing.T) {
 		require.NoError(c, err)
 		require.EqualValues(c, 12, now.FinalLayer)
 		require.EqualValues(c, 14, now.SilentWeight.GetSinceLayer())
-		require.Contains(c, fmt.Sprint(now.Problems, now.Notices), "50% of the weight that recently voted is silent")
+		require.Contains(c, fmt.Sprint(now.Problems, now.Notices), "50% of the weight that recently voted has been "+
+			"silent")
 	}, timeout, 100*time.Millisecond)
 }
 

@@ -58,7 +58,7 @@ func TestProblems_OfProcessesAreInTheStatus(t *testing.T) {
 		require.NoError(c, err)
 		at := slices.IndexFunc(s.Problems, func(p *pb.Problem) bool { return p.Alert == "DiskFull" })
 		require.NotEqual(c, -1, at)
-		require.Equal(c, "1.0 MiB are free on the disk with the post directory", s.Problems[at].Summary)
-		require.Equal(c, "the process rack7 reports this", s.Problems[at].Detail)
+		require.Equal(c, "The disk with the post directory has only 1.0 MiB free", s.Problems[at].Summary)
+		require.Equal(c, "process rack7 reports this", s.Problems[at].Detail)
 	}, time.Minute, 50*time.Millisecond)
 }

@@ -101,7 +101,7 @@ func TestStatus_AnExhaustedPoolIsNoOutage(t *testing.T) {
 		t.Cleanup(conn.Release)
 	}
 	reply := g.awaitProblem(t, "StatusIncomplete")
-	require.Contains(t, reply.UnknownPart(pb.PartLayers).GetReason(), "all 16 connections")
+	require.Contains(t, reply.UnknownPart(pb.PartLayers).GetReason(), "all 16 of the gateway")
 	require.Nil(t, problemNamed(reply, "DatabaseDown"))
 }
 

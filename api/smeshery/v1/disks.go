@@ -24,7 +24,7 @@ func (d *Disk) DrivesText() string {
 // DrainedText describes a disk whose drain is complete. It must not make anyone pull the successor of that disk.
 func (d *Disk) DrainedText() string {
 	if d.Replaced {
-		return "replaced: nothing is left to do"
+		return "replaced: nothing left to do"
 	}
-	return "drained: it can be removed"
+	return "drained: safe to remove"
 }

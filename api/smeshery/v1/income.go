@@ -63,7 +63,7 @@ func (r *PoetRound) Text() string {
 			r.Ticks, r.Epoch, 100-100*float64(r.Ticks)/float64(r.BestTicks))
 	}
 	if r.GetNetworkTicks() > 0 {
-		text += fmt.Sprintf("; the network's mean is %d", r.NetworkTicks)
+		text += fmt.Sprintf("; the network average is %d", r.NetworkTicks)
 	}
 	return text
 }

@@ -4,6 +4,6 @@ import "fmt"
 
 // Text describes the silence as a clause.
 func (s *SilentWeight) Text() string {
-	return fmt.Sprintf("%.0f%% of the weight that recently voted is silent since layer %d",
+	return fmt.Sprintf("%.0f%% of the weight that recently voted has been silent since layer %d",
 		100*s.GetShare(), s.GetSinceLayer())
 }

@@ -11,7 +11,7 @@ import (
 func (s *Sync) Text(now time.Time) string {
 	objects, counted := map[string]string{"atxs": "ATXs", "layers": "layers"}[s.GetStep()]
 	if !counted {
-		return "listening to gossip before it participates"
+		return "listening to gossip before participating"
 	}
 	p := s.GetProgress()
 	text := fmt.Sprintf("syncing %s: %s", objects, humanize.Comma(int64(p.GetDone())))

@@ -10,41 +10,41 @@ import (
 func adviseOnDatabase(s Setup, _ Place) string {
 	switch {
 	case s.PrivateDatabase:
-		return "The node runs its own Postgres, and starts it again by itself. If that fails, correct what the " +
-			"error names; " + s.log("Postgres") + " has more."
+		return "The node runs its own Postgres and restarts it automatically. If that fails, fix the reported error; " +
+			s.log("Postgres") + " has the details."
 	case s.Manager == Kubernetes:
-		return "Look at the pods of Postgres with `kubectl get pods`, or ask the operator of your external server. " +
-			"The node reconnects by itself."
+		return "Check the Postgres pods with `kubectl get pods`, or contact the administrator of your external " +
+			"server. The node reconnects automatically."
 	default:
-		return "Start the Postgres server that `--database` names, if it is stopped. If it runs, correct what the " +
-			"error names; a refusal points to `listen_addresses` or a firewall. The node reconnects by itself."
+		return "Start the Postgres server given in `--database` if it is stopped. If it is running, fix the reported " +
+			"error; a refused connection points to `listen_addresses` or a firewall. The node reconnects automatically."
 	}
 }
 
 func adviseOnNATS(s Setup, _ Place) string {
 	switch {
 	case s.OneProcess:
-		return "The node has a built-in NATS server, so " + s.log("NATS") + " has the reason."
+		return "The node has an embedded NATS server, so " + s.log("NATS") + " has the reason."
 	case s.Manager == Kubernetes:
-		return "Look at the pods of NATS with `kubectl get pods`, or ask the operator of your external servers. " +
-			"The node reconnects by itself."
+		return "Check the NATS pods with `kubectl get pods`, or contact the administrator of your external servers. " +
+			"The node reconnects automatically."
 	default:
-		return "Start a NATS server that `--nats` names, if none runs. Otherwise correct what the error " +
-			"names. The node reconnects by itself."
+		return "If none of the NATS servers in `--nats` is running, start one. Otherwise fix the reported error. The " +
+			"node reconnects automatically."
 	}
 }
 
 func adviseOnMissingService(s Setup, at Place) string {
 	switch {
 	case s.Manager == Kubernetes:
-		return fmt.Sprintf("Find the pod of %s with `kubectl get pods`. If it does not run, `kubectl describe pod` "+
-			"says why. Otherwise `kubectl logs` has the reason.", at.Service)
+		return fmt.Sprintf("Find the %s pod with `kubectl get pods`. If it is not running, `kubectl describe pod` "+
+			"says why. Otherwise check `kubectl logs`.", at.Service)
 	case s.OneProcess:
 		return fmt.Sprintf("If you start the node with `--target`, add %s to that list. Otherwise %s has the reason.",
 			at.Service, s.log(at.Service))
 	default:
-		return fmt.Sprintf("If no process has %s in its `--target`, start one. Otherwise check whether that "+
-			"process is frozen, and read its log.", at.Service)
+		return fmt.Sprintf("If no process has %s in its `--target`, start one. Otherwise check whether that process "+
+			"is frozen and read its log.", at.Service)
 	}
 }
 
@@ -55,8 +55,8 @@ func adviseOnStoppedPoet(s Setup, at Place) string {
 	if s.Manager == Kubernetes {
 		return adviseOnMissingService(s, at)
 	}
-	return "Start the node with its `--poet-listener` again. If it has that flag, " + s.log(at.Service) +
-		" has the reason. If you have removed the PoET on purpose, this problem ends after an epoch, or after a day."
+	return "Restart the node with `--poet-listener`. If that flag is already set, " + s.log(at.Service) +
+		" has the reason. If you removed the PoET on purpose, this problem clears after an epoch or a day."
 }
 
 func adviseOnUnableProcess(s Setup, at Place) string {
@@ -64,16 +64,17 @@ func adviseOnUnableProcess(s Setup, at Place) string {
 	if cause != "hung" {
 		return ""
 	}
-	return "Some work does not end, so " + s.restart(service) + ". `/healthz` of the process names that work."
+	return "An operation is hung, so " + s.restart(service) + ". The `/healthz` endpoint of the process names the " +
+		"operation."
 }
 
 func adviseOnFullDisk(s Setup, _ Place) string {
 	switch {
 	case s.Manager == Kubernetes:
-		return "Enlarge the PersistentVolumeClaim of that pod now. Nothing needs a restart afterwards."
+		return "Expand that pod's PersistentVolumeClaim now. No restart is needed."
 	case s.OneProcess:
-		return "Free space on that disk now, or enlarge it. Delete nothing in the node's own directories. Nothing " +
-			"needs a restart afterwards."
+		return "Free up space on that disk now, or enlarge it. Do not delete anything in the node's own directories. " +
+			"No restart is needed."
 	default:
 		return ""
 	}
@@ -89,22 +90,22 @@ func adviseOnMissingWorker(s Setup, _ Place) string {
 
 func adviseOnClock(s Setup, _ Place) string {
 	if s.Manager == Kubernetes || s.Manager == Container {
-		return "A container has the clock of its machine, so synchronise the clocks of the machines with NTP. The " +
-			"node then continues by itself. If it has only one peer, check the clock of that peer too."
+		return "Containers use the host's clock, so synchronize the hosts' clocks with NTP. The node then recovers " +
+			"automatically. If it has only one peer, check that peer's clock too."
 	}
 	return ""
 }
 
 func adviseOnMissingKey(s Setup, _ Place) string {
 	if s.Manager == Kubernetes {
-		return "Restore the keys from a backup (`docs/operations/backups.md`). To give an identity up, retire " +
-			"it before its key is removed."
+		return "Restore the keys from a backup (`docs/operations/backups.md`). To give up an identity, retire it " +
+			"before you remove its key."
 	}
-	return "Put the key files back into the directory `identities` of the data directory, and " +
-		s.restart("activation") + ". To give an identity up, export it before its key is removed."
+	return "Put the key files back into `identities` in the data directory, and " +
+		s.restart("activation") + ". To give up an identity, export it before you remove its key."
 }
 
 func adviseOnFailingWork(s Setup, at Place) string {
 	service, _, _ := strings.Cut(at.Subject, ": ")
-	return failingResolution + " For more, see " + s.log(service) + "."
+	return failingResolution + " For details, see " + s.log(service) + "."
 }

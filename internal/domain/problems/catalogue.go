@@ -5,8 +5,8 @@ func Catalogue() []Group {
 	return []Group{
 		{"Services and leases", servicesProblems},
 		{"Layers", layersProblems},
-		{"Pauses and forks of the network", networkProblems},
-		{"Duties of consensus", dutiesProblems},
+		{"Network pauses and forks", networkProblems},
+		{"Consensus duties", dutiesProblems},
 		{"Identities", identitiesProblems},
 		{"PoST work", workProblems},
 		{"Certifier, PoET and bootstrap server", networkServicesProblems},

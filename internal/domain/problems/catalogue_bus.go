@@ -10,7 +10,7 @@ import (
 const deniedWindow = 2 * time.Minute
 
 // ClockDiffers is the symptom of ClockWrong that both a process and the gateway observe.
-const ClockDiffers = "The clock differs by {duration} from the clocks of the peers"
+const ClockDiffers = "The clock is {duration} off from the peers' clocks"
 
 var busProblems = []*Problem{
 	NATSDown,
@@ -18,21 +18,21 @@ var busProblems = []*Problem{
 	{
 		Name: "HandlerPanicked", Severity: Critical, Window: 15 * time.Minute,
 		Check: anyOf(
-			symptom("A handler of {subject} in {service} panicked",
+			symptom("The {subject} handler in {service} panicked",
 				rises(metric("*_bus_panics_total").by("subject"), 0, 15*time.Minute)),
-			symptom("A handler of the API panicked",
+			symptom("An API handler panicked",
 				rises(metric("api_gateway_panics_total"), 0, 15*time.Minute)),
 		),
 		CanCause:   []string{"RequestsFailing"},
-		Meaning:    "A bug. The request failed with `internal`; the process keeps running.",
-		Diagnosis:  "The log with the stack.",
-		Resolution: "Report it with the log. If a message of a peer triggers it, block the peer.",
+		Meaning:    "This is a bug. The request failed with `internal`, and the process keeps running.",
+		Diagnosis:  "The log has the stack trace.",
+		Resolution: "Report it and attach the log. If a peer's message triggers it, block that peer.",
 	},
 	ClockWrong,
 	{
 		Name: "MessagesStuck", For: time.Minute, Severity: Critical,
 		Check: anyOf(
-			symptom("A message has waited {duration} in the outbox of {service}",
+			symptom("A message has waited {duration} in the {service} outbox",
 				exceeds(metric("*_outbox_oldest_seconds"), 30)),
 			symptom("Messages have waited {duration} to be published",
 				exceeds(metric("gossip_stream_oldest_seconds").by("stream").where("stream", "GOSSIP_.*"), 60)),
@@ -43,11 +43,11 @@ var busProblems = []*Problem{
 			"publishing the outbox failed; retrying", "outbox messages rejected; they stay",
 			"restoring streams failed", "reading the stream of events failed; retrying",
 		},
-		Meaning: "Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, " +
-			"and all others are delayed.",
-		Diagnosis: "Logs `publishing the outbox failed` and `outbox messages rejected`; NATS and its disk; " +
-			"dashboard Network, local messages by outcome.",
-		Resolution: "Correct the error in the log of that service. The messages are then published in order.",
+		Meaning: "This node's messages are not being published to NATS or to the network. Proposals and votes are " +
+			"lost, and all other messages are delayed.",
+		Diagnosis: "Search the logs for `publishing the outbox failed` and `outbox messages rejected`. Check NATS " +
+			"and its disk, and local messages by outcome on the Network dashboard.",
+		Resolution: "Fix the error in that service's log. The messages are then published in order.",
 	},
 }
 
@@ -58,16 +58,16 @@ var (
 		CanCause: []string{"NATSDeniesAccess", "ProcessUnable", "ServiceStarting", "WorkerLost"},
 		Summary:  "The node cannot use NATS",
 		Refines:  errclass.Refused,
-		Meaning: "Services cannot call each other: nothing is signed, applied or published. The status lacks the " +
-			"problems that other processes find.",
-		Diagnosis:  "The server's log and `/healthz`; network and credentials.",
-		Resolution: "Restore it. Services reconnect automatically.",
+		Meaning: "Services cannot call each other, so nothing is signed, applied or published. Problems found by " +
+			"other processes are missing from the status.",
+		Diagnosis:  "Check the NATS server's log and `/healthz`, the network and the credentials.",
+		Resolution: "Bring NATS back up. Services reconnect automatically.",
 		Advice:     adviseOnNATS,
 	}
 	NATSDeniesAccess = &Problem{
 		Name: "NATSDeniesAccess", Severity: Critical, Window: deniedWindow,
 		// A single denial may be the reply to a request with a forged reply subject.
-		Check: symptom("NATS denies {service} a subject that it needs",
+		Check: symptom("NATS denies {service} access to a subject it needs",
 			rises(metric("*_bus_denied_total"), 2, deniedWindow)),
 		Latency: deniedWindow,
 		CanCause: []string{
@@ -76,24 +76,24 @@ var (
 		},
 		Logs:    []string{"nats error"},
 		Refines: errclass.Privilege,
-		Meaning: "The accounts of the NATS server lack a permission that this release needs. The services then " +
-			"cannot call each other, and the identities may earn nothing.",
-		Diagnosis: "Logs for `nats error`, with the subject; the log of the NATS server.",
-		Resolution: "Generate `accounts.conf` again with `smeshery config generate nats-accounts`, and restart the " +
-			"NATS servers. With the chart's own server, delete its pod.",
+		Meaning: "The NATS server's accounts lack a permission that this release needs. The services cannot call " +
+			"each other, and the identities may earn nothing.",
+		Diagnosis: "Search the logs for `nats error`, which names the subject, and check the NATS server's log.",
+		Resolution: "Regenerate `accounts.conf` with `smeshery config generate nats-accounts` and restart the NATS " +
+			"servers. If you use the chart's own server, delete its pod.",
 	}
 	ClockWrong = &Problem{
 		Name: "ClockWrong", Severity: Critical,
 		Check:    symptom(ClockDiffers, clockOffset),
 		CanCause: []string{"NodeIsolated", "WorkerLost", "PoetStopped", "ProofsLate", "DiskTooSlow"},
-		Meaning: "Proposals and votes are too early or too late for other nodes. With more than 10 s, the node is " +
-			"not synced: it processes no layer and deletes nothing. If three or more peers answer, it stops " +
-			"after four and a half hours of that.",
-		Diagnosis: "`timedatectl`, or `chronyc tracking`; dashboard Network, clock; logs of gossip for `local clock " +
-			"differs`.",
-		Resolution: "Synchronise the clocks of all machines of the node with NTP, and check the clock of its peer " +
-			"if it has only one. The node then continues by itself. If it has made blocks in the future, it waits " +
-			"until their time.",
+		Meaning: "Proposals and votes reach other nodes too early or too late. At an offset above 10 s, the node is " +
+			"not synced: it processes no layers and deletes nothing. If three or more peers answer, it stops after " +
+			"four and a half hours in that state.",
+		Diagnosis: "Run `timedatectl` or `chronyc tracking`. Check the clock on the Network dashboard, and search " +
+			"the gossip log for `local clock differs`.",
+		Resolution: "Synchronize the clocks of all the node's machines with NTP. If the node has only one peer, " +
+			"check that peer's clock too. The node then recovers automatically. If it created blocks for future " +
+			"layers, it waits until those layers begin.",
 		Advice: adviseOnClock,
 	}
 )

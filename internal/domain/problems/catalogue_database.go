@@ -25,34 +25,36 @@ var databaseProblems = []*Problem{
 		},
 		Latency:   time.Minute,
 		CanCause:  []string{"DatabaseDown"},
-		Summary:   "Postgres has {percent} of its connections in use",
-		Meaning:   "Connections of services that restart or scale out will be refused.",
-		Diagnosis: "`select application_name, state, count(*) from pg_stat_activity group by 1, 2`.",
-		Resolution: "Increase max_connections, or terminate other clients. If you have raised `pool_max_conns` in " +
-			"the URL of `--database`, lower it again, but not below 8.",
+		Summary:   "Postgres is using {percent} of its connections",
+		Meaning:   "Services that restart or scale out will be unable to connect.",
+		Diagnosis: "Run `select application_name, state, count(*) from pg_stat_activity group by 1, 2`.",
+		Resolution: "Increase max_connections, or disconnect other clients. If you have raised `pool_max_conns` in " +
+			"the `--database` URL, lower it again, but not below 8.",
 	},
 	{
 		Name: "LongTransaction", For: time.Minute, Severity: Warning,
-		Check:      exceeds(metric("state_database_oldest_transaction_seconds"), 300),
-		Latency:    5 * time.Minute,
-		CanCause:   []string{"Overloaded", "RequestsFailing"},
-		Summary:    "A transaction has been open for {duration}",
-		Meaning:    "It may hold locks, and prevents vacuum.",
-		Diagnosis:  "`pg_stat_activity` ordered by `xact_start`; backups and checkpoints take long.",
-		Resolution: "Terminate it with `pg_terminate_backend`, unless it is a backup; services retry.",
+		Check:    exceeds(metric("state_database_oldest_transaction_seconds"), 300),
+		Latency:  5 * time.Minute,
+		CanCause: []string{"Overloaded", "RequestsFailing"},
+		Summary:  "A transaction has been open for {duration}",
+		Meaning:  "It may hold locks, and it blocks vacuum.",
+		Diagnosis: "Query `pg_stat_activity` ordered by `xact_start`. Backups and checkpoints are expected to take a " +
+			"long time.",
+		Resolution: "Terminate it with `pg_terminate_backend`, unless it is a backup. Services retry automatically.",
 	},
 	DatabaseErrors,
 	{
 		Name: "StandbyAsynchronous", For: 5 * time.Minute, Severity: Warning,
 		Check:   exceeds(metric("activation_database_asynchronous_standbys"), 0),
-		Summary: "Commits do not wait for {count} of the standbys of Postgres",
-		Meaning: "A failover to such a standby loses the last commits. They may have the records of signatures, " +
-			"or the progress of identities towards their next ATXs.",
-		Diagnosis: "As a superuser, `select application_name, sync_state from pg_stat_replication`. As " +
-			"`smeshery_activation`, `show synchronous_standby_names` and `show synchronous_commit`. The node sees " +
-			"only standbys that are connected to the primary.",
-		Resolution: "Name every standby in synchronous_standby_names, such as `ANY 1 (a, b)`: a commit then waits " +
-			"for one of them. Set synchronous_commit to `on`; with `off` or `local`, most commits wait for no standby.",
+		Summary: "Commits do not wait for {count} Postgres {standby|standbys}",
+		Meaning: "A failover to such a standby loses the latest commits, which may include signing records or the " +
+			"identities' progress towards their next ATXs.",
+		Diagnosis: "As a superuser, run `select application_name, sync_state from pg_stat_replication`. As " +
+			"`smeshery_activation`, run `show synchronous_standby_names` and `show synchronous_commit`. The node " +
+			"sees only standbys that are connected to the primary.",
+		Resolution: "List every standby in synchronous_standby_names, for example `ANY 1 (a, b)`, so that a commit " +
+			"waits for one of them. Set synchronous_commit to `on`; with `off` or `local`, most commits do not wait " +
+			"for any standby.",
 	},
 	{
 		Name: "DiskLow", For: time.Minute, Severity: Warning,
@@ -61,10 +63,11 @@ var databaseProblems = []*Problem{
 			free := m.Value(metric("process_disk_free_bytes").by("directory"))
 			return free.when(func(bytes float64) bool { return bytes >= minFreeBytes }).per(size).below(0.1)
 		},
-		Summary:    "{percent} of the disk with the {subject} directory is free",
-		Meaning:    "Postgres, streams and PoET rounds stop when the disk is full.",
-		Diagnosis:  "Dashboard Database: tables by service, free disk space; other users of the disk.",
-		Resolution: "Free or add disk space before the disk is full.",
+		Summary: "The disk with the {subject} directory has only {percent} free",
+		Meaning: "Postgres, streams and PoET rounds stop when the disk is full.",
+		Diagnosis: "Check table sizes by service and free disk space on the Database dashboard, and look for other " +
+			"users of the disk.",
+		Resolution: "Free up or add disk space before the disk fills up.",
 		Advice:     adviseOnFullDisk,
 	},
 	DiskReadOnly,
@@ -83,9 +86,9 @@ var (
 		AnyLog:     true,
 		Summary:    "The node cannot use Postgres",
 		Refines:    errclass.Refused,
-		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",
-		Diagnosis:  "The server's log; its disk (DiskLow); the network.",
-		Resolution: "Restore it. Services reconnect automatically, also to a database that was restored.",
+		Meaning:    "Nothing is stored, and once the leases' trust window has passed, nothing is signed.",
+		Diagnosis:  "Check the Postgres log, its disk (DiskLow) and the network.",
+		Resolution: "Bring Postgres back up. Services reconnect automatically, even to a restored database.",
 		Advice:     adviseOnDatabase,
 	}
 	DatabaseErrors = &Problem{
@@ -95,62 +98,66 @@ var (
 		CanCause: []string{
 			"Overloaded", "RequestsFailing", "ProcessUnable", "ServiceStarting", "WorkerLost", "StatusIncomplete",
 		},
-		Summary: "Postgres replies to the node with errors",
+		Summary: "Postgres is returning errors to the node",
 		AnyLog:  true,
-		Meaning: "Postgres runs, but statements fail because of the server: it is read-only, lacks a resource, a " +
-			"table or a privilege, cancels them, or cannot use its files.",
-		Diagnosis: "`smeshery status` has the error, and the server's log has all of them.",
-		Resolution: "Correct what the log of Postgres names. If that is damaged data, first stop the node, and " +
-			"back up its data directory.",
+		Meaning: "Postgres is running, but statements fail on the server side: it is read-only, lacks a resource, " +
+			"table or privilege, cancels statements, or cannot access its files.",
+		Diagnosis: "`smeshery status` shows the error, and the Postgres log has all of them.",
+		Resolution: "Fix the error in the Postgres log. If data is corrupt, first stop the node and back up its data " +
+			"directory.",
 	}
 	DatabaseLocked = &Problem{
 		Name: "DatabaseLocked", For: 15 * time.Second, Severity: Critical,
 		CanCause:   append([]string{"LongTransaction"}, DatabaseDown.CanCause...),
-		Summary:    "A session of Postgres has locked {subject}",
-		Meaning:    "Postgres runs, but the services that need this table or row wait until the lock is released.",
-		Diagnosis:  "`smeshery status` has the pid of the session, and `pg_stat_activity` shows what it does.",
+		Summary:    "A Postgres session has locked {subject}",
+		Meaning:    "Postgres is running, but services that need this table or row wait until the lock is released.",
+		Diagnosis:  "`smeshery status` shows the session's pid, and `pg_stat_activity` shows what it is doing.",
 		Resolution: errclass.Lock.Advice(),
 	}
 	CommitsWaiting = &Problem{
 		Name: "CommitsWaiting", For: 15 * time.Second, Severity: Critical,
-		CanCause:  append([]string{"DatabaseLocked"}, DatabaseDown.CanCause...),
-		Summary:   "Commits of Postgres wait for {subject}",
-		Meaning:   "Postgres replies to queries, but no change ends. So leases expire, and nothing is signed.",
-		Diagnosis: "`wait_event` in `pg_stat_activity`; `pg_stat_replication`; `dmesg` on the machine of Postgres.",
-		Resolution: "Bring back what the commits wait for: a standby that `synchronous_standby_names` lists, or a " +
-			"disk that completes writes. The node then continues by itself.",
+		CanCause: append([]string{"DatabaseLocked"}, DatabaseDown.CanCause...),
+		Summary:  "Postgres commits are waiting for {subject}",
+		Meaning:  "Postgres answers queries, but no write completes. Leases expire, and nothing is signed.",
+		Diagnosis: "Check `wait_event` in `pg_stat_activity`, `pg_stat_replication`, and `dmesg` on the Postgres " +
+			"host.",
+		Resolution: "Restore whatever the commits are waiting for: a standby listed in `synchronous_standby_names`, " +
+			"or a disk that completes writes. The node then recovers automatically.",
 	}
 	StatusIncomplete = &Problem{
 		Name: "StatusIncomplete", For: time.Minute, Severity: Warning, Transient: true,
 		Summary:    "The node could not read its {subject}",
-		Meaning:    "The status has older values of this part, or none, so it may lack problems.",
-		Diagnosis:  "`smeshery status` has the error, and the age of the values.",
-		Resolution: "If the read is slow, `pg_stat_activity` shows what it waits for. Otherwise see the error.",
+		Meaning:    "This part of the status is stale or empty, so some problems may be missing.",
+		Diagnosis:  "`smeshery status` shows the error and the age of the values.",
+		Resolution: "If the read is slow, `pg_stat_activity` shows what it is waiting for. Otherwise see the error.",
 	}
 	DatabaseLoginRefused = &Problem{
 		Name: "DatabaseLoginRefused", For: 15 * time.Second, Severity: Critical,
 		Check:    exceeds(metric("process_database_login_refused"), 0),
 		CanCause: []string{"DatabaseDown"},
 		Logs:     []string{"postgres login failed"},
-		Summary:  "A login to Postgres fails",
+		Summary:  "A Postgres login is failing",
 		Refines:  errclass.Login,
-		Meaning: "A process cannot log in with its files, so it could not start again. Unless its former password " +
-			"still works, it stores and signs nothing once its connections have ended, within an hour.",
-		Diagnosis: "The error names the role or the certificate; the server's log; `pg_hba.conf`.",
-		Resolution: "The log of Postgres has the exact reason. Check the role and its `VALID UNTIL`, `pg_hba.conf`, " +
-			"and the password file and the certificates of `--database`. If the passwords differ, `smeshery node " +
-			"migrate --passfile` sets those of that file. Changed files need no restart (docs/operations/rotation.md).",
+		Meaning: "A process cannot log in with its credential files, so it would fail to restart. Unless its " +
+			"previous password still works, it stops storing and signing when its open connections close, within an " +
+			"hour.",
+		Diagnosis: "The error names the role or the certificate. Check the Postgres log and `pg_hba.conf`.",
+		Resolution: "The Postgres log has the exact reason. Check the role and its `VALID UNTIL`, `pg_hba.conf`, and " +
+			"the password file and certificates given in `--database`. If the passwords differ, `smeshery node " +
+			"migrate --passfile` applies the ones in that file. Changed files take effect without a restart " +
+			"(docs/operations/rotation.md).",
 	}
 	DiskReadOnly = &Problem{
 		Name: "DiskReadOnly", Severity: Critical,
 		Check:    exceeds(metric("process_disk_read_only").by("directory"), 0),
 		CanCause: []string{"DatabaseDown", "Overloaded"},
-		Summary:  "The {subject} directory cannot be written",
-		Meaning: "Its file system is read-only, or the node's user lacks the permission. Linux makes a file " +
-			"system read-only after errors of its disk. Nothing is signed without a record in the data directory.",
-		Diagnosis: "`dmesg` and `findmnt` on that machine; the owner of the directory.",
-		Resolution: "If `findmnt` shows that the file system is read-only, check it and mount it for writing " +
-			"again. Otherwise look at the directory's owner, mode and attributes (`lsattr -d`).",
+		Summary:  "The {subject} directory is not writable",
+		Meaning: "Its filesystem is read-only, or the node's user lacks write permission. Linux remounts a " +
+			"filesystem read-only after disk errors. Nothing is signed unless it can be recorded in the data " +
+			"directory.",
+		Diagnosis: "Check `dmesg` and `findmnt` on that machine, and the directory's owner.",
+		Resolution: "If `findmnt` shows that the filesystem is read-only, check it and remount it read-write. " +
+			"Otherwise check the directory's owner, mode and attributes (`lsattr -d`).",
 	}
 	DiskFull = &Problem{
 		Name: "DiskFull", Severity: Critical,
@@ -158,10 +165,10 @@ var (
 			return m.Value(metric("process_disk_free_bytes").by("directory")).below(minFreeBytes)
 		},
 		CanCause:  []string{"DatabaseDown", "Overloaded"},
-		Summary:   "{bytes} are free on the disk with the {subject} directory",
-		Meaning:   "Less than 1 GiB: writes will fail within the hour.",
-		Diagnosis: "As for DiskLow.",
-		Resolution: "Free disk space now. Nothing needs a restart afterwards, except perhaps an external nats-server " +
+		Summary:   "The disk with the {subject} directory has only {bytes} free",
+		Meaning:   "Less than 1 GiB is free, so writes will fail within the hour.",
+		Diagnosis: "See DiskLow.",
+		Resolution: "Free up disk space now. No restart is needed, except perhaps for an external nats-server " +
 			"(docs/operations/running.md).",
 		Advice: adviseOnFullDisk,
 	}

@@ -25,18 +25,18 @@ var dutiesProblems = []*Problem{
 	{
 		Name: "NetworkAttacked", Severity: Warning, Window: time.Hour,
 		Check: anyOf(
-			symptom("An identity attacks the network with {subject}",
+			symptom("An identity is attacking the network with {subject}",
 				rises(metric("*_attacks_total").by("attack", "smesher"), 0, time.Hour)),
-			symptom("{count} ATXs claim space that they have not proved",
+			symptom("{count} {ATX claims|ATXs claim} unproven space",
 				rises(metric("activation_weak_posts_total"), 0, time.Hour)),
 		),
-		Meaning: "The identity exploits a flaw of the protocol, to empty layers, to earn more than its share, or to " +
-			"fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.",
-		Diagnosis: "Logs for `attack on the network detected` and `ATX with a weak PoST proof accepted`. " +
+		Meaning: "The identity exploits a protocol flaw to empty layers, earn more than its share, or fill other " +
+			"nodes' disks. go-spacemesh's rules allow this, so the node can only report it.",
+		Diagnosis: "Search the logs for `attack on the network detected` and `ATX with a weak PoST proof accepted`. " +
 			"`docs/security.md` describes each attack.",
-		Resolution: "Agree with all members on an epoch for the strict rules, as `docs/security.md` describes. " +
-			"Never switch on your node alone, which would leave the network. Proofs against unknown keys cost " +
-			"only bandwidth; block their sender in your firewall.",
+		Resolution: "Agree with all members on an epoch for switching to the strict rules, as described in " +
+			"`docs/security.md`. Never switch your node alone, because it would leave the network. Proofs against " +
+			"unknown keys cost only bandwidth; block their sender in your firewall.",
 	},
 	BeaconAtRisk,
 	BeaconMissing,
@@ -47,57 +47,59 @@ var (
 	BeaconAtRisk = &Problem{
 		Name: "BeaconAtRisk", For: 30 * time.Second, Severity: Warning,
 		Check: anyOf(
-			symptom("{count} successive polls of the bootstrap server have failed",
+			symptom("The last {count} {poll|polls} of the bootstrap server failed",
 				exceeds(metric("consensus_bootstrap_failed_polls"), 2)),
-			symptom("The beacon of the next epoch is unknown and the epoch ends soon",
+			symptom("The epoch ends soon, and the next epoch's beacon is unknown",
 				lateBeacon),
 			symptom("The bootstrap server has published a fallback: {subject}",
 				rises(metric("bootstrap_published_total").by("document").where("reason", "fallback"), 0, time.Hour)),
 		),
 		CanCause: []string{"BeaconMissing"},
 		Logs:     []string{"bootstrap update failed; retrying"},
-		Meaning: "The beacon of an epoch comes from the beacon protocol or from the bootstrap server, and one of " +
-			"them has failed. Mainnet and networks with the strict rules have only the server. An epoch without a " +
-			"beacon has no rewards.",
-		Diagnosis: "Logs of consensus for `bootstrap update failed; retrying` and `beacon message not published`.",
-		Resolution: "Make sure before the epoch ends that nodes get its document from `bootstrap-url`, or notify " +
-			"that server's operator. If your network has no such server, set `bootstrap-url` to an empty text.",
+		Meaning: "An epoch's beacon comes from the beacon protocol or from the bootstrap server, and one of them has " +
+			"failed. Mainnet and networks with the strict rules use only the server. An epoch without a beacon has " +
+			"no rewards.",
+		Diagnosis: "Search the consensus log for `bootstrap update failed; retrying` and `beacon message not " +
+			"published`.",
+		Resolution: "Before the epoch ends, make sure that nodes can fetch its document from `bootstrap-url`, or " +
+			"notify that server's operator. If your network has no bootstrap server, set `bootstrap-url` to an empty " +
+			"string.",
 	}
 	DutyFailed = &Problem{
 		Name: "DutyFailed", Severity: Warning, Window: 15 * time.Minute,
 		Check: anyOf(
-			symptom("The duty {subject} failed",
+			symptom("The {subject} duty failed",
 				rises(metric("consensus_duties_failed_total").by("duty"), 0, 10*time.Minute)),
-			symptom("No block was generated from hare's output in {count} layers",
+			symptom("No block was generated from hare's output in {count} {layer|layers}",
 				rises(metric("consensus_hare_outputs_total").where("made", "none"), 0, 15*time.Minute)),
 		),
 		CanCause: []string{"VotesRefused", "EligibilitiesLost"},
 		Logs:     []string{"layer duty failed", "making a block of hare's output failed"},
-		Meaning: "A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, " +
-			"`lease` is a layer that was skipped because the lease was outside its trust window.",
-		Diagnosis: "The log of consensus has the reason.",
-		Resolution: "Correct what the error names. The duty is retried in the next layer, and this problem ends at " +
-			"most 15 minutes after the last failure.",
+		Meaning: "A layer duty failed. `proposals` and `hare` cost rewards, and `beacon` may cost an epoch. `lease` " +
+			"means that a layer was skipped because the lease was outside its trust window.",
+		Diagnosis: "The consensus log has the reason.",
+		Resolution: "Fix the reported error. The duty is retried in the next layer, and this problem clears within " +
+			"15 minutes of the last failure.",
 	}
 	EligibilitiesLost = &Problem{
 		Name: "EligibilitiesLost", Severity: Warning, Partial: true, Window: recentLayersTime,
-		Summary:   "{count} identities lost eligibilities in the last 16 layers",
-		Meaning:   "The identities could propose in a layer, and got no reward for it.",
-		Diagnosis: "The status names the reason of each loss: `smeshery status`, or the page of the identity.",
-		Resolution: "These rewards cannot be saved. `docs/operations/console.md` explains the reason of each loss. " +
-			"This problem ends 16 layers after the last one.",
+		Summary:   "{count} {identity|identities} lost eligibilities in the last 16 layers",
+		Meaning:   "The identities were eligible to propose in a layer but received no reward for it.",
+		Diagnosis: "`smeshery status` and the identity's console page show the reason for each loss.",
+		Resolution: "These rewards cannot be recovered. `docs/operations/console.md` explains each reason. This " +
+			"problem clears 16 layers after the last loss.",
 	}
 	BeaconMissing = &Problem{
 		Name: "BeaconMissing", For: 30 * time.Second, Severity: Critical, Transient: true,
-		Check: symptom("Ballots have waited for a beacon for {count} layers",
+		Check: symptom("Ballots have been waiting for a beacon for {count} {layer|layers}",
 			exceeds(metric("consensus_ballots_waiting_layers"), 8)),
 		CanCause: []string{"DutyFailed", "LayersBehind"},
 		Meaning:  "Without the beacon no identity can propose or vote, so the rest of the epoch is lost.",
-		Diagnosis: "The epoch's row in `consensus.beacons`; logs of consensus for `beacon protocol failed` and " +
-			"`beacon adopted`.",
-		Resolution: "The node learns it from enough ballots of others. If the network has none either, use the " +
-			"bootstrap document that the network agreed on. If ballots wait although the beacon is stored, restart " +
-			"consensus.",
+		Diagnosis: "Check the epoch's row in `consensus.beacons`, and search the consensus log for `beacon protocol " +
+			"failed` and `beacon adopted`.",
+		Resolution: "The node learns the beacon once it has enough ballots from other nodes. If the network has no " +
+			"beacon either, use the bootstrap document that the network agreed on. If ballots are still waiting " +
+			"although the beacon is stored, restart consensus.",
 	}
 )
 

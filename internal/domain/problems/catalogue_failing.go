@@ -12,9 +12,10 @@ var failingWork = metric("process_failing_seconds").by("component", "operation")
 const (
 	layerServices = "consensus|state|gossip"
 
-	failingSummary    = "Work keeps failing in {subject}"
-	failingDiagnosis  = "The status shows the last error. The log of the service has the earlier ones."
-	failingResolution = "Correct what the error names. The work is retried, and the problem ends soon after a success."
+	failingSummary    = "An operation keeps failing in {subject}"
+	failingDiagnosis  = "The status shows the last error, and the service's log has the earlier ones."
+	failingResolution = "Fix the reported error. The operation is retried, and the problem clears soon after it " +
+		"succeeds."
 )
 
 // Problems of work that keeps failing.
@@ -28,14 +29,14 @@ var (
 			"RequestsFailing", "Overloaded", "EligibilitiesLost", "FinalityDelayed",
 		},
 		Summary:   failingSummary,
-		Meaning:   "Consensus, state or gossip retries a part of its work without success. Layers may be lost.",
+		Meaning:   "An operation in consensus, state or gossip keeps failing despite retries. Layers may be lost.",
 		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
 	}
 	WorkFailing = &Problem{
 		Name: "WorkFailing", Severity: Warning, Partial: true, Window: 15 * time.Minute,
 		Check:     exceeds(failingWork.except("component", layerServices), 0),
 		Summary:   failingSummary,
-		Meaning:   "A service retries a part of its work without success, and no other problem describes that.",
+		Meaning:   "An operation in a service keeps failing despite retries, and no more specific problem covers it.",
 		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
 	}
 )

@@ -17,19 +17,19 @@ var gpuWorkerUnavailable = &Problem{
 		symptom("New PoST data has waited {duration} for a GPU worker",
 			exceeds(metric("post_worker_gpu_waiting_seconds"), gpuWait.Seconds())),
 		// The reason is in the error. As a part of the subject, each change of it would restart the delay.
-		symptom("The GPU worker {subject} was dropped",
+		symptom("GPU worker {subject} was dropped",
 			exceeds(droppedGPUWorkers.by("worker").except("reason", "wrong_labels"), 0)),
 	),
 	Latency:  WorkerWait,
 	CanCause: []string{"TaskStalled"},
 	Logs:     []string{"GPU worker dropped", "GPU workers not found; waiting"},
-	Meaning: "A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data " +
-		"waits, because cores would need months.",
-	Diagnosis: "The storage worker's logs `GPU workers not found` and `GPU worker dropped`; the GPU worker's " +
-		"log `device failed`; `smeshery worker list`.",
+	Meaning: "A storage worker cannot use a GPU worker, so the remaining GPU workers compute its labels. If none is " +
+		"left, new data waits, because CPUs would take months.",
+	Diagnosis: "Search the storage worker's log for `GPU workers not found` and `GPU worker dropped`, and the GPU " +
+		"worker's log for `device failed`. Run `smeshery worker list`.",
 	Refines: errclass.Refused,
-	Resolution: "If the GPU worker has exited, its log says why. If it runs, correct what the error names, and check " +
-		"its listener and the firewall. It is tried again at least once a minute.",
+	Resolution: "If the GPU worker has exited, its log says why. If it is running, fix the reported error, and check " +
+		"its listen address and the firewall. It is retried at least once a minute.",
 }
 
 var gpuUnavailable = &Problem{
@@ -37,10 +37,10 @@ var gpuUnavailable = &Problem{
 	Check:    exceeds(metric("post_worker_provider_unavailable"), 0),
 	CanCause: []string{"TaskStalled"},
 	Logs:     []string{"PoST provider not available", "PoST provider failed"},
-	Summary:  "The GPU of --smeshing-opts-provider is missing or fails, so new PoST data waits for it",
-	Meaning: "The worker does not initialize data on its cores instead, because they would need months. Existing " +
-		"data still proves, and is still copied and repaired.",
-	Diagnosis: "`smeshery post providers` on that machine lists the devices, and says if a driver is missing.",
-	Resolution: "Install the GPU's driver, or correct the id, and restart the process. To use the CPU, leave out " +
+	Summary:  "The GPU set in --smeshing-opts-provider is missing or failing, so new PoST data is waiting for it",
+	Meaning: "The worker does not fall back to the CPU for initialization, because that would take months. Existing " +
+		"data is still proved, copied and repaired.",
+	Diagnosis: "Run `smeshery post providers` on that machine. It lists the devices and reports missing drivers.",
+	Resolution: "Install the GPU driver or correct the id, and restart the process. To use the CPU, omit " +
 		"`--smeshing-opts-provider`.",
 }

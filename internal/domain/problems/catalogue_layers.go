@@ -28,11 +28,12 @@ var layersProblems = []*Problem{
 		Name: "StateReverted", Severity: Warning, Window: 15 * time.Minute,
 		Check:   rises(metric("state_reverts_total"), 0, 15*time.Minute),
 		Summary: "Applied layers were reverted",
-		Meaning: "The network decided differently about applied blocks than this node. A single time is normal " +
-			"after a partition; repeatedly it is an ongoing partition, or a difference in a rule.",
-		Diagnosis: "Logs of consensus for `layers reverted`, and of which layers; dashboard Network, peers.",
-		Resolution: "Once: nothing. Repeatedly: compare the state root of a reverted layer with another node, back " +
-			"up the data directory, and report it.",
+		Meaning: "The network rejected blocks that this node had applied. One revert is normal after a partition. " +
+			"Repeated reverts mean an ongoing partition or a difference in protocol rules.",
+		Diagnosis: "Search the consensus log for `layers reverted` to see which layers. Check peers on the Network " +
+			"dashboard.",
+		Resolution: "A single revert needs no action. If it repeats, compare the state root of a reverted layer with " +
+			"another node, back up the data directory, and report it.",
 	},
 }
 
@@ -41,22 +42,22 @@ var (
 	VotesRefused = &Problem{
 		Name: "VotesRefused", Severity: Critical, Window: 15 * time.Minute,
 		Check: anyOf(
-			symptom("This node refuses more than a third of the network's votes, by the rule {subject}",
+			symptom("This node is rejecting more than a third of the network's votes under the rule {subject}",
 				exceeds(metric("consensus_refused_weight_ratio").by("rule"), 1.0/3)),
-			symptom("The network has refused all proposals of this node in {count} layers",
+			symptom("The network rejected all of this node's proposals in {count} {layer|layers}",
 				exceeds(metric("consensus_proposals_refused_layers"), 2)),
-			symptom("Proposals of this node failed its own validation",
+			symptom("This node's proposals failed its own validation",
 				rises(metric("consensus_proposals_invalid_total"), 0, 15*time.Minute)),
 		),
 		Latency:  3 * mainnetLayer,
 		CanCause: []string{"ConsensusFailing", "StateReverted"},
 		Logs:     []string{"local proposal invalid"},
 		Meaning: "This node and the network disagree on which ballots or proposals are valid. Its state may differ " +
-			"from the network's, and refused proposals earn nothing.",
-		Diagnosis: "`docs/concepts/verdicts.md` explains the rules. The log has `local proposal invalid`, and the " +
-			"debug log of the node that refuses has `message not accepted`.",
-		Resolution: "For `dependency_missing`, connect the node to further peers. Otherwise compare its " +
-			"configuration and its clock with the network's. If they agree, report it with the log.",
+			"from the network's, and rejected proposals earn nothing.",
+		Diagnosis: "`docs/concepts/verdicts.md` explains the rules. Search this node's log for `local proposal " +
+			"invalid`, and the rejecting node's debug log for `message not accepted`.",
+		Resolution: "For `dependency_missing`, connect the node to more peers. Otherwise compare its configuration " +
+			"and clock with the network's. If they match, report it and attach the log.",
 	}
 	NodeIsolated = &Problem{
 		Name: "NodeIsolated", For: 2 * time.Minute, Severity: Critical, Transient: true,
@@ -64,74 +65,75 @@ var (
 		CanCause: []string{
 			"NotSynced", "EvidenceMissing", "MessagesStuck", "LayerWorkFailing", "StateReverted", "WeightSilent",
 		},
-		Meaning: "The node has no peers, or less than a quarter of the weight of the other identities has voted in " +
-			"the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on " +
-			"signing, but makes no blocks alone.",
-		Diagnosis: "`smeshery peers`; dashboard Network, dials by outcome; whether another node of the network has " +
-			"blocks in these layers.",
-		Resolution: "Connect the node to a peer that is in the network. It finds its peers through the settings " +
-			"`bootnodes` and `direct`.",
+		Meaning: "The node has no peers, or less than a quarter of the other identities' weight voted in the last " +
+			"two layers. Either the node and its peers are cut off, or the network has stopped. The node keeps " +
+			"signing, but does not make blocks on its own.",
+		Diagnosis: "Run `smeshery peers`, and check dials by outcome on the Network dashboard. Check whether another " +
+			"node in the network has blocks in these layers.",
+		Resolution: "Connect the node to a peer that is part of the network. It finds peers through the `bootnodes` " +
+			"and `direct` settings.",
 	}
 	ConsensusFailing = &Problem{
 		Name: "ConsensusFailing", For: 30 * time.Second, Severity: Warning, Transient: true, Window: recentLayersTime,
-		Check: symptom("Hare failed in {count} layers",
+		Check: symptom("Hare failed in {count} {layer|layers}",
 			rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute)),
 		Latency:  recentLayersTime,
 		CanCause: []string{"EligibilitiesLost", "FinalityDelayed"},
 		Logs:     []string{"hare failed"},
-		Meaning: "Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity " +
+		Meaning: "Hare or the tortoise is not deciding recent layers on this node, or they stay empty. No identity " +
 			"is rewarded for an empty layer.",
-		Diagnosis: "The console's page Layers; logs of consensus for `hare failed`; the delay of proposals and of " +
-			"hare's messages on dashboard Consensus; whether other nodes have blocks in these layers.",
-		Resolution: "Compare these layers with another node. If it has the same, too much of the network's weight " +
-			"is offline or late, and you can only wait. Otherwise the dashboard Consensus shows which messages this " +
-			"node lacks.",
+		Diagnosis: "Open the console's Layers page, and search the consensus log for `hare failed`. Check proposal " +
+			"and hare message latency on the Consensus dashboard, and whether other nodes have blocks in these layers.",
+		Resolution: "Compare these layers with another node. If it shows the same, too much of the network's weight " +
+			"is offline or late, and you can only wait. Otherwise the Consensus dashboard shows which messages this " +
+			"node is missing.",
 	}
 	FinalityDelayed = &Problem{
 		Name: "FinalityDelayed", For: 30 * time.Second, Severity: Warning, Transient: true,
 		Check:   unverifiedLayers,
-		Summary: "Payments of the last {count} layers are not final, even if they are executed",
-		Meaning: "The state follows hare, or two thirds of the votes that were cast. But a layer is verified only " +
-			"when enough of the whole weight has voted on it. That takes longer after a pause, after a sudden " +
-			"growth, and while weight is offline. Until then its block can be reverted.",
-		Diagnosis: "Dashboard Consensus: the verified layer; whether another node of the network has the same.",
-		Resolution: "Do not rely on a payment until its layer is final (`docs/concepts/assumptions.md`). The node " +
-			"needs nothing, and verifies these layers when enough votes have arrived. If other nodes have verified " +
+		Summary: "Payments in the last {count} {layer|layers} are not final, even if they were executed",
+		Meaning: "The state follows hare, or two thirds of the votes that were cast, but a layer is verified only " +
+			"when enough of the total weight has voted on it. That takes longer after a pause, after sudden network " +
+			"growth, and while weight is offline. Until then, its block can be reverted.",
+		Diagnosis: "Check the verified layer on the Consensus dashboard, and compare it with another node in the " +
+			"network.",
+		Resolution: "Do not rely on a payment until its layer is final (`docs/concepts/assumptions.md`). No action " +
+			"is needed: the node verifies these layers when enough votes have arrived. If other nodes have verified " +
 			"them, connect this node to them.",
 	}
 	WeightSilent = &Problem{
 		Name: "WeightSilent", For: 30 * time.Second, Severity: Warning, Transient: true,
 		Latency:  recentLayersTime,
 		CanCause: []string{"FinalityDelayed"},
-		Meaning: "A third or more of the weight that recently voted has stopped. It may have left, or it may be on " +
-			"the other side of a partition, where it confirms other payments. This node cannot tell which, so it " +
-			"reports no further layer as final. It still votes, applies blocks and earns.",
-		Diagnosis: "Ask the large members whether their nodes run, and whether they have the same recent blocks.",
-		Resolution: "If the missing nodes run, connect this node to them. If they have left for good, run " +
-			"`smeshery node confirm-departure`. The wait ends by itself when the weight votes again, or after the " +
-			"tortoise's window (`docs/concepts/assumptions.md#when-a-payment-is-final`).",
+		Meaning: "A third or more of the weight that recently voted has stopped voting. It may have left, or it may " +
+			"be on the other side of a partition, confirming different payments. This node cannot tell which, so it " +
+			"stops reporting layers as final. It still votes, applies blocks and earns rewards.",
+		Diagnosis: "Ask the largest members whether their nodes are running and have the same recent blocks.",
+		Resolution: "If the missing nodes are running, connect this node to them. If they have left for good, run " +
+			"`smeshery node confirm-departure`. The wait ends automatically when the weight votes again, or after " +
+			"the tortoise window (`docs/concepts/assumptions.md#when-a-payment-is-final`).",
 	}
 	NotSynced = &Problem{
 		Name: "NotSynced", For: 2 * time.Minute, Severity: Critical, Transient: true,
 		CanCause: []string{"CatchingUp"},
-		Summary:  "The node is not synced and does not participate",
-		Meaning:  "The node is behind the network and does not gain on it, so it neither proposes nor votes.",
-		Diagnosis: "Dashboard Network: layers by the clock, processed, applied. Logs of consensus for `processing " +
-			"layers failed`, `blocks missing`.",
-		Resolution: "`smeshery status` shows the step at which the sync stands, and `smeshery peers` whom it can " +
-			"ask. The node catches up by itself.",
+		Summary:  "The node is not synced and is not participating",
+		Meaning:  "The node is behind the network and is not catching up, so it neither proposes nor votes.",
+		Diagnosis: "Compare the current, processed and applied layers on the Network dashboard. Search the consensus " +
+			"log for `processing layers failed` and `blocks missing`.",
+		Resolution: "`smeshery status` shows the current sync step, and `smeshery peers` shows the peers it can sync " +
+			"from. The node catches up automatically.",
 	}
 	LayersBehind = &Problem{
 		Name: "LayersBehind", For: 30 * time.Second, Severity: Critical, Transient: true,
 		Latency:  StateLag * mainnetLayer,
 		CanCause: []string{"ConsensusFailing"},
-		Meaning: "Votes are not tallied, layers are not applied, or they have no blocks. Clients see old balances, " +
+		Meaning: "Votes are not tallied, layers are not applied, or they have no blocks. Clients see stale balances, " +
 			"and no rewards are credited.",
-		Diagnosis: "Whether another node of the network has blocks in these layers; logs of consensus and of state. " +
-			"After `blocks of lost layers are not stored`, state needs a newer backup or a checkpoint " +
-			"(`docs/operations/backups.md`).",
-		Resolution: "The node has found no sign that the whole network has paused. The logs of consensus and state " +
-			"show what they wait for. If another node lacks the same blocks, the cause is not in this node.",
+		Diagnosis: "Check whether another node in the network has blocks in these layers, and read the consensus and " +
+			"state logs. After `blocks of lost layers are not stored`, the state service needs a newer backup or a " +
+			"checkpoint (`docs/operations/backups.md`).",
+		Resolution: "The node has found no sign that the whole network has paused. The consensus and state logs show " +
+			"what they are waiting for. If another node is missing the same blocks, the cause is not in this node.",
 	}
 	CatchingUp = &Problem{
 		Name: "CatchingUp", For: 30 * time.Minute, Severity: Warning, Transient: true,
@@ -139,9 +141,9 @@ var (
 			"LayersBehind", "BeaconMissing", "BeaconAtRisk", "Overloaded", "StepFailing", "BootstrapDocumentOverdue",
 		},
 		Summary: "The node is catching up with the network",
-		Meaning: "It fetches and processes what it has missed. Until it is synced, its identities neither " +
+		Meaning: "The node is fetching and processing what it missed. Until it is synced, its identities neither " +
 			"propose nor vote.",
-		Diagnosis:  "`smeshery status` shows the step of the sync, and when it will end.",
+		Diagnosis:  "`smeshery status` shows the current sync step and its ETA.",
 		Resolution: "Wait. If the sync stops gaining on the network, this becomes NotSynced.",
 	}
 )

@@ -29,20 +29,21 @@ var (
 		Name: "NetworkPaused", For: 30 * time.Second, Severity: Warning, Transient: true,
 		Latency:  2 * mainnetEpoch, // a missed registration stops the blocks that much later
 		CanCause: pauseConsequences,
-		Meaning: "This node works and is synced, but the network that it sees makes no blocks: an epoch has no ATXs " +
-			"or no beacon, or too little of its weight votes. Payments wait, and these layers have no rewards.",
-		Diagnosis: "`smeshery status` names the cause, and the time at which blocks return. Another node of the " +
-			"network shows the same, unless the network is partitioned.",
+		Meaning: "This node is healthy and synced, but the network it sees is not producing blocks: an epoch has no " +
+			"ATXs or no beacon, or too little of its weight is voting. Payments are delayed, and these layers have " +
+			"no rewards.",
+		Diagnosis: "`smeshery status` shows the cause and when blocks will resume. Other nodes show the same, unless " +
+			"the network is partitioned.",
 		Resolution: "Keep the node running, because its identities must register and vote for the pause to end. " +
-			"Restarting it does not help. Make sure that a PoET and a bootstrap server of the network run.",
+			"Restarting it does not help. Make sure that the network has a running PoET and bootstrap server.",
 	}
 	NetworkStopped = &Problem{
 		Name: "NetworkStopped", For: 30 * time.Second, Severity: Critical,
 		Latency:  6 * mainnetEpoch,
 		CanCause: pauseConsequences,
-		Meaning: "The network makes no blocks, and waiting will not change that. Either no identity publishes ATXs " +
-			"any more, or the pause has more layers than a ballot can vote on.",
-		Diagnosis: "`smeshery status` names the cause. Ask other members whether their nodes have blocks.",
+		Meaning: "The network is not producing blocks, and waiting will not change that. Either no identity " +
+			"publishes ATXs any more, or the pause spans more layers than a ballot can vote on.",
+		Diagnosis: "`smeshery status` shows the cause. Ask other members whether their nodes have blocks.",
 		Resolution: "If other members have blocks, connect the node to them. Otherwise agree with them to restart " +
 			"the network from a checkpoint, which keeps all balances and identities: " + RestartGuide + ".",
 	}
@@ -50,26 +51,26 @@ var (
 		Name: "NodeForked", Severity: Critical,
 		Latency:  2 * mainnetEpoch, // a trusted layer is older than the tortoise's window
 		CanCause: append([]string{"PeersForked"}, forkConsequences...),
-		Summary:  "This node is on a fork: its verified history contradicts the trusted layer {subject}",
-		Meaning: "A bootstrap server has signed another history, or the setting `trusted-layer` names one. That " +
-			"happens after a partition that was longer than the tortoise's window. The two sides reject each " +
-			"other's ballots for ever, and a payment on one side may not exist on the other.",
-		Diagnosis: "The setting `trusted-layer`; whether other members have this problem too. If all have it, the " +
-			"bootstrap server itself is on the fork.",
-		Resolution: "Accept no payments. More peers do not help. Agree with the other members which history counts, " +
-			"and sync each node of the other side again: " + forkGuide + ".",
+		Summary:  "This node is on a fork: its verified history contradicts trusted layer {subject}",
+		Meaning: "A bootstrap server has signed a different history, or the `trusted-layer` setting names one. This " +
+			"happens after a partition that outlasted the tortoise window. The two sides permanently reject each " +
+			"other's ballots, and a payment on one side may not exist on the other.",
+		Diagnosis: "Check the `trusted-layer` setting, and ask whether other members have this problem too. If all " +
+			"of them do, the bootstrap server itself is on the fork.",
+		Resolution: "Do not accept payments. More peers will not help. Agree with the other members on which history " +
+			"is canonical, and resync each node on the other side: " + forkGuide + ".",
 	}
 	PeersForked = &Problem{
 		Name: "PeersForked", For: 30 * time.Second, Severity: Warning,
 		Latency:  2 * mainnetEpoch,
 		CanCause: forkConsequences,
 		Summary:  "The network may have forked: {subject}",
-		Meaning: "At least a third of the compared peers name another history for a layer that this node can no " +
-			"longer revert. Either the network has forked in a long partition, or these peers lie, which costs " +
-			"them nothing. The sides of a fork reject each other's ballots for ever.",
-		Diagnosis: "Compare the recent blocks with the node of a member whom you trust.",
-		Resolution: "Accept no payments until a member whom you trust has the same blocks. More peers do not help. " +
-			"If members differ, agree which history counts, and sync each node of the other side again: " +
+		Meaning: "At least a third of the compared peers report a different history for a layer that this node can " +
+			"no longer revert. Either the network has forked in a long partition, or these peers are lying, which " +
+			"costs them nothing. The sides of a fork permanently reject each other's ballots.",
+		Diagnosis: "Compare recent blocks with the node of a member you trust.",
+		Resolution: "Do not accept payments until a member you trust has the same blocks. More peers will not help. " +
+			"If members differ, agree on which history is canonical, and resync each node on the other side: " +
 			forkGuide + ".",
 	}
 	TrustedLayerMissing = &Problem{
@@ -77,10 +78,10 @@ var (
 		Latency:  mainnetEpoch, // the sync first fetches the ATXs
 		CanCause: []string{"NotSynced", "BeaconAtRisk", "RequestsFailing"},
 		Logs:     []string{"trusted layer not available; the sync waits for it", "syncing failed; retrying"},
-		Meaning: "Old votes can be forged. So a node that joins, or was away for longer than the tortoise's window, " +
-			"takes the old history from a bootstrap server. It counts no votes until it has that history.",
-		Diagnosis: "`smeshery status` shows the error of each server.",
-		Resolution: "Make sure that this machine reaches `bootstrap-url` or one of `bootstrap-mirrors`, or notify " +
-			"the operators of these servers. The node then continues by itself.",
+		Meaning: "Old votes can be forged, so a node that is new, or was offline for longer than the tortoise " +
+			"window, gets the old history from a bootstrap server. It counts no votes until it has that history.",
+		Diagnosis: "`smeshery status` shows each server's error.",
+		Resolution: "Make sure that this machine can reach `bootstrap-url` or one of `bootstrap-mirrors`, or notify " +
+			"those servers' operators. The node then continues automatically.",
 	}
 )

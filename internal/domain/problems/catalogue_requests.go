@@ -9,28 +9,27 @@ var requestsFailing = &Problem{
 	Check: anyOf(
 		symptom("{service} cannot renew its leases",
 			keepsRising(metric("*_lease_renewals_failed_total"), 2)),
-		symptom("Calls of {service} to {subject} fail",
+		symptom("Calls from {service} to {subject} are failing",
 			keepsRising(metric("*_bus_calls_total").by("subject").where("code", failedCallCodes), 5)),
-		symptom("{percent} of calls of {subject} fail",
+		symptom("{percent} of calls to {subject} are failing",
 			failingAPICalls),
 		symptom("The bootstrap server cannot send {subject}",
 			keepsRising(metric("bootstrap_requests_total").by("document").where("status", "5.."), 0)),
-		symptom("The PoET returns internal errors for {subject}",
+		symptom("The PoET is returning internal errors for {subject}",
 			keepsRising(metric("poet_request_seconds").by("operation").where("status", "5.."), 0)),
-		symptom("The certifier returns internal errors",
+		symptom("The certifier is returning internal errors",
 			rises(certified("5.."), 0, 10*time.Minute)),
 		symptom("Signatures were requested from a process without the identity's lease",
 			keepsRising(metric("activation_signatures_total").where("outcome", "not_held"), 5)),
-		symptom("Queries of {service} are cancelled, or lose their connection to Postgres",
+		symptom("Queries from {service} are being cancelled or losing their Postgres connection",
 			keepsRising(failedQueries.where("class", "connection|57"), 0)),
 	),
 	Logs:   []string{"lease renewal failed", "certifying failed"},
 	AnyLog: true,
-	Meaning: "Requests between the services, to Postgres, or of clients end with errors. The few seconds of a " +
-		"failover do not count.",
-	Diagnosis: "`/readyz` and the log of the service that should reply. The name of a call begins with that " +
-		"service.",
-	Resolution: "Correct the error in the log of the service that should reply. The requests are retried.",
+	Meaning: "Requests between services, to Postgres or from clients are failing. The few seconds of a failover do " +
+		"not count.",
+	Diagnosis:  "Check `/readyz` and the log of the service being called. A call's name starts with that service.",
+	Resolution: "Fix the error in the log of the service being called. The requests are retried.",
 }
 
 func failingAPICalls(m Metrics) Values {

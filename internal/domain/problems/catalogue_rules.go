@@ -4,13 +4,13 @@ package problems
 // (docs/design/consensus.md).
 var UpgradeNeeded = &Problem{
 	Name: "UpgradeNeeded", Severity: Warning,
-	Meaning: "The network switches to a version of the rules that this release does not know, or peers claim a " +
-		"switch that this node's file lacks. A node that misses a switch leaves the network, and its balances and " +
-		"rewards are then not those of the network.",
-	Diagnosis: "`smeshery peers` shows the schedule of each peer that has another one. Peers can lie, so compare it " +
-		"with the network's current file.",
-	Resolution: "Get the network's current file from its founder, and restart the node with that file and with a " +
-		"release that knows its `rule-versions`. Do that before the epoch that precedes the switch. If it is too " +
-		"late, follow \"After a missed switch\" in `docs/security.md`. If the file is current and the release " +
-		"knows its versions, the peers are wrong, and you need not act.",
+	Meaning: "The network is switching to a rule version that this release does not support, or peers announce a " +
+		"switch that is missing from this node's network config. A node that misses a switch forks off the network, " +
+		"and its balances and rewards then differ from the network's.",
+	Diagnosis: "`smeshery peers` shows the rule schedule of each peer whose schedule differs. Peers can lie, so " +
+		"compare it with the current network config.",
+	Resolution: "Get the current network config from the network's founder, and restart the node with that file and " +
+		"a release that supports its `rule-versions`. Do that before the epoch that precedes the switch. If it is " +
+		"too late, follow \"After a missed switch\" in `docs/security.md`. If the config is current and the release " +
+		"supports its versions, the peers are wrong and no action is needed.",
 }

@@ -20,14 +20,14 @@ var servicesProblems = []*Problem{
 		CanCause: []string{"ServiceDown", "PoetStopped", "RequestsFailing", "Overloaded", "WorkerLost"},
 		Logs:     []string{"service cannot work"},
 		Summary:  "A process cannot work: {subject}",
-		Meaning: "`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. " +
-			"`postgres`: that server refuses the signing records. " +
-			"`nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another " +
-			"replica does the work if there is one. Otherwise each layer costs all rewards.",
-		Diagnosis: "The log of the process has the error; `dmesg` on its machine. `/healthz` names the work that " +
-			"hangs.",
-		Resolution: "Correct what the error names. The process then resumes without a restart. Kubernetes and " +
-			"systemd restart a process that hangs.",
+		Meaning: "`disk`: activation cannot write the signing records next to its keys, or the PoET cannot write its " +
+			"rounds. `postgres`: Postgres rejects the signing records. `nats`: the process cannot reach any NATS " +
+			"server. `hung`: an operation has been stuck for three layers. Another replica takes over if there is " +
+			"one. Otherwise all rewards are lost in every layer.",
+		Diagnosis: "Check the process's log for the error, and `dmesg` on its machine. `/healthz` names the hung " +
+			"operation.",
+		Resolution: "Fix the reported error. The process then resumes without a restart. Kubernetes and systemd " +
+			"restart a hung process.",
 		Advice: adviseOnUnableProcess,
 	},
 	overloaded,
@@ -40,12 +40,12 @@ var (
 	ServiceStarting = &Problem{
 		Name: "ServiceStarting", For: 10 * time.Minute, Severity: Warning, Transient: true,
 		CanCause: []string{"ServiceDown", "PoetStopped", "RecordsRepaired", "WorkerLost"},
-		Summary:  "The service {service} is starting",
+		Summary:  "The {service} service is starting",
 		Meaning: "A service in the gateway's process has not been ready since the process started. The other " +
-			"services run meanwhile.",
-		Diagnosis: "`smeshery status` has the reason; logs `services are starting` and `actor failed`.",
-		Resolution: "Wait while it recovers. If the reason is an error, correct what it names: the start is " +
-			"retried.",
+			"services run in the meantime.",
+		Diagnosis: "`smeshery status` shows the reason. Search the logs for `services are starting` and `actor " +
+			"failed`.",
+		Resolution: "Wait for it to recover. If the reason is an error, fix it. Startup is retried automatically.",
 	}
 	ServiceDown = &Problem{
 		Name: "ServiceDown", For: 30 * time.Second, Severity: Critical, Transient: true,
@@ -54,31 +54,33 @@ var (
 			"NodeIsolated",
 		},
 		Logs:    []string{"leader failed; retrying"},
-		Summary: "The service {service} does not work",
+		Summary: "The {service} service is down",
 		AnyLog:  true,
-		Meaning: "No process holds the lease of the service, or gossip does not reply. Without activation nothing " +
-			"is signed, without state no layer is applied, without consensus there are no votes, and without gossip " +
-			"nothing is published. Each layer costs all rewards.",
-		Diagnosis: "`/readyz` of all processes of the service; their logs for `lease renewal failed` and `cannot " +
-			"lead`; dashboard Database for Postgres; the service's tables `lease` and `lease_holders`.",
-		Resolution: "Start a process with that service, or correct the error in its log. If a process hangs, " +
-			"stop it, and a standby takes over after the TTL of the lease. Never edit the table of leases.",
+		Meaning: "No process holds the service's lease, or gossip is not responding. Without activation nothing is " +
+			"signed, without state no layer is applied, without consensus there are no votes, and without gossip " +
+			"nothing is published. All rewards are lost in every layer.",
+		Diagnosis: "Check `/readyz` of all the service's processes, and search their logs for `lease renewal failed` " +
+			"and `cannot lead`. Check Postgres on the Database dashboard, and the service's `lease` and " +
+			"`lease_holders` tables.",
+		Resolution: "Start a process with that service, or fix the error in its log. If a process hangs, stop it, " +
+			"and a standby takes over when the lease TTL expires. Never edit the lease table.",
 		Advice: adviseOnMissingService,
 	}
 	IdentityWithoutLease = &Problem{
 		Name: "IdentityWithoutLease", For: time.Minute, Severity: Critical, Partial: true, Transient: true,
 		CanCause: []string{"RequestsFailing", "DutyFailed", "ATXAtRisk", "StepFailing", "EligibilitiesLost"},
-		Summary:  "{count} identities are not held by any process",
+		Summary:  "{count} {identity is|identities are} not held by any process",
 		Meaning:  "These identities sign nothing: no ATX, ballot, hare or beacon message.",
-		Diagnosis: "Dashboard Identities, leases; logs of activation for `lease lost`, `lease renewal failed`, " +
-			"`sharing identities failed`; whether a second activation with the same keys runs and holds them.",
-		Resolution: "If the process of activation with their keys is stopped, start it. Otherwise its log has the " +
-			"reason. After a process was killed, this ends with the TTL of its leases.",
+		Diagnosis: "Check leases on the Identities dashboard. Search the activation log for `lease lost`, `lease " +
+			"renewal failed` and `sharing identities failed`. Check whether a second activation process with the " +
+			"same keys holds them.",
+		Resolution: "If the activation process with their keys is stopped, start it. Otherwise its log has the " +
+			"reason. If a process was killed, this clears when its leases expire.",
 	}
 	PoetStopped = &Problem{
 		Name: "PoetStopped", For: 30 * time.Second, Severity: Critical, Transient: true,
 		Check: anyOf(
-			symptom("The PoET's current round makes no progress",
+			symptom("The PoET's current round is making no progress",
 				stalledRound),
 			symptom("The PoET has no proof after {percent} of the cycle gap",
 				exceeds(proofDelay, 0.1)),
@@ -86,12 +88,13 @@ var (
 		CanCause: []string{"PoetFailing"},
 		Logs:     []string{"leader failed; retrying"},
 		AnyLog:   true,
-		Meaning: "No process runs the PoET that this node ran recently, or its round does not advance. Each lost " +
-			"minute costs ticks of all members. Without its proof, those that have no other PoET lose an epoch.",
-		Diagnosis: "Whether the node was started with `--poet-listener`; the log of the PoET, its disk, and its " +
-			"CPU, of which one core must be busy.",
-		Resolution: "Look at the log of the PoET, and at whether it keeps one core busy. After a restart, its " +
-			"round resumes from the last checkpoint.",
+		Meaning: "The PoET that this node recently ran is not running in any process, or its round is not advancing. " +
+			"Every lost minute costs all its members ticks. Without its proof, members with no other PoET lose an " +
+			"epoch.",
+		Diagnosis: "Check that the node was started with `--poet-listener`. Check the PoET's log, disk and CPU: one " +
+			"core must be busy.",
+		Resolution: "Check the PoET's log, and that it keeps one core busy. After a restart, its round resumes from " +
+			"the last checkpoint.",
 		Advice: adviseOnStoppedPoet,
 	}
 )

@@ -9,17 +9,17 @@ var tlsProblems = []*Problem{
 	{
 		Name: "CertificateExpiring", Severity: Warning,
 		Check: anyOf(
-			symptom("The TLS certificate {subject} expires in {duration}",
+			symptom("TLS certificate {subject} expires in {duration}",
 				func(m Metrics) Values { return m.Value(certificateTime).above(0).below(certificateNotice) }),
-			symptom("The TLS certificate {subject} has expired",
+			symptom("TLS certificate {subject} has expired",
 				func(m Metrics) Values { return m.Value(certificateTime).below(0) }),
 		),
-		Meaning: "From its expiry on, new connections that need this certificate are refused. Existing connections " +
+		Meaning: "Once it expires, new connections that need this certificate are refused. Existing connections " +
 			"continue.",
-		Diagnosis: "`openssl x509 -noout -enddate -in FILE`, also for its CA. A peer is a post-service or a client " +
-			"of the API. Its old certificate is reported for a day after a renewal.",
-		Resolution: "Replace the files of the certificate and its key, or of the CA. New connections use them. " +
-			"Restart a peer, so that it connects with its new certificate. If a peer no longer connects, restart " +
-			"the process that reports it. A worker renews its `login.pem` by itself while it reaches its node.",
+		Diagnosis: "Run `openssl x509 -noout -enddate -in FILE` on the certificate and its CA. A peer is a " +
+			"post-service or an API client. Its old certificate is still reported for a day after renewal.",
+		Resolution: "Replace the certificate and key files, or the CA file. New connections use them. Restart a peer " +
+			"so that it connects with its new certificate. If a peer no longer connects, restart the process that " +
+			"reports it. A worker renews its `login.pem` automatically as long as it can reach its node.",
 	},
 }

@@ -3,6 +3,7 @@ package problems
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
@@ -50,9 +52,10 @@ type Problem struct {
 	Logs []string
 	// AnyLog is set if any work of the service can meet the error behind the problem.
 	AnyLog bool
-	// Summary is one line. It may have {service} and {subject} of a finding, and its value as {count},
-	// {duration}, {percent} or {bytes}. It is empty if the problem has several symptoms. The subject of each finding is
-	// then such a line, which says what was observed.
+	// Summary is one line. It may have {service} and {subject} of a finding, {task} for the title of a subject that is
+	// a task kind, its value as {count}, {duration}, {percent} or {bytes}, and {singular|plural} for words that depend
+	// on the count. It is empty if the problem has several symptoms. The subject of each finding is then such a line,
+	// which says what was observed.
 	Summary string
 	// Meaning, Diagnosis and Resolution are the entry in the runbook. Resolution must be true whatever the cause
 	// is. For an error with a class, the status shows the advice for that class instead.
@@ -102,22 +105,19 @@ type Finding struct {
 	Cause string
 }
 
-var singular = strings.NewReplacer(
-	"{count} identities are", "1 identity is", "{count} identities sign", "1 identity signs",
-	"{count} identities have", "1 identity has", "{count} identities do", "1 identity does",
-	"{count} identities", "1 identity", "{count} signatures", "1 signature", "{count} layers were", "1 layer was",
-	"{count} layers", "1 layer", "{count} messages", "1 message", "{count} disks", "1 disk",
-	"{count} tasks keep", "1 task keeps",
-)
+// wordForms matches the singular and the plural of words that depend on a count, as in {identity is|identities are}.
+var wordForms = regexp.MustCompile(`\{([\w -]+)\|([\w -]+)\}`)
 
 // String returns the summary of the finding.
 func (f Finding) String() string {
-	summary := cmp.Or(f.Summary, f.Subject)
+	form := "$2"
 	if f.Value == 1 {
-		summary = singular.Replace(summary)
+		form = "$1"
 	}
+	summary := wordForms.ReplaceAllString(cmp.Or(f.Summary, f.Subject), form)
 	return strings.NewReplacer(
-		"{service}", f.Service, "{subject}", f.Subject, "{count}", humanize.Comma(int64(f.Value)),
+		"{service}", f.Service, "{subject}", f.Subject, "{task}", contract.TaskTitle(f.Subject),
+		"{count}", humanize.Comma(int64(f.Value)),
 		"{duration}", (time.Duration(f.Value) * time.Second).String(), "{percent}", fmt.Sprintf("%.0f%%", 100*f.Value),
 		"{bytes}", humanize.IBytes(uint64(max(0, f.Value))),
 	).Replace(summary)

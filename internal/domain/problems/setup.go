@@ -42,7 +42,7 @@ func (s Setup) Advise(f Finding, class errclass.Class) string {
 func (s Setup) restart(service string) string {
 	switch {
 	case s.Manager == Kubernetes:
-		return fmt.Sprintf("restart the pod that runs %s, with `kubectl delete pod POD`", service)
+		return fmt.Sprintf("restart the pod that runs %s with `kubectl delete pod POD`", service)
 	case !s.OneProcess:
 		return "restart the process that runs " + service
 	case s.Manager == Systemd:
@@ -58,13 +58,13 @@ func (s Setup) restart(service string) string {
 func (s Setup) log(service string) string {
 	switch {
 	case s.Manager == Kubernetes:
-		return fmt.Sprintf("`kubectl logs` of the pod that runs %s", service)
+		return fmt.Sprintf("`kubectl logs` for the pod that runs %s", service)
 	case !s.OneProcess, service == contract.PostWorkerService:
 		return "the log of the process that runs " + service
 	case s.Manager == Systemd:
 		return "`journalctl -u smeshery`"
 	case s.Manager == Container:
-		return "the log of the node's container"
+		return "the node's container log"
 	default:
 		return "the node's log"
 	}

@@ -47,7 +47,8 @@ type timer struct {
 func NewTracker(metric string) *Tracker {
 	// Kubernetes gives targets a label service.
 	labels := []string{"problem", "severity", "component", "subject", "cause"}
-	return &Tracker{desc: prometheus.NewDesc(metric, "1 for each problem that has lasted for its delay.", labels, nil)}
+	return &Tracker{desc: prometheus.NewDesc(metric, "1 for each problem that has lasted longer than its alert delay.",
+		labels, nil)}
 }
 
 // Update replaces all findings.
@@ -125,7 +126,8 @@ func (t *Tracker) Collect(ch chan<- prometheus.Metric) {
 	exported := t.exported
 	t.mu.Unlock()
 	for _, f := range exported {
-		labels := []string{f.Name, string(f.Severity), f.Service, withoutValue.Replace(f.Subject), f.Cause}
+		subject := withoutValue.Replace(wordForms.ReplaceAllString(f.Subject, "$2"))
+		labels := []string{f.Name, string(f.Severity), f.Service, subject, f.Cause}
 		ch <- prometheus.MustNewConstMetric(t.desc, prometheus.GaugeValue, 1, labels...)
 	}
 }

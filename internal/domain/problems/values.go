@@ -5,6 +5,8 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
 )
 
 // Metrics are the metrics of a process, as checks read them.
@@ -123,7 +125,9 @@ func symptom(summary string, check func(Metrics) Values) func(Metrics) Values {
 	return func(m Metrics) Values {
 		found := make(Values)
 		for place, value := range check(m) {
-			place.Subject = strings.NewReplacer("{service}", place.Service, "{subject}", place.Subject).Replace(summary)
+			place.Subject = strings.NewReplacer(
+				"{service}", place.Service, "{subject}", place.Subject, "{task}", contract.TaskTitle(place.Subject),
+			).Replace(summary)
 			found[place] = value
 		}
 		return found

@@ -24,15 +24,15 @@ func (c *Copy) awaitsComparison() bool { return len(c.Suspects) > 0 && c.IsRedun
 
 // needOfDiffering is needOf for a redundant copy with suspect files.
 func (p *Plan) needOfDiffering(c *Copy) (_ Need, because string) {
-	const differs = "some of its files differed from the copy in use"
+	const differs = "some of its files differed from the active copy"
 	hasFailed := func(task read.CopyTask) bool { return task.Kind == contract.PostRepair && task.Failed }
 	switch {
 	case !c.Reachable:
 		return Unverifiable, differs + ", and must be compared; " + bringBackAdvice
 	case slices.ContainsFunc(p.Observed.Tasks, hasFailed):
-		return Unverifiable, differs + "; their repair has failed, and is repeated every hour; the log of " +
-			"the worker of " + p.Place + " has the error"
+		return Unverifiable, differs + "; repairing them failed and is retried every hour; the worker's log for " +
+			p.Place + " has the error"
 	default:
-		return AwaitsVerification, differs + ", so the node looks for the wrong labels"
+		return AwaitsVerification, differs + ", so the node is searching for the wrong labels"
 	}
 }

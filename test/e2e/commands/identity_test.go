@@ -24,7 +24,7 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	require.Regexp(t, `new.key [0-9a-f]{64}`, cli.Run("identity", "create", "new.key"))
 	require.Contains(t, cli.Run("identity", "create", "--prefix", "rack"), "rack-0001.key")
 	require.Contains(t, cli.Refused("identity", "create", "new.key"), "exists already")
-	require.Contains(t, cli.Refused("identity", "create", "far.key", "--placement", "rakc"), `"rakc" names no`)
+	require.Contains(t, cli.Refused("identity", "create", "far.key", "--placement", "rakc"), `"rakc" matches no`)
 	harness.RequireRefusal(t, []string{"identity", "list", "--data-dir", dir + "x"}, "does not exist")
 	require.Contains(t, cli.Run("identity", "export", "new", file), "new is retired")
 	require.Regexp(t, `new.key +[0-9a-f]{10} +retired +retired \(exported\)`, cli.Run("identity", "list"))

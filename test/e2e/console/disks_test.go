@@ -208,7 +208,7 @@ func (b *barn) forget() {
 	b.enter("drain", "disk", "barn:first", "keep-device", "yes")
 	b.confirm("Drain disk")
 	b.open("/machine?name=barn")
-	b.shows("#disks", "it can be removed")
+	b.shows("#disks", "safe to remove")
 	require.NoError(b.tb, os.Rename(b.dirs["first"], b.dirs["first"]+"-pulled"))
 	b.shows("#disks", "there is no such directory")
 	b.enter("forget-disk", "disk", "barn:first")

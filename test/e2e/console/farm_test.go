@@ -164,7 +164,7 @@ func (f *farm) pages() []consolePage {
 		{"identities", "/identities", "done in"},
 		{"identity", "/identities/rack1-0002", "Failed: register with poet.example"},
 		{"machine", "/machine?name=rack1", "GPU 0: 66 °C"},
-		{"work", "/work", "Recently ended"},
+		{"work", "/work", "Recently finished"},
 		{"wallet", "/wallet", f.coinbase},
 		{"layers", "/layers", "123,744"},
 		{"layer", "/layers/123744", "rack1-0001.key"},

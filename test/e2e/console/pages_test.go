@@ -26,7 +26,7 @@ func TestConsole_Pages(t *testing.T) {
 	f := newFarm(t, storetest.URL(t, seedtest.Schemas()...), size)
 	b := newBrowser(t, f.url)
 	b.checkOverview(f)
-	for _, p := range append(f.pages()[1:], consolePage{"not-found", "/identity/7", "no page with this address"}) {
+	for _, p := range append(f.pages()[1:], consolePage{"not-found", "/identity/7", "no page at this address"}) {
 		b.open(p.path)
 		b.shows("main", p.text)
 		b.inspect(p.name)

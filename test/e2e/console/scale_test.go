@@ -41,7 +41,7 @@ func TestConsole_120DisksFitOnAScreen(t *testing.T) {
 	b.awaitTexts("#machines li > a",
 		"server2 server7 server9 server1 server3 server4 server5 server6 server8 server10 gpu1 gpu2")
 	b.awaitTexts("#machines li:first-child .cell", "✓d1 ✓d2 ×d3 ✓d4 ✓d5 ✓d6 ✓d7 ✓d8 ✓d9 ✓d10 ✓d11 ✓d12")
-	b.shows("#machines li:first-child .state.bad", "1 not available")
+	b.shows("#machines li:first-child .state.bad", "1 unavailable")
 	b.shows("#verdict", "problem")
 	b.inspect("farm")
 

@@ -85,7 +85,7 @@ func TestRuleSwitch_NodesSayWhoIsReadyAndWhoHasMissedIt(t *testing.T) {
 	planned := config.RuleVersions{1000: network.StrictRules}
 	founder.stopAndSchedule(planned)
 	founder.Start()
-	member.awaitOutput("status", "Update the network's file before epoch 999")
+	member.awaitOutput("status", "Update the network config before epoch 999")
 	require.Contains(t, founder.awaitOutput("peers", "ready: 0 of 1 peers"), "other file: no switch")
 
 	t.Log("the member follows")
@@ -101,7 +101,7 @@ func TestRuleSwitch_NodesSayWhoIsReadyAndWhoHasMissedIt(t *testing.T) {
 	founder.stopAndSchedule(changed)
 	founder.Start()
 	founder.awaitOutput("status", fmt.Sprintf("Upgrade before epoch %d", unknown))
-	member.awaitOutput("status", "This node has missed a switch")
+	member.awaitOutput("status", "this node has missed a rule switch")
 
 	t.Log("the founder stops before the unknown version, and stays stopped")
 	require.Error(t, founder.Wait())

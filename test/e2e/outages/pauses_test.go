@@ -23,8 +23,8 @@ func TestPauses_AreNamedWithTheirCause(t *testing.T) {
 
 	t.Log("the founder has most of the weight and the only PoET, and is down for an epoch")
 	founder.Kill()
-	n.requirePause(member, "too little of its weight votes", n.EpochStart(4))
-	n.requirePause(member, "no identity has an ATX for epoch 4. Blocks return by epoch 6", n.RoundStart(5))
+	n.requirePause(member, "too little of its weight is voting", n.EpochStart(4))
+	n.requirePause(member, "no identity has an ATX for epoch 4. Blocks resume by epoch 6", n.RoundStart(5))
 
 	t.Log("it returns without its bootstrap server")
 	withServer := founder.Args

@@ -163,7 +163,7 @@ func replaceDeadDisk(s *site, inSameBay bool) {
 		s.remove(successor)
 		third := s.plug(m, dead.bay, s.newFileSystem(8))
 		s.keepNumber(third)
-		require.Contains(s, s.cli.Run(append(command, "--yes")...), "to initialize again: 2")
+		require.Contains(s, s.cli.Run(append(command, "--yes")...), "to reinitialize: 2")
 		s.awaitAllOn(third)
 		return
 	}

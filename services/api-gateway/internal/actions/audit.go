@@ -105,7 +105,8 @@ func (s *Server) runAudited(
 		Actor: action.Actor, Description: description,
 	})
 	if err != nil {
-		return nil, status.Errorf(codes.Unavailable, "nothing was done, because activation did not write the audit: %v",
+		return nil, status.Errorf(codes.Unavailable, "nothing was done, because activation could not write the audit "+
+			"log: %v",
 			err)
 	}
 	acting, cancel := context.WithTimeout(ctx, actionTimeout)

@@ -22,7 +22,7 @@ func (s *Server) CreateBackup(ctx context.Context, _ *pb.CreateBackupRequest) (*
 		}
 		// The replica that has replied may not have copied the newest keys yet.
 		if missing := s.Monitor.Fresh(ctx).Status.GetBackup().GetMissingKeys(); missing > 0 {
-			return status.Errorf(codes.FailedPrecondition, "%s was written, but lacks %d of the keys; try again",
+			return status.Errorf(codes.FailedPrecondition, "%s was written, but is missing %d of the keys; try again",
 				written.Address, missing)
 		}
 		return nil

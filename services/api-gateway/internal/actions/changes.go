@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -66,8 +67,8 @@ func (s *Server) resize(ctx context.Context, identities []*activation.IdentitySt
 			o.Deletable = changes[i].Deletable
 		})
 		if failure := statusOf(err); failure != nil {
-			return status.Errorf(failure.Code(), "%d of %d identities were changed; %s: %s",
-				i, len(identities), identity.Name, failure.Message())
+			return status.Errorf(failure.Code(), "changed %d of %s; %s: %s",
+				i, english.Plural(len(identities), "identity", ""), identity.Name, failure.Message())
 		}
 	}
 	return nil

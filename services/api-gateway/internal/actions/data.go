@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/dustin/go-humanize/english"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -31,7 +33,7 @@ func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest
 	}
 	switch {
 	case isNew && r.Units == 0:
-		return nil, invalid("units is missing: %s has no data on this node so far", identity.Name)
+		return nil, invalid("units is missing: %s has no data on this node yet", identity.Name)
 	case isNew:
 		return s.runAndRefresh(ctx, withUnits, setUnits)
 	case r.Units == 0:
@@ -44,7 +46,7 @@ func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest
 			return initialize(ctx)
 		})
 	}
-	return nil, invalid("units must be empty: the size of %s is changed with SetUnits", identity.Name)
+	return nil, invalid("units must be empty: change the size of %s with SetUnits", identity.Name)
 }
 
 // CheckData implements ActionService.
@@ -90,7 +92,7 @@ func (s *Server) identitiesToCheck(
 	if err == nil && len(identities) == 0 {
 		err = refused("no identity has its data on %.512q", r.Disk)
 	}
-	return identities, fmt.Sprintf("%d identities on %.512q", len(identities), r.Disk), err
+	return identities, fmt.Sprintf("%s on %.512q", english.Plural(len(identities), "identity", ""), r.Disk), err
 }
 
 // checkAll requests each check that the node accepts. An identity whose data is incomplete does not stop the others.
@@ -111,7 +113,7 @@ func (s *Server) checkAll(
 		}
 	}
 	if firstRefusal != "" {
-		return refused("%d of %d identities are checked; %s", accepted, len(identities), firstRefusal)
+		return refused("checking %d of %s; %s", accepted, english.Plural(len(identities), "identity", ""), firstRefusal)
 	}
 	return nil
 }

@@ -34,7 +34,8 @@ func (s *Server) ConfirmDeparture(
 		return nil, node.Failed(err)
 	}
 	if now.SilentSince == 0 {
-		return nil, status.Error(codes.FailedPrecondition, "finality waits for no silent weight; nothing was changed")
+		return nil, status.Error(codes.FailedPrecondition, "finality is not waiting for any silent weight; nothing "+
+			"was changed")
 	}
 	silent := &pb.SilentWeight{SinceLayer: uint32(now.SilentSince), Share: now.SilentShare}
 	reply := &pb.ConfirmDepartureResponse{
@@ -47,7 +48,7 @@ func (s *Server) ConfirmDeparture(
 		return nil, status.Errorf(codes.FailedPrecondition,
 			"the confirmation is for a wait since layer %d, but %s; nothing was changed", r.SinceLayer, silent.Text())
 	}
-	description := fmt.Sprintf("Confirm the departure of the weight that is silent since layer %d", r.SinceLayer)
+	description := fmt.Sprintf("Confirm the departure of the weight that has been silent since layer %d", r.SinceLayer)
 	reply.Action, err = s.runAndRefresh(ctx, description, func(ctx context.Context) error {
 		_, err := request(ctx, s.Node, contract.ConfirmDeparture(),
 			contract.DepartureRequest{Since: wire.LayerID(r.SinceLayer)})

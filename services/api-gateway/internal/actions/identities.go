@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -55,8 +56,8 @@ func (s *Server) addAll(
 	return func(ctx context.Context) error {
 		for i, name := range names {
 			if failure := statusOf(s.add(ctx, name, options)); failure != nil {
-				return status.Errorf(failure.Code(), "%d of %d identities were added; %s: %s",
-					i, len(names), name, failure.Message())
+				return status.Errorf(failure.Code(), "added %d of %s; %s: %s",
+					i, english.Plural(len(names), "identity", ""), name, failure.Message())
 			}
 		}
 		return nil
@@ -90,7 +91,7 @@ func describeAddition(r *pb.AddIdentitiesRequest, names []string) string {
 func (s *Server) namesOf(ctx context.Context, r *pb.AddIdentitiesRequest, most int) ([]string, error) {
 	for _, name := range r.Names {
 		if stem, ok := strings.CutSuffix(name, ".key"); !ok || !validPrefix.MatchString(stem) {
-			return nil, invalid("name is %.60q, expected up to 40 letters, digits, - and _, and then .key", name)
+			return nil, invalid("name is %.60q, expected up to 40 letters, digits, - and _, followed by .key", name)
 		}
 	}
 	switch count := cmp.Or(len(r.Names), int(r.Count)); {
@@ -190,7 +191,7 @@ func (s *Server) configure(ctx context.Context, id wire.NodeID, change func(*con
 	change(&options)
 
 	stored := false
-	failure := status.Error(codes.Unavailable, "no activation with the identity's key runs")
+	failure := status.Error(codes.Unavailable, "no running activation process has the identity's key")
 	for _, replica := range replicas {
 		_, err := request(ctx, s.Node, contract.ConfigureIdentity(replica),
 			contract.ConfigureIdentityRequest{Node: id, Options: options})

@@ -122,7 +122,7 @@ func (k keyImport) run(ctx context.Context) error {
 			imported = true
 			k.request.KeyTransfer = nil
 		} else if k.request.KeyTransfer != nil {
-			return status.Error(codes.FailedPrecondition, "the ticket is not valid any more; request the current one")
+			return status.Error(codes.FailedPrecondition, "the ticket is no longer valid; request the current one")
 		}
 	}
 	return nil

@@ -74,7 +74,7 @@ func (s *Server) parseCoinbase(text string) (*wire.Address, error) {
 		return nil, invalid("coinbase is %.80q, expected an address that starts with %s1: %v",
 			text, s.Node.Network.HRP, err)
 	case address.IsEmpty(a):
-		return nil, invalid("coinbase is the empty address, whose rewards are lost")
+		return nil, invalid("coinbase is the zero address, so rewards would be lost")
 	}
 	return &a, nil
 }

@@ -105,13 +105,13 @@ func (c *Console) action(w http.ResponseWriter, r *request) {
 }
 
 var errNoCredential = status.Error(codes.PermissionDenied,
-	"nothing was done: a cookie alone allows no action; enter the operator's token, or sign in again")
+	"nothing was done: a cookie alone does not authorize actions; enter the operator token, or sign in again")
 
 // perform runs the action of a submitted form in the user's name, if the user is an operator.
 func (c *Console) perform(r *request) (*pb.Change, error) {
 	if !r.user.Operator() {
 		c.refused.WithLabelValues("role").Inc()
-		return nil, status.Error(codes.PermissionDenied, "nothing was done: actions need the operator's role")
+		return nil, status.Error(codes.PermissionDenied, "nothing was done: actions require the operator role")
 	}
 	// A field that was dropped would have its default, such as all identities instead of one.
 	if err := r.ParseForm(); err != nil {

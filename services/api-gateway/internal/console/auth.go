@@ -60,7 +60,7 @@ func newGate(cfg *Config, files *serve.TokenFiles) (g *gate, err error) {
 		}
 	}
 	if g.tokens[viewer] == g.tokens[operator] {
-		return nil, errors.New("console-viewer-token-file has the operator's token; use another one")
+		return nil, errors.New("console-viewer-token-file contains the operator token; use a different token")
 	}
 	g.cookie = "smeshery-" + g.sign(operator, "cookie")[:8]
 	return g, nil

@@ -38,7 +38,7 @@ func FuzzGate_Session(f *testing.F) {
 func TestGate_RefusesWeakTokens(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "token")
 	for token, expected := range map[string]string{
-		"\n": "at least 32 characters", strings.Repeat("a", serve.MinToken): "has the operator's token",
+		"\n": "at least 32 characters", strings.Repeat("a", serve.MinToken): "contains the operator token",
 	} {
 		require.NoError(t, os.WriteFile(file, []byte(token), 0o600))
 		_, err := newGate(&Config{

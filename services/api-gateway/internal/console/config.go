@@ -46,16 +46,17 @@ func (c *Config) Validate() error {
 	case c.Auth == AuthProxy:
 		if len(c.Proxies) == 0 || c.UserHeader == "" {
 			return errors.New(
-				"console-auth=proxy needs console-user-header and console-proxies, the networks that may send it")
+				"console-auth=proxy needs console-user-header and console-proxies, the networks allowed to send that " +
+					"header")
 		}
 		_, err := c.proxies()
 		return err
 	case c.Auth == AuthForwarded && c.Standalone:
 		return nil
 	case !c.readsWithoutSession():
-		return fmt.Errorf("console-auth is local, forwarded, session or proxy, not %q", c.Auth)
+		return fmt.Errorf("console-auth must be local, forwarded, session or proxy, not %q", c.Auth)
 	case !loopback.Is(c.Listener):
-		return fmt.Errorf("console-listener: everyone who reaches %s could read the console; use a loopback address, "+
+		return fmt.Errorf("console-listener: anyone who can reach %s could read the console; use a loopback address, "+
 			"--console-auth=session or --console-auth=proxy", c.Listener)
 	}
 	return nil

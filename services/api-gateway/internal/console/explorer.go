@@ -16,8 +16,8 @@ import (
 )
 
 func unknown(kind string) error {
-	return notFound("This node has no %s with this id. It may belong to another network, "+
-		"or may not have arrived yet: this page shows it when it does.", kind)
+	return notFound("This node has no %s with this id. It may belong to another network, or may not have arrived "+
+		"yet. This page will show it when it does.", kind)
 }
 
 type layerRow struct {
@@ -67,10 +67,10 @@ type layerView struct {
 func (c *Console) layer(ctx context.Context, r *request) (any, error) {
 	id := wire.LayerID(r.number("id"))
 	if !c.hasBegun() {
-		return nil, notFound("Layer %d has not begun, because the genesis is in the future.", id)
+		return nil, notFound("Layer %d has not started yet, because genesis is in the future.", id)
 	}
 	if current := c.Node.CurrentLayer(); id > current {
-		return nil, notFound("Layer %d has not begun; the current one is %d.", id, current)
+		return nil, notFound("Layer %d has not started yet. The current layer is %d.", id, current)
 	}
 	rows, layerErr := c.readLayers(ctx, id, id)
 	blocks, blocksErr := state.BlocksBetween(ctx, c.Node.DB, id, id)

@@ -59,7 +59,7 @@ func (c *Console) export(fill func(*request, *sheet) error) func(http.ResponseWr
 		running := c.exports.Add(1)
 		defer c.exports.Add(-1)
 		if running > maxExports {
-			c.showExportError(w, r, errors.New("other exports are running; try again when they have ended"))
+			c.showExportError(w, r, errors.New("other exports are running; try again when they have finished"))
 			return
 		}
 		download := &sheet{w: w}

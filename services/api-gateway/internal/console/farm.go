@@ -85,7 +85,7 @@ func layoutOf(machines []*monitor.Machine) string {
 func machinePage(_ context.Context, r *request) (any, error) {
 	machine := machineNamed(r.snapshot, r.text("name"))
 	if machine == nil {
-		return nil, notFound("The node knows no machine %.100q.", r.text("name"))
+		return nil, notFound("Unknown machine %.100q.", r.text("name"))
 	}
 	return newMachineRow(machine, r.snapshot.HearsWorkers()), nil
 }
@@ -132,7 +132,7 @@ func diskPage(_ context.Context, r *request) (any, error) {
 	place := r.text("place")
 	machine := machineWith(r.snapshot, place)
 	if machine == nil {
-		return nil, notFound("The node knows no disk %.100q.", place)
+		return nil, notFound("Unknown disk %.100q.", place)
 	}
 	view := placeView{Place: place, Machine: newMachineRow(machine, r.snapshot.HearsWorkers())}
 	for _, cell := range view.Machine.Cells {

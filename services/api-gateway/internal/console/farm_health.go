@@ -12,20 +12,20 @@ type health struct{ Text, Tone, Sign string }
 
 var (
 	silent         = health{"silent", "bad", "×"}
-	notAvailable   = health{"not available", "bad", "×"}
+	notAvailable   = health{"unavailable", "bad", "×"}
 	dataUnusable   = health{"damaged", "bad", "≠"}
 	proofsLate     = health{"late", "bad", "!"}
 	workerLost     = health{"worker lost", "warn", "⊘"}
 	diskRefused    = health{"disk refused", "warn", "⊘"}
 	outOfService   = health{"out of service", "warn", "⊘"}
 	mayNotFit      = health{"may be late", "warn", "≈"}
-	hasWarning     = health{"with a warning", "warn", "▲"}
+	hasWarning     = health{"warning", "warn", "▲"}
 	hot            = health{"hot", "warn", "▲"}
 	notKnown       = health{"unknown", "unknown", "?"}
 	notMeasured    = health{"not measured", "unknown", "?"}
 	draining       = health{"draining", "busy", "↑"}
 	filling        = health{"filling", "busy", "↓"}
-	inTime         = health{"in time", "good", "✓"}
+	inTime         = health{"on time", "good", "✓"}
 	working        = health{"working", "busy", "→"}
 	drained        = health{"drained", "idle", "□"}
 	replaced       = health{"replaced", "idle", "↔"}

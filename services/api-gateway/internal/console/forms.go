@@ -91,17 +91,18 @@ func (c *Console) forms(now *pb.Status) []form {
 func (c *Console) smeshingForms(now *pb.Status) []form {
 	all := "All identities (" + count(now.Totals.Identities) + ")"
 	return []form{{
-		Name: "start", Title: "Start smeshing", Summary: "Resume the work on ATXs.",
+		Name: "start", Title: "Start smeshing", Summary: "Resume work on ATXs.",
 		Effects: []string{
-			all + " resume where they stopped: they initialize data, register and prove.",
+			all + " will resume initializing data, registering and proving.",
 			"Rewards go to `" + now.Coinbase + "`, unless an identity has its own coinbase.",
 		},
 		do: submit(c.Actions.StartSmeshing, nil),
 	}, {
-		Name: "stop", Title: "Stop smeshing", Summary: "Pause the work on ATXs; nothing is deleted.", Risky: true,
+		Name: "stop", Title: "Stop smeshing", Summary: "Pause work on ATXs. Nothing is deleted.", Risky: true,
 		Effects: []string{
 			all +
-				" stop initializing data, registering and proving, also after a restart. Running tasks are cancelled.",
+				" will stop initializing data, registering and proving, even after a restart. Running tasks are " +
+				"cancelled.",
 			"An identity that misses a deadline earns nothing for an epoch.",
 			"Keys and data are kept. Published ATXs still earn their rewards.",
 		},
@@ -109,19 +110,21 @@ func (c *Console) smeshingForms(now *pb.Status) []form {
 	}, {
 		Name: "coinbase", Title: "Change coinbase", Summary: "Send future rewards to another account.", Risky: true,
 		Effects: []string{
-			"Rewards go to this account from the next ATX whose proof is not made yet. Published ATXs keep their " +
+			"Rewards go to this account starting with the next ATX that has no proof yet. Published ATXs keep their " +
 				"coinbase.",
-			"Rewards for a wrong address cannot be recovered.",
-			"The node's coinbase is `" + now.Coinbase + "` at present.",
+			"Rewards sent to the wrong address cannot be recovered.",
+			"The node's coinbase is currently `" + now.Coinbase + "`.",
 		},
 		Fields: []field{
 			{
-				Name: "coinbase", Label: "New coinbase", Help: "Empty returns an identity to the node's coinbase.",
+				Name: "coinbase", Label: "New coinbase", Help: "Leave empty to reset an identity to the node's " +
+					"coinbase.",
 				Optional: true,
 			},
 			{
 				Name: "identity", Label: "Identity",
-				Help: "A name or an id. Empty changes all identities without their own coinbase.", Optional: true,
+				Help:     "A name or an id. Leave empty to change all identities that have no coinbase of their own.",
+				Optional: true,
 			},
 		},
 		do: submit(c.Actions.SetCoinbase, func(r *request, in *pb.SetCoinbaseRequest) {
@@ -136,11 +139,11 @@ func (c *Console) dataForms() []form {
 	identity := field{Name: "identity", Label: "Identity", Help: "A name or an id."}
 	units := fmt.Sprintf("At least %d, of %s each. ", p.MinNumUnits, humanize.IBytes(p.LabelsPerUnit*post.LabelSize))
 	return []form{{
-		Name: "add-identities", Title: "Add identities", Summary: "Create keys, and initialize their PoST data.",
+		Name: "add-identities", Title: "Add identities", Summary: "Create keys and initialize their PoST data.",
 		changesResources: true,
 		Effects: []string{
-			"The node creates key files in its directory `identities`. They never reach this page.",
-			"Post-workers start to fill their disks with the PoST data.",
+			"The node creates key files in its `identities` directory. The keys are never sent to this page.",
+			"Post-workers start writing the PoST data to their disks.",
 		},
 		Fields: []field{
 			{Name: "count", Label: "Number", Help: "1 to 100.", Value: "1"},
@@ -149,14 +152,15 @@ func (c *Console) dataForms() []form {
 				Value: "identity",
 			},
 			{
-				Name: "units", Label: "Units of each",
-				Help:  units + "Empty follows the node's post-init-keys, for post-services.",
+				Name: "units", Label: "Units per identity",
+				Help:  units + "Leave empty to follow the node's post-init-keys, for post-services.",
 				Value: fmt.Sprint(p.MinNumUnits), Optional: true,
 			},
-			{Name: "coinbase", Label: "Coinbase", Help: "Empty is the node's.", Optional: true},
+			{Name: "coinbase", Label: "Coinbase", Help: "Leave empty to use the node's coinbase.", Optional: true},
 			{
 				Name: "placement", Label: "Placement",
-				Help: "The name of a storage worker or a disk, or WORKER:DISK. Empty is any disk.", Optional: true,
+				Help:     "The name of a storage worker or a disk, or WORKER:DISK. Leave empty for any disk.",
+				Optional: true,
 			},
 		},
 		do: submit(c.Actions.AddIdentities, func(r *request, in *pb.AddIdentitiesRequest) {
@@ -167,15 +171,15 @@ func (c *Console) dataForms() []form {
 			in.Coinbase = r.text("coinbase")
 		}),
 	}, {
-		Name: "initialize", Title: "Initialize", Summary: "Initialize PoST data that is missing.",
+		Name: "initialize", Title: "Initialize", Summary: "Initialize missing PoST data.",
 		Effects: []string{
-			"A post-worker computes the labels that are missing, which can take days. Labels on disk are kept.",
-			"If the disk is only not mounted, mount it instead: otherwise all data is made again on another disk.",
+			"A post-worker computes the missing labels, which can take days. Labels on disk are kept.",
+			"If the disk is just unmounted, mount it instead. Otherwise all its data is regenerated on another disk.",
 		},
 		Fields: []field{
 			identity, {
 				Name: "units", Label: "Units",
-				Help: units + "Only for an identity that has waited for a post-service so far.", Optional: true,
+				Help: units + "Only for an identity that has been waiting for a post-service.", Optional: true,
 			},
 		},
 		do: submit(c.Actions.InitializeData, func(r *request, in *pb.InitializeDataRequest) {
@@ -185,14 +189,14 @@ func (c *Console) dataForms() []form {
 	}, {
 		Name: "check-data", Title: "Check data", Summary: "Find damaged PoST data before a proof does.",
 		Effects: []string{
-			"A post-worker computes a random sample of the labels again, on one core, and compares it with the disk. " +
-				"No file is changed.", "The result appears among the identity's tasks; damage also on the overview.",
+			"A post-worker recomputes a random sample of the labels on one core and compares it with the disk. No " +
+				"file is changed.", "The result appears in the identity's tasks. Damage is also shown on the overview.",
 		},
 		Fields: []field{
 			{Name: "identity", Label: "Identities", Help: "A name, an id or a pattern like rack7-*.", Optional: true},
 			{Name: "disk", Label: "Or a disk", Help: "WORKER:DISK, or a storage worker.", Optional: true},
 			{
-				Name: "percent", Label: "Percent of the labels", Help: "0.0001 to 100.",
+				Name: "percent", Label: "Percentage of labels", Help: "0.0001 to 100.",
 				Value: fmt.Sprintf("%.3g", max(0.0001, min(100, 1e6/float64(p.LabelsPerUnit)))),
 			},
 		},
@@ -217,10 +221,11 @@ func (c *Console) scheduleForm() form {
 		return reply.GetAction(), err
 	}
 	return form{
-		Name: "schedule", Title: "Change schedule", Summary: "Register with the PoETs of another phase.", Risky: true,
+		Name: "schedule", Title: "Change schedule", Summary: "Register with PoETs that have a different phase.",
+		Risky:            true,
 		changesResources: true,
 		Effects: []string{
-			"Each identity finishes its pending ATX first. A change to an earlier phase usually costs an epoch.",
+			"Each identity finishes its pending ATX first. Changing to an earlier phase usually costs an epoch.",
 			"With `auto`, the node divides each disk among the schedules so that every gap fits.",
 		},
 		Fields: []field{
@@ -238,19 +243,19 @@ func (c *Console) scheduleForm() form {
 
 func (c *Console) logForm() form {
 	levels := c.Actions.Levels.All()
-	present := "This process logs at `" + strings.ToLower(levels["app"].String()) + "`"
+	present := "This process's log level is `" + strings.ToLower(levels["app"].String()) + "`"
 	for _, module := range slices.Sorted(maps.Keys(levels)) {
 		if levels[module] != levels["app"] {
 			present += fmt.Sprintf(", %s at `%s`", module, strings.ToLower(levels[module].String()))
 		}
 	}
 	return form{
-		Name: "log-level", Title: "Set log level", Summary: "Log more or less, without a restart.",
+		Name: "log-level", Title: "Set log level", Summary: "Change log verbosity without a restart.",
 		Effects: []string{
-			"All running processes of the node use this level for the module, until they restart.", present + ".",
+			"All running processes of the node use this level for the module until they restart.", present + ".",
 		},
 		Fields: []field{
-			{Name: "module", Label: "Module", Help: "* is all modules.", Choices: c.Actions.LogModules()},
+			{Name: "module", Label: "Module", Help: "* means all modules.", Choices: c.Actions.LogModules()},
 			{
 				Name: "level", Label: "Level", Help: "debug can fill a disk.",
 				Value: "info", Choices: actions.LogLevels(),
@@ -265,7 +270,7 @@ func (c *Console) logForm() form {
 
 func (c *Console) webhookForm() form {
 	return form{
-		Name: "test-webhook", Title: "Test the webhook", Summary: "Check that problems would reach you.",
+		Name: "test-webhook", Title: "Test the webhook", Summary: "Check that problem notifications reach you.",
 		Effects: []string{"The URLs in `--webhook-url-file` and `--heartbeat-url-file` each receive a test message."},
 		do:      submit(c.Actions.TestWebhook, nil),
 	}

@@ -17,7 +17,7 @@ var (
 	diskField = field{Name: "disk", Label: "Disk", Help: "WORKER:DISK, such as rack7:d3."}
 	rateField = field{
 		Name: "rate", Label: "Rate", Optional: true,
-		Help: "The most that is read from each disk in a second, such as 100MB.",
+		Help: "Maximum read rate per disk and second, such as 100MB.",
 	}
 	deleteField    = question("delete", "Delete the old copies")
 	deletableField = field{Name: "deletable", confirms: (*pb.Change).GetDeletable}
@@ -30,7 +30,7 @@ var (
 // question returns a field for yes or no. It names the flag with the same meaning, because errors refer to that flag.
 func question(flag, label string) field {
 	return field{
-		Name: flag, Label: label, Help: "The commands call this --" + flag + ".",
+		Name: flag, Label: label, Help: "On the command line, this is --" + flag + ".",
 		Choices: []string{answerNo, answerYes},
 	}
 }
@@ -54,8 +54,8 @@ func (r *request) rate() uint64 {
 
 func (c *Console) diskForms() []form {
 	return []form{{
-		Name: "add-disk", Title: "Add a disk", Summary: "Confirm a disk that has other files.", HasPreview: true,
-		Effects: []string{"New PoST data may be placed there. An empty disk only has to be mounted."},
+		Name: "add-disk", Title: "Add a disk", Summary: "Confirm a disk that contains other files.", HasPreview: true,
+		Effects: []string{"New PoST data may be placed there. An empty disk only needs to be mounted."},
 		Fields: []field{
 			{Name: "disk", Label: "Disk", Help: "WORKER:NAME, or only a name for the node's own worker."},
 		},
@@ -64,14 +64,14 @@ func (c *Console) diskForms() []form {
 			in.DryRun = r.dryRun
 		}),
 	}, {
-		Name: "fill-disk", Title: "Fill a disk", Summary: "Create identities for the free space of a disk.",
+		Name: "fill-disk", Title: "Fill a disk", Summary: "Create identities to use a disk's free space.",
 		changesResources: true,
 		HasPreview:       true,
-		Effects:          []string{"The node creates key files in its directory `identities`."},
+		Effects:          []string{"The node creates key files in its `identities` directory."},
 		Fields: []field{
 			diskField,
-			{Name: "units", Label: "Units of each"},
-			{Name: "count", Label: "Number", Help: "Empty is as many as fit.", Optional: true},
+			{Name: "units", Label: "Units per identity"},
+			{Name: "count", Label: "Number", Help: "Leave empty to create as many as fit.", Optional: true},
 		},
 		do: submitChange(c.Actions.FillDisk, func(r *request, in *pb.FillDiskRequest) {
 			in.Disk = r.text("disk")
@@ -83,8 +83,8 @@ func (c *Console) diskForms() []form {
 		Name: "prune", Title: "Prune a disk", Summary: "Delete the copies that no identity uses.",
 		Risky: true, HasPreview: true,
 		Effects: []string{
-			"For each unused copy, the node hides its files, and verifies the copy in use without them.",
-			"It deletes them only if that succeeds. Otherwise it puts them back. The preview lists the copies.",
+			"For each unused copy, the node hides its files and verifies the active copy without them.",
+			"It deletes them only if that succeeds. Otherwise it restores them. The preview lists the copies.",
 		},
 		Fields: []field{
 			{Name: "disk", Label: "Disk", Help: "WORKER:DISK, or a storage worker."},
@@ -108,7 +108,8 @@ func (c *Console) diskForms() []form {
 
 func (c *Console) moveForms() []form {
 	effects := []string{
-		"Labels are copied, also between machines. Labels that no disk can supply are computed, which can take days.",
+		"Labels are copied, between machines if necessary. Labels that no disk can supply are recomputed, which can " +
+			"take days.",
 		"Each identity proves from its old copy until the new one is verified.",
 		"Nothing is deleted unless you ask for it.",
 	}
@@ -117,7 +118,8 @@ func (c *Console) moveForms() []form {
 		Effects: effects, HasPreview: true,
 		Fields: []field{
 			{Name: "identity", Label: "Identities", Help: "Names, ids or patterns such as rack7-*."},
-			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Empty ends their moves.", Optional: true},
+			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Leave empty to cancel their moves.",
+				Optional: true},
 			rateField, deleteField, deletableField, initializableField,
 		},
 		do: submitChange(c.Actions.MoveIdentities, func(r *request, in *pb.MoveIdentitiesRequest) {
@@ -135,10 +137,11 @@ func (c *Console) moveForms() []form {
 		Fields: []field{
 			{Name: "disk", Label: "Disk", Help: diskField.Help, Optional: true},
 			{Name: "worker", Label: "Or a storage worker", Help: "All its disks are drained.", Optional: true},
-			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Empty is any disk.", Optional: true},
+			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Leave empty for any disk.",
+				Optional: true},
 			rateField, deleteField, deletableField, initializableField,
-			question("keep-device", "The physical device stays"),
-			question("cancel", "End the drain instead"),
+			question("keep-device", "Keep the physical device"),
+			question("cancel", "Cancel the drain instead"),
 		},
 		do: submitChange(c.drain, func(r *request, in *pb.DrainDiskRequest) {
 			in.Disk = r.text("disk")
@@ -156,11 +159,11 @@ func (c *Console) moveForms() []form {
 			in.DryRun = r.dryRun
 		}),
 	}, {
-		Name: "replace-disk", Title: "Replace a disk", Summary: "Give all its identities a new disk.",
+		Name: "replace-disk", Title: "Replace a disk", Summary: "Move all its identities to a new disk.",
 		Effects: effects, HasPreview: true,
 		Fields: []field{
 			diskField,
-			{Name: "to", Label: "With", Help: "Empty is the new disk that is mounted in its place.", Optional: true},
+			{Name: "to", Label: "With", Help: "Leave empty to use the new disk mounted in its place.", Optional: true},
 			rateField, initializableField,
 		},
 		do: submitChange(c.Actions.ReplaceDisk, func(r *request, in *pb.ReplaceDiskRequest) {
@@ -186,25 +189,25 @@ func (c *Console) drain(ctx context.Context, in *pb.DrainDiskRequest) (*pb.Chang
 }
 
 func (c *Console) workerForms() []form {
-	name := field{Name: "worker", Label: "Name of the server"}
+	name := field{Name: "worker", Label: "Server name"}
 	role := field{Name: "role", Label: "Role", Value: contract.StorageRole, Choices: contract.WorkerRoles()}
 	return []form{{
-		Name: "invite-worker", Title: "Invite a worker", Summary: "Let another machine work for the node.",
-		Effects: []string{"You get a command for the new machine, with a token that works once, within a day."},
+		Name: "invite-worker", Title: "Invite a worker", Summary: "Add another machine as a worker.",
+		Effects: []string{"You get a command for the new machine, with a single-use token that is valid for one day."},
 		Fields:  []field{name, role},
 		do: submitChange(c.Actions.InviteWorker, func(r *request, in *pb.InviteWorkerRequest) {
 			in.Role = pb.WorkerRoleNamed(r.text("role"))
 			in.Name = r.text("worker")
 		}),
 	}, {
-		Name: "admit-worker", Title: "Admit a revoked server", Summary: "End a revocation.", Risky: true,
+		Name: "admit-worker", Title: "Admit a revoked server", Summary: "Undo a revocation.", Risky: true,
 		Effects: []string{"The server can be invited again. Its old keys stay invalid."},
 		Fields:  []field{name},
 		do: submitChange(c.Actions.AdmitWorker, func(r *request, in *pb.AdmitWorkerRequest) {
 			in.Name = r.text("worker")
 		}),
 	}, {
-		Name: "revoke-worker", Title: "Revoke a worker", Summary: "Lock a machine out.", Risky: true, HasPreview: true,
+		Name: "revoke-worker", Title: "Revoke a worker", Summary: "Lock out a machine.", Risky: true, HasPreview: true,
 		Effects: []string{"The worker is disconnected at once. Identities whose data is there can no longer prove."},
 		Fields:  []field{name},
 		do: submitChange(c.Actions.RevokeWorker, func(r *request, in *pb.RevokeWorkerRequest) {

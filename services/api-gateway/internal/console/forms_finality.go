@@ -19,7 +19,7 @@ func (c *Console) departureForms(now *pb.Status) []form {
 	}
 	return []form{{
 		Name: "confirm-departure", Title: "Confirm a departure", Risky: true,
-		Summary: "Let layers become final without the silent weight.",
+		Summary: "Let layers become final without the weight that stopped voting.",
 		Effects: actions.DepartureEffects(now.SilentWeight, now.FinalLayer),
 		Fields: []field{{
 			Name: "since", Label: "Silent since layer", Value: fmt.Sprint(now.SilentWeight.SinceLayer),

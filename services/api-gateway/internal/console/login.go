@@ -70,8 +70,8 @@ func (c *Console) logout(w http.ResponseWriter, r *http.Request) {
 	if s, ok := c.sessionOf(r); ok {
 		if err := c.endSession(r.Context(), s); err != nil {
 			c.Log.Warn("ending a console session failed", "role", s.role, telemetry.KeyErr, err)
-			http.Error(w, "You are still signed in, because activation did not store the end of your session. "+
-				"Reload this page to try again.", http.StatusServiceUnavailable)
+			http.Error(w, "You are still signed in, because activation could not record the sign-out. Reload this "+
+				"page to try again.", http.StatusServiceUnavailable)
 			return
 		}
 		c.Log.Info("console session ended", "role", s.role, "address", r.RemoteAddr)

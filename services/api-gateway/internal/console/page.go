@@ -139,7 +139,7 @@ func describe(err error) (code int, title string) {
 	case codes.PermissionDenied:
 		return http.StatusForbidden, "Not allowed"
 	}
-	return http.StatusServiceUnavailable, "This view is unavailable at present"
+	return http.StatusServiceUnavailable, "This view is currently unavailable"
 }
 
 func (c *Console) serve(w http.ResponseWriter, r *request, p page) {
@@ -163,7 +163,7 @@ func (c *Console) render(f *frame, part string) ([]byte, error) {
 func (c *Console) write(w http.ResponseWriter, f *frame) {
 	html, err := c.render(f, "layout.html")
 	if err != nil {
-		http.Error(w, "The page failed; the node's log has the reason.", http.StatusInternalServerError)
+		http.Error(w, "The page failed to load. The node's log has the reason.", http.StatusInternalServerError)
 		return
 	}
 	extendDeadline(w)

@@ -90,7 +90,7 @@ func (c *Console) registerMetrics() {
 		"Time to read, render and send a page.", nil, "page")
 	c.refused = metric.CounterVec(c.Registry, prefix+"refused_total",
 		"Refused requests, by reason: host, origin, token, role.", "reason")
-	metric.GaugeFunc(c.Registry, prefix+"open_pages", "Pages that receive updates.",
+	metric.GaugeFunc(c.Registry, prefix+"open_pages", "Open pages that receive live updates.",
 		func() float64 { return float64(c.streams.Load()) })
 }
 
@@ -168,7 +168,7 @@ func (c *Console) routes() http.Handler {
 		"/atxs/{id}":         {"atx", "ATX", "Explorer", c.activation},
 		"/actions":           {"actions", "Actions", "Actions", c.audit},
 		"/actions/{id}":      c.actionPage(nil, nil),
-		"/":                  failedPage(notFound("The console has no page with this address.")),
+		"/":                  failedPage(notFound("The console has no page at this address.")),
 	} {
 		mux.Handle("GET "+pattern, c.authenticated(func(w http.ResponseWriter, r *request) { c.serve(w, r, p) }))
 	}

@@ -74,7 +74,7 @@ func (r *request) identityFilter() *pb.ListIdentitiesRequest {
 }
 
 // errNeverRead replaces a list that would be empty, and so would deny that the node has identities or disks.
-var errNeverRead = errors.New("the node has not been able to read its identities and disks from Postgres yet")
+var errNeverRead = errors.New("the node has not yet been able to read its identities and disks from Postgres")
 
 // onceRead returns a loader that fails until the identities and the disks have been read.
 func onceRead(load loader) loader {

@@ -13,7 +13,7 @@ import (
 const (
 	forWorker   = "a worker"
 	forTurn     = "its turn"
-	forIdentity = "another task of its identity"
+	forIdentity = "another task for its identity"
 )
 
 // activity says for groups of tasks whether any of them runs, and whether any has recently advanced. That explains why

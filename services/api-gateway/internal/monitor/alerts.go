@@ -34,7 +34,7 @@ func (m *Monitor) addProblems(status *pb.Status, now time.Time) (alerts []Alert)
 		alert.Problem = m.describeTree(t, status.Epoch)
 		if t.mayEndByItself() {
 			alert.Critical = false
-			alert.Resolution = "This often ends by itself. If it does not: " + alert.Resolution
+			alert.Resolution = "This often clears on its own. If it does not: " + alert.Resolution
 			status.Notices = append(status.Notices, alert.Problem)
 		} else {
 			alert.Due, alert.DueCritical = t.countDue()
@@ -51,7 +51,7 @@ func (m *Monitor) addProblems(status *pb.Status, now time.Time) (alerts []Alert)
 	for _, t := range ending {
 		notice := m.describeTree(&t, status.Epoch)
 		notice.Critical = false
-		notice.Resolution = "Nothing needs to be done. The cause has ended, and this ends by itself."
+		notice.Resolution = "No action is needed. The cause is gone, and this will clear on its own."
 		status.Notices = append(status.Notices, notice)
 		alerts = append(alerts, slicesx.Map(t.members(), m.alertOf)...)
 	}

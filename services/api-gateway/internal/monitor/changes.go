@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -62,7 +63,7 @@ func (v *FarmView) planResize(
 	farm *inventory.Farm, step *activation.IdentityStep, plan *inventory.Plan, units uint32,
 ) (*pb.SizeChange, error) {
 	if !worksHere(step.Step) {
-		return nil, status.Errorf(codes.FailedPrecondition, "%s does not work on this node: %s", step.Name, step.Step)
+		return nil, status.Errorf(codes.FailedPrecondition, "%s is not active on this node: %s", step.Name, step.Step)
 	}
 	disk := plan.Home
 	awaitsPostService := step.Remote && disk == nil
@@ -100,10 +101,11 @@ func (v *FarmView) reserveSpace(farm *inventory.Farm, plan *inventory.Plan, unit
 	case disk.Draining:
 		return "is being drained; wait until the identity has moved"
 	case disk.Status.ReadOnly:
-		return "is read-only, or has the data of another user"
+		return "is read-only, or has another user's data"
 	case freeUnits < moreUnits:
 		diskError := v.rows.describeDisk(disk).Error // an unavailable disk has no free space either
-		return cmp.Or(diskError, fmt.Sprintf("has free space for %d more units, not %d", freeUnits, moreUnits))
+		return cmp.Or(diskError, fmt.Sprintf("has free space for %s, not %d",
+			english.Plural(int(freeUnits), "more unit", ""), moreUnits))
 	}
 	activation.Reserve(farm.Disks, disk, moreUnits)
 	return ""

@@ -3,6 +3,8 @@ package monitor
 import (
 	"fmt"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
@@ -16,8 +18,8 @@ func (h *nodeHealth) checkForks() (found []problem) {
 		found = append(found, *layerProblem(problems.NodeForked, fmt.Sprint(uint32(trusted)), noLayerCount))
 	}
 	if view.ForkedPeers > 0 && view.ForkedPeers*forkedPeersDivisor >= view.ComparedPeers {
-		subject := fmt.Sprintf("the history up to layer %d differs at %d of %d peers",
-			view.ComparedLayer, view.ForkedPeers, view.ComparedPeers)
+		subject := fmt.Sprintf("the history up to layer %d differs on %d of %s",
+			view.ComparedLayer, view.ForkedPeers, english.Plural(int(view.ComparedPeers), "peer", ""))
 		found = append(found, *layerProblem(problems.PeersForked, subject, noLayerCount))
 	}
 	return found
@@ -30,11 +32,11 @@ func (h *nodeHealth) checkTrust() *problem {
 		return nil
 	}
 	found := newProblem(problems.TrustedLayerMissing, "", consensus.TrustError)
-	found.Subject = "The sync waits for a trusted layer, which no bootstrap server provides"
+	found.Subject = "Sync is waiting for a trusted layer, but no bootstrap server provides one"
 	if consensus.TrustRefuted {
-		found.Subject = "The sync waits, because the bootstrap servers have another hash than the setting trusted-layer"
+		found.Subject = "Sync is waiting because the bootstrap servers' hash differs from the trusted-layer setting"
 		found.advice = "Copy the value again from `smeshery status` on a node that you trust, and restart this node. " +
-			"If the value is right, that node and the bootstrap servers are on different forks: ask their operators."
+			"If the value is correct, that node and the bootstrap servers are on different forks: ask their operators."
 		found.needsAction = true
 	}
 	return &found

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
@@ -82,7 +83,7 @@ func (c *identityCheck) waitsToSign() bool {
 // checkWhyItCannotWork raises the problem of an identity that has no key, is halted or is retired. A retirement is a
 // problem only if the identity is malicious.
 func (c *identityCheck) checkWhyItCannotWork() {
-	const noKey = "no running activation has its key"
+	const noKey = "no running activation process has its key"
 	step := c.step.Step
 	reason := c.identity.Signing.GetReason()
 	switch {
@@ -109,7 +110,7 @@ func (c *identityCheck) checkStep() {
 	case step.Message != "" && !c.waitsToSign():
 		c.raiseError(problems.StepFailing)
 	case c.isStuck():
-		c.raise(problems.StepFailing, "for a whole epoch it has been in the step "+string(step.Step))
+		c.raise(problems.StepFailing, "it has spent a whole epoch in the step "+string(step.Step))
 	}
 }
 
@@ -191,13 +192,14 @@ func (c *identityCheck) checkSchedule() {
 	}
 	if _, configured := c.rows.schedules.Named(option); !configured {
 		used := cmp.Or(c.identity.NextSchedule, c.identity.Schedule)
-		c.raise(problems.ScheduleUnknown, fmt.Sprintf("its schedule %s is not configured, so it uses %s", option, used))
+		c.raise(problems.ScheduleUnknown, fmt.Sprintf("its schedule %s is not configured, so it is using %s", option,
+			used))
 	}
 }
 
 func (c *identityCheck) checkKeyCopies() {
 	if c.rows.keyCopies.Loaded[c.step.Node] < c.rows.keyCopies.Replicas {
-		c.raise(problems.KeyNotCopied, "a replica of activation lacks its key")
+		c.raise(problems.KeyNotCopied, "an activation replica is missing its key")
 	}
 }
 
@@ -230,8 +232,8 @@ func (v *FarmView) checkIncidents(all findings) {
 				all.add(problems.ATXMissed, found)
 			}
 		case activation.IncidentTask:
-			found.subject = fmt.Sprintf("Tasks of kind %s failed", incident.TaskKind)
-			found.note = "its task" + v.onDisk(incident.Disk) + " has failed: " + incident.Text
+			found.subject = contract.TaskTitle(incident.TaskKind.String()) + " failed"
+			found.note = "its task" + v.onDisk(incident.Disk) + " failed: " + incident.Text
 			found.class = incident.ErrorClass
 			all.add(problems.TaskFailed, found)
 		case activation.IncidentLease:

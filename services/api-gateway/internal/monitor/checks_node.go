@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
@@ -83,7 +85,7 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 	processedFutureLayers := h.layers.Processed > max(h.layers.Current, params.EffectiveGenesis())
 	peersConfirmThem := h.peers.Synced && !standalone // a standalone node is synced without any peer
 	if processedFutureLayers && !peersConfirmThem {
-		return layerProblem(problems.ClockWrong, "The clock is {count} layers behind the stored history",
+		return layerProblem(problems.ClockWrong, "The clock is {count} {layer|layers} behind the stored history",
 			float64(h.layers.Processed-h.layers.Current))
 	}
 	if !h.gossipReplied() {
@@ -96,7 +98,7 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 		return &found
 	}
 	if h.peers.Silent {
-		return layerProblem(problems.NodeIsolated, "The node has peers, but receives hardly any ballots of other nodes",
+		return layerProblem(problems.NodeIsolated, "The node has peers but receives almost no ballots from other nodes",
 			noLayerCount)
 	}
 	if h.peers.Synced {
@@ -110,7 +112,8 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 		cause = problems.CatchingUp
 	}
 	found := layerProblem(cause, "", noLayerCount)
-	found.detail = fmt.Sprintf("layer %d of %d, %d peers", h.layers.Processed, h.layers.Current, h.peers.Peers)
+	found.detail = fmt.Sprintf("layer %d of %d, %s", h.layers.Processed, h.layers.Current,
+		english.Plural(int(h.peers.Peers), "peer", ""))
 	if h.peers.ClockDoubted {
 		found.detail += ", which have not confirmed the clock"
 	}
@@ -155,17 +158,19 @@ func (h *nodeHealth) checkLayers(params *network.Params) *problem {
 	blockLag := current - float64(h.lastBlock)
 	switch {
 	case processedLag > problems.ProcessedLag:
-		return layerProblem(problems.LayersBehind, "The tortoise is {count} layers behind the clock", processedLag)
+		return layerProblem(problems.LayersBehind, "The tortoise is {count} {layer|layers} behind the clock",
+			processedLag)
 	case appliedLag > problems.StateLag:
-		return layerProblem(problems.LayersBehind, "The state is {count} layers behind the clock", appliedLag)
+		return layerProblem(problems.LayersBehind, "The state is {count} {layer|layers} behind the clock", appliedLag)
 	case !h.signs.Beacon && h.layers.Current > params.EffectiveGenesis():
-		return layerProblem(problems.BeaconMissing, "The beacon of this epoch is not known", noLayerCount)
+		return layerProblem(problems.BeaconMissing, "This epoch's beacon is unknown", noLayerCount)
 	case h.lastBlock > 0 && blockLag > problems.BlockLag:
-		return layerProblem(problems.LayersBehind, "No layer had a block for {count} layers", blockLag)
+		return layerProblem(problems.LayersBehind, "There has been no block for {count} {layer|layers}", blockLag)
 	case appliedLag > problems.AppliedLag:
-		return layerProblem(problems.ConsensusFailing, "The state is {count} layers behind the clock", appliedLag)
+		return layerProblem(problems.ConsensusFailing, "The state is {count} {layer|layers} behind the clock",
+			appliedLag)
 	case h.tip.emptyLayers > 1:
-		return layerProblem(problems.ConsensusFailing, "{count} of the last 16 layers had proposals and no block",
+		return layerProblem(problems.ConsensusFailing, "{count} of the last 16 layers had proposals but no block",
 			float64(h.tip.emptyLayers))
 	default:
 		return nil

@@ -153,7 +153,7 @@ func (v *FarmView) refusedWorkers() (places []place) {
 func (v *FarmView) checkKeylessData() {
 	if places := v.keylessDirectories(); len(places) > 0 {
 		found := v.mergePlaces(problems.PostDataWithoutKey, places)
-		found.Subject = "A disk has PoST data of identities whose keys this node lacks"
+		found.Subject = "A disk has PoST data for identities whose keys are not on this node"
 		v.problems = append(v.problems, found)
 	}
 }

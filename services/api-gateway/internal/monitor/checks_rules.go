@@ -15,8 +15,8 @@ func (h *nodeHealth) checkRules(params *network.Params) []problem {
 	switch {
 	case hasUnknownVersion:
 		found.Subject = h.describeUnknownVersion(params, unknown)
-		found.advice = "Upgrade Smeshery to a release that knows this version. Without that, the node stops in the " +
-			"last layer before the switch. It loses no data, and continues after the upgrade."
+		found.advice = "Upgrade Smeshery to a release that supports this version. Otherwise the node stops in the " +
+			"last layer before the switch. It loses no data and continues after the upgrade."
 	case h.gossipReplied() && h.peers.LackedVersion > 0:
 		found.Subject = h.describeLackedSwitch(params)
 		found.page = "/peers"
@@ -28,10 +28,10 @@ func (h *nodeHealth) checkRules(params *network.Params) []problem {
 
 func (h *nodeHealth) describeUnknownVersion(params *network.Params, unknown network.RuleSwitch) string {
 	if params.Epoch(h.layers.Current) >= unknown.Epoch {
-		return fmt.Sprintf("Upgrade now: this release does not know version %d of the rules, which applies since "+
-			"epoch %d", unknown.Version, unknown.Epoch)
+		return fmt.Sprintf("Upgrade now: this release does not support rule version %d, in effect since epoch %d",
+			unknown.Version, unknown.Epoch)
 	}
-	return fmt.Sprintf("Upgrade before epoch %d: this release does not know version %d of the rules", unknown.Epoch,
+	return fmt.Sprintf("Upgrade before epoch %d: this release does not support rule version %d", unknown.Epoch,
 		unknown.Version)
 }
 
@@ -41,19 +41,19 @@ func (h *nodeHealth) describeLackedSwitch(params *network.Params) string {
 	current := params.Epoch(h.layers.Current)
 	// A node refuses to change the rules of the next epoch, because it may have ATXs of that epoch.
 	deadline := epoch - 1
-	action := "Update the network's file"
+	action := "Update the network config"
 	if version > uint32(network.LatestRules) {
-		action = "Upgrade, and update the network's file,"
+		action = "Upgrade and update the network config"
 	}
 	switch {
 	case current >= epoch:
-		return fmt.Sprintf("This node has missed a switch, if its peers are right: their rules differ since epoch %d "+
-			"(version %d)", epoch, version)
+		return fmt.Sprintf("If its peers are right, this node has missed a rule switch: their rules have differed "+
+			"since epoch %d (version %d)", epoch, version)
 	case current >= deadline:
-		return fmt.Sprintf("This node will miss a switch, if its peers are right: their rules differ from epoch %d "+
-			"on (version %d)", epoch, version)
+		return fmt.Sprintf("If its peers are right, this node will miss a rule switch: their rules differ from epoch "+
+			"%d on (version %d)", epoch, version)
 	default:
-		return fmt.Sprintf("%s before epoch %d: peers announce other rules from epoch %d on (version %d)", action,
+		return fmt.Sprintf("%s before epoch %d: peers announce different rules from epoch %d on (version %d)", action,
 			deadline, epoch, version)
 	}
 }

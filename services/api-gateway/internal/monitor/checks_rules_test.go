@@ -18,12 +18,12 @@ func TestCheckRules_NamesTheDeadlineAndOnlyWarns(t *testing.T) {
 		lacked  network.RuleVersion
 		current wire.EpochID
 	}{
-		"Upgrade before epoch 9":                                 {local: unknown, lacked: 1, current: 8},
-		"Upgrade now":                                            {local: unknown, current: 9},
-		"Update the network's file before epoch 8":               {lacked: 1, current: 7},
-		"Upgrade, and update the network's file, before epoch 8": {lacked: network.LatestRules + 1, current: 7},
-		"This node will miss a switch":                           {lacked: 1, current: 8},
-		"This node has missed a switch":                          {lacked: 1, current: 9},
+		"Upgrade before epoch 9":                               {local: unknown, lacked: 1, current: 8},
+		"Upgrade now":                                          {local: unknown, current: 9},
+		"Update the network config before epoch 8":             {lacked: 1, current: 7},
+		"Upgrade and update the network config before epoch 8": {lacked: network.LatestRules + 1, current: 7},
+		"this node will miss a rule switch":                    {lacked: 1, current: 8},
+		"this node has missed a rule switch":                   {lacked: 1, current: 9},
 	} {
 		params := network.Mainnet()
 		params.RuleVersions = c.local

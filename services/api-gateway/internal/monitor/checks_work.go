@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
+
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
@@ -27,21 +30,21 @@ func (v *FarmView) checkTasks(all findings) {
 		switch {
 		case v.waitsForItsSource(task): // its disk or its data has a problem, which is the cause
 		case v.keepsFailing(task):
-			found.note = v.nameTask(task) + " fails: " + task.Error
+			found.note = v.nameTask(task) + " is failing: " + task.Error
 			found.class = task.ErrorClass
 			all.add(problems.TaskFailing, found)
 		case v.unschedulable[task.ID]:
 			found.note, found.class = v.whyUnschedulable(task)
 			all.add(problems.NoSpaceForData, found)
 		case v.hasNoWorker(task):
-			found.note = cmp.Or(task.Error, "no worker or post-service takes its task")
+			found.note = cmp.Or(task.Error, "no worker or post-service is taking its task")
 			found.duration = new(v.rows.now.Sub(task.Created))
 			all.add(problems.TaskWithoutWorker, found)
 		case late[task.ID]:
-			found.note = "its proof ends after its cycle gap"
+			found.note = "its proof will finish after its cycle gap"
 			all.add(problems.ProofsLate, found)
 		case v.rows.isRunning(task) && v.isStalled(task):
-			found.note = v.nameTask(task) + " makes no progress in " + task.Worker
+			found.note = v.nameTask(task) + " is making no progress in " + task.Worker
 			all.add(problems.TaskStalled, found)
 		}
 	}
@@ -52,7 +55,7 @@ func (v *FarmView) nameTask(task *activation.Task) string {
 	if v.isMove(task) && task.MovingTo == "" { // it has written nothing yet, so it has no target
 		return "its move to " + cmp.Or(task.MoveTo, v.disks[task.Disk].row.DrainTo, "another disk")
 	}
-	return "its task " + task.Kind.String() + v.onDisk(cmp.Or(task.MovingTo, task.Disk))
+	return strings.ToLower(contract.TaskTitle(task.Kind.String())) + v.onDisk(cmp.Or(task.MovingTo, task.Disk))
 }
 
 // onDisk returns the words that name a disk after a noun; empty if the disk is not known.
@@ -92,7 +95,8 @@ func (v *FarmView) whyUnschedulable(task *activation.Task) (string, errclass.Cla
 		return sameDeviceHint, errclass.Unknown
 	}
 	hint := systemDiskHint(task.Units, farm)
-	return fmt.Sprintf("no disk that it may use has free space for %d units%s", task.Units, hint), errclass.Unknown
+	return fmt.Sprintf("no eligible disk has free space for %s%s", english.Plural(int(task.Units), "unit", ""), hint),
+		errclass.Unknown
 }
 
 func whyNotWritable(disk *activation.Disk, task *activation.Task) (string, errclass.Class) {

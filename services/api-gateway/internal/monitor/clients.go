@@ -66,7 +66,7 @@ func (m *Monitor) await(ctx context.Context, suffices func(*Snapshot) bool) (*Sn
 		select {
 		case <-last.replaced:
 		case <-m.stopped:
-			return last, status.Error(codes.Unavailable, "the gateway stops")
+			return last, status.Error(codes.Unavailable, "the gateway is shutting down")
 		case <-ctx.Done():
 			return last, status.Error(codes.Unavailable, "the identities and disks are still being read from Postgres")
 		}

@@ -65,13 +65,13 @@ func (c cost) String() string {
 	if c.atStake == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("At stake are about %s in each epoch, from %s.",
+	text := fmt.Sprintf("About %s per epoch is at stake, from %s.",
 		rewards.Rounded(c.atStake), english.Plural(c.identities, "identity", ""))
 	if c.lostNow > 0 {
-		text += fmt.Sprintf(" %s of this epoch are lost already.", rewards.Rounded(c.lostNow))
+		text += fmt.Sprintf(" %s of this epoch's income is already lost.", rewards.Rounded(c.lostNow))
 	}
 	if c.lostLater > 0 {
-		text += fmt.Sprintf(" %s of the next two epochs are lost already.", rewards.Rounded(c.lostLater))
+		text += fmt.Sprintf(" %s of the next two epochs' income is already lost.", rewards.Rounded(c.lostLater))
 	}
 	return text
 }

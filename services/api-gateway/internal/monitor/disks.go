@@ -105,7 +105,7 @@ func (r *farmRows) whyUnreported(row *activation.Disk) (string, errclass.Class) 
 	case slices.Contains(r.revoked, row.Place.Worker):
 		return "its storage worker is revoked, and " + unreported, errclass.WorkerRevoked
 	case row.WorkerRuns && !r.isSilent(row.Place.Worker):
-		return "its storage worker runs, but " + unreported + "; it was at " + row.Status.Path, errclass.NotServed
+		return "its storage worker is running, but " + unreported + "; it was at " + row.Status.Path, errclass.NotServed
 	default:
 		return "its storage worker " + unreported, errclass.Silent
 	}
@@ -134,7 +134,7 @@ func describeDrive(d *contract.Drive) *pb.Drive {
 func (v *FarmView) cloneWarning(disk *activation.Disk) string {
 	for _, other := range v.served[disk.Name] {
 		if other.Place != disk.Place {
-			return fmt.Sprintf(`%s has the same file "disk" as %s; if one of them is a copy, delete that file there`,
+			return fmt.Sprintf(`%s has the same "disk" file as %s; if one of them is a copy, delete that file there`,
 				placeOf(disk), placeOf(other))
 		}
 	}

@@ -87,7 +87,7 @@ func TestDisks_DataWithoutFreeSpaceIsAProblemBeforeItsTurn(t *testing.T) {
 	f.details = append(f.details, activation.LocalDetails{
 		Node: f.steps[len(f.steps)-1].Node, Options: contract.IdentityOptions{Placement: "rakc1"},
 	})
-	require.Contains(t, newFarmView(f).problems[0].detail, `the placement "rakc1" names no`)
+	require.Contains(t, newFarmView(f).problems[0].detail, `placement "rakc1" matches no`)
 	f.tasks[len(f.tasks)-1].IsRecovery = true
 	require.Contains(t, newFarmView(f).problems[0].detail, "has free space for")
 }

@@ -80,9 +80,9 @@ func (v *FarmView) describeChecking(datasets []activation.Dataset, share float64
 		}
 		check := forecast.Check{On: h.deviceWithData(disk.row), Units: data.Units, SampleRate: speeds[data.Disk]}
 		if check.SampleRate == 0 {
-			h.assume("typical seeks and cores where no sample was timed")
+			h.assume("typical seek times and CPUs where no sample was timed")
 		} else if check.Seeks() {
-			h.assume("typical cores for hard disks")
+			h.assume("typical CPUs for hard disks")
 		}
 		checks = append(checks, check)
 	}
@@ -106,7 +106,7 @@ func (v *FarmView) describeComputing(worker string, bytes uint64, bytesPerSecond
 	work := "Computing"
 	if waiting := v.bytesToCompute(worker); waiting > 0 {
 		bytes += waiting
-		work = fmt.Sprintf("With the %s that this worker has to compute first, computing", humanize.IBytes(waiting))
+		work = fmt.Sprintf("Including the %s that this worker must compute first, computing", humanize.IBytes(waiting))
 	}
 	reason := ", as in this worker's last initializations"
 	if bytesPerSecond == 0 {

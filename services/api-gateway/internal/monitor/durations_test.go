@@ -63,7 +63,7 @@ func TestDryRun_OfACheckFollowsTheSamples(t *testing.T) {
 	f, data := fullServer()
 	v := newFarmView(f)
 	const share, labelsPerDisk = 1e-5, 19.8e12 / 16
-	require.Contains(t, v.describeChecking(data, share, nil), "typical seeks")
+	require.Contains(t, v.describeChecking(data, share, nil), "typical seek times")
 	speeds := make(map[string]float64)
 	for i := range f.disks {
 		speeds[f.disks[i].Name] = 200
@@ -86,7 +86,7 @@ func TestDryRun_OfADenseCheckFollowsTheCore(t *testing.T) {
 	}
 	require.InEpsilon(t, share*labelsPerDisk/slowCore/3600, hoursIn(t, describe(slowCore)), 0.01)
 	require.NotContains(t, describe(slowCore), "assumes")
-	require.Contains(t, describe(seekingDisk), "That assumes typical cores for hard disks.")
+	require.Contains(t, describe(seekingDisk), "That assumes typical CPUs for hard disks.")
 }
 
 func TestDryRun_OfAFillingNamesItsSpeed(t *testing.T) {

@@ -33,7 +33,7 @@ func (v *FarmView) Find(text string) (*activation.IdentityStep, error) {
 
 func identityNotFound(text string) error {
 	return status.Errorf(codes.NotFound,
-		"identity %.80q is not on this node; expected the name of a key file, or an id", text)
+		"identity %.80q is not on this node; expected a key file name or an id", text)
 }
 
 // FindAll is Find for several texts, each of which must match. A text that is no name and no id is a pattern of names,
@@ -111,7 +111,7 @@ func (x identityIndex) lookUp(text string) (position int, found bool, _ error) {
 		}
 		if found {
 			return 0, false, status.Errorf(codes.InvalidArgument,
-				"several identities have an id like %.80q; use the name of the key file, or the whole id", text)
+				"several identities have an id like %.80q; use the key file name or the full id", text)
 		}
 		position = candidate
 		found = true

@@ -88,7 +88,7 @@ func (v *FarmView) selectDisks(matches func(*activation.Disk) bool) (found []*ac
 }
 
 func diskNotFound(text string) error {
-	return status.Errorf(codes.NotFound, `disk %.80q is not known; see "smeshery disk list"`, text)
+	return status.Errorf(codes.NotFound, `unknown disk %.80q; see "smeshery disk list"`, text)
 }
 
 // namesInUseTwice returns the names under which two running processes have disks.

@@ -87,7 +87,7 @@ func (h *hardware) machine(worker string) *forecast.Machine {
 func (h *hardware) describe(work string, took time.Duration) string {
 	text := work + " takes about " + outlook.Duration(took) + ", plus the pauses for proofs."
 	if took < time.Minute { // the delays between the steps are longer than the work
-		text = work + " takes a minute or so."
+		text = work + " takes about a minute."
 	}
 	if len(h.assumptions) > 0 {
 		text += " That assumes " + strings.Join(h.assumptions, ", and ") + "."

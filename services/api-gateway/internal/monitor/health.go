@@ -80,7 +80,7 @@ func withPoolState(err error, db *store.DB) error {
 	if pool.AcquiredConns() < pool.MaxConns() {
 		return err
 	}
-	return fmt.Errorf("all %d connections of the gateway to Postgres are in use: %w", pool.MaxConns(), err)
+	return fmt.Errorf("all %d of the gateway's Postgres connections are in use: %w", pool.MaxConns(), err)
 }
 
 func (h *nodeHealth) readLock(ctx context.Context, db *store.DB) error {

@@ -210,8 +210,8 @@ func TestIncome_LossesByCause(t *testing.T) {
 
 	status, _ := m.status(now)
 	require.Equal(t, []string{
-		"http://b 1000 ticks for epoch 31, the best; the network's mean is 966",
-		"http://a 900 ticks for epoch 31, 10.0% fewer than the best; the network's mean is 966",
+		"http://b 1000 ticks for epoch 31, the best; the network average is 966",
+		"http://a 900 ticks for epoch 31, 10.0% fewer than the best; the network average is 966",
 	}, slicesx.Map(status.Poets, func(p **pb.PoetRound) string { return (*p).Poet + " " + (*p).Text() }))
 	m.current.Store(&Snapshot{Status: status})
 	require.Equal(t, 4*3, testutil.CollectAndCount(newIncomeMetrics(m), "smeshery_api_gateway_income_smh"))

@@ -36,10 +36,11 @@ func newIncomeMetrics(m *Monitor) *incomeMetrics {
 	return &incomeMetrics{
 		monitor: m,
 		income: desc("income_smh",
-			"What the last, current, next and after_next epoch pay: expected, paid and lost.", "epoch", "part"),
-		lost:        desc("income_lost_smh", "What was lost of these epochs, by cause.", "epoch", "cause"),
-		poetTicks:   desc("poet_ticks", "The ticks of a PoET's last proof.", "poet"),
-		poetDeficit: desc("poet_deficit_ratio", "The share of the best ticks that a PoET's last proof lacks.", "poet"),
+			"Income of the last, current, next and after_next epoch: expected, paid and lost.", "epoch", "part"),
+		lost:      desc("income_lost_smh", "Income lost in these epochs, by cause.", "epoch", "cause"),
+		poetTicks: desc("poet_ticks", "Ticks in a PoET's last proof.", "poet"),
+		poetDeficit: desc("poet_deficit_ratio", "Fraction by which a PoET's last proof falls short of the best tick "+
+			"count.", "poet"),
 	}
 }
 

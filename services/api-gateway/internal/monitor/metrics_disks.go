@@ -26,22 +26,24 @@ func newDiskMetrics(m *Monitor) *diskMetrics {
 		desc := prometheus.NewDesc("smeshery_api_gateway_disk_"+name, help, []string{"storage_worker", "disk"}, nil)
 		c.gauges = append(c.gauges, diskGauge{desc, value})
 	}
-	add("available", "1 if a disk for PoST data can be used.", func(d *pb.Disk) float64 { return oneIf(d.Error == "") })
-	add("size_bytes", "The size of its file system.", func(d *pb.Disk) float64 { return float64(d.Size) })
-	add("free_for_data_bytes", "What is left on it for new data.", func(d *pb.Disk) float64 {
+	add("available", "1 if a PoST disk is usable.", func(d *pb.Disk) float64 { return oneIf(d.Error == "") })
+	add("size_bytes", "Size of a disk's filesystem.", func(d *pb.Disk) float64 { return float64(d.Size) })
+	add("free_for_data_bytes", "Space left on a disk for new data.", func(d *pb.Disk) float64 {
 		return float64(d.FreeForData)
 	})
-	add("data_bytes", "The data of its identities.", func(d *pb.Disk) float64 { return float64(d.Bytes) })
-	add("unused_bytes", "Its copies that are not in use.", func(d *pb.Disk) float64 { return float64(d.UnusedBytes) })
-	add("identities", "The identities that use it.", func(d *pb.Disk) float64 { return float64(d.Identities) })
-	add("read_bytes_per_second", "Its measured speed; 0 is unknown.", (*pb.Disk).GetBytesPerSecond)
-	add("drain_left_bytes", "What a drain still has to move off it.", func(d *pb.Disk) float64 {
+	add("data_bytes", "Size of the identities' data on a disk.", func(d *pb.Disk) float64 { return float64(d.Bytes) })
+	add("unused_bytes", "Size of the unused copies on a disk.",
+		func(d *pb.Disk) float64 { return float64(d.UnusedBytes) })
+	add("identities", "Identities that use a disk.", func(d *pb.Disk) float64 { return float64(d.Identities) })
+	add("read_bytes_per_second", "Measured read speed of a disk; 0 if unknown.", (*pb.Disk).GetBytesPerSecond)
+	add("drain_left_bytes", "Data that a drain still has to move off a disk.", func(d *pb.Disk) float64 {
 		return float64(d.Drain.GetTotal() - d.Drain.GetDone())
 	})
-	add("income_smh", "What its identities expect in the current epoch.", func(d *pb.Disk) float64 {
+	add("income_smh", "Expected income of a disk's identities in the current epoch.", func(d *pb.Disk) float64 {
 		return inSMH(d.Income.GetExpected())
 	})
-	add("gap_margin_seconds", "What its proofs will leave of the tightest next cycle gap; absent without a forecast.",
+	add("gap_margin_seconds", "Time that a disk's proofs will leave in the tightest upcoming cycle gap; absent "+
+		"without a forecast.",
 		smallestMargin)
 	return c
 }

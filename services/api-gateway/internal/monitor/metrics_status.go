@@ -12,7 +12,7 @@ var (
 		"1 for each problem and notice of the status, without a delay. The severity is critical, warning or notice.",
 		[]string{"problem", "severity", "cause"}, nil)
 	nextDeadlineDesc = prometheus.NewDesc("smeshery_api_gateway_next_deadline_seconds",
-		"Time until the next deadline after which an identity that is late loses an epoch.",
+		"Time until the next deadline that costs an identity an epoch if missed.",
 		[]string{"deadline"}, nil)
 )
 

@@ -86,8 +86,8 @@ func describeLateProofs(places []string) string {
 	if len(places) > maxNamed {
 		named += fmt.Sprintf(" and %d more", len(places)-maxNamed)
 	}
-	return "By the forecast, proofs would be late with this data on " + named + ", so some identities may earn " +
-		"only in every second epoch. To avoid that, choose another destination, or add disks or PoET schedules."
+	return "According to the forecast, proofs would be late with this data on " + named + ", so some identities may " +
+		"earn only in every other epoch. To avoid that, choose another destination, or add disks or PoET schedules."
 }
 
 // systemDiskHint explains why data waits although a system disk has free space for it; empty if none has.

@@ -18,8 +18,8 @@ import (
 )
 
 // sameDeviceHint is for a drain whose data would fit only on other partitions or directories of its own device.
-const sameDeviceHint = "only other disks on the same physical device have free space, and a drain leaves that " +
-	"device; add a disk, or drain with --keep-device"
+const sameDeviceHint = "only other disks on the same physical device have free space, and a drain moves data off " +
+	"that device; add a disk, or drain with --keep-device"
 
 // Moves is the dry run of a drain or a move. It counts identities.
 type Moves struct {
@@ -53,22 +53,23 @@ func (m *Moves) NeedsConfirmation() bool {
 
 // Effects describes the moves for people.
 func (m *Moves) Effects() []string {
-	effects := []string{fmt.Sprintf("Identities to copy: %d; to initialize again: %d; without free space: %d.",
+	effects := []string{fmt.Sprintf("Identities to copy: %d; to reinitialize: %d; without free space: %d.",
 		m.Copied, m.Initialized(), m.WithoutSpace)}
 	if m.CopiedBytes > 0 {
-		effects = append(effects, humanize.IBytes(m.CopiedBytes)+" are copied.")
+		effects = append(effects, humanize.IBytes(m.CopiedBytes)+" will be copied.")
 	}
 	if m.Time != "" {
 		effects = append(effects, m.Time)
 	}
 	if m.ComputedBytes > 0 {
-		effects = append(effects, humanize.IBytes(m.ComputedBytes)+" are computed, because no disk can supply them.")
+		effects = append(effects, humanize.IBytes(m.ComputedBytes)+" will be computed, because no disk can supply "+
+			"those labels.")
 	}
 	if len(m.Late) > 0 {
 		effects = append(effects, describeLateProofs(m.Late))
 	}
 	if m.Obstacle != "" {
-		effects = append(effects, "This keeps the disk from being removed: "+m.Obstacle)
+		effects = append(effects, "The disk cannot be removed yet: "+m.Obstacle)
 	}
 	return slices.Concat(effects, Listed(m.Arrived), Listed(m.PassedOver), Listed(m.Adopted))
 }

@@ -117,7 +117,7 @@ func (w *pauseWatch) findCause(e *pauseEvidence) *problem {
 	switch {
 	case e.layers.Current > view.Consensus.LastVotable && e.chain.lacksBallots:
 		return pauseProblem(problems.NetworkStopped,
-			"The network has stopped: its pause has more layers than a ballot can vote on", "", ofAnyCause)
+			"The network has stopped: its pause spans more layers than a ballot can vote on", "", ofAnyCause)
 	case lacksATXs:
 		return w.withoutATXs(e)
 	case !e.signs.Beacon && e.chain.lacksBallots && view.Consensus.BootstrapFailing:

@@ -91,10 +91,10 @@ func TestPause_IsOneWarningWithItsCauseAndItsEnd(t *testing.T) {
 	}{
 		"registered again": {
 			faults{withoutATXs, missedATX(0, 29)}, []string{"FinalityDelayed"},
-			"NetworkPaused(ATXMissed FinalityDelayed)", "ATX for epoch 30. Blocks return with " + epochText(31),
+			"NetworkPaused(ATXMissed FinalityDelayed)", "ATX for epoch 30. Blocks resume with " + epochText(31),
 		},
 		"not registered yet": {
-			faults{withoutATXs, nobodyRegistered}, nil, "NetworkPaused", "Blocks return by " + epochText(32),
+			faults{withoutATXs, nobodyRegistered}, nil, "NetworkPaused", "Blocks resume by " + epochText(32),
 		},
 		"no beacon": {
 			faults{withoutBeacon}, []string{"BeaconAtRisk"}, "NetworkPaused(BeaconAtRisk)", "no bootstrap server",
@@ -103,7 +103,7 @@ func TestPause_IsOneWarningWithItsCauseAndItsEnd(t *testing.T) {
 			faults{votes(0.05, 0.9)}, []string{"ConsensusFailing"}, "NetworkPaused(ConsensusFailing)", epochText(31),
 		},
 		"the founder is absent": {faults{votes(0.15, 0.7), serversSilent}, nil, "NetworkPaused", "too little"},
-		"half is absent":        {faults{votes(0.25, 0.5)}, nil, "NetworkPaused", "too little of its weight votes"},
+		"half is absent":        {faults{votes(0.25, 0.5)}, nil, "NetworkPaused", "too little of its weight is voting"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStory().reportsOf(c.reports...)
@@ -181,7 +181,7 @@ func TestPause_BlamesNoWeightThatOnlyLackedTheBeacon(t *testing.T) {
 	require.Equal(t, "NetworkPaused", s.after(oneLayer, votes(0.3, 0.6)))
 	require.Contains(t, s.status.Problems[0].Summary, "is resuming")
 	s.after(turnoutLag*oneLayer, votes(0.3, 0.6))
-	require.Contains(t, s.status.Problems[0].Summary, "too little of its weight votes")
+	require.Contains(t, s.status.Problems[0].Summary, "too little of its weight is voting")
 }
 
 func TestPause_LeadsToTheRestartWhereWaitingIsHopeless(t *testing.T) {
@@ -229,7 +229,7 @@ func TestTrustedLayer_NodeSaysWhyItWaits(t *testing.T) {
 	s = newStory()
 	refuted := func(f *farm) { f.health.peers.Network.Consensus.TrustRefuted = true }
 	require.Equal(t, "TrustedLayerMissing", s.after(0, awaitsTrustedLayer, refuted))
-	require.Contains(t, s.status.Problems[0].Summary, "another hash than the setting")
+	require.Contains(t, s.status.Problems[0].Summary, "hash differs from the trusted-layer setting")
 }
 
 func TestTrustedLayer_IsOfferedOnlyByANodeWithoutDoubt(t *testing.T) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -22,8 +24,8 @@ var (
 	ofAnyCause   = slices.Concat(ofNoATXs, ofNoBeacon)
 )
 
-const adviceOnATXs = "Keep the node running, so that its identities register and publish. Restarting it does not " +
-	"help. If you run a PoET of the network, keep it running too."
+const adviceOnATXs = "Keep the node running so that its identities register and publish. Restarting it does not " +
+	"help. If you run one of the network's PoETs, keep it running too."
 
 // pauseProblem returns a problem with its own advice. Without one, it has the catalogue's.
 func pauseProblem(cause *problems.Problem, summary, advice string, symptoms []*problems.Problem) *problem {
@@ -34,44 +36,47 @@ func pauseProblem(cause *problems.Problem, summary, advice string, symptoms []*p
 }
 
 func (e *pauseEvidence) missedRegistration() *problem {
-	summary := fmt.Sprintf("The network has paused, because no identity has an ATX for epoch %d. %s",
+	summary := fmt.Sprintf("The network has paused because no identity has an ATX for epoch %d. %s",
 		e.epoch(), e.returnOfATXs())
 	return pauseProblem(problems.NetworkPaused, summary, adviceOnATXs, ofNoATXs)
 }
 
 func (e *pauseEvidence) abandoned(epochs uint32) *problem {
-	summary := fmt.Sprintf("The network has stopped: no identity has published an ATX for more than %d epochs", epochs)
-	advice := "Waiting does not help. If a PoET of the network can still be started, start it and an identity, and " +
-		"blocks return within three epochs. Otherwise restart the network from a checkpoint, which keeps all " +
+	summary := fmt.Sprintf("The network has stopped: no identity has published an ATX for more than %s",
+		english.Plural(int(epochs), "epoch", ""))
+	advice := "Waiting does not help. If one of the network's PoETs can still be started, start it and an identity, " +
+		"and blocks resume within three epochs. Otherwise restart the network from a checkpoint, which keeps all " +
 		"balances and identities: " + problems.RestartGuide + "."
 	return pauseProblem(problems.NetworkStopped, summary, advice, ofAnyCause)
 }
 
 func (e *pauseEvidence) withoutBeacon() *problem {
-	summary := fmt.Sprintf("The network has paused, because epoch %d has no beacon and no bootstrap server replies. "+
-		"Blocks return a few layers after one does", e.epoch())
-	advice := "Start a bootstrap server of the network, or notify its operator. If one runs, check that this machine " +
-		"reaches `bootstrap-url`. If all servers and their keys are lost, restart the network from a checkpoint: " +
+	summary := fmt.Sprintf("The network has paused because epoch %d has no beacon and no bootstrap server is "+
+		"responding. Blocks resume a few layers after one responds", e.epoch())
+	advice := "Start one of the network's bootstrap servers, or notify its operator. If one is running, check that " +
+		"this machine can reach `bootstrap-url`. If all servers and their keys are lost, restart the network from a " +
+		"checkpoint: " +
 		problems.RestartGuide + "."
 	return pauseProblem(problems.NetworkPaused, summary, advice, ofNoBeacon)
 }
 
 func (e *pauseEvidence) withoutVotes() *problem {
 	measured := e.params.Epoch(e.layers.Current - turnoutLag)
-	summary := fmt.Sprintf("The network has paused, because too little of its weight votes. Blocks return when the "+
-		"rest does, or with the first epoch for which the rest has no ATX, at the earliest %s", e.epochText(measured+1))
+	summary := fmt.Sprintf("The network has paused because too little of its weight is voting. Blocks resume when "+
+		"the rest votes again, or in the first epoch for which the rest has no ATX, at the earliest %s",
+		e.epochText(measured+1))
 	advice := "Keep the node running. Ask other members whether their nodes are down. If they have blocks, this node " +
-		"is on the smaller side of a partition: connect it to them through the setting `direct`."
+		"is on the smaller side of a partition: connect it to them through the `direct` setting."
 	found := pauseProblem(problems.NetworkPaused, summary, advice, ofEmptyLayers)
-	found.detail = fmt.Sprintf("%.0f%% of the weight is offline, or cut off from this node", 100*e.peers.Network.Absent)
+	found.detail = fmt.Sprintf("%.0f%% of the weight is offline or cut off from this node", 100*e.peers.Network.Absent)
 	if e.peers.Network.Consensus.BootstrapFailing {
-		found.detail += ". No bootstrap server replies either, so check this machine's connection first"
+		found.detail += ". No bootstrap server is responding either, so check this machine's connection first"
 	}
 	return found
 }
 
 func (e *pauseEvidence) recovering(end wire.LayerID, symptoms []*problems.Problem) *problem {
-	summary := "The network has paused, and is resuming. Payments are executed again when votes have decided the " +
+	summary := "The network has paused and is resuming. Payments will be executed again once votes have decided the " +
 		"missed layers, which should be before " + timeText(e.params.Clock().Start(end))
 	return pauseProblem(problems.NetworkPaused, summary, "Keep the node running, because its votes help.", symptoms)
 }
@@ -102,13 +107,13 @@ func (e *pauseEvidence) awaitsATX() bool {
 // returnOfATXs says when an epoch will have ATXs again. The node knows only the registrations of its own identities.
 func (e *pauseEvidence) returnOfATXs() string {
 	if e.awaitsATX() {
-		return "Blocks return with " + e.epochText(e.epoch()+1)
+		return "Blocks resume with " + e.epochText(e.epoch()+1)
 	}
 	if target := e.firstLocalTarget(); target > 0 {
-		return "Blocks return by " + e.epochText(target)
+		return "Blocks resume by " + e.epochText(target)
 	}
 	next := atx.CalendarOf(e.params).PlanChallenge(e.now, nil)
-	return "Blocks return by " + e.epochText(next.Publish+1) + ", if an identity registers for the next PoET round"
+	return "Blocks resume by " + e.epochText(next.Publish+1) + ", if an identity registers for the next PoET round"
 }
 
 func (e *pauseEvidence) epochText(epoch wire.EpochID) string {

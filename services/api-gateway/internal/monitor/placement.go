@@ -17,7 +17,7 @@ func (v *FarmView) CheckPlacement(text string) error {
 	if text == "" || slices.ContainsFunc(v.rows.disks, func(d activation.Disk) bool { return d.Place.Matches(text) }) {
 		return nil
 	}
-	return fmt.Errorf(`the placement %.80q names no storage worker or disk that "smeshery disk list" lists`, text)
+	return fmt.Errorf(`placement %.80q matches no storage worker or disk; see "smeshery disk list"`, text)
 }
 
 // schedulableDisks returns a copy of the disks, in which a disk without a running worker has no free space.

@@ -99,14 +99,14 @@ func TestProblems_OfIdentities(t *testing.T) {
 		return func(f *farmRows) { f.incidents = []activation.Incident{{Event: event, Kind: kind}} }
 	}
 	for summary, change := range map[string]func(*farmRows){
-		"The guard refused 1 signature of kind atx": incident(activation.IncidentRefused, uint8(signing.SlotATX)),
-		"1 identity missed the deadline":            incident(activation.IncidentMissed, 0),
+		"The signing guard refused 1 atx signature": incident(activation.IncidentRefused, uint8(signing.SlotATX)),
+		"1 identity missed the ATX deadline":        incident(activation.IncidentMissed, 0),
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
-		"Tasks of kind PostCheck failed": func(f *farmRows) {
+		"Data check failed": func(f *farmRows) {
 			f.incidents = []activation.Incident{{Event: activation.IncidentTask, TaskKind: contract.PostCheck}}
 		},
 
-		"may sign for them: copied": func(f *farmRows) {
+		"may be signing for it: copied": func(f *farmRows) {
 			f.steps[0].Step, f.steps[0].Message = activation.StepHalted, "why"
 			f.details = []activation.LocalDetails{{Node: f.steps[0].Node, Signing: signing.Copied}}
 		},
@@ -117,15 +117,15 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"of 2 identities cannot be used": func(f *farmRows) {
 			f.steps[0].Unavailable, f.steps[1].Unavailable = true, true
 		},
-		"contradicts their first ATX": func(f *farmRows) { f.steps[0].WrongCommitment = true },
-		"and no weight in this epoch": func(f *farmRows) { delete(f.keys, wire.NodeID{1}) },
+		"does not match its first ATX": func(f *farmRows) { f.steps[0].WrongCommitment = true },
+		"and no weight in this epoch":  func(f *farmRows) { delete(f.keys, wire.NodeID{1}) },
 		"1 identity has no key": func(f *farmRows) {
 			f.earnings.weights = map[wire.NodeID]uint64{{1}: 5}
 			delete(f.keys, wire.NodeID{1})
 		},
-		"1 identity does not advance":    func(f *farmRows) { f.steps[0].Message = "PoET refused" },
-		"will not be ready in time":      func(f *farmRows) { f.tasks[0].PerSecond /= 2 },
-		"waited 1h0m0s without a worker": func(f *farmRows) { f.tasks[1].Disk = "another" },
+		"1 identity is making no progress": func(f *farmRows) { f.steps[0].Message = "PoET refused" },
+		"will not be ready in time":        func(f *farmRows) { f.tasks[0].PerSecond /= 2 },
+		"waited 1h0m0s without a worker":   func(f *farmRows) { f.tasks[1].Disk = "another" },
 		"has 9h0m0s left to publish": func(f *farmRows) {
 			f.tasks, f.steps, f.now = nil, f.steps[:1], mainnet.PublishEnds(30).Add(-9*time.Hour)
 		},
@@ -133,7 +133,7 @@ func TestProblems_OfIdentities(t *testing.T) {
 			f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}}
 		},
 		"1 disk may not fit": func(f *farmRows) { f.tasks[0].PerSecond *= 0.7 },
-		"make no progress": func(f *farmRows) {
+		"is making no progress": func(f *farmRows) {
 			f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created
 		},
 		"1 identity lost eligibilities": func(f *farmRows) {

@@ -83,7 +83,7 @@ func addErrors(all []problem, reported []reportedProblem) {
 func (v *FarmView) mergeReports(all []reportedProblem, ownReplica string) problem {
 	merged := all[0].problem
 	if replica := all[0].replica; replica != ownReplica {
-		merged.detail = strings.TrimSuffix("the process "+replica+" reports this: "+merged.detail, ": ")
+		merged.detail = strings.TrimSuffix("process "+replica+" reports this: "+merged.detail, ": ")
 	}
 	for _, r := range all {
 		merged.ofWorker = merged.ofWorker && r.ofWorker

@@ -32,10 +32,10 @@ func TestReports_EndOrExpire(t *testing.T) {
 	found := shown(&r, now)
 	require.Len(t, found, 1)
 	require.Equal(t, "A message has waited 20s", found[0].String())
-	require.Equal(t, "the process state-1 reports this (and 1 more)", found[0].detail)
+	require.Equal(t, "process state-1 reports this (and 1 more)", found[0].detail)
 
 	r.add(now, contract.StateService, reportOf("state-1"))
-	require.Equal(t, "the process state-2 reports this", shown(&r, now.Add(reportTTL))[0].detail)
+	require.Equal(t, "process state-2 reports this", shown(&r, now.Add(reportTTL))[0].detail)
 	require.Empty(t, shown(&r, now.Add(reportTTL+1)))
 }
 

@@ -53,7 +53,7 @@ func TestLostWorker_HasTheResultOfItsProbe(t *testing.T) {
 		{err: context.DeadlineExceeded, evidence: "deadline exceeded", advice: errclass.Timeout},
 		{err: syscall.EMFILE, evidence: "too many open files", advice: errclass.Silent}, // of the gateway
 		{reply: transfer.Condition{Error: "no host", Class: errclass.DNS}, evidence: "no host", advice: errclass.DNS},
-		{evidence: "knows of no fault", advice: errclass.Silent},
+		{evidence: "reports no error", advice: errclass.Silent},
 	} {
 		s := newStory()
 		s.lasting(firstWorkerLost, func(f *farm) {

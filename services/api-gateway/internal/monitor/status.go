@@ -22,14 +22,14 @@ const leaseGrace = 3 * time.Second
 
 // impacts says for each service what is missing without it.
 var impacts = map[string]string{
-	Postgres:                   "Figures are the last known ones; history and explorer are missing.",
-	nats:                       "Sync, peers and settings are the last known ones; actions fail.",
+	Postgres:                   "Figures are the last known values; history and the explorer are unavailable.",
+	nats:                       "Sync, peers and settings are the last known values; actions fail.",
 	contract.GossipService:     "Sync and peers are unknown; nothing is published.",
-	contract.ActivationService: "Identities and tasks do not advance; actions fail.",
-	contract.ConsensusService:  "There are no proposals, votes and new layers.",
-	contract.StateService:      "Balances, rewards and transactions do not advance.",
-	contract.PoetService:       "The node's PoET works on no round.",
-	contract.PostWorkerService: "No PoST data and no proofs are made.",
+	contract.ActivationService: "Identities and tasks make no progress; actions fail.",
+	contract.ConsensusService:  "No proposals, votes or new layers are produced.",
+	contract.StateService:      "Balances, rewards and transactions are not updated.",
+	contract.PoetService:       "The node's PoET is not working on any round.",
+	contract.PostWorkerService: "No PoST data or proofs are generated.",
 }
 
 // status assembles the status from the parts that were last read. It also returns the problems as alerts.

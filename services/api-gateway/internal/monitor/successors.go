@@ -17,13 +17,13 @@ func Listed(sentences []string) []string {
 	if len(sentences) <= maxListedCopies {
 		return sentences
 	}
-	rest := fmt.Sprintf("%d more are like these.", len(sentences)-maxListedCopies)
+	rest := fmt.Sprintf("And %d more like these.", len(sentences)-maxListedCopies)
 	return append(sentences[:maxListedCopies:maxListedCopies], rest)
 }
 
 func pathOf(c *inventory.Copy) string { return withWorker(workerName(c.On.Place.Worker), c.Dir) }
 
-const notWritten = "which the node has not written; make sure that it is no backup, and in no recycle bin"
+const notWritten = "which the node did not write; make sure that it is not a backup or in a recycle bin"
 
 // describeSuccessor says on which copy the deletion of another relies.
 func describeSuccessor(plan *inventory.Plan, deleted *inventory.Copy) string {
@@ -57,7 +57,7 @@ func (m *Moves) nameExistingCopy(plan *inventory.Plan) {
 	if arrived := plan.Arrived(); arrived != nil {
 		m.Arrived = append(m.Arrived, fmt.Sprintf("An identity moves to its copy in %s.", pathOf(arrived)))
 	} else if found := plan.PassedOver(); found != nil {
-		m.PassedOver = append(m.PassedOver, fmt.Sprintf("%s is not used, because the node has not written it. "+
-			"To use it, first rename it to %s/%s.", pathOf(found), found.On.Status.Path, plan.Observed.Node))
+		m.PassedOver = append(m.PassedOver, fmt.Sprintf("%s is not used, because the node did not write it. To use "+
+			"it, first rename it to %s/%s.", pathOf(found), found.On.Status.Path, plan.Observed.Node))
 	}
 }

@@ -34,10 +34,10 @@ func TestPlans_NameTheCopyThatTheyRelyOn(t *testing.T) {
 	unused := []*activation.Disk{&f.disks[1]}
 	found, _ := newFarmView(f).PlanPrune(f.datasets[:1], UnusedCopiesOn(unused))
 	require.Len(t, found, 1)
-	require.Regexp(t, "uses its copy in .*/data, which the node has not written", found[0].Text)
+	require.Regexp(t, "uses its copy in .*/data, which the node did not write", found[0].Text)
 
 	moves, err := newFarmView(f).PlanDrain(unused, contract.DrainRequest{}, f.datasets[:1])
 	require.NoError(t, err)
 	require.True(t, moves.NeedsConfirmation())
-	require.Regexp(t, "stays on .*/data, which the node has not written", moves.Adopted[0])
+	require.Regexp(t, "stays on .*/data, which the node did not write", moves.Adopted[0])
 }

@@ -37,7 +37,7 @@ func TestSync_ProgressAndRemainingTime(t *testing.T) {
 	require.Nil(t, after(time.Hour).Progress.Eta, "it falls behind")
 
 	v.peers.Listening = true
-	require.Equal(t, "listening to gossip before it participates", after(time.Hour).Text(now))
+	require.Equal(t, "listening to gossip before participating", after(time.Hour).Text(now))
 	v.peers.Synced = true
 	require.Nil(t, after(time.Hour))
 }

@@ -234,6 +234,7 @@ func TestCost_CountsOnlyTheIdentitiesConcerned(t *testing.T) {
 		}
 	}
 	ofOne := mergeFindings(problems.PostDataUnavailable, []finding{{identity: v.identities[0]}})
-	require.Regexp(t, `about 10\S* SMH in each epoch, from 1 identity. 1\S* SMH`, v.costOf([]problem{ofOne}, 30))
-	require.Regexp(t, `about 20\S* SMH`, v.costOf([]problem{newProblem(problems.NodeIsolated, "", "")}, 30))
+	require.Regexp(t, `About 10\S* SMH per epoch is at stake, from 1 identity. 1\S* SMH`,
+		v.costOf([]problem{ofOne}, 30))
+	require.Regexp(t, `About 20\S* SMH`, v.costOf([]problem{newProblem(problems.NodeIsolated, "", "")}, 30))
 }

@@ -67,10 +67,10 @@ func readProblem(part string, err error) problem {
 }
 
 func commitProblem(commit *health.Lock) problem {
-	detail := fmt.Sprintf("the session with the pid %d (user %q) has the wait event %s",
+	detail := fmt.Sprintf("the session with pid %d (user %q) has the wait event %s",
 		commit.PID, commit.User, commit.CommitWait)
 	found := newProblem(problems.CommitsWaiting, contract.APIService, detail)
-	found.Subject = "the disk with its WAL"
+	found.Subject = "the WAL disk"
 	if commit.WaitsForStandby() {
 		found.Subject = "a synchronous standby"
 	}
@@ -78,13 +78,13 @@ func commitProblem(commit *health.Lock) problem {
 }
 
 func lockProblem(lock *health.Lock) problem {
-	detail := fmt.Sprintf("the session with the pid %d (user %q, application %q) holds the lock",
+	detail := fmt.Sprintf("the session with pid %d (user %q, application %q) holds the lock",
 		lock.PID, lock.User, lock.Application)
 	if lock.Age > 0 {
 		detail += fmt.Sprintf(", in a transaction that began %v ago", lock.Age.Round(time.Second))
 	}
 	if lock.Statement != "" {
-		detail += fmt.Sprintf("; the statement %q waits for it", lock.Statement)
+		detail += fmt.Sprintf("; the statement %q is waiting for it", lock.Statement)
 	}
 	found := newProblem(problems.DatabaseLocked, contract.APIService, detail)
 	found.Subject = cmp.Or(lock.Table, "a row")

@@ -8,6 +8,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/dustin/go-humanize/english"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 )
@@ -109,7 +111,7 @@ func (m *message) lines(s *pb.Status) (out []string) {
 		}
 		out = append(out, line)
 		if len(p.Consequences) > 0 {
-			out = append(out, "It has caused: "+strings.Join(p.Consequences, "; "))
+			out = append(out, "Caused by this: "+strings.Join(p.Consequences, "; "))
 		}
 		if p.Cost != "" {
 			out = append(out, p.Cost)
@@ -139,7 +141,7 @@ func fit(lines []string) string {
 	for i, line := range lines {
 		line = cut(harmless.Replace(strings.Join(strings.FieldsFunc(line, unicode.IsControl), " ")), maxLine)
 		if text.Len()+len(line) > maxText {
-			fmt.Fprintf(&text, "and %d more lines; see smeshery status", len(lines)-i)
+			fmt.Fprintf(&text, "and %s; see smeshery status", english.Plural(len(lines)-i, "more line", ""))
 			break
 		}
 		text.WriteString(line + "\n")

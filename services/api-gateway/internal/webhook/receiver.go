@@ -45,7 +45,7 @@ func (r receiver) url() (*url.URL, error) {
 	u, err := url.Parse(strings.TrimSpace(string(text)))
 	isWebURL := err == nil && u.Hostname() != "" && slices.Contains([]string{"http", "https"}, u.Scheme)
 	if !isWebURL || len(text) > maxURL {
-		return nil, fmt.Errorf("%s: expected one URL with http or https in %s", r.setting, r.file)
+		return nil, fmt.Errorf("%s: expected one http or https URL in %s", r.setting, r.file)
 	}
 	return u, nil
 }

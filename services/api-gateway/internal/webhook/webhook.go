@@ -107,7 +107,7 @@ func New(cfg Config, deps Deps) *Sender {
 		cfg: cfg, deps: deps, node: cmp.Or(host, "node"), rank: rand.Uint64(), ledger: make(ledger),
 		limit: rate.NewLimiter(rate.Every(messageInterval), burst),
 		failing: metric.GaugeVec(deps.Registry, "smeshery_api_gateway_webhook_failing",
-			"1 if the last request to the URL of a setting has failed.", "setting"),
+			"1 if the last request to a webhook setting's URL failed.", "setting"),
 	}
 }
 

@@ -113,7 +113,7 @@ func TestVerification_ContinuesAfterADifference(t *testing.T) {
 			p.differ(result)
 		}
 		require.Nil(t, p.plan(t).Verifying)
-		require.Contains(t, p.unused().NeededBecause, "differed from the copy in use 3 times")
+		require.Contains(t, p.unused().NeededBecause, "differed from the active copy 3 times")
 	})
 	t.Run("a read was wrong", func(t *testing.T) {
 		p := compareCopies(t, new(contract.PostRepairResult))
