@@ -84,15 +84,15 @@ func TestStart_APIReportsSlowAndFailingServices(t *testing.T) {
 	}
 	require.Eventually(t, func() bool {
 		now := starting()
-		return gateway.Ready() == nil && now["The service consensus is starting"] == "recovering" &&
-			now["The service post-worker is starting"] == "injected"
+		return gateway.Ready() == nil && now["The consensus service is starting"] == "recovering" &&
+			now["The post-worker service is starting"] == "injected"
 	}, time.Minute, 10*time.Millisecond)
 	require.Empty(t, started)
 
 	close(ready)
 	n := <-started
 	require.NotNil(t, n)
-	require.Equal(t, map[string]string{"The service post-worker is starting": "injected"}, starting())
+	require.Equal(t, map[string]string{"The post-worker service is starting": "injected"}, starting())
 	n.Stop(t.Context())
 	require.Equal(t, []string{contract.GossipService, contract.ConsensusService}, []string{<-stopped, <-stopped})
 }
