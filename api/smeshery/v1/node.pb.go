@@ -26,7 +26,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// IdentityState is what an identity does now. docs/concepts/identities.md explains each state.
+// IdentityState is what an identity does now. docs/operations/identities.md explains each state.
 //
 // The values are in lower case, against the custom of protobuf. So a state has the same name in JSON as in the
 // database, in metrics, in filters, and in the status of the Kubernetes resource.

@@ -86,7 +86,7 @@ var (
 		Summary:   "{count} {identity|identities} lost eligibilities in the last 16 layers",
 		Meaning:   "The identities were eligible to propose in a layer but received no reward for it.",
 		Diagnosis: "`smeshery status` and the identity's console page show the reason for each loss.",
-		Resolution: "These rewards cannot be recovered. `docs/operations/console.md` explains each reason. This " +
+		Resolution: "These rewards cannot be recovered. `docs/troubleshooting.md` explains each reason. This " +
 			"problem clears 16 layers after the last loss.",
 	}
 	BeaconMissing = &Problem{

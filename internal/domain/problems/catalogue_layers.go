@@ -54,7 +54,7 @@ var (
 		Logs:     []string{"local proposal invalid"},
 		Meaning: "This node and the network disagree on which ballots or proposals are valid. Its state may differ " +
 			"from the network's, and rejected proposals earn nothing.",
-		Diagnosis: "`docs/concepts/verdicts.md` explains the rules. Search this node's log for `local proposal " +
+		Diagnosis: "`docs/troubleshooting.md` explains the rules. Search this node's log for `local proposal " +
 			"invalid`, and the rejecting node's debug log for `message not accepted`.",
 		Resolution: "For `dependency_missing`, connect the node to more peers. Otherwise compare its configuration " +
 			"and clock with the network's. If they match, report it and attach the log.",

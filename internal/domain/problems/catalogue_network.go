@@ -5,8 +5,8 @@ import "time"
 // The guides that several problems name.
 const (
 	// RestartGuide leads to the last resort of a network.
-	RestartGuide = "`docs/operations/networks.md#restarting-a-network-that-has-stopped`"
-	forkGuide    = "`docs/operations/running.md#forks`"
+	RestartGuide = "`docs/operations/network-recovery.md#restarting-a-network-that-has-stopped`"
+	forkGuide    = "`docs/operations/network-recovery.md#forks`"
 )
 
 var networkProblems = []*Problem{NetworkPaused, NetworkStopped, NodeForked, PeersForked, TrustedLayerMissing}

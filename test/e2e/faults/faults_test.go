@@ -213,11 +213,11 @@ func restartWorker(s *site) {
 	s.worker.Launch()
 }
 
-func TestFaults_AreInTheDocuments(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/concepts/problems.md")
+func TestFaults_AreInTheRunbook(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/reference/problems.md")
 	require.NoError(t, err)
 	require.GreaterOrEqual(t, len(faults), 30)
 	for _, f := range faults {
-		require.Contains(t, string(page), fmt.Sprintf("| %s. | [`%s`]", f.name, f.problem))
+		require.Contains(t, string(page), fmt.Sprintf("\n### %s\n", f.problem), f.name)
 	}
 }

@@ -62,7 +62,7 @@ func (n *switchingNode) awaitOutput(command, text string) (output string) {
 	return output
 }
 
-// A founder and a member follow "Switching a running network" of docs/security.md. Then the member misses a switch.
+// A founder and a member follow "Changing the rules" in docs/operations/networks.md. Then the member misses one.
 func TestRuleSwitch_NodesSayWhoIsReadyAndWhoHasMissedIt(t *testing.T) {
 	needs.Suite(t)
 	harness.Program(t)
