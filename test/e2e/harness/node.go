@@ -46,11 +46,15 @@ func NewNode(t *testing.T, dir string, args ...string) *Node {
 	return s
 }
 
-// NewStandalone returns a standalone network with the parameters Quick, which is not started yet. args are flags.
+// NewStandalone returns a standalone network with the parameters Quick, which is not started yet. args are flags,
+// and a --config among them replaces Quick.
 func NewStandalone(t *testing.T, args ...string) *Node {
 	t.Helper()
+	if !slices.Contains(args, "--config") {
+		args = append([]string{"--config", ConfigFile(t, Quick)}, args...)
+	}
 	return NewNode(t, filepath.Join(DataDir(t), "net"), append([]string{
-		"standalone", "--config", ConfigFile(t, Quick), "--poet-listener", porttest.Reserve(t),
+		"standalone", "--poet-listener", porttest.Reserve(t),
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--grpc-json-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
