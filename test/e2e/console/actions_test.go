@@ -87,7 +87,6 @@ func (o *operated) signIn() {
 	o.b.open("/actions/add-identities")
 	o.b.follow("#elevate")
 	o.b.shows("#help", o.Dir)
-	o.b.eval(`help.lastChild.textContent = "cat DATA_DIR/private-api.token"`) // for the picture
 	o.b.inspect("login")
 	o.b.eval(fmt.Sprintf(`token.value = %q`, token))
 	o.b.follow("#confirm")

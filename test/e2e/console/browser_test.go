@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -28,6 +29,12 @@ var (
 
 // patience is for anything that should take a moment.
 const patience = 90 * time.Second
+
+// The heights at which a screenshot is cut off, in pixels.
+const (
+	firstScreen = 850
+	wholePage   = 1300
+)
 
 // browser is a tab of Chromium. Errors of scripts, violations of the Content-Security-Policy and
 // missing files fail the test.
@@ -154,13 +161,16 @@ func (b *browser) check(name string) {
 	}
 }
 
-// inspect checks a page, and takes a screenshot for the documents on request.
+// generatedPictures are the screenshots that need more disks than a live test node has.
+var generatedPictures = []string{"farm", "disk"}
+
+// inspect checks a page with generated rows, and on request takes its screenshot if the manual shows it.
 func (b *browser) inspect(name string) {
 	b.tb.Helper()
 	b.check(name)
-	if *screenshots != "" && name != "" {
+	if *screenshots != "" && slices.Contains(generatedPictures, name) {
 		b.eval(markGenerated)
-		b.capture(filepath.Join(*screenshots, name+".png"), 1900)
+		b.capture(filepath.Join(*screenshots, name+".png"), firstScreen)
 		b.eval(`document.getElementById("generated")?.remove(), true`)
 	}
 }

@@ -29,29 +29,55 @@ func watch(t *testing.T, args ...string) *watched {
 	return &watched{newBrowser(t, "http://"+listener), node, pb.NewNodeServiceClient(node.Operator())}
 }
 
-// One file of labels is deleted. For the pictures, the node first earns for an epoch, and then misses an ATX.
+const relaxedPerEpoch = 4
+
+// relaxed leaves a proposal half of a layer, so that the load of the browser does not make it late.
+var relaxed = map[string]any{
+	"main":   map[string]any{"layer-duration": "8s", "layers-per-epoch": relaxedPerEpoch, "atx-grade-delay": "3s"},
+	"poet":   harness.Crowded["poet"],
+	"hare3":  map[string]any{"preround-delay": "4s", "round-duration": "200ms"},
+	"beacon": harness.Quick["beacon"],
+}
+
+// One file of labels is deleted. For the pictures, the node first earns for two epochs, and then misses an ATX.
 func TestConsole_ShowsADeletedFile(t *testing.T) {
 	needs.Suite(t)
-	w := watch(t, "--identities", "3")
+	w := watch(t, "--config", harness.ConfigFile(t, relaxed), "--identities", "3")
 	w.open("/")
 	w.shows(".states", "waiting for PoET")
-	w.awaitEpochForPicture(3)
+	w.awaitEpochForPicture(4)
 	w.shows("h1", "All is well")
 
 	all, err := w.api.ListIdentities(t.Context(), new(pb.ListIdentitiesRequest))
 	require.NoError(t, err)
 	victim := all.Identities[0]
+	w.photographHealthyNode(victim.Id)
 	require.NoError(t, os.Remove(filepath.Join(victim.Storage.Directory, "postdata_0.bin")))
 	w.until(`document.querySelector("#problems a[href='/runbook#postdataunavailable']")`)
-	w.awaitEpochForPicture(5)
+	w.awaitEpochForPicture(6)
 	w.shows("#problems", victim.Name)
 	w.eval(`document.querySelector("#problems details").open = true`)
-	w.photograph("fault")
+	w.photograph("fault", firstScreen)
 
 	w.open("/identities")
 	w.shows("#i"+victim.Id+" .badge.bad", "PoST data unavailable")
 	w.shows("#i"+victim.Id, "postdata_0.bin")
-	w.photograph("fault-identities")
+	w.photograph("fault-identities", firstScreen)
+}
+
+// photographHealthyNode begins and ends on the overview.
+func (w *watched) photographHealthyNode(identity string) {
+	w.photograph("overview", wholePage)
+	for _, p := range []consolePage{
+		{"identities", "/identities", "local.key"},
+		{"identity", "/identities/" + identity, identity},
+		{"wallet", "/wallet", "SMH"},
+	} {
+		w.open(p.path)
+		w.shows("main", p.text)
+		w.photograph(p.name, wholePage)
+	}
+	w.open("/")
 }
 
 // awaitEpochForPicture waits until the overview shows the middle of an epoch, but only if pictures are taken.
@@ -60,13 +86,13 @@ func (w *watched) awaitEpochForPicture(epoch int) {
 		return
 	}
 	for next := range epoch + 1 { // one wait for all epochs would take longer than the browser's patience
-		middle := next*harness.QuickPerEpoch + harness.QuickPerEpoch/2
+		middle := next*relaxedPerEpoch + relaxedPerEpoch/2
 		w.until(fmt.Sprintf(`layer.innerText.split(" ")[1] >= %d`, middle))
 	}
 }
 
 // photograph is inspect for a page with real data. The picture shows no temporary directory of the test.
-func (w *watched) photograph(name string) {
+func (w *watched) photograph(name string, maxHeight float64) {
 	w.check(name)
 	if *screenshots == "" {
 		return
@@ -75,7 +101,6 @@ func (w *watched) photograph(name string) {
 		for (let texts = document.createTreeWalker(view, NodeFilter.SHOW_TEXT), text; text = texts.nextNode();) {
 			text.data = text.data.replaceAll(%q, "DATA_DIR");
 		}; true`, w.node.Dir))
-	const firstScreen = 850
-	w.capture(filepath.Join(*screenshots, name+".png"), firstScreen)
+	w.capture(filepath.Join(*screenshots, name+".png"), maxHeight)
 	w.eval(`delete view.dataset.still, connect(), true`)
 }

@@ -19,10 +19,6 @@ import (
 func TestConsole_Pages(t *testing.T) {
 	needs.Suite(t)
 	size := farmSize{perRack: fullRack, epochs: 2, rewardsEach: 2}
-	if *screenshots != "" {
-		size.epochs = 4
-		size.rewardsEach = 101
-	}
 	f := newFarm(t, storetest.URL(t, seedtest.Schemas()...), size)
 	b := newBrowser(t, f.url)
 	b.checkOverview(f)
@@ -79,7 +75,7 @@ func (b *browser) checkOverview(f *farm) {
 	b.shows("h1", "rack1-0007.key")
 }
 
-// checkIncome compares the amounts of the overview with each other, as a reader of its picture does.
+// checkIncome compares the amounts of the overview with each other.
 func (b *browser) checkIncome() {
 	const passedShare = float64(farmLayer%4032) / 4032
 	present := b.incomeIn(30)

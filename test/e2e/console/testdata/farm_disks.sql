@@ -34,6 +34,9 @@ UPDATE activation.tasks SET measured_at = heartbeat - done / 2.5e8 * interval '1
 -- One disk is dead, one is slow, one was never measured, and one is being drained.
 UPDATE activation.disks SET status = status || '{"error": "read /srv/d3: input/output error"}' WHERE name = 'server2:d3';
 UPDATE activation.post_data SET complete = false, unavailable_reason = 'its disk is not available' WHERE disk = 'server2:d3';
+-- No worker can take the proofs of the dead disk.
+UPDATE activation.tasks SET state = 'waiting', worker = NULL, heartbeat = NULL, done = 0, measured_at = NULL, measured_done = 0
+FROM homes WHERE node_id = homes.id AND place = 'server2:d3' AND state = 'running';
 UPDATE activation.proof_costs SET read_rate = read_rate / 40 WHERE disk = 'server7:d2';
 DELETE FROM activation.proof_costs WHERE disk = 'server9:d4';
 INSERT INTO activation.drains (disk, units) VALUES ('server5:d4', 200);
