@@ -35,8 +35,8 @@ var dutiesProblems = []*Problem{
 		Diagnosis: "Search the logs for `attack on the network detected` and `ATX with a weak PoST proof accepted`. " +
 			"`docs/security.md` describes each attack.",
 		Resolution: "Agree with all members on an epoch for switching to the strict rules, as described in " +
-			"`docs/security.md`. Never switch your node alone, because it would leave the network. Proofs against " +
-			"unknown keys cost only bandwidth; block their sender in your firewall.",
+			"`docs/operations/networks.md`. Never switch your node alone, because it would leave the network. Proofs " +
+			"against unknown keys cost only bandwidth; block their sender in your firewall.",
 	},
 	BeaconAtRisk,
 	BeaconMissing,

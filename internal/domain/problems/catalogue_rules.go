@@ -11,6 +11,6 @@ var UpgradeNeeded = &Problem{
 		"compare it with the current network config.",
 	Resolution: "Get the current network config from the network's founder, and restart the node with that file and " +
 		"a release that supports its `rule-versions`. Do that before the epoch that precedes the switch. If it is " +
-		"too late, follow \"After a missed switch\" in `docs/operations/networks.md`. If the config is current and the release " +
-		"supports its versions, the peers are wrong and no action is needed.",
+		"too late, follow \"After a missed switch\" in `docs/operations/networks.md`. If the config is current and " +
+		"the release supports its versions, the peers are wrong and no action is needed.",
 }
