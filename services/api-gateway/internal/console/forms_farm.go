@@ -5,10 +5,9 @@ import (
 	"math"
 	"strings"
 
-	"github.com/dustin/go-humanize"
-
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/literal"
 )
 
 const answerNo, answerYes = "no", "yes"
@@ -45,9 +44,9 @@ func (r *request) initializable() uint32 {
 
 func (r *request) rate() uint64 {
 	text := r.text(rateField.Name)
-	bytes, err := humanize.ParseBytes(text)
+	bytes, err := literal.Rate(text)
 	if err != nil && text != "" {
-		r.reject(rateField.Name, "a size such as 100MB")
+		r.reject(rateField.Name, "a size such as 100MB or 1.5GiB, with a whole unit and no comma")
 	}
 	return bytes
 }

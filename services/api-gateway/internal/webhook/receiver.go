@@ -8,15 +8,16 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 const (
 	requestTimeout = 10 * time.Second
-	// maxURL bounds the file, and maxReply what is read of a response, in bytes.
+	// maxURL bounds the URL, and maxReply what is read of a response, in bytes.
 	maxURL, maxReply = 4096, 16 << 10
 )
 
@@ -33,12 +34,7 @@ func (r receiver) url() (*url.URL, error) {
 	if strings.Contains(r.file, "://") {
 		return nil, fmt.Errorf("%s is a URL; expected a file with the URL, because the URL is a secret", r.setting)
 	}
-	f, err := os.Open(r.file)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", r.setting, err)
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxURL+1))
+	text, err := textfile.Read(r.file, textfile.Small)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.setting, err)
 	}
