@@ -22,6 +22,9 @@ const (
 	payloadShare = 0.95
 	// readBackShare is the part of a new copy that is read back at once.
 	readBackShare = 1.0 / 16
+	// copyStallsPerByte is the seconds in which a hard disk seeks and flushes for a byte that is copied to it: 12 ms for
+	// each part that is read back, and 40 ms for each sync.
+	copyStallsPerByte = 0.012/(64<<20) + 0.04/(256<<20)
 	// fastestHardDisk tells the read rate of a disk that seeks from that of an SSD.
 	fastestHardDisk = 400e6
 	// maxSeeksPerSecond is the limit of a hard disk: each seek takes half a rotation, at up to 15,000 rpm.
@@ -73,6 +76,9 @@ func (m *Model) MoveTime(moves []Move, limit float64) time.Duration {
 			bytes := m.Bytes(move.Units)
 			copying := secondsFor(bytes, min(move.From.Rate, move.To.Rate))
 			copying += secondsFor(readBackShare*bytes, move.To.Rate)
+			if move.To.Rate < fastestHardDisk {
+				copying += copyStallsPerByte * bytes
+			}
 			devices[move.From] += copying
 			devices[move.To] += copying
 		}

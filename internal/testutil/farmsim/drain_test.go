@@ -150,6 +150,10 @@ func (d *drain) occupy(to *target, copies int) {
 	to.copies += copies
 }
 
+// stallsPerByte is the seconds for which a copy waits for its target: a seek to each part that it reads back, and two
+// seeks and two rotations for each sync.
+const stallsPerByte = 0.012/(64<<20) + 2*(0.012+0.008)/(256<<20)
+
 func (d *drain) copy(ctx context.Context, from *source, to *target) {
 	chore := to.server.Scheduler.NewChore(to.Name, postdata.Copying)
 	defer chore.Release()
@@ -166,6 +170,7 @@ func (d *drain) copy(ctx context.Context, from *source, to *target) {
 		useDisks(access, from.Disk, to.Disk)
 		time.Sleep(time.Until(arrives))
 		useDisks(access/16, to.Disk) // it is read back
+		time.Sleep(seconds(access * stallsPerByte))
 	}
 }
 
