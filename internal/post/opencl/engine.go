@@ -71,8 +71,23 @@ func (e *Engine) Launch() uint64 { return e.driver.size.width }
 // Variant returns the variant of the kernel that computed the labels of the last call.
 func (e *Engine) Variant() Variant { return e.driver.variant }
 
-// Close releases the device and its memory. Labels opens it again.
-func (e *Engine) Close() { e.driver.close() }
+// Close releases the device and its memory. Labels opens it again. A driver that hangs is left behind.
+func (e *Engine) Close() {
+	closed := make(chan error, 1)
+	driver := e.driver
+	actor.Detach(func() error {
+		driver.close()
+		return nil
+	}, func(err error) { closed <- err })
+	select {
+	case err := <-closed:
+		if err != nil {
+			e.reset()
+		}
+	case <-time.After(e.opts.Timeout):
+		e.reset()
+	}
+}
 
 // BatchSize returns how many labels of cost n a call should have: several launches, so that
 // the device has no pause between most of them.
@@ -93,6 +108,9 @@ func (e *Engine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error)
 	done := make(chan error, 1)
 	driver := e.driver
 	actor.Detach(func() error { return driver.compute(c) }, func(err error) {
+		if err != nil {
+			driver.close() // before the call ends, because a driver that has failed may hang here
+		}
 		if !c.end() {
 			driver.close() // no other engine uses it
 		}
@@ -120,9 +138,6 @@ func (e *Engine) wait(c *call, done <-chan error) error {
 	for before := -1; ; {
 		select {
 		case err := <-done:
-			if err != nil {
-				e.driver.close()
-			}
 			return err
 		case <-timer.C:
 			now := c.progress()
