@@ -28,8 +28,11 @@ func CacheFile() string {
 	return filepath.Join(dir, "smeshery", "opencl.json")
 }
 
-func variantKey(d *Device, n uint64) string {
-	return fmt.Sprintf("%s, %s, %d bytes, N %d", d, d.Driver, d.Memory, n)
+// variantKey names the conditions of a measurement. They include the free memory, in eighths of the device's: a variant
+// that was fastest beside another program is not used once that has ended.
+func (d *driver) variantKey(n uint64) string {
+	eighths := 8 * d.freePart().scratchMemory() / max(d.device.Memory, 1)
+	return fmt.Sprintf("%s, %s, %d/8 of %d bytes, N %d", d.device, d.device.Driver, eighths, d.device.Memory, n)
 }
 
 func (g variants) load() map[string]Variant {
@@ -43,7 +46,8 @@ func (g variants) load() map[string]Variant {
 
 func (g variants) get(key string) (v Variant, ok bool) {
 	v = g.load()[key]
-	return v, slices.Contains(gaps, v.Gap) && slices.Contains(loops, v.Loop)
+	hasKnownKernel := slices.Contains(gaps, v.Gap) && slices.Contains(loops, v.Loop)
+	return v, hasKnownKernel && slices.Contains(groupSizes, v.GroupSize)
 }
 
 func (g variants) put(key string, v Variant) error {

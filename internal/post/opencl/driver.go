@@ -14,7 +14,10 @@ import (
 //go:embed kernel.cl
 var source string
 
-var errCompile = errors.New("the kernel does not compile")
+var (
+	errCompile   = errors.New("the kernel does not compile")
+	errGroupSize = errors.New("the device does not support that work-group size")
+)
 
 // objects are released together, the last one first.
 type objects []func()
@@ -56,10 +59,15 @@ type driver struct {
 	size    size
 	results [2]handle
 	memory  objects
+	// wasCramped is set once an allocation has got less than half of the memory that seemed to be free.
+	wasCramped bool
 }
 
-// preferredWorkGroupMultiple is CL_KERNEL_PREFERRED_WORK_GROUP_SIZE_MULTIPLE.
-const preferredWorkGroupMultiple = 0x11B3
+// Properties of kernels, named as in cl.h.
+const (
+	kernelWorkGroupSize                  = 0x11B0
+	kernelPreferredWorkGroupSizeMultiple = 0x11B3
+)
 
 // open creates the context and the queues, compiles the kernel, and chooses the size of work groups.
 func (d *driver) open() (err error) {
@@ -88,17 +96,34 @@ func (d *driver) open() (err error) {
 		l.releaseKernel); err != nil {
 		return err
 	}
-	var multiple uintptr
-	*code = l.kernelInfo(d.kernel, d.device.handle, preferredWorkGroupMultiple,
-		unsafe.Sizeof(multiple), unsafe.Pointer(&multiple), nil)
-	if err := status("clGetKernelWorkGroupInfo", *code); err != nil {
+	if d.local, err = d.groupSize(); err != nil {
 		return err
 	}
-	d.local = max(uint64(multiple), 1)
 	if d.variant.Loop == Teams {
 		return d.formTeams()
 	}
 	return nil
+}
+
+// groupSize returns the variant's work-group size, rounded up to whole warps.
+func (d *driver) groupSize() (uint64, error) {
+	warp, err := d.kernelProperty(kernelPreferredWorkGroupSizeMultiple)
+	if err != nil || d.variant.GroupSize <= warp {
+		return warp, err
+	}
+	size := roundUp(d.variant.GroupSize, warp)
+	largest, err := d.kernelProperty(kernelWorkGroupSize)
+	if err == nil && size > largest {
+		err = fmt.Errorf("%w: %d, at most %d", errGroupSize, size, largest)
+	}
+	return size, err
+}
+
+// kernelProperty returns a size that is at least 1.
+func (d *driver) kernelProperty(name uint32) (uint64, error) {
+	var value uintptr
+	code := d.lib.kernelInfo(d.kernel, d.device.handle, name, unsafe.Sizeof(value), unsafe.Pointer(&value), nil)
+	return max(uint64(value), 1), status("clGetKernelWorkGroupInfo", code)
 }
 
 // formTeams makes groups of whole teams, and provides their local memory: for each work item a row of 9 × 16 bytes,
@@ -157,16 +182,17 @@ func (d *driver) prepare(c *call) error {
 	return d.setJobArguments(&c.job)
 }
 
-// allocate provides memory. Other programs may use a part of the device's, so that it tries
-// less and less.
+// allocate provides memory. Most drivers do not report how much other programs use, so it tries less and less.
 func (d *driver) allocate(c *call) (err error) {
 	d.release()
 	d.scratch = d.scratchBytes(c.job.N)
-	if d.size, err = d.device.fit(d.scratch, d.local); err != nil {
+	if d.size, err = d.freePart().fit(d.scratch, d.local); err != nil {
 		return err
 	}
+	planned := d.size.share
 	for {
 		if err = d.reserve(c); err == nil {
+			d.wasCramped = d.wasCramped || d.size.share < planned/2
 			d.n = c.job.N
 			return d.limitLaunchTime(c)
 		}

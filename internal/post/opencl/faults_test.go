@@ -97,6 +97,35 @@ func TestEngine_Hangs(t *testing.T) {
 	require.Equal(t, make([]byte, len(out)), out, "the output belongs to the caller again")
 }
 
+func TestEngine_DoesNotWaitForADriverThatHangsWhileClosing(t *testing.T) {
+	needs.OpenCL(t)
+	resume := make(chan struct{})
+	defer close(resume)
+	hanging := func() *Engine {
+		e := faulty(t)
+		release := e.lib.releaseContext
+		e.lib.releaseContext = func(context handle) int32 {
+			<-resume
+			return release(context)
+		}
+		requireLabels(t, e, 4)
+		e.opts.Timeout = 10 * time.Millisecond
+		return e
+	}
+
+	e := hanging()
+	hung := e.driver
+	e.Close()
+	require.NotSame(t, hung, e.driver)
+
+	e = hanging()
+	e.lib.launch = func(handle, handle, uint32, *uintptr, *uintptr, *uintptr, uint32, *handle, *handle) int32 {
+		return -36
+	}
+	_, err := e.Labels(post.LabelJob{N: 4}, make([]byte, post.LabelSize))
+	require.ErrorIs(t, err, ErrHung)
+}
+
 func TestEngine_UsesFreeMemory(t *testing.T) {
 	needs.OpenCL(t)
 	e := faulty(t)
@@ -119,7 +148,7 @@ func TestVariant_MeasuredOnce(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "smeshery", "opencl.json")
 	first := engine(t, Options{Cache: path})
 	requireLabels(t, first, minCost)
-	key := variantKey(&first.device, minCost)
+	key := first.driver.variantKey(minCost)
 	v, ok := variants{path}.get(key)
 	require.True(t, ok)
 	require.Equal(t, first.driver.variant, v)

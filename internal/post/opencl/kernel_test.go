@@ -1,6 +1,7 @@
 package opencl
 
 import (
+	"cmp"
 	"flag"
 	"os/exec"
 	"strings"
@@ -73,7 +74,7 @@ func TestKernel_RunsLikeOnAGPU(t *testing.T) {
 		e := engine(t, Options{Variant: v})
 		require.Contains(t, e.device.String(), *device)
 		require.NoError(t, e.driver.open())
-		const group = 16
+		group := cmp.Or(v.GroupSize, 16)
 		e.driver.local = group
 		if v.Loop == Teams {
 			require.NoError(t, e.driver.formTeams())

@@ -45,6 +45,9 @@ type library struct {
 	eventInfo func(event handle, name uint32, room uintptr, out unsafe.Pointer, size *uintptr) int32
 
 	releaseContext, releaseQueue, releaseProgram, releaseKernel, releaseBuffer, releaseEvent func(object handle) int32
+
+	// hostMemory returns the available memory of the machine, in bytes.
+	hostMemory func() uint64
 }
 
 // load opens the library once per process.
@@ -70,7 +73,7 @@ var load = sync.OnceValues(func() (*library, error) {
 })
 
 func bind(opened uintptr) (*library, error) {
-	l := new(library)
+	l := &library{hostMemory: availableHostMemory}
 	for name, function := range map[string]any{
 		"clGetPlatformIDs": &l.platforms, "clGetPlatformInfo": &l.platformInfo,
 		"clGetDeviceIDs": &l.devices, "clGetDeviceInfo": &l.deviceInfo,

@@ -16,13 +16,18 @@ type variantSearch struct {
 }
 
 // searchVariants returns the fastest variant that it has tried, and false if none works. It varies one thing at a time:
-// the loop and the layout, then the gap, and then the loop and the layout again. That takes at most 19 of the 54 trials
-// that all variants of a GPU would need.
+// the loop and the layout, the work-group size, the gap, and then the first two again. That takes at most 23 of the 162
+// trials that all combinations would need on a GPU.
 func searchVariants(device *Device, try trial) (best Variant, found bool) {
 	s := &variantSearch{try: try, speeds: make(map[Variant]float64), best: untuned}
 	s.tryEach(device.variantsWithGap(firstGap))
+	s.tryEach(device.withEachGroupSize(s.best))
 	s.tryGaps(s.best)
-	s.tryEach(device.variantsWithGap(s.best.Gap))
+	for _, v := range device.variantsWithGap(s.best.Gap) {
+		v.GroupSize = s.best.GroupSize
+		s.speed(v)
+	}
+	s.tryEach(device.withEachGroupSize(s.best))
 	return s.best, s.speeds[s.best] > 0
 }
 

@@ -12,6 +12,7 @@ func TestSearch_FindsTheFastestInFewTrials(t *testing.T) {
 	gpu := &Device{Kind: GPU}
 	rapid.Check(t, func(t *rapid.T) {
 		fastest := rapid.SampledFrom(gpu.Variants()).Draw(t, "fastest")
+		fastest.GroupSize = rapid.SampledFrom(groupSizes).Draw(t, "work-group size")
 		// With a small gap, not even one work group fits into the memory of some devices.
 		leastGap := rapid.Uint64Range(1, fastest.Gap).Draw(t, "least gap")
 		tried := make(map[Variant]bool)
@@ -25,11 +26,14 @@ func TestSearch_FindsTheFastestInFewTrials(t *testing.T) {
 			if v.Loop == fastest.Loop && v.Grouped == fastest.Grouped {
 				speed *= 1.2
 			}
+			if v.GroupSize == fastest.GroupSize {
+				speed *= 1.1
+			}
 			return speed, false
 		})
 		require.True(t, found)
 		require.Equal(t, fastest, best)
-		require.LessOrEqual(t, len(tried), 19)
+		require.LessOrEqual(t, len(tried), 23)
 	})
 }
 

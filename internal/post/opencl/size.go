@@ -15,20 +15,24 @@ const coreMemory = 32 << 20
 // size is how many labels a launch computes, and how many of them share a scratch buffer.
 type size struct{ width, share, buffers uint64 }
 
+// scratchMemory returns the bytes that all scratch buffers may have. Other programs need memory, too.
+func (d *Device) scratchMemory() uint64 {
+	memory := d.Memory - d.Memory/16
+	if d.Kind == CPU {
+		return min(memory, uint64(max(d.ComputeUnits, 1))*coreMemory)
+	}
+	return memory
+}
+
 // fit returns the largest useful size for labels that need scratch bytes each. Work groups
 // have local work items.
 func (d *Device) fit(scratch, local uint64) (size, error) {
-	// More work items than a GPU can have in flight do not make it faster. Other programs need
-	// memory, too.
+	// More work items than a GPU can have in flight do not make it faster.
 	units := uint64(max(d.ComputeUnits, 1))
-	memory := d.Memory - d.Memory/16
-	if d.Kind == CPU {
-		memory = min(memory, units*coreMemory)
-	}
-	width := min(units*2048, memory/scratch)
+	width := min(units*2048, d.scratchMemory()/scratch)
 	perBuffer := roundDown(d.MaxAlloc/scratch, local)
 	if width < local || perBuffer == 0 {
-		return size{}, fmt.Errorf("%d labels need %d bytes of memory each: more than the device has", local, scratch)
+		return size{}, fmt.Errorf("%d labels need %d bytes each: more than the device has free", local, scratch)
 	}
 	buffers := min((width+perBuffer-1)/perBuffer, maxBuffers)
 	share := min(roundDown(width/buffers, local), perBuffer)

@@ -38,7 +38,8 @@ func (d *driver) bestVariant(c *call) (Variant, error) {
 	if c.job.N < minCost {
 		return untuned, nil
 	}
-	key := variantKey(d.device, c.job.N)
+	d.release() // its own buffers must count as free
+	key := d.variantKey(c.job.N)
 	if stored, ok := d.variants.get(key); ok {
 		return stored, nil
 	}
@@ -46,16 +47,17 @@ func (d *driver) bestVariant(c *call) (Variant, error) {
 	if err != nil {
 		return Variant{}, fmt.Errorf("measure variants of the kernel: %w", err)
 	}
-	if final {
+	if final && key == d.variantKey(c.job.N) {
 		_ = d.variants.put(key, fastest) // without the file, the next process measures again
 	}
 	return fastest, nil
 }
 
-// measure returns the fastest variant that works. The result is not final if a trial failed at run time, as when
-// another program had the memory.
+// measure returns the fastest variant that works. The result is not final if a trial failed at run time, or
+// another program had most of the memory.
 func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 	d.close() // the trials need its memory
+	d.wasCramped = false
 	final = true
 	abandoned := false
 	began := time.Now()
@@ -73,11 +75,13 @@ func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 	if !found {
 		return best, false, cmp.Or(failure, ErrHung)
 	}
-	return best, final, nil
+	return best, final && !d.wasCramped, nil
 }
 
 // isConclusive reports whether a trial would have the same result another time.
-func isConclusive(speed float64, err error) bool { return speed > 0 || errors.Is(err, errCompile) }
+func isConclusive(speed float64, err error) bool {
+	return speed > 0 || errors.Is(err, errCompile) || errors.Is(err, errGroupSize)
+}
 
 // try returns the speed of a variant; 0 if it fails, or has hung in an earlier call.
 func (d *driver) try(c *call, v Variant) (float64, error) {
@@ -88,6 +92,7 @@ func (d *driver) try(c *call, v Variant) (float64, error) {
 	trial := &driver{lib: d.lib, device: d.device, variant: v}
 	defer trial.close()
 	speed, err := trial.speed(c)
+	d.wasCramped = d.wasCramped || trial.wasCramped
 	if err != nil {
 		return 0, err
 	}

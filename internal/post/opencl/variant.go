@@ -21,8 +21,9 @@ const (
 
 // The values of which variants are made.
 var (
-	loops = []Loop{Lockstep, Plain, Teams}
-	gaps  = []uint64{1, 2, 3, 4, 5, 6, 8, 12, 16}
+	loops      = []Loop{Lockstep, Plain, Teams}
+	gaps       = []uint64{1, 2, 3, 4, 5, 6, 8, 12, 16}
+	groupSizes = []uint64{0, 64, 128}
 )
 
 // Variant is a way to run the kernel. All variants compute the same labels.
@@ -34,6 +35,9 @@ type Variant struct {
 	// Grouped gives each work group contiguous scratch memory, so that its random reads touch few pages. Otherwise the
 	// states of all work items of a buffer are interleaved. It means nothing on a CPU.
 	Grouped bool `json:"grouped"`
+	// GroupSize is the work-group size; 0 is one warp. A compute unit runs a limited number of groups at once, so
+	// groups of one warp can leave it partly idle.
+	GroupSize uint64 `json:"group_size,omitempty"`
 }
 
 // untuned is the variant for labels that are too cheap to be worth a measurement.
@@ -45,6 +49,9 @@ func (v Variant) String() string {
 	if v.Grouped {
 		text += ", grouped"
 	}
+	if v.GroupSize > 0 {
+		text += fmt.Sprintf(", work-group size %d", v.GroupSize)
+	}
 	return text
 }
 
@@ -53,10 +60,25 @@ func (v Variant) options() string {
 	return fmt.Sprintf("-D GAP=%d -D %s", v.Gap, strings.ToUpper(string(v.Loop)))
 }
 
-// Variants returns all variants that differ on the device, in the order of their gaps.
+// Variants returns the variants that differ on the device: each gap with groups of one warp, and one gap with the
+// larger groups.
 func (d *Device) Variants() (all []Variant) {
 	for _, gap := range gaps {
 		all = append(all, d.variantsWithGap(gap)...)
+	}
+	for _, v := range d.variantsWithGap(firstGap) {
+		all = append(all, d.withEachGroupSize(v)[1:]...)
+	}
+	return all
+}
+
+// withEachGroupSize returns a variant with each work-group size, beginning with one warp.
+func (d *Device) withEachGroupSize(v Variant) (all []Variant) {
+	for _, size := range groupSizes {
+		v.GroupSize = size
+		if size == 0 || d.Kind != CPU {
+			all = append(all, v)
+		}
 	}
 	return all
 }
