@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
 // These are copied from services/operator/api, which is in another module.
@@ -137,6 +138,10 @@ func (m *Manifest) storage() (objects []object) {
 
 // Unpack returns the identities of an encoded Manifest. It fails with ErrNoManifest for another file.
 func Unpack(raw []byte) (identities []Packed, _ error) {
+	// A manifest is mostly keys and records, so its values have far more than 16 bytes on average.
+	if err := textfile.CheckValues(raw, 10_000+len(raw)/16); err != nil {
+		return nil, err
+	}
 	var all list
 	if json.Unmarshal(raw, &all) != nil || all.Kind != "List" {
 		return nil, ErrNoManifest

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Version is the format of archives and indexes.
@@ -92,7 +90,7 @@ func (a *Archive) encrypt(recipients Recipients) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := decode(plain); err != nil {
+	if _, err := decode(bytes.NewReader(plain)); err != nil {
 		return nil, err
 	}
 	return recipients.encrypt(plain)
@@ -103,50 +101,5 @@ func decrypt(encrypted []byte, keys []age.Identity) (*Archive, error) {
 	if err != nil {
 		return nil, err
 	}
-	plain, err := io.ReadAll(reader)
-	if err != nil {
-		return nil, err
-	}
-	return decode(plain)
-}
-
-// decode requires that all fields are known, because a record that was skipped would leave a slot unguarded.
-func decode(plain []byte) (*Archive, error) {
-	decoder := json.NewDecoder(bytes.NewReader(plain))
-	decoder.DisallowUnknownFields()
-	archive := new(Archive)
-	if err := decoder.Decode(archive); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
-	}
-	if archive.Version != Version {
-		return nil, fmt.Errorf("%w: version %d, expected %d", ErrInvalid, archive.Version, Version)
-	}
-	names := make(map[string]bool)
-	ids := make(map[wire.NodeID]bool)
-	for i := range archive.Identities {
-		identity := &archive.Identities[i]
-		if err := identity.check(); err != nil {
-			return nil, fmt.Errorf("%w: identity %.80q: %w", ErrInvalid, identity.Name, err)
-		}
-		if names[identity.Name] || ids[identity.Key.NodeID()] {
-			return nil, fmt.Errorf("%w: identity %.80q occurs twice", ErrInvalid, identity.Name)
-		}
-		names[identity.Name] = true
-		ids[identity.Key.NodeID()] = true
-	}
-	return archive, nil
-}
-
-func (i *Identity) check() error {
-	switch {
-	case !keyfile.IsName(i.Name):
-		return errors.New("expected NAME.key without a directory")
-	case i.Key == nil:
-		return errors.New("it has no key")
-	case i.Records.Identity != i.Key.NodeID():
-		return errors.New("the records belong to another key")
-	case !i.Records.Stale:
-		return errors.New("the records claim to be complete")
-	}
-	return i.Records.CheckContent()
+	return decode(reader)
 }

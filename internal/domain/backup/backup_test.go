@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -182,7 +183,7 @@ func TestDecode_RefusesHostileArchives(t *testing.T) {
 		change(archive)
 		plain, err := json.Marshal(archive)
 		require.NoError(t, err)
-		_, err = decode(plain)
+		_, err = decode(bytes.NewReader(plain))
 		require.ErrorIs(t, err, ErrInvalid, name)
 	}
 }
@@ -197,7 +198,7 @@ func FuzzDecode(f *testing.F) {
 		if index, err := decodeIndex(plain); err == nil {
 			require.True(t, index.supersedes(index))
 		}
-		if archive, err := decode(plain); err == nil {
+		if archive, err := decode(bytes.NewReader(plain)); err == nil {
 			require.Len(t, indexOf(archive, nil).Keys, len(archive.Identities))
 			for _, identity := range archive.Identities {
 				require.NotEqual(t, signing.Active, identity.Records.Record().State())

@@ -5,8 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
+
+// maxIndexValues is more than the keys that fit into maxIndexBytes need.
+const maxIndexValues = 1_500_000
 
 // Index says which keys an archive has. It is not encrypted.
 type Index struct {
@@ -32,6 +36,9 @@ func indexOf(archive *Archive, recipients Recipients) *Index {
 }
 
 func decodeIndex(content []byte) (*Index, error) {
+	if err := textfile.CheckValues(content, maxIndexValues); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
+	}
 	index := new(Index)
 	if err := json.Unmarshal(content, index); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)

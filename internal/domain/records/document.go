@@ -81,6 +81,9 @@ type Closed struct {
 // version of the documents. Documents of earlier versions may look complete without being so.
 const version = 3
 
+// maxValues limits the JSON values of a document. Each ATX of its chain has three.
+const maxValues = 500_000
+
 // Reasons to reject a document.
 var (
 	ErrDocument = errors.New("invalid document of guard records")
@@ -164,6 +167,9 @@ func kindOf(name string) (signing.SlotKind, bool) {
 // Parse decodes a document and requires that all of it is known: a record that was skipped would
 // leave a slot unguarded.
 func Parse(raw []byte, n *network.Params) (*Document, error) {
+	if err := textfile.CheckValues(raw, maxValues); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
+	}
 	var doc Document
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.DisallowUnknownFields()

@@ -2,11 +2,13 @@ package records
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -91,4 +93,9 @@ func FuzzParse(f *testing.F) {
 		again.SetRecord(doc.Record())
 		require.Equal(t, doc.Record(), again.Record())
 	})
+}
+
+func TestParse_RefusesLongListsBeforeItAllocatesThem(t *testing.T) {
+	_, err := Parse([]byte(`{"signed":[`+strings.Repeat("{},", maxValues)+`{}]}`), fastnet)
+	require.ErrorIs(t, err, textfile.ErrTooManyValues)
 }

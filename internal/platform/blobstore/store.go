@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"strings"
 )
 
@@ -38,9 +39,15 @@ func Open(address string) (Store, error) {
 
 func readAtMost(file io.ReadCloser, limit int64) ([]byte, error) {
 	defer file.Close()
+	tooLarge := fmt.Errorf("%w: expected at most %d bytes", ErrTooLarge, limit)
+	if local, ok := file.(fs.File); ok {
+		if info, err := local.Stat(); err == nil && info.Size() > limit {
+			return nil, tooLarge
+		}
+	}
 	content, err := io.ReadAll(io.LimitReader(file, limit+1))
 	if int64(len(content)) > limit {
-		return nil, fmt.Errorf("%w: expected at most %d bytes", ErrTooLarge, limit)
+		return nil, tooLarge
 	}
 	return content, err
 }
