@@ -62,17 +62,23 @@ func Import(ctx context.Context, from string, o Options) (*Report, error) {
 	case err == nil:
 		report.SHA256 = w.sum
 		return report, w.remove()
+	case path != from && !isURL(from) && isRefusal(ctx, err): // the user still has the file
+		err = errors.Join(err, w.remove())
 	case path != from:
 		err = fmt.Errorf("%w\nthe next attempt uses the copy in %s; delete it to fetch the file again", err, w.dir)
 	}
 	return nil, s.fail(ctx, err)
 }
 
+// isRefusal reports whether an import has failed for another reason than an interruption, the download or disk space.
+func isRefusal(ctx context.Context, cause error) bool {
+	return ctx.Err() == nil && !errors.Is(cause, errDownload) && !errors.Is(cause, ErrSpace)
+}
+
 // fail removes the mark if a snapshot was refused before any row was loaded. Otherwise it adds to the error that the
 // node does not start, and what to do.
 func (s *session) fail(ctx context.Context, cause error) error {
-	isRefused := ctx.Err() == nil && !errors.Is(cause, errDownload) && !errors.Is(cause, ErrSpace)
-	if isRefused {
+	if isRefusal(ctx, cause) {
 		loading, err := store.Query[bool](ctx, s, statement("loading")).One()
 		if err == nil && !loading {
 			if _, err := s.Exec(ctx, statement("unmark")); err == nil {

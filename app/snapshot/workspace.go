@@ -164,7 +164,7 @@ func isCompressed(path string) (bool, error) {
 	if errors.As(err, new(*os.PathError)) {
 		return false, err // a read error must not count as damage, for which a download is removed
 	}
-	if bytes.HasPrefix(start, []byte("SQLite format 3")) {
+	if bytes.HasPrefix(start, []byte(sqliteMagic)) {
 		return false, nil
 	}
 	if n > 0 && new(zstd.Header).Decode(start[:n]) == nil {
@@ -207,40 +207,6 @@ func (w *workspace) download(ctx context.Context, url string, hasChecksum bool) 
 			return err
 		}
 		_, err = io.Copy(out, &meter{ctx, body, w.progress, Downloading, offset, max(0, body.Version.Size)})
-		return err
-	})
-}
-
-// maxWindow is the largest window of zstd --long.
-const maxWindow = 1 << 31
-
-// decompress writes the content of a zstd file to databaseFile.
-func (w *workspace) decompress(ctx context.Context, path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	file, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	plain, err := zstd.NewReader(&meter{ctx, f, w.progress, Decompressing, 0, file.Size()},
-		zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
-	if err != nil {
-		return err
-	}
-	defer plain.Close()
-	return w.write(databaseFile, 0, func(out io.Writer) error {
-		// Hashes do not compress, so this is not far from the size; out checks the rest.
-		if err := requireSpace(w.dir, file.Size(), "the decompressed file"); err != nil {
-			return err
-		}
-		_, err := plain.WriteTo(out)
-		hasLocalCause := ctx.Err() != nil || errors.Is(err, ErrSpace) || errors.As(err, new(*os.PathError))
-		if err != nil && !hasLocalCause {
-			return damaged("decompress %s: %v", path, err)
-		}
 		return err
 	})
 }

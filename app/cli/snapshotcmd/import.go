@@ -27,7 +27,8 @@ import (
 const snapshotImportText = `Starts a node from the history of another one, instead of syncing it. The snapshot is a
 file of node snapshot export, or the state.sql of a go-spacemesh node. It may be compressed with zstd,
 and may be a URL; plain http needs --sha256. You trust its author: only the genesis, the chain of
-layer hashes, the ids of all objects and a random sample of signatures are checked.
+layer hashes, the ids of all objects and a random sample of signatures are checked. A compressed
+file may expand to 100 times its size, plus 64 MiB.
 
 The node must be stopped, and must have no history yet. Its keys and signing records are not
 changed. Name its network with the settings of smeshery run, such as --network or --preset.
