@@ -147,6 +147,7 @@ var messages = map[string]protobuf.Message{
 	"DiskStatus":               new(contract.DiskStatus),
 	"Drive":                    new(contract.Drive),
 	"AnnounceRequest":          new(contract.AnnounceRequest),
+	"KnownCopy":                new(contract.KnownCopy),
 	"AnnounceReply":            new(contract.AnnounceReply),
 	"K2PowRequest":             new(contract.K2PowRequest),
 	"K2PowSolution":            new(contract.K2PowSolution),

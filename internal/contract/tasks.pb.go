@@ -473,6 +473,9 @@ type AnnounceRequest struct {
 	Copies  []Copy        `json:"copies,omitzero"`
 	// Vacant: nothing is mounted at the place, and the worker expects nothing there. Only Place and Worker count.
 	Vacant bool `json:"vacant,omitzero"`
+	// Partial: the search has missed directories, and the worker has not yet looked for the known copies. Copies that
+	// are not announced stay, and the reply has Known.
+	Partial bool `json:"partial,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -484,6 +487,19 @@ func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "status"}, &m.Status, protobuf.Nested)
 	protobuf.Repeated(c, protobuf.Field{Number: 8, Name: "copies", MaxCount: 65536}, &m.Copies, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "vacant"}, &m.Vacant, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 10, Name: "partial"}, &m.Partial, protobuf.Bool)
+}
+
+// KnownCopy is where the node has last seen data of an identity.
+type KnownCopy struct {
+	Node wire.NodeID `json:"node,omitzero"`
+	Dir  string      `json:"dir,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *KnownCopy) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node"}, &m.Node, protobuf.ID)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
 }
 
 // AnnounceReply tells a worker about announced data that it cannot use alone.
@@ -496,6 +512,8 @@ type AnnounceReply struct {
 	// Repeat asks for the same announcement soon. Either it conflicts with another worker's announcement, and that
 	// worker may be lost by then, or it has more copies than a worker may have, whose keys may have arrived by then.
 	Repeat bool `json:"repeat,omitzero"`
+	// Known answers a partial announcement. The worker opens these directories by name, and announces the disk again.
+	Known []KnownCopy `json:"known,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -503,6 +521,7 @@ func (m *AnnounceReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "elsewhere", MaxCount: 65536}, &m.Elsewhere, protobuf.IDs)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "lost"}, &m.Lost, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "repeat"}, &m.Repeat, protobuf.Bool)
+	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "known", MaxCount: 65536}, &m.Known, protobuf.Nested)
 }
 
 // K2PowRequest has all proofs of work that a PostProve, which is assigned to the worker, waits

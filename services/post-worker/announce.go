@@ -125,6 +125,10 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 	if reply != nil && w.isNewDisk(reply) {
 		reply, err = w.setUpNewDisk(ctx)
 	}
+	if reply != nil && w.scan.partial {
+		w.disk.expectCopies(reply.Known)
+		reply, err = w.announceAgain(ctx)
+	}
 	if reply != nil {
 		w.offerDisk(ctx, reply)
 	}
@@ -153,6 +157,10 @@ func (w *watcher) setUpNewDisk(ctx context.Context) (*contract.AnnounceReply, er
 		w.log.Error("new disk cannot be written", "err", err)
 	}
 	w.disk.secretWriteErr = err
+	return w.announceAgain(ctx)
+}
+
+func (w *watcher) announceAgain(ctx context.Context) (*contract.AnnounceReply, error) {
 	w.rescan(ctx)
 	w.repeatAt = time.Time{} // the reply is needed even if nothing has changed
 	const justScanned = true

@@ -72,6 +72,9 @@ type disk struct {
 	checkedMetadata map[string]string // metadata that matches the labels, by directory
 	// located has the directory in which each identity was last found or placed.
 	located map[wire.NodeID]postdata.Dir
+	// known are the copies that the node has named after a partial scan; hasAsked is set from then on.
+	known    []contract.KnownCopy
+	hasAsked bool
 	// outdated are the identities whose data a task has changed since the last scan began.
 	outdated map[wire.NodeID]bool
 	// hiding counts the jobs that hide files, by identity. A scan must not take those files for lost.

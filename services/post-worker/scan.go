@@ -28,8 +28,10 @@ type scan struct {
 	// blank is set for a directory that has no secret, and may get one.
 	blank bool
 	// doubt is why a file system without a secret needs a confirmation; empty if it needs none.
-	doubt  string
-	status contract.DiskStatus
+	doubt string
+	// partial is set if the search has missed directories, among which the node may know some with data.
+	partial bool
+	status  contract.DiskStatus
 	// all has each directory with data by its name, and bestOf the best one of each identity.
 	all    map[string]*finding
 	bestOf map[wire.NodeID]*finding
@@ -100,7 +102,7 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 		return err
 	}
 	s.status = root.status
-	if err := d.search(ctx, s); err != nil {
+	if err := d.search(ctx, s, last); err != nil {
 		return err
 	}
 	if secretNow, err := d.ownSecret(ctx); secretNow != s.secretOnDisk {
@@ -181,6 +183,8 @@ func (d *disk) forgetDirs() {
 	defer d.mu.Unlock()
 	clear(d.located)
 	clear(d.checkedMetadata)
+	d.known = nil
+	d.hasAsked = false
 }
 
 // updateLocations stores where a scan has found the identities. The caller holds d.mu.
@@ -210,7 +214,7 @@ func (d *disk) announcementOf(s *scan) contract.AnnounceRequest {
 		pending[id] = true
 	}
 	r := contract.AnnounceRequest{
-		Disk: s.secret, Place: d.at.String(), Status: s.status,
+		Disk: s.secret, Place: d.at.String(), Status: s.status, Partial: s.partial,
 		Pending: slices.SortedFunc(maps.Keys(pending), wire.Compare),
 	}
 	byIdentityBestFirst := func(a, b *finding) int {

@@ -65,7 +65,7 @@ func (f *finding) quality() int {
 
 // search inspects the directories that may have data, one after another. It also inspects those in which identities
 // are expected: they may hang, or lie beyond the bounds of the search.
-func (d *disk) search(ctx context.Context, s *scan) error {
+func (d *disk) search(ctx context.Context, s, last *scan) error {
 	search := postdata.Search{Root: d.Path, Skip: d.otherDisks(), Timeout: d.timeout}
 	candidates, err := search.Run(ctx)
 	if err != nil {
@@ -77,7 +77,11 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 	}
 	s.all = make(map[string]*finding)
 	s.bestOf = make(map[wire.NodeID]*finding)
-	expected := d.expectedDirs(ctx, s, candidates.Named)
+	var remembered []contract.KnownCopy
+	if candidates.Missed != nil {
+		remembered, s.partial = d.rememberedCopies(s, last)
+	}
+	expected := d.expectedDirs(ctx, s, candidates.Named, remembered)
 	known := slices.SortedFunc(maps.Keys(expected), func(a, b postdata.Dir) int {
 		return cmp.Compare(a.String(), b.String())
 	})
@@ -105,11 +109,43 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 	return context.Cause(ctx)
 }
 
+// expectCopies lets the following scans open the directories that the node knows.
+func (d *disk) expectCopies(known []contract.KnownCopy) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.known = known
+	d.hasAsked = true
+}
+
+// rememberedCopies returns the copies that an incomplete search must not lose. The node may know further ones, unless
+// it has been asked.
+func (d *disk) rememberedCopies(s, last *scan) (copies []contract.KnownCopy, mustAsk bool) {
+	if s.secretOnDisk == last.secretOnDisk {
+		for _, f := range last.all {
+			copies = append(copies, contract.KnownCopy{Node: f.node, Dir: f.dir.String()})
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.Concat(d.known, copies), !d.hasAsked
+}
+
 // expectedDirs returns the directories in which identities were found before, or that the root has for them. An entry
 // of the root that cannot be resolved is added to the scan as a flaw.
-func (d *disk) expectedDirs(ctx context.Context, s *scan, named []wire.NodeID) map[postdata.Dir]wire.NodeID {
+func (d *disk) expectedDirs(
+	ctx context.Context, s *scan, named []wire.NodeID, remembered []contract.KnownCopy,
+) map[postdata.Dir]wire.NodeID {
 	expected := make(map[postdata.Dir]wire.NodeID)
-	for _, id := range named {
+	for _, c := range remembered {
+		if dir, err := (postdata.Roots{d.Path}).Dir(c.Dir); err == nil && !d.isOnOtherDisk(dir) {
+			expected[dir] = c.Node
+		}
+		if !wire.IsZero(c.Node) {
+			named = append(named, c.Node)
+		}
+	}
+	slices.SortFunc(named, wire.Compare)
+	for _, id := range slices.Compact(named) {
 		dir, err := d.entryOf(ctx, id)
 		if errclass.Of(err) == errclass.IO { // without its path, the node would take the data for deleted
 			dir, err = postdata.Roots{d.Path}.Dir(filepath.Join(d.Path, id.String()))

@@ -45,7 +45,10 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 	}
 	reply.Repeat = reply.Repeat || isCutShort
 	reply.Elsewhere = usingOtherDisk(plans, read.Location{Disk: r.Disk, Place: r.Place})
-	return reply, nil
+	if r.Partial {
+		reply.Known, err = store.Query[contract.KnownCopy](ctx, q.db, statement("known_copies"), r.Disk, r.Place).All()
+	}
+	return reply, err
 }
 
 // normalize makes an announcement safe to store. The disk's secret becomes its name, texts are sanitized, and a copy

@@ -91,7 +91,9 @@ func (r *reconciliation) compareCopies(ctx context.Context, announced *contract.
 	for _, row := range reported {
 		update.put(row)
 	}
-	update.forgetUnreported(announced.Pending)
+	if !announced.Partial {
+		update.forgetUnreported(announced.Pending)
+	}
 	return update, nil
 }
 

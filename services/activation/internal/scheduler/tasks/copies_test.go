@@ -97,3 +97,20 @@ func TestCopies_UnlistedDiskKeepsTheChoice(t *testing.T) {
 		q.mount(t, "w:a", contract.DiskStatus{}, d)
 	}
 }
+
+func TestCopies_PartialAnnouncementLosesNone(t *testing.T) {
+	data := sized(1, 4)
+	data.Dir = "/mnt/a/post"
+	q := withCopies(t, data)
+	request := contract.AnnounceRequest{Worker: worker("w"), Disk: "w:a", Place: "w:a", Partial: true}
+	reply, err := q.Announce(t.Context(), request)
+	require.NoError(t, err)
+	require.Equal(t, []contract.KnownCopy{{Node: node(1), Dir: data.Dir}}, reply.Known)
+	require.Empty(t, q.unavailableReason(t, 1))
+
+	request.Partial = false
+	reply, err = q.Announce(t.Context(), request)
+	require.NoError(t, err)
+	require.Empty(t, reply.Known)
+	require.NotEmpty(t, q.unavailableReason(t, 1))
+}

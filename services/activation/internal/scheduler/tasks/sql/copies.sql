@@ -7,6 +7,14 @@ FROM copies
 WHERE disk = $1
 	AND place = $2
 
+-- name: known_copies
+-- The disk may have been moved from another place, and one without a secret is known only by its place.
+SELECT DISTINCT node_id, dir
+FROM copies
+WHERE disk = $1
+	OR place = $2
+LIMIT 65536
+
 -- name: copies_of_identity_on_disk
 SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, flaw_class,
 	borrowed, bytes, extent, stamp, origin
