@@ -62,7 +62,8 @@ func renamedKeys(dir string) (keys []keyfile.Identity, _ error) {
 			if err != nil {
 				return nil, err
 			}
-			keys = append(keys, keyfile.Identity{Name: strings.TrimSuffix(k.Name, movedSuffix), Key: k.Key})
+			k.Name = keyfile.NameOf(strings.TrimSuffix(k.Name, movedSuffix))
+			keys = append(keys, k)
 		}
 	}
 	return keys, nil
@@ -105,7 +106,7 @@ func renameKey(dir, name string, id wire.NodeID) error {
 			return err // the file may have another key, which must not replace the renamed one
 		}
 	}
-	if err := os.Rename(filepath.Join(dir, name), filepath.Join(dir, movedName)); err != nil {
+	if err := os.Rename(filepath.Join(dir, keyfile.FileOf(dir, name)), filepath.Join(dir, movedName)); err != nil {
 		return err
 	}
 	return syncDir(dir)

@@ -45,7 +45,7 @@ func keyFiles(dir string) (names []string) {
 	entries, _ := os.ReadDir(filepath.Join(dir, keyfile.Dir)) // without the directory there are none
 	for _, entry := range entries {
 		if strings.HasSuffix(entry.Name(), ".key") {
-			names = append(names, entry.Name())
+			names = append(names, keyfile.NameOf(entry.Name()))
 		}
 	}
 	return names

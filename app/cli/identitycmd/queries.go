@@ -138,6 +138,7 @@ func showKeyFile(n *nodeapi.Client, args []string) error {
 	}
 	i := &pb.Identity{Name: k.Name, Id: k.Key.NodeID().String()}
 	return n.Print(&pb.IdentityHistory{Identity: i}, func(t *terminal.Table) {
-		fmt.Fprintf(t, "file\t%s\nid\t%s\n", filepath.Join(*n.Dir, keyfile.Dir, k.Name), i.Id)
+		dir := filepath.Join(*n.Dir, keyfile.Dir)
+		fmt.Fprintf(t, "file\t%s\nid\t%s\n", filepath.Join(dir, keyfile.FileOf(dir, k.Name)), i.Id)
 	})
 }
