@@ -75,13 +75,9 @@ func (f *joinFlags) logIn(ctx context.Context, addresses, dir string, log *slog.
 		return membership{}, err
 	}
 	member := workerport.NewMember(workerport.MemberConfig{
-		Addresses: addresses, Dir: dir, Role: f.role, Token: f.readToken,
+		Addresses: addresses, Dir: dir, Role: f.role, Token: f.readToken, FixedToken: f.tokenFile == "",
 	})
-	logIn := member.LogIn
-	if f.tokenFile != "" {
-		logIn = member.AwaitLogIn
-	}
-	worker, err := logIn(ctx, log)
+	worker, err := member.AwaitLogIn(ctx, log)
 	if errors.Is(err, workerport.ErrNoToken) {
 		return membership{}, command.Usagef(`--token is missing, and %s has no certificate; `+
 			`run "smeshery worker invite NAME --role %s" on the node`, dir, f.role)
