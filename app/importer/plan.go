@@ -105,8 +105,8 @@ var ErrFuture = errors.New("its identities could not vote until then; correct th
 func (o *Options) lastPossibleVote(recorded wire.LayerID) (wire.LayerID, error) {
 	clock := o.Network.Clock()
 	if recorded > max(clock.LayerAt(o.Now.Add(24*time.Hour)), o.Network.EffectiveGenesis()) {
-		return 0, fmt.Errorf("%s has layer %d of %s: %w", o.Dir, recorded, clock.Start(recorded).Format(time.DateOnly),
-			ErrFuture)
+		return 0, fmt.Errorf("%s has layer %d of %s: %w", o.Dir, recorded,
+			clock.Start(recorded).UTC().Format(time.DateOnly+" MST"), ErrFuture)
 	}
 	now := clock.LayerAt(o.Now.Add(clockOffset))
 	if !o.Older {

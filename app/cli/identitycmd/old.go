@@ -120,7 +120,7 @@ func checkStillStopped(plans []*importer.Plan) error {
 }
 
 func layerTime(params *network.Params, l wire.LayerID) string {
-	return params.Genesis.Time.Add(time.Duration(l) * params.LayerDuration).Local().Format(time.DateTime)
+	return terminal.Time(params.Genesis.Time.Add(time.Duration(l) * params.LayerDuration))
 }
 
 // showOldNode prints what concerns all identities of a plan.

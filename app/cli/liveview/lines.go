@@ -69,7 +69,7 @@ func changedIdentities(before, now *pb.Status) (out []string) {
 		}
 		line := "identity " + label(i) + ": " + stateText(i.State, i.PublishEpoch)
 		if i.Until.AsTime().After(now.Time.AsTime()) {
-			line += ", until " + timeOfDay(i.Until)
+			line += ", until " + timeOfDay(i.Until, now.Time)
 		}
 		out = append(out, noted(line, i.Note))
 	}

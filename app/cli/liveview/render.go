@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
@@ -68,7 +69,7 @@ func head(s *pb.Status) []string {
 	age := s.Time.AsTime().Sub(s.Clock.Genesis.AsTime())
 	layer := s.Clock.LayerDuration.AsDuration()
 	if !started(s) {
-		return []string{"genesis in " + remaining(-age) + ", at " + timeOfDay(s.Clock.Genesis)}
+		return []string{"genesis in " + remaining(-age) + ", at " + timeOfDay(s.Clock.Genesis, s.Time)}
 	}
 	line := func(name string, number uint32, length time.Duration) string {
 		past := age % length
@@ -86,7 +87,9 @@ func bar(part float64) string {
 // remaining formats a remaining time, rounded to seconds.
 func remaining(d time.Duration) string { return max(d, 0).Round(time.Second).String() }
 
-func timeOfDay(t *timestamppb.Timestamp) string { return t.AsTime().Local().Format(time.TimeOnly) }
+func timeOfDay(t, now *timestamppb.Timestamp) string {
+	return terminal.TimeOfDay(t.AsTime(), now.AsTime())
+}
 
 // layerLines describes the last of some layers.
 func layerLines(layers []*pb.Layer) []string {

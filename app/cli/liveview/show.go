@@ -85,7 +85,7 @@ func (v *View) Show(now *pb.Status) error {
 	lines := Lines(v.before, now)
 	v.before = now
 	for _, line := range lines {
-		if _, err := fmt.Fprintf(v.screen.Out, "%s %s\n", timeOfDay(now.Time), line); err != nil {
+		if _, err := fmt.Fprintf(v.screen.Out, "%s %s\n", timeOfDay(now.Time, now.Time), line); err != nil {
 			return err
 		}
 	}

@@ -73,7 +73,8 @@ func (w *watch) run(ctx context.Context) error {
 		}
 		isFirst = false
 		if screen.Terminal >= 0 {
-			text = fmt.Sprintf("%s; Ctrl-C ends the watch\n\n%s", time.Now().Format(time.TimeOnly), text)
+			now := time.Now()
+			text = fmt.Sprintf("%s; Ctrl-C ends the watch\n\n%s", terminal.TimeOfDay(now, now), text)
 		}
 		return SplitLines(text)
 	})

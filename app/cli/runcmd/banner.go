@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/contract"
@@ -61,7 +62,7 @@ func printNetwork(out io.Writer, dir *datadir.Dir, nodeCfg *node.Config, log str
 		status = "first start"
 	}
 	fmt.Fprintf(out, "network    %s %x, layers of %v, %d per epoch; %s, genesis %s\n",
-		p.Name, id[:], p.LayerDuration, p.LayersPerEpoch, status, p.Genesis.Time.Local().Format(time.DateTime))
+		p.Name, id[:], p.LayerDuration, p.LayersPerEpoch, status, terminal.Time(p.Genesis.Time))
 	fmt.Fprintf(out, "directory  %s\n", dir.Path)
 	fmt.Fprintf(out, "identities %d\n", len(dir.Identities))
 	if nodeCfg.WorkerListener != "" {

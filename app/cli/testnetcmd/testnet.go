@@ -94,7 +94,7 @@ func runTestnet(ctx context.Context, ui *terminal.UI, dir string, o testnet.Opti
 	}
 	defer n.Stop()
 	fmt.Fprintf(ui.Stdout, "network    %s, %d nodes, genesis %s\n",
-		plan.Preset, len(plan.Nodes), plan.Genesis.Local().Format(time.DateTime))
+		plan.Preset, len(plan.Nodes), terminal.Time(plan.Genesis))
 	funds := "are funded"
 	if plan.Restarted {
 		funds = "receive the rewards; balances are from the checkpoint"

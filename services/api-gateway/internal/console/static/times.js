@@ -1,9 +1,9 @@
 // Shows times in the user's zone, and counts down by the node's clock.
 {
   const skew = document.documentElement.dataset.now - (performance.timeOrigin + performance.getEntriesByType("navigation")[0].responseStart);
-  const format = options => new Intl.DateTimeFormat(undefined, {hour: "2-digit", minute: "2-digit", hourCycle: "h23", ...options});
+  const format = options => new Intl.DateTimeFormat(undefined, {hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "short", ...options});
   const today = format({second: "2-digit"}), thisYear = format({month: "short", day: "numeric"});
-  const full = format({year: "numeric", month: "short", day: "numeric", timeZoneName: "short"});
+  const full = format({year: "numeric", month: "short", day: "numeric"});
 
   const absolute = (at, now) =>
     (at.toDateString() === now.toDateString() ? today : Math.abs(at - now) < 180 * 864e5 ? thisYear : full).format(at);
