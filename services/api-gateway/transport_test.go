@@ -195,3 +195,28 @@ func TestRequest_TooLarge(t *testing.T) {
 	})
 	require.Equal(t, codes.ResourceExhausted, status.Code(err))
 }
+
+// The API's definitions bind the read methods of v2beta1 to GET, so they take parameters instead of a JSON body.
+func TestJSON_V2betaTakesParametersAndNoJSONBody(t *testing.T) {
+	t.Parallel()
+	g := start(t)
+	const form, jsonType = "application/x-www-form-urlencoded", "application/json"
+	for _, c := range []struct {
+		version, contentType, body string
+		expected                   int
+	}{
+		{"v2alpha1", form, `{"start_layer": 1, "limit": 1}`, http.StatusOK},
+		{"v2beta1", form, "start_layer=1&limit=1", http.StatusOK},
+		{"v2beta1", form, `{"start_layer": 1, "limit": 1}`, http.StatusBadRequest},
+		{"v2beta1", jsonType, `{"start_layer": 1, "limit": 1}`, http.StatusNotImplemented},
+	} {
+		url := "http://" + g.service.Addr("json").String() + "/spacemesh." + c.version + ".LayerService/List"
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url, strings.NewReader(c.body))
+		require.NoError(t, err)
+		r.Header.Set("Content-Type", c.contentType)
+		response, err := http.DefaultClient.Do(r)
+		require.NoError(t, err)
+		require.NoError(t, response.Body.Close())
+		require.Equal(t, c.expected, response.StatusCode, c)
+	}
+}
