@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/loopback"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 )
 
 var (
@@ -56,7 +57,7 @@ func (c *Config) checkFiles() error {
 	if !file.definesGenesis() || len(sensitive) == 0 {
 		return nil
 	}
-	advice := fmt.Sprintf(combinedAdvice, strings.Join(file.nodeSettings(), ", "), c.in.Path)
+	advice := fmt.Sprintf(combinedAdvice, strings.Join(file.nodeSettings(), ", "), shell.Quote(c.in.Path))
 	return fmt.Errorf("%w, but %s sets %s.\n%s", ErrCombined, c.in.Path, strings.Join(sensitive, ", "), advice)
 }
 

@@ -5,7 +5,6 @@ import (
 	"net"
 	"net/url"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -14,6 +13,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
@@ -76,16 +76,6 @@ func listener(text string, otherwise int) string {
 	return ":" + strconv.Itoa(otherwise)
 }
 
-var plainWord = regexp.MustCompile(`^[\w./:=+-]+$`)
-
-// quote returns a word of a shell.
-func quote(word string) string {
-	if plainWord.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
-
 const smeshingFlags = " --smeshing-start --coinbase ADDRESS"
 
 // guide is Markdown that is also readable on a terminal.
@@ -97,7 +87,7 @@ type guide struct {
 }
 
 func (g *guide) in(name ...string) string {
-	return quote(filepath.Join(g.from, filepath.Join(name...)))
+	return shell.Path(filepath.Join(g.from, filepath.Join(name...)))
 }
 
 func (g *guide) step(text string, lines ...string) {
@@ -155,10 +145,10 @@ func (g *guide) poetFlags(i int) string {
 	s := g.services
 	p := &s.PoETs[i]
 	flags := fmt.Sprintf("--poet-listener %s --poet-key-file %s", listener(p.URL, poetPort+i),
-		quote(PoETKey(g.from, p.Name)))
+		shell.Path(PoETKey(g.from, p.Name)))
 	if s.Certifier {
-		flags += fmt.Sprintf(" \\\n      --poet-certifier-url %s --poet-certifier-key-file %s", quote(s.CertifierURL),
-			g.in(certifierPublicKeyFile))
+		flags += fmt.Sprintf(" \\\n      --poet-certifier-url %s --poet-certifier-key-file %s",
+			shell.Quote(s.CertifierURL), g.in(certifierPublicKeyFile))
 	}
 	return flags
 }
@@ -170,10 +160,10 @@ func (g *guide) machine() {
 		server += " --checkpoint-file " + g.in(CheckpointFile)
 	}
 	g.step("Start the first node before all others. It is a bootnode, a PoET and the bootstrap server:",
-		g.run("first", 0)+smeshingFlags, "--p2p-key-file "+quote(BootnodeKey(g.from, 0)), g.poetFlags(0), server)
+		g.run("first", 0)+smeshingFlags, "--p2p-key-file "+shell.Path(BootnodeKey(g.from, 0)), g.poetFlags(0), server)
 	for i := 1; i < s.withoutSecond(len(s.Bootnodes)); i++ {
 		g.step("Start the bootnode "+s.Bootnodes[i]+":", g.run(bootnodeName(i), i),
-			"--p2p-bootnode --p2p-key-file "+quote(BootnodeKey(g.from, i)),
+			"--p2p-bootnode --p2p-key-file "+shell.Path(BootnodeKey(g.from, i)),
 			"--grpc-public-listener 127.0.0.1:0 --grpc-private-listener 127.0.0.1:0 --metrics-listener 127.0.0.1:0")
 	}
 	const noBootnode = -1
@@ -197,7 +187,7 @@ func (g *guide) secondMachine() {
 	}
 	bootnode := len(s.Bootnodes) - 1
 	g.step("Copy the network's directory to "+s.SecondHost+", and start the second node with services there:",
-		g.run(SecondPoET, bootnode)+smeshingFlags, "--p2p-key-file "+quote(BootnodeKey(g.from, bootnode)),
+		g.run(SecondPoET, bootnode)+smeshingFlags, "--p2p-key-file "+shell.Path(BootnodeKey(g.from, bootnode)),
 		g.poetFlags(len(s.PoETs)-1), "--bootstrap-listener "+listener(s.mirrors[0], bootstrapPort))
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -19,11 +20,11 @@ import (
 // maxDoubt leaves room for the advice that follows a doubt.
 const maxDoubt = contract.MaxReason / 2
 
+// maxCommand leaves room for the advice before a command.
+const maxCommand = contract.MaxReason * 3 / 4
+
 var errSystemDisk = errors.New(`no disk is mounted there, so the data would fill the disk of the system; ` +
 	`mount the disk, or start the worker with --allow-system-disk`)
-
-var errNotMounted = errclass.New(errclass.NotMounted,
-	`no disk is mounted; to use the directory as a new disk, run "smeshery disk add"`)
 
 // classifyWithoutSecret completes the scan of a directory without a secret. If it has data and cannot be written, it is
 // used read-only under a surrogate secret. Otherwise it is not available, but it is blank if it may get a secret.
@@ -54,11 +55,11 @@ func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool)
 	case wouldFillSystemDisk:
 		s.setError(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
 	case d.isDiscovered(): // this lasts only while identities wait for another disk there
-		s.setError(fmt.Errorf(`%s has an empty file system; if findmnt shows the disk beneath it, unmount it; `+
-			`to use it as a new disk for the identities that were there, run "smeshery disk replace %s"`,
-			d.Path, d.nameInCommands()))
+		s.setError(errors.New(withCommand(d.Path+" has an empty file system; if findmnt shows the disk beneath it, "+
+			"unmount it; to use it as a new disk for the identities that were there", d.command("replace"))))
 	default:
-		s.setError(fmt.Errorf("%s: %w", d.Path, errNotMounted))
+		s.setError(errclass.New(errclass.NotMounted,
+			withCommand(d.Path+": no disk is mounted; to use the directory as a new disk", d.command("add"))))
 	}
 }
 
@@ -91,11 +92,30 @@ func (d *disk) doubtAbout(found *postdata.Candidates) string {
 }
 
 func (d *disk) askForConfirmation(s *scan) string {
-	return reason(fmt.Errorf(`%s; to place new data there, run "smeshery disk add %s"`, s.doubt, d.nameInCommands()))
+	return withCommand(s.doubt+"; to place new data there", d.command("add"))
 }
 
+// command returns a subcommand of "smeshery disk" for this disk.
+func (d *disk) command(subcommand string) string {
+	return shell.Command("smeshery", "disk", subcommand, d.nameInCommands())
+}
+
+// nameInCommands leaves out the node's own worker, unless the rest would be read as a flag or as WORKER:DISK.
 func (d *disk) nameInCommands() string {
+	if strings.HasPrefix(d.at.Disk, "-") || strings.Contains(d.at.Disk, ":") {
+		return d.at.String()
+	}
 	return strings.TrimPrefix(d.at.String(), contract.SoleProcess+":")
+}
+
+// withCommand ends advice with a command, and fits into an announcement. It never truncates the command, because a
+// part of a path names another directory.
+func withCommand(advice, command string) string {
+	end := `, run "` + command + `"`
+	if len(end) > maxCommand {
+		end = ", first mount it at a shorter path"
+	}
+	return truncate(advice, contract.MaxReason-len(end)) + end
 }
 
 func (d *disk) notWritableError() error {
@@ -103,8 +123,9 @@ func (d *disk) notWritableError() error {
 		return fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
 			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid())
 	}
-	return fmt.Errorf(`user %d cannot write to %s; unless it is mounted read-only, run "chown %d:%d %s" on its machine`,
-		os.Geteuid(), d.Path, os.Geteuid(), os.Getegid(), d.Path)
+	chown := fmt.Sprintf("chown %d:%d %s", os.Geteuid(), os.Getegid(), shell.Path(d.Path))
+	return errors.New(withCommand(fmt.Sprintf("user %d cannot write to %s; unless it is mounted read-only, "+
+		"log in to its machine and, as root", os.Geteuid(), d.Path), chown))
 }
 
 // wouldFillSystemDisk reports whether an empty directory is on the disk of the system, and nobody has allowed that.

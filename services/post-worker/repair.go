@@ -20,7 +20,7 @@ import (
 const smallFile = 1 << 16
 
 var errForeignFile = errors.New(`it has no right label, and may belong to other data; move it out of the directory, ` +
-	`and run "smeshery identity initialize"`)
+	`and run "smeshery identity initialize IDENTITY"`)
 
 // refuseForeign confirms the repair of one file, unless that may destroy good labels.
 func refuseForeign(of []postdata.Damage) error {

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/importer"
 	"github.com/smeshery/smeshery/internal/domain/backup"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
@@ -185,7 +186,7 @@ with its ticket that no other node signs for it.` + sourceText,
 		}
 		if coinbase := nodeCoinbase(archive); coinbase != "" {
 			fmt.Fprintf(ui.Stderr, "no resource has the node's coinbase; set it again with "+
-				"smeshery reward set-coinbase %.100q\n", coinbase)
+				"smeshery reward set-coinbase %s\n", shell.Quote(coinbase))
 		}
 		_, err = ui.Stdout.Write(objects)
 		return err

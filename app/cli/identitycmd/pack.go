@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -243,8 +244,8 @@ func (p *packFlags) write(ui *terminal.UI, plans []*importer.Plan) error {
 	if err := p.renameKeysAndWrite(plans, raw); err != nil {
 		return fmt.Errorf("%w; repeat the same command to resume", err)
 	}
-	fmt.Fprintf(ui.Stdout, packDone, len(manifest.Identities), p.output, manifest.Namespace, manifest.KeyNamespace(),
-		importer.LabelImport+"="+manifest.Name)
+	fmt.Fprintf(ui.Stdout, packDone, len(manifest.Identities), shell.Path(p.output), manifest.Namespace,
+		manifest.KeyNamespace(), importer.LabelImport+"="+manifest.Name)
 	return nil
 }
 

@@ -3,7 +3,6 @@ package runcmd
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -72,15 +72,7 @@ func withoutFlag(flags []string, name string) []string {
 	return slices.DeleteFunc(slices.Clone(flags), func(f string) bool { return strings.HasPrefix(f, "--"+name+"=") })
 }
 
-var shellWord = regexp.MustCompile(`^[\w./:=,@%+-]+$`)
-
 // commandLine returns a command of smeshery for a shell.
 func commandLine(parts ...[]string) string {
-	words := slices.Concat(parts...)
-	for i, w := range words {
-		if !shellWord.MatchString(w) {
-			words[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
-		}
-	}
-	return "smeshery " + strings.Join(words, " ")
+	return "smeshery " + shell.Command(slices.Concat(parts...)...)
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 )
 
 // checkOwner refuses root in the data directory of another user, who could not read the
@@ -39,7 +40,7 @@ func checkOwner(dir string) error {
 		name = cmp.Or(u.Username, name)
 	}
 	return fmt.Errorf("--data-dir %s belongs to user %s, and root would leave files there that they cannot read; "+
-		"run this as that user: `sudo -u '%s' …`", dir, name, name)
+		"run this as that user: `sudo -u %s …`", dir, name, shell.Quote(name))
 }
 
 // unreadable adds a fix to errors about files that belong to another user.
@@ -47,8 +48,8 @@ func (p *preparation) unreadable(err error) error {
 	var path *fs.PathError
 	isDenied := errors.As(err, &path) && errors.Is(path, fs.ErrPermission)
 	if isDenied && strings.HasPrefix(path.Path, p.Path) {
-		return fmt.Errorf("%w; the node's user has to own its data directory: `sudo chown -R %d '%s'`",
-			err, os.Geteuid(), p.Path)
+		return fmt.Errorf("%w; the node's user has to own its data directory: `sudo chown -R %d %s`",
+			err, os.Geteuid(), shell.Path(p.Path))
 	}
 	return err
 }

@@ -11,6 +11,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
@@ -186,8 +187,8 @@ func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.C
 		return nil, err
 	}
 	if snapshot.IsInUse(disk) {
-		return nil, refused(`%d identities have their data on %.512s; move them first with "smeshery disk drain"`,
-			disk.Identities, r.Disk)
+		return nil, refused(`%d identities have their data on %.512s; move them first with "smeshery disk drain %s"`,
+			disk.Identities, r.Disk, shell.Quote(disk.Place.String()))
 	}
 	if snapshot.IsServed(disk) {
 		return nil, refused("%.512s is still mounted, so its worker would announce it again; unmount it first, "+

@@ -18,7 +18,7 @@ import (
 // minRate keeps the readers of a slow copy from taking it for a dead one.
 const minRate = 256 << 10
 
-const keepsOldCopies = `Nothing is deleted. Add --delete for that, or run "smeshery disk prune" afterwards.`
+const keepsOldCopies = `Nothing is deleted. Add --delete for that, or run "smeshery disk prune DISK" afterwards.`
 
 const stayWhereTheyAre = "The identities stay on the disks that they use by now, and no further copy is deleted."
 

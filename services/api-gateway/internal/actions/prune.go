@@ -116,7 +116,7 @@ func describeKeeping(datasets []activation.Dataset) string {
 		return keepsOldCopies
 	}
 	return fmt.Sprintf("%d unused copies of these identities are still deleted, as was confirmed earlier. "+
-		`To keep them, run "smeshery disk prune --cancel". No other copy is deleted.`, confirmed)
+		`To keep them, run "smeshery disk prune DISK --cancel". No other copy is deleted.`, confirmed)
 }
 
 func (s *Server) planPrune(

@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 )
 
 // InviteWorker implements ActionService. The token is in the reply only, and neither in the audit nor in the log.
@@ -28,7 +29,7 @@ func (s *Server) InviteWorker(ctx context.Context, r *pb.InviteWorkerRequest) (*
 			return err
 		}
 		change.Token = invitation.Token
-		change.Command = fmt.Sprintf("smeshery run %s-worker %s --token %s", role, invitation.Address, invitation.Token)
+		change.Command = shell.Command("smeshery", "run", role+"-worker", invitation.Address, "--token", change.Token)
 		change.Effects = []string{fmt.Sprintf("The token works once, until %s. Run this command on the new machine.",
 			invitation.Expires.UTC().Format(time.RFC3339))}
 		return nil
@@ -47,7 +48,8 @@ func (s *Server) RevokeWorker(ctx context.Context, r *pb.RevokeWorkerRequest) (*
 		return nil, err
 	}
 	change := &pb.Change{Effects: []string{
-		`All workers of this server are disconnected. It cannot be invited until you run "smeshery worker admit".`,
+		`All workers of this server are disconnected. It cannot be invited until you run "smeshery worker admit ` +
+			shell.Quote(r.Name) + `".`,
 	}}
 	if identities := snapshot.IdentitiesOn(snapshot.DisksOf(r.Name)); len(identities) > 0 {
 		change.NeedsConfirmation = true

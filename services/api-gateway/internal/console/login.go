@@ -7,12 +7,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 type loginView struct {
 	Next string
-	// File has the token; only users of this machine are told.
+	// File is the path of the token, quoted for a shell; only users of this machine are told.
 	File   string
 	Failed bool
 }
@@ -30,8 +31,8 @@ func (c *Console) authenticated(next func(http.ResponseWriter, *request)) http.H
 }
 
 func (c *Console) showLogin(w http.ResponseWriter, r *http.Request, code int, v loginView) {
-	if c.Config.admitsAsViewer(r) {
-		v.File = c.Config.OperatorTokenFile
+	if file := c.Config.OperatorTokenFile; file != "" && c.Config.admitsAsViewer(r) {
+		v.File = shell.Path(file)
 	}
 	c.write(w, &frame{template: "login", code: code, Title: "Sign in", URL: r.URL, Data: v})
 }

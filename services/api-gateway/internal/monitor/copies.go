@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -183,7 +184,8 @@ func noteOn(plan *inventory.Plan, dataCopy *inventory.Copy) string {
 	case isConfirmed:
 		return "the node deletes it after a verification of the copy in use, which waits for a sample or a proof"
 	default:
-		return `"smeshery disk prune" verifies the copy in use without it, and then deletes it`
+		return `"smeshery disk prune ` + shell.Quote(dataCopy.Place) +
+			`" verifies the copy in use without it, and then deletes it`
 	}
 }
 

@@ -4,16 +4,18 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
 const noDataHere = "it had PoST data, but no disk of this node has it so far; after a start, the disks report " +
 	"within a minute. If this lasts, bring the data here, connect its post-service, " +
-	`or run "smeshery identity initialize"`
+	`or run "smeshery identity initialize IDENTITY"`
 
 const notRequested = "this node did not generate its key, or was restored since, so it may have PoST data " +
 	"elsewhere, which new data would make useless for ever. Add the disk with that data, or connect its " +
@@ -54,7 +56,11 @@ func (w *worker) reasonToWait(h *dataHistory) string {
 	case isRequested, h.HasBegun, h.GeneratedHere:
 		return ""
 	}
-	return fmt.Sprintf(notRequested, w.deps.Name(w.id))
+	name := w.deps.Name(w.id)
+	if strings.HasPrefix(name, "-") || shell.Quote(name) != name { // it would be read as a flag or a pattern
+		name = w.id.String()
+	}
+	return fmt.Sprintf(notRequested, name)
 }
 
 // waitForMissingData is for an identity whose data is not available. It returns true if the identity cannot have data
