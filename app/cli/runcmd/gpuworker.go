@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/command"
@@ -27,6 +28,7 @@ type gpuWorkerFlags struct {
 	admin     string
 	providers []uint
 	threads   int
+	minMemory string
 	logs      telemetry.LogConfig
 }
 
@@ -46,6 +48,9 @@ func GPUWorker(ui *terminal.UI) *cobra.Command {
 	set.UintSliceVar(&f.providers, "provider", nil,
 		"`ids` of the devices, as in post providers; default is the discrete GPUs, or else all GPUs or devices")
 	set.IntVar(&f.threads, "threads", hardware.DefaultThreads(), "`cores` to use if --provider selects the CPU")
+	set.StringVar(&f.minMemory, "min-memory", "0", "`size`, such as 4GiB; exit if a device has less memory")
+	set.BoolVar(&f.server.RequireAllDevices, "require-all-devices", false,
+		"exit if a device fails its self-test, instead of using the others")
 	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "`level`: debug, info, warn or error")
 	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "`format`: text or json")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
@@ -65,11 +70,24 @@ func (f *gpuWorkerFlags) parse() error {
 	if f.logs.Format != "text" && f.logs.Format != "json" {
 		return command.Usagef("--log-format: %q, expected text or json", f.logs.Format)
 	}
-	ids, err := hardware.ProviderIDs(f.providers)
-	if err == nil {
-		f.server.Devices, err = provider.Devices(ids, f.threads)
+	minMemory, err := humanize.ParseBytes(f.minMemory)
+	if err != nil {
+		return command.Usagef("--min-memory: %q, expected a size such as 4GiB", f.minMemory)
 	}
-	return err
+	ids, err := hardware.ProviderIDs(f.providers)
+	if err != nil {
+		return err
+	}
+	if f.server.Devices, err = provider.Devices(ids, f.threads); err != nil {
+		return err
+	}
+	for _, d := range f.server.Devices {
+		if d.Memory < minMemory {
+			return fmt.Errorf("device %d, %s, has %s of memory, expected at least %s",
+				d.ID, d.Name, humanize.IBytes(d.Memory), humanize.IBytes(minMemory))
+		}
+	}
+	return nil
 }
 
 // serve serves until ctx ends and the ranges in progress are sent.
@@ -104,6 +122,6 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, log *slog.Logger, member *wo
 	for _, d := range f.server.Devices {
 		log.Info("device selected", "device", d.ID, "name", d.Name)
 	}
-	log.Info("gpu-worker ready", "address", server.Addr().String())
+	log.Info("gpu-worker listening", "address", server.Addr().String())
 	return server.Run(ctx)
 }

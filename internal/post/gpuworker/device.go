@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -54,10 +55,12 @@ type device struct {
 	provider.Device
 	log              *slog.Logger
 	labels, failures prometheus.Counter
-	// busy has a value while the engine is in use, and preparing during prepare.
+	// busy has a value while the engine is in use, and preparing during prepare and selfTest.
 	busy, preparing chan struct{}
 	// dropped is notified of each failure.
 	dropped *actor.Signal
+	// passed is set once the device has passed a test.
+	passed atomic.Bool
 
 	mu      sync.Mutex
 	n       uint64  // scrypt cost that it is prepared for; 0 after a failure
@@ -96,7 +99,7 @@ func (d *device) prepare(n uint64, reference func(n uint64) (labeler, error)) er
 	d.busy <- struct{}{}
 	defer func() { <-d.busy }()
 	_, err := d.compute(post.LabelJob{N: n}, 1)
-	needsTest := preparedCost == 0 && reference != nil
+	needsTest := reference != nil && !d.isTrusted()
 	if err == nil && needsTest {
 		err = d.test(n, reference)
 	}
@@ -125,6 +128,9 @@ func (d *device) test(n uint64, reference func(n uint64) (labeler, error)) error
 	c, err := newChecker(n, reference)
 	if err == nil {
 		_, err = c.compare(new(order), labels, offsets)
+	}
+	if err == nil {
+		d.passed.Store(true)
 	}
 	return err
 }

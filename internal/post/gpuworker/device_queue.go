@@ -172,10 +172,17 @@ func (q *deviceQueue) ready() (err error) {
 	return fmt.Errorf("%w: %w", provider.ErrAllFailed, err)
 }
 
+// close skips the devices that are in their self-test, which can take minutes.
 func (q *deviceQueue) close() {
 	for _, d := range q.devices {
+		select {
+		case d.preparing <- struct{}{}:
+		default:
+			continue
+		}
 		d.busy <- struct{}{} // one that was dropped may still compute
 		d.Close()
 		<-d.busy
+		<-d.preparing
 	}
 }

@@ -19,6 +19,8 @@
 // A range is assigned only after an offer. So a client may wait for its turn for days, while a server that has a range
 // has seconds. If a device fails or is slow, the server drops it, and another device computes its ranges in that time.
 //
+// A server tests its devices as soon as it has the node's scrypt cost. It is ready when each has passed.
+//
 // Invariants of the client, which trusts no server:
 //   - Of each range it recomputes at least one label in 16,384, chosen at random after the range has arrived.
 //   - It finds the VRF nonce in the received labels, and recomputes each candidate.

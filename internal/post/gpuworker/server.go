@@ -1,6 +1,7 @@
 package gpuworker
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -18,7 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// ServerConfig configures a Server. Only Registry is optional.
+// ServerConfig configures a Server. Registry and RequireAllDevices are optional.
 type ServerConfig struct {
 	// Address is the TCP address to listen on.
 	Address string
@@ -27,15 +28,18 @@ type ServerConfig struct {
 	Devices  []provider.Device
 	Log      *slog.Logger
 	Registry prometheus.Registerer
+	// RequireAllDevices makes Run fail if a device fails its self-test. Otherwise the other devices serve.
+	RequireAllDevices bool
 }
 
 // Server computes labels for its clients.
 type Server struct {
-	listener  net.Listener
-	certs     string
-	log       *slog.Logger
-	queue     *deviceQueue
-	lifecycle telemetry.Lifecycle
+	listener   net.Listener
+	certs      string
+	log        *slog.Logger
+	queue      *deviceQueue
+	lifecycle  telemetry.Lifecycle
+	requireAll bool
 }
 
 // Listen opens the port of a server. Run closes it.
@@ -43,7 +47,10 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if n := len(cfg.Devices); n == 0 || n > maxDevices {
 		return nil, fmt.Errorf("%d devices, expected 1 to %d", n, maxDevices)
 	}
-	s := &Server{certs: cfg.Certs, log: cfg.Log, queue: newDeviceQueue(cfg.Devices, cfg.Log, cfg.Registry)}
+	s := &Server{
+		certs: cfg.Certs, log: cfg.Log, requireAll: cfg.RequireAllDevices,
+		queue: newDeviceQueue(cfg.Devices, cfg.Log, cfg.Registry),
+	}
 	_, err := enrollment.LoadCredentials(cfg.Certs)
 	if err != nil {
 		return nil, err
@@ -61,13 +68,8 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 // Addr returns the address of the listener.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 
-// Ready returns nil while the server accepts requests, and has a device that works.
-func (s *Server) Ready() error {
-	if err := s.lifecycle.Ready(); err != nil {
-		return err
-	}
-	return s.queue.ready()
-}
+// Ready returns nil while the server accepts requests, each device has computed correct labels once, and one works.
+func (s *Server) Ready() error { return cmp.Or(s.lifecycle.Ready(), s.queue.ready(), s.queue.tested()) }
 
 // Run serves until ctx ends. Then it completes the ranges that it has offered, and closes the devices. It fails
 // with provider.ErrAllFailed if no device works any more, so that the process exits and is restarted.
@@ -78,6 +80,7 @@ func (s *Server) Run(ctx context.Context) error {
 	defer clients.Stop()
 	s.lifecycle.Advance(telemetry.Serving)
 	clients.Go(func() error { return s.queue.failWithLastDevice(ctx) })
+	clients.Go(func() error { return s.selfTest(ctx) })
 	if err := s.acceptAll(ctx, clients); err != nil {
 		return err
 	}
