@@ -33,7 +33,7 @@ var ownedActions = map[string]struct{ request, field string }{
 var commands = []string{
 	"StartSmeshing", "StopSmeshing", "CheckData", "DrainDisk", "MoveIdentities", "AddDisk", "ReplaceDisk", "PruneData",
 	"ForgetDisk", "InviteWorker", "RevokeWorker", "AdmitWorker", "ListWorkers", "SetLogLevel", "TestWebhook",
-	"ListActions", "CreateBackup", "ConfirmDeparture", "SaveKeys",
+	"ListActions", "CreateBackup", "ConfirmDeparture", "SaveKeys", "ReportGPUShortage",
 }
 
 func withOperator(cfg *apigateway.Config) { cfg.KubernetesOperator = true }

@@ -146,7 +146,8 @@ func TestPrivate_NeedsACertificate(t *testing.T) {
 		_, err = v1.NewSmesherServiceClient(conn).IsSmeshing(within(t), &emptypb.Empty{})
 		return err
 	}
-	require.NoError(t, ask(operators.Client(t, ca)))
+	person := operators.Client(t, ca)
+	require.NoError(t, ask(person))
 	for _, other := range []credentials.TransportCredentials{
 		insecure.NewCredentials(), (*certtest.CA)(nil).Client(t, ca), ca.Client(t, ca),
 	} {
@@ -161,6 +162,15 @@ func TestPrivate_NeedsACertificate(t *testing.T) {
 	defer func() { _ = conn.Close() }()
 	_, err = pb.NewActionServiceClient(conn).RetireIdentity(within(t), new(pb.RetireIdentityRequest))
 	require.Equal(t, codes.InvalidArgument, status.Code(err))
+
+	shortage := &pb.ReportGPUShortageRequest{Reason: strings.Repeat("ä", 5000)}
+	_, err = pb.NewActionServiceClient(conn).ReportGPUShortage(within(t), shortage)
+	require.NoError(t, err)
+	ofPerson, err := grpc.NewClient(g.service.Addr("private").String(), grpc.WithTransportCredentials(person))
+	require.NoError(t, err)
+	defer func() { _ = ofPerson.Close() }()
+	_, err = pb.NewActionServiceClient(ofPerson).ReportGPUShortage(within(t), shortage)
+	require.Equal(t, codes.PermissionDenied, status.Code(err))
 }
 
 func TestPrivate_RejectsExposedConfigurations(t *testing.T) {

@@ -2409,6 +2409,95 @@ func (x *Enrollment) GetOtherProtocol() bool {
 	return false
 }
 
+type ReportGPUShortageRequest struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Reason string                 `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
+	// A worker is starting, so the shortage is expected to end by itself.
+	Starting      bool `protobuf:"varint,2,opt,name=starting,proto3" json:"starting,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportGPUShortageRequest) Reset() {
+	*x = ReportGPUShortageRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportGPUShortageRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportGPUShortageRequest) ProtoMessage() {}
+
+func (x *ReportGPUShortageRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportGPUShortageRequest.ProtoReflect.Descriptor instead.
+func (*ReportGPUShortageRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *ReportGPUShortageRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *ReportGPUShortageRequest) GetStarting() bool {
+	if x != nil {
+		return x.Starting
+	}
+	return false
+}
+
+type ReportGPUShortageResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportGPUShortageResponse) Reset() {
+	*x = ReportGPUShortageResponse{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportGPUShortageResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportGPUShortageResponse) ProtoMessage() {}
+
+func (x *ReportGPUShortageResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportGPUShortageResponse.ProtoReflect.Descriptor instead.
+func (*ReportGPUShortageResponse) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
+}
+
 type ImportKeyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,7,opt,name=id,proto3" json:"id,omitempty"`
@@ -2424,7 +2513,7 @@ type ImportKeyRequest struct {
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2436,7 +2525,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2449,7 +2538,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -2496,7 +2585,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2508,7 +2597,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2521,7 +2610,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -2566,7 +2655,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2578,7 +2667,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2591,7 +2680,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -2626,7 +2715,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2638,7 +2727,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2651,7 +2740,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -2680,7 +2769,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2692,7 +2781,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2705,7 +2794,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -2732,7 +2821,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2744,7 +2833,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2757,7 +2846,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -2777,7 +2866,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2789,7 +2878,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2802,7 +2891,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -2824,7 +2913,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2836,7 +2925,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2849,7 +2938,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -2874,7 +2963,7 @@ type TestWebhookRequest struct {
 
 func (x *TestWebhookRequest) Reset() {
 	*x = TestWebhookRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2886,7 +2975,7 @@ func (x *TestWebhookRequest) String() string {
 func (*TestWebhookRequest) ProtoMessage() {}
 
 func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2899,7 +2988,7 @@ func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
 func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{41}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{43}
 }
 
 type ListActionsRequest struct {
@@ -2912,7 +3001,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2924,7 +3013,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2937,7 +3026,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{42}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -2957,7 +3046,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2969,7 +3058,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2982,7 +3071,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{43}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -3171,7 +3260,11 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x04role\x18\x02 \x01(\x0e2\x17.smeshery.v1.WorkerRoleR\x04role\x122\n" +
 	"\x06joined\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x06joined\x12?\n" +
 	"\rinvited_until\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\finvitedUntil\x12%\n" +
-	"\x0eother_protocol\x18\x05 \x01(\bR\rotherProtocol\"\xa4\x01\n" +
+	"\x0eother_protocol\x18\x05 \x01(\bR\rotherProtocol\"N\n" +
+	"\x18ReportGPUShortageRequest\x12\x16\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x1a\n" +
+	"\bstarting\x18\x02 \x01(\bR\bstarting\"\x1b\n" +
+	"\x19ReportGPUShortageResponse\"\xa4\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\a \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x124\n" +
@@ -3216,7 +3309,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x17WORKER_ROLE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13WORKER_ROLE_STORAGE\x10\x01\x12\x13\n" +
 	"\x0fWORKER_ROLE_GPU\x10\x02\x12\x15\n" +
-	"\x11WORKER_ROLE_K2POW\x10\x032\xa8\x10\n" +
+	"\x11WORKER_ROLE_K2POW\x10\x032\x8c\x11\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -3237,7 +3330,8 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\fInviteWorker\x12 .smeshery.v1.InviteWorkerRequest\x1a\x13.smeshery.v1.Change\x12E\n" +
 	"\fRevokeWorker\x12 .smeshery.v1.RevokeWorkerRequest\x1a\x13.smeshery.v1.Change\x12C\n" +
 	"\vAdmitWorker\x12\x1f.smeshery.v1.AdmitWorkerRequest\x1a\x13.smeshery.v1.Change\x12P\n" +
-	"\vListWorkers\x12\x1f.smeshery.v1.ListWorkersRequest\x1a .smeshery.v1.ListWorkersResponse\x12J\n" +
+	"\vListWorkers\x12\x1f.smeshery.v1.ListWorkersRequest\x1a .smeshery.v1.ListWorkersResponse\x12b\n" +
+	"\x11ReportGPUShortage\x12%.smeshery.v1.ReportGPUShortageRequest\x1a&.smeshery.v1.ReportGPUShortageResponse\x12J\n" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
 	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
 	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12S\n" +
@@ -3261,79 +3355,81 @@ func file_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
+var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_smeshery_v1_actions_proto_goTypes = []any{
-	(ScheduleCost)(0),                // 0: smeshery.v1.ScheduleCost
-	(WorkerRole)(0),                  // 1: smeshery.v1.WorkerRole
-	(*Action)(nil),                   // 2: smeshery.v1.Action
-	(*ConfirmDepartureRequest)(nil),  // 3: smeshery.v1.ConfirmDepartureRequest
-	(*ConfirmDepartureResponse)(nil), // 4: smeshery.v1.ConfirmDepartureResponse
-	(*CreateBackupRequest)(nil),      // 5: smeshery.v1.CreateBackupRequest
-	(*CreateBackupResponse)(nil),     // 6: smeshery.v1.CreateBackupResponse
-	(*SaveKeysRequest)(nil),          // 7: smeshery.v1.SaveKeysRequest
-	(*StartSmeshingRequest)(nil),     // 8: smeshery.v1.StartSmeshingRequest
-	(*StopSmeshingRequest)(nil),      // 9: smeshery.v1.StopSmeshingRequest
-	(*AddIdentitiesRequest)(nil),     // 10: smeshery.v1.AddIdentitiesRequest
-	(*SetCoinbaseRequest)(nil),       // 11: smeshery.v1.SetCoinbaseRequest
-	(*SetScheduleRequest)(nil),       // 12: smeshery.v1.SetScheduleRequest
-	(*SetScheduleResponse)(nil),      // 13: smeshery.v1.SetScheduleResponse
-	(*ScheduleChange)(nil),           // 14: smeshery.v1.ScheduleChange
-	(*InitializeDataRequest)(nil),    // 15: smeshery.v1.InitializeDataRequest
-	(*CheckDataRequest)(nil),         // 16: smeshery.v1.CheckDataRequest
-	(*SetUnitsRequest)(nil),          // 17: smeshery.v1.SetUnitsRequest
-	(*SetUnitsResponse)(nil),         // 18: smeshery.v1.SetUnitsResponse
-	(*SizeChange)(nil),               // 19: smeshery.v1.SizeChange
-	(*DrainDiskRequest)(nil),         // 20: smeshery.v1.DrainDiskRequest
-	(*DrainDiskResponse)(nil),        // 21: smeshery.v1.DrainDiskResponse
-	(*Change)(nil),                   // 22: smeshery.v1.Change
-	(*MoveIdentitiesRequest)(nil),    // 23: smeshery.v1.MoveIdentitiesRequest
-	(*AddDiskRequest)(nil),           // 24: smeshery.v1.AddDiskRequest
-	(*FillDiskRequest)(nil),          // 25: smeshery.v1.FillDiskRequest
-	(*ReplaceDiskRequest)(nil),       // 26: smeshery.v1.ReplaceDiskRequest
-	(*PruneDataRequest)(nil),         // 27: smeshery.v1.PruneDataRequest
-	(*ForgetDiskRequest)(nil),        // 28: smeshery.v1.ForgetDiskRequest
-	(*InviteWorkerRequest)(nil),      // 29: smeshery.v1.InviteWorkerRequest
-	(*AdmitWorkerRequest)(nil),       // 30: smeshery.v1.AdmitWorkerRequest
-	(*RevokeWorkerRequest)(nil),      // 31: smeshery.v1.RevokeWorkerRequest
-	(*ListWorkersRequest)(nil),       // 32: smeshery.v1.ListWorkersRequest
-	(*ListWorkersResponse)(nil),      // 33: smeshery.v1.ListWorkersResponse
-	(*Enrollment)(nil),               // 34: smeshery.v1.Enrollment
-	(*ImportKeyRequest)(nil),         // 35: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),              // 36: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),        // 37: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),    // 38: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil),   // 39: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),    // 40: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil),   // 41: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),       // 42: smeshery.v1.SetLogLevelRequest
-	(*TestWebhookRequest)(nil),       // 43: smeshery.v1.TestWebhookRequest
-	(*ListActionsRequest)(nil),       // 44: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),      // 45: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),    // 46: google.protobuf.Timestamp
-	(*StorageWorker)(nil),            // 47: smeshery.v1.StorageWorker
-	(*IdentityOptions)(nil),          // 48: smeshery.v1.IdentityOptions
+	(ScheduleCost)(0),                 // 0: smeshery.v1.ScheduleCost
+	(WorkerRole)(0),                   // 1: smeshery.v1.WorkerRole
+	(*Action)(nil),                    // 2: smeshery.v1.Action
+	(*ConfirmDepartureRequest)(nil),   // 3: smeshery.v1.ConfirmDepartureRequest
+	(*ConfirmDepartureResponse)(nil),  // 4: smeshery.v1.ConfirmDepartureResponse
+	(*CreateBackupRequest)(nil),       // 5: smeshery.v1.CreateBackupRequest
+	(*CreateBackupResponse)(nil),      // 6: smeshery.v1.CreateBackupResponse
+	(*SaveKeysRequest)(nil),           // 7: smeshery.v1.SaveKeysRequest
+	(*StartSmeshingRequest)(nil),      // 8: smeshery.v1.StartSmeshingRequest
+	(*StopSmeshingRequest)(nil),       // 9: smeshery.v1.StopSmeshingRequest
+	(*AddIdentitiesRequest)(nil),      // 10: smeshery.v1.AddIdentitiesRequest
+	(*SetCoinbaseRequest)(nil),        // 11: smeshery.v1.SetCoinbaseRequest
+	(*SetScheduleRequest)(nil),        // 12: smeshery.v1.SetScheduleRequest
+	(*SetScheduleResponse)(nil),       // 13: smeshery.v1.SetScheduleResponse
+	(*ScheduleChange)(nil),            // 14: smeshery.v1.ScheduleChange
+	(*InitializeDataRequest)(nil),     // 15: smeshery.v1.InitializeDataRequest
+	(*CheckDataRequest)(nil),          // 16: smeshery.v1.CheckDataRequest
+	(*SetUnitsRequest)(nil),           // 17: smeshery.v1.SetUnitsRequest
+	(*SetUnitsResponse)(nil),          // 18: smeshery.v1.SetUnitsResponse
+	(*SizeChange)(nil),                // 19: smeshery.v1.SizeChange
+	(*DrainDiskRequest)(nil),          // 20: smeshery.v1.DrainDiskRequest
+	(*DrainDiskResponse)(nil),         // 21: smeshery.v1.DrainDiskResponse
+	(*Change)(nil),                    // 22: smeshery.v1.Change
+	(*MoveIdentitiesRequest)(nil),     // 23: smeshery.v1.MoveIdentitiesRequest
+	(*AddDiskRequest)(nil),            // 24: smeshery.v1.AddDiskRequest
+	(*FillDiskRequest)(nil),           // 25: smeshery.v1.FillDiskRequest
+	(*ReplaceDiskRequest)(nil),        // 26: smeshery.v1.ReplaceDiskRequest
+	(*PruneDataRequest)(nil),          // 27: smeshery.v1.PruneDataRequest
+	(*ForgetDiskRequest)(nil),         // 28: smeshery.v1.ForgetDiskRequest
+	(*InviteWorkerRequest)(nil),       // 29: smeshery.v1.InviteWorkerRequest
+	(*AdmitWorkerRequest)(nil),        // 30: smeshery.v1.AdmitWorkerRequest
+	(*RevokeWorkerRequest)(nil),       // 31: smeshery.v1.RevokeWorkerRequest
+	(*ListWorkersRequest)(nil),        // 32: smeshery.v1.ListWorkersRequest
+	(*ListWorkersResponse)(nil),       // 33: smeshery.v1.ListWorkersResponse
+	(*Enrollment)(nil),                // 34: smeshery.v1.Enrollment
+	(*ReportGPUShortageRequest)(nil),  // 35: smeshery.v1.ReportGPUShortageRequest
+	(*ReportGPUShortageResponse)(nil), // 36: smeshery.v1.ReportGPUShortageResponse
+	(*ImportKeyRequest)(nil),          // 37: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),               // 38: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),         // 39: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),     // 40: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil),    // 41: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),     // 42: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil),    // 43: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),        // 44: smeshery.v1.SetLogLevelRequest
+	(*TestWebhookRequest)(nil),        // 45: smeshery.v1.TestWebhookRequest
+	(*ListActionsRequest)(nil),        // 46: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),       // 47: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),     // 48: google.protobuf.Timestamp
+	(*StorageWorker)(nil),             // 49: smeshery.v1.StorageWorker
+	(*IdentityOptions)(nil),           // 50: smeshery.v1.IdentityOptions
 }
 var file_smeshery_v1_actions_proto_depIdxs = []int32{
-	46, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	48, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
 	2,  // 1: smeshery.v1.ConfirmDepartureResponse.action:type_name -> smeshery.v1.Action
 	2,  // 2: smeshery.v1.CreateBackupResponse.action:type_name -> smeshery.v1.Action
 	2,  // 3: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
 	14, // 4: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
 	0,  // 5: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	46, // 6: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	48, // 6: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
 	2,  // 7: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
 	19, // 8: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
 	2,  // 9: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
 	2,  // 10: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
 	1,  // 11: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
-	47, // 12: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
+	49, // 12: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
 	34, // 13: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
 	1,  // 14: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
-	46, // 15: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
-	46, // 16: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
-	36, // 17: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	48, // 18: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
-	46, // 19: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	48, // 15: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
+	48, // 16: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
+	38, // 17: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	50, // 18: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	48, // 19: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
 	2,  // 20: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
 	8,  // 21: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
 	9,  // 22: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
@@ -3354,45 +3450,47 @@ var file_smeshery_v1_actions_proto_depIdxs = []int32{
 	31, // 37: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
 	30, // 38: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
 	32, // 39: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
-	35, // 40: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	38, // 41: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	40, // 42: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	5,  // 43: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
-	7,  // 44: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
-	3,  // 45: smeshery.v1.ActionService.ConfirmDeparture:input_type -> smeshery.v1.ConfirmDepartureRequest
-	42, // 46: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	43, // 47: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	44, // 48: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	2,  // 49: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	2,  // 50: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	2,  // 51: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	2,  // 52: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	13, // 53: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	2,  // 54: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	2,  // 55: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	18, // 56: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	21, // 57: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	22, // 58: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
-	22, // 59: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
-	22, // 60: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
-	22, // 61: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
-	22, // 62: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
-	22, // 63: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
-	22, // 64: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
-	22, // 65: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
-	22, // 66: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
-	33, // 67: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
-	37, // 68: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	39, // 69: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	41, // 70: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	6,  // 71: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
-	2,  // 72: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
-	4,  // 73: smeshery.v1.ActionService.ConfirmDeparture:output_type -> smeshery.v1.ConfirmDepartureResponse
-	2,  // 74: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	2,  // 75: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	45, // 76: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	49, // [49:77] is the sub-list for method output_type
-	21, // [21:49] is the sub-list for method input_type
+	35, // 40: smeshery.v1.ActionService.ReportGPUShortage:input_type -> smeshery.v1.ReportGPUShortageRequest
+	37, // 41: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	40, // 42: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	42, // 43: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	5,  // 44: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
+	7,  // 45: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
+	3,  // 46: smeshery.v1.ActionService.ConfirmDeparture:input_type -> smeshery.v1.ConfirmDepartureRequest
+	44, // 47: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	45, // 48: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	46, // 49: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	2,  // 50: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	2,  // 51: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	2,  // 52: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	2,  // 53: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	13, // 54: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	2,  // 55: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	2,  // 56: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	18, // 57: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	21, // 58: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	22, // 59: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
+	22, // 60: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
+	22, // 61: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
+	22, // 62: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
+	22, // 63: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
+	22, // 64: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
+	22, // 65: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
+	22, // 66: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
+	22, // 67: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
+	33, // 68: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
+	36, // 69: smeshery.v1.ActionService.ReportGPUShortage:output_type -> smeshery.v1.ReportGPUShortageResponse
+	39, // 70: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	41, // 71: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	43, // 72: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	6,  // 73: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
+	2,  // 74: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
+	4,  // 75: smeshery.v1.ActionService.ConfirmDeparture:output_type -> smeshery.v1.ConfirmDepartureResponse
+	2,  // 76: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	2,  // 77: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	47, // 78: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	50, // [50:79] is the sub-list for method output_type
+	21, // [21:50] is the sub-list for method input_type
 	21, // [21:21] is the sub-list for extension type_name
 	21, // [21:21] is the sub-list for extension extendee
 	0,  // [0:21] is the sub-list for field type_name
@@ -3410,7 +3508,7 @@ func file_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   44,
+			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

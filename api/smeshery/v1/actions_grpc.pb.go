@@ -19,34 +19,35 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	ActionService_StartSmeshing_FullMethodName    = "/smeshery.v1.ActionService/StartSmeshing"
-	ActionService_StopSmeshing_FullMethodName     = "/smeshery.v1.ActionService/StopSmeshing"
-	ActionService_AddIdentities_FullMethodName    = "/smeshery.v1.ActionService/AddIdentities"
-	ActionService_SetCoinbase_FullMethodName      = "/smeshery.v1.ActionService/SetCoinbase"
-	ActionService_SetSchedule_FullMethodName      = "/smeshery.v1.ActionService/SetSchedule"
-	ActionService_InitializeData_FullMethodName   = "/smeshery.v1.ActionService/InitializeData"
-	ActionService_CheckData_FullMethodName        = "/smeshery.v1.ActionService/CheckData"
-	ActionService_SetUnits_FullMethodName         = "/smeshery.v1.ActionService/SetUnits"
-	ActionService_DrainDisk_FullMethodName        = "/smeshery.v1.ActionService/DrainDisk"
-	ActionService_MoveIdentities_FullMethodName   = "/smeshery.v1.ActionService/MoveIdentities"
-	ActionService_AddDisk_FullMethodName          = "/smeshery.v1.ActionService/AddDisk"
-	ActionService_FillDisk_FullMethodName         = "/smeshery.v1.ActionService/FillDisk"
-	ActionService_ReplaceDisk_FullMethodName      = "/smeshery.v1.ActionService/ReplaceDisk"
-	ActionService_PruneData_FullMethodName        = "/smeshery.v1.ActionService/PruneData"
-	ActionService_ForgetDisk_FullMethodName       = "/smeshery.v1.ActionService/ForgetDisk"
-	ActionService_InviteWorker_FullMethodName     = "/smeshery.v1.ActionService/InviteWorker"
-	ActionService_RevokeWorker_FullMethodName     = "/smeshery.v1.ActionService/RevokeWorker"
-	ActionService_AdmitWorker_FullMethodName      = "/smeshery.v1.ActionService/AdmitWorker"
-	ActionService_ListWorkers_FullMethodName      = "/smeshery.v1.ActionService/ListWorkers"
-	ActionService_ImportKey_FullMethodName        = "/smeshery.v1.ActionService/ImportKey"
-	ActionService_RetireIdentity_FullMethodName   = "/smeshery.v1.ActionService/RetireIdentity"
-	ActionService_ExportIdentity_FullMethodName   = "/smeshery.v1.ActionService/ExportIdentity"
-	ActionService_CreateBackup_FullMethodName     = "/smeshery.v1.ActionService/CreateBackup"
-	ActionService_SaveKeys_FullMethodName         = "/smeshery.v1.ActionService/SaveKeys"
-	ActionService_ConfirmDeparture_FullMethodName = "/smeshery.v1.ActionService/ConfirmDeparture"
-	ActionService_SetLogLevel_FullMethodName      = "/smeshery.v1.ActionService/SetLogLevel"
-	ActionService_TestWebhook_FullMethodName      = "/smeshery.v1.ActionService/TestWebhook"
-	ActionService_ListActions_FullMethodName      = "/smeshery.v1.ActionService/ListActions"
+	ActionService_StartSmeshing_FullMethodName     = "/smeshery.v1.ActionService/StartSmeshing"
+	ActionService_StopSmeshing_FullMethodName      = "/smeshery.v1.ActionService/StopSmeshing"
+	ActionService_AddIdentities_FullMethodName     = "/smeshery.v1.ActionService/AddIdentities"
+	ActionService_SetCoinbase_FullMethodName       = "/smeshery.v1.ActionService/SetCoinbase"
+	ActionService_SetSchedule_FullMethodName       = "/smeshery.v1.ActionService/SetSchedule"
+	ActionService_InitializeData_FullMethodName    = "/smeshery.v1.ActionService/InitializeData"
+	ActionService_CheckData_FullMethodName         = "/smeshery.v1.ActionService/CheckData"
+	ActionService_SetUnits_FullMethodName          = "/smeshery.v1.ActionService/SetUnits"
+	ActionService_DrainDisk_FullMethodName         = "/smeshery.v1.ActionService/DrainDisk"
+	ActionService_MoveIdentities_FullMethodName    = "/smeshery.v1.ActionService/MoveIdentities"
+	ActionService_AddDisk_FullMethodName           = "/smeshery.v1.ActionService/AddDisk"
+	ActionService_FillDisk_FullMethodName          = "/smeshery.v1.ActionService/FillDisk"
+	ActionService_ReplaceDisk_FullMethodName       = "/smeshery.v1.ActionService/ReplaceDisk"
+	ActionService_PruneData_FullMethodName         = "/smeshery.v1.ActionService/PruneData"
+	ActionService_ForgetDisk_FullMethodName        = "/smeshery.v1.ActionService/ForgetDisk"
+	ActionService_InviteWorker_FullMethodName      = "/smeshery.v1.ActionService/InviteWorker"
+	ActionService_RevokeWorker_FullMethodName      = "/smeshery.v1.ActionService/RevokeWorker"
+	ActionService_AdmitWorker_FullMethodName       = "/smeshery.v1.ActionService/AdmitWorker"
+	ActionService_ListWorkers_FullMethodName       = "/smeshery.v1.ActionService/ListWorkers"
+	ActionService_ReportGPUShortage_FullMethodName = "/smeshery.v1.ActionService/ReportGPUShortage"
+	ActionService_ImportKey_FullMethodName         = "/smeshery.v1.ActionService/ImportKey"
+	ActionService_RetireIdentity_FullMethodName    = "/smeshery.v1.ActionService/RetireIdentity"
+	ActionService_ExportIdentity_FullMethodName    = "/smeshery.v1.ActionService/ExportIdentity"
+	ActionService_CreateBackup_FullMethodName      = "/smeshery.v1.ActionService/CreateBackup"
+	ActionService_SaveKeys_FullMethodName          = "/smeshery.v1.ActionService/SaveKeys"
+	ActionService_ConfirmDeparture_FullMethodName  = "/smeshery.v1.ActionService/ConfirmDeparture"
+	ActionService_SetLogLevel_FullMethodName       = "/smeshery.v1.ActionService/SetLogLevel"
+	ActionService_TestWebhook_FullMethodName       = "/smeshery.v1.ActionService/TestWebhook"
+	ActionService_ListActions_FullMethodName       = "/smeshery.v1.ActionService/ListActions"
 )
 
 // ActionServiceClient is the client API for ActionService service.
@@ -106,6 +107,9 @@ type ActionServiceClient interface {
 	AdmitWorker(ctx context.Context, in *AdmitWorkerRequest, opts ...grpc.CallOption) (*Change, error)
 	// ListWorkers returns the workers that are invited, have a certificate, or have disks, and the revoked servers.
 	ListWorkers(ctx context.Context, in *ListWorkersRequest, opts ...grpc.CallOption) (*ListWorkersResponse, error)
+	// ReportGPUShortage says why no GPU worker is ready. For 30 seconds, the status shows that as the cause if new PoST
+	// data waits. It is not audited. PERMISSION_DENIED: the client is not the Kubernetes operator.
+	ReportGPUShortage(ctx context.Context, in *ReportGPUShortageRequest, opts ...grpc.CallOption) (*ReportGPUShortageResponse, error)
 	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
 	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
 	// needs. A call without a transfer is only audited if it changes options.
@@ -333,6 +337,16 @@ func (c *actionServiceClient) ListWorkers(ctx context.Context, in *ListWorkersRe
 	return out, nil
 }
 
+func (c *actionServiceClient) ReportGPUShortage(ctx context.Context, in *ReportGPUShortageRequest, opts ...grpc.CallOption) (*ReportGPUShortageResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReportGPUShortageResponse)
+	err := c.cc.Invoke(ctx, ActionService_ReportGPUShortage_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) ImportKey(ctx context.Context, in *ImportKeyRequest, opts ...grpc.CallOption) (*ImportKeyResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ImportKeyResponse)
@@ -480,6 +494,9 @@ type ActionServiceServer interface {
 	AdmitWorker(context.Context, *AdmitWorkerRequest) (*Change, error)
 	// ListWorkers returns the workers that are invited, have a certificate, or have disks, and the revoked servers.
 	ListWorkers(context.Context, *ListWorkersRequest) (*ListWorkersResponse, error)
+	// ReportGPUShortage says why no GPU worker is ready. For 30 seconds, the status shows that as the cause if new PoST
+	// data waits. It is not audited. PERMISSION_DENIED: the client is not the Kubernetes operator.
+	ReportGPUShortage(context.Context, *ReportGPUShortageRequest) (*ReportGPUShortageResponse, error)
 	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
 	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
 	// needs. A call without a transfer is only audited if it changes options.
@@ -573,6 +590,9 @@ func (UnimplementedActionServiceServer) AdmitWorker(context.Context, *AdmitWorke
 }
 func (UnimplementedActionServiceServer) ListWorkers(context.Context, *ListWorkersRequest) (*ListWorkersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListWorkers not implemented")
+}
+func (UnimplementedActionServiceServer) ReportGPUShortage(context.Context, *ReportGPUShortageRequest) (*ReportGPUShortageResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReportGPUShortage not implemented")
 }
 func (UnimplementedActionServiceServer) ImportKey(context.Context, *ImportKeyRequest) (*ImportKeyResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ImportKey not implemented")
@@ -964,6 +984,24 @@ func _ActionService_ListWorkers_Handler(srv interface{}, ctx context.Context, de
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_ReportGPUShortage_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReportGPUShortageRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).ReportGPUShortage(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_ReportGPUShortage_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).ReportGPUShortage(ctx, req.(*ReportGPUShortageRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_ImportKey_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ImportKeyRequest)
 	if err := dec(in); err != nil {
@@ -1208,6 +1246,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListWorkers",
 			Handler:    _ActionService_ListWorkers_Handler,
+		},
+		{
+			MethodName: "ReportGPUShortage",
+			Handler:    _ActionService_ReportGPUShortage_Handler,
 		},
 		{
 			MethodName: "ImportKey",

@@ -9,13 +9,15 @@ import (
 // gpuWait is longer than connecting to a GPU worker takes.
 const gpuWait = 30 * time.Second
 
+// WaitsForGPUWorker is the subject of GPUWorkerUnavailable while a storage worker has no GPU worker at all.
+const WaitsForGPUWorker = "New PoST data has waited {duration} for a GPU worker"
+
 var droppedGPUWorkers = metric("post_worker_gpu_worker_dropped")
 
 var gpuWorkerUnavailable = &Problem{
 	Name: "GPUWorkerUnavailable", For: 2 * time.Minute, Severity: Warning, Partial: true,
 	Check: anyOf(
-		symptom("New PoST data has waited {duration} for a GPU worker",
-			exceeds(metric("post_worker_gpu_waiting_seconds"), gpuWait.Seconds())),
+		symptom(WaitsForGPUWorker, exceeds(metric("post_worker_gpu_waiting_seconds"), gpuWait.Seconds())),
 		// The reason is in the error. As a part of the subject, each change of it would restart the delay.
 		symptom("GPU worker {subject} was dropped",
 			exceeds(droppedGPUWorkers.by("worker").except("reason", "wrong_labels"), 0)),

@@ -104,7 +104,7 @@ func (r *reports) unexpired(now time.Time) (all []reportedProblem) {
 		}
 	}
 	slices.SortFunc(all, bestExampleFirst)
-	return all
+	return explainGPUWait(all)
 }
 
 // bestExampleFirst also keeps the examples stable from one status to the next.
