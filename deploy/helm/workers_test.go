@@ -66,7 +66,7 @@ func TestChart_OnlyStorageWorkersReachOtherWorkers(t *testing.T) {
 
 	service := m["Service/n-gpu-workers"]
 	require.Equal(t, "None", service.at("spec", "clusterIP"))
-	require.Equal(t, "gpu", service.at("spec", "selector", "smeshery.io/role"), "not the probes")
+	require.Equal(t, "gpu", service.at("spec", "selector", "smeshery.io/role"))
 	for _, o := range []object{gpu, storage, service} {
 		require.Equal(t, workerNamespace, o.at("metadata", "namespace"))
 	}
@@ -121,4 +121,16 @@ func TestChart_OnlyTheNamespaceOfWorkersPermitsHostPaths(t *testing.T) {
 		levels[o.at("metadata", "name")] = o.at("metadata", "labels", "pod-security.kubernetes.io/enforce")
 	}
 	require.Equal(t, map[any]any{workerNamespace: "privileged", "default-n-keys": "restricted"}, levels)
+}
+
+func TestChart_WorkersGetOtherSELinuxTypesOnlyOnRequest(t *testing.T) {
+	for flags, expected := range map[string]struct{ level, types string }{
+		"": {"restricted", `in ["container_t"]`},
+		"--set operator.seLinuxTypes={container_device_t}": {"privileged", `in ["container_device_t","container_t"]`},
+	} {
+		m := render(t, "smeshery", installations["operator"]+" --set-json operator.hostDirectories=[] "+flags)
+		labels := m["Namespace/"+workerNamespace].at("metadata", "labels")
+		require.Subset(t, labels, map[string]any{"pod-security.kubernetes.io/enforce": expected.level})
+		require.Contains(t, fmt.Sprint(m.kind("ValidatingAdmissionPolicy")), expected.types)
+	}
 }

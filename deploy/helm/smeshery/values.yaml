@@ -242,9 +242,11 @@ operator:
   # The only directories of Kubernetes nodes that a StoragePool may name. The workers run in the namespace NAMESPACE-RELEASE-workers.
   # With an empty list, that namespace has the Pod Security level "restricted", and the disks must be claims.
   hostDirectories: [/mnt/smeshery]
+  # The SELinux types that workers may have besides container_t. With any, their namespace has the Pod Security level "privileged".
+  seLinuxTypes: []
   # Values of the pods of all StoragePools. The spec of each resource adds to them.
   storageWorkers: {}
-  # Values of the GPU workers of all WorkerPools, and of their probes.
+  # Values of the GPU workers of all WorkerPools.
   gpuWorkers: {}
   # Values of the k2pow workers of all WorkerPools.
   k2powWorkers: {}

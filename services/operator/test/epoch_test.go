@@ -24,7 +24,7 @@ func TestEpoch(t *testing.T) {
 	pool.Spec.GPU, pool.Spec.K2Pow.WarmUpSeconds = new(api.GPUWorkers), 8
 	i.Spec.Coinbase = address.Text("standalone", coinbase)
 	w.create(pool)
-	w.awaitReason(pool, "NoKubernetesNode")
+	w.awaitReason(pool, api.Ready)
 	for _, o := range []client.Object{kubernetesNode("rack", 64, 0), newClaim("rack-a"), rack, i} {
 		w.create(o)
 	}
@@ -39,12 +39,10 @@ func TestEpoch(t *testing.T) {
 	device := kubernetesNode("opencl", 1, 0)
 	w.create(device)
 	w.awaitReason(pool, api.Ready)
-	w.await(device, func() bool { return device.Labels["pool.farm.opencl.smeshery.io/vendor"] != "" })
 	w.await(i, func() bool { return i.Status.Phase == "waiting_for_poet" && i.Status.State == "waiting for PoET" })
 	require.Equal(t, api.Complete, i.Status.Initialized)
 	require.Equal(t, "rack:rack-a", i.Status.Disk)
-	w.awaitEvent("pool-gpu-0", "Scheduled")
-	w.awaitGone(&corev1.Pod{ObjectMeta: inWorkers("pool-gpu-0")})
+	require.Eventually(t, func() bool { return len(w.gpuPods()) == 0 }, patience, tick)
 
 	w.await(pool, func() bool { return pool.Status.NextGap != nil })
 	k2pow := &corev1.Pod{ObjectMeta: inWorkers("pool-k2pow-0")}

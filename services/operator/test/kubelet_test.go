@@ -4,8 +4,9 @@ package test
 
 import (
 	"context"
+	"errors"
+	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -42,11 +43,18 @@ func kubernetesNode(name string, cores, gpus int64) *corev1.Node {
 	}
 }
 
+// errAgain repeats a controller's call without a backoff.
+var errAgain = errors.New("not yet")
+
 // onChange is a controller that only needs the object.
 type onChange[T client.Object] func(context.Context, T) error
 
 func (f onChange[T]) Reconcile(ctx context.Context, o T) (reconcile.Result, error) {
-	return reconcile.Result{}, f(ctx, o)
+	err := f(ctx, o)
+	if errors.Is(err, errAgain) {
+		return reconcile.Result{RequeueAfter: tick}, nil
+	}
+	return reconcile.Result{}, err
 }
 
 // runKubernetesNodes provisions local volumes, and calls pods for each change. It returns a cached client.
@@ -112,7 +120,7 @@ func (w *world) startKubelet() {
 func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	switch p, role := k.workers[pod.UID], pod.Labels[api.LabelRole]; {
+	switch p := k.workers[pod.UID]; {
 	case pod.DeletionTimestamp != nil:
 		if p != nil {
 			p.stop()
@@ -120,20 +128,54 @@ func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 		return k.finish(ctx, pod)
 	case pod.Spec.NodeName == "", pod.Status.Phase != corev1.PodPending:
 		return nil
-	case role == "probe":
-		cmd := exec.Command(filepath.Join(bin, "smeshery"), "post", "providers", "--json")
-		if !strings.HasPrefix(pod.Spec.NodeName, "opencl") {
-			cmd.Env = append(os.Environ(), "POST_OCL_PLATFORMS_BLACKLIST=.")
-		}
-		out, err := cmd.Output()
-		assert.NoError(k.t, err)
-		return k.succeed(ctx, pod, string(out))
 	case p == nil:
 		token, err := k.mountToken(ctx, pod)
 		if err != nil {
 			return err
 		}
-		k.workers[pod.UID] = k.start(bin+"smeshery", k.args(pod, token)...)
+		if pod.Labels[api.LabelRole] == "gpu" {
+			k.workers[pod.UID] = k.startGPUWorker(pod, token)
+		} else {
+			k.workers[pod.UID] = k.start(bin+"smeshery", k.args(pod, token)...)
+		}
+	}
+	if pod.Labels[api.LabelRole] == "gpu" {
+		return k.probe(ctx, pod)
+	}
+	return k.markReady(ctx, pod)
+}
+
+func (k *kubelet) startGPUWorker(pod *corev1.Pod, token string) *process {
+	command := slices.Concat([]string{bin + "smeshery"}, k.args(pod, token),
+		[]string{"--listen", k.gpuWorker, "--admin", k.gpuAdmin})
+	if !strings.HasPrefix(pod.Spec.NodeName, "opencl") {
+		command = slices.Insert(command, 0, "POST_OCL_PLATFORMS_BLACKLIST=.")
+	}
+	return k.start("env", command...)
+}
+
+// probe reports a GPU worker that is ready, or that has exited as it would after a restart. Until then it is repeated.
+func (k *kubelet) probe(ctx context.Context, pod *corev1.Pod) error {
+	p := k.workers[pod.UID]
+	select {
+	case <-p.exited:
+		pod.Status.Phase = corev1.PodRunning
+		exit := &corev1.ContainerStateTerminated{
+			Reason: "Error", ExitCode: int32(p.ProcessState.ExitCode()), Message: p.output(),
+		}
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{
+			{Name: pod.Spec.Containers[0].Name, RestartCount: 1, State: corev1.ContainerState{Terminated: exit}},
+		}
+		return k.Status().Update(ctx, pod)
+	default:
+	}
+	response, err := http.Get("http://" + k.gpuAdmin + "/readyz")
+	if err != nil {
+		return errAgain
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return errAgain
 	}
 	return k.markReady(ctx, pod)
 }
@@ -164,9 +206,6 @@ func (k *kubelet) args(pod *corev1.Pod, token string) (args []string) {
 		}
 		args = append(args, here.Replace(arg))
 	}
-	if pod.Labels[api.LabelRole] == "gpu" {
-		args = append(args, "--listen", k.gpuWorker)
-	}
 	for _, v := range pod.Spec.Volumes {
 		if claim := v.PersistentVolumeClaim; claim != nil { // a real kubelet mounts it, which needs root
 			dir := filepath.Join(k.dir, claim.ClaimName)
@@ -186,14 +225,4 @@ func (w *world) markReady(ctx context.Context, pod *corev1.Pod) error {
 
 func (w *world) finish(ctx context.Context, pod *corev1.Pod) error {
 	return client.IgnoreNotFound(w.Delete(ctx, pod, client.GracePeriodSeconds(0), client.Preconditions{UID: &pod.UID}))
-}
-
-func (w *world) succeed(ctx context.Context, pod *corev1.Pod, message string) error {
-	pod.Status.Phase = corev1.PodSucceeded
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-		Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{
-			Terminated: &corev1.ContainerStateTerminated{Message: message},
-		},
-	}}
-	return w.Status().Update(ctx, pod)
 }

@@ -21,8 +21,8 @@ func TestPermissions(t *testing.T) {
 	operator, err := client.New(w.operatorUser().Config(), client.Options{})
 	require.NoError(t, err)
 	for name, test := range map[string]func(*testing.T, *world, client.Client){
-		"Commands": testCommands,
-		"Secrets":  testSecrets, "Pods": testPods, "Claims": testClaims, "KubernetesNodes": testKubernetesNodes,
+		"Commands": testCommands, "DeviceClaims": testDeviceClaims,
+		"Secrets": testSecrets, "Pods": testPods, "Claims": testClaims, "KubernetesNodes": testKubernetesNodes,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, w, operator) })
 	}
@@ -117,6 +117,10 @@ func testPods(t *testing.T, w *world, operator client.Client) {
 		}
 	}
 	require.NoError(t, create(host(w.diskRoot())))
+	require.NoError(t, create(func(p *corev1.Pod) {
+		p.Spec.SecurityContext.SupplementalGroups = []int64{992}
+		p.Spec.SecurityContext.SELinuxOptions = &corev1.SELinuxOptions{Type: "container_device_t", Level: "s0"}
+	}))
 
 	// The policy for pods would not see the operator as their creator.
 	job := &batchv1.Job{ObjectMeta: inWorkers("job"), Spec: batchv1.JobSpec{Template: template.Template}}
@@ -143,5 +147,5 @@ func testKubernetesNodes(t *testing.T, w *world, operator client.Client) {
 		})
 	}
 	require.NoError(t,
-		operator.Patch(t.Context(), m, merge(`{"metadata": {"labels": {"a.farm.opencl.smeshery.io/devices": "1"}}}`)))
+		operator.Patch(t.Context(), m, merge(`{"metadata": {"labels": {"a.farm.opencl.smeshery.io/tested": "1"}}}`)))
 }

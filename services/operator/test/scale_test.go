@@ -55,10 +55,10 @@ func BenchmarkScale(b *testing.B) {
 	f.awaitRows(1, "activation.members")
 	gateway := f.startGateway("gateway")
 	f.operator = f.startOperator("5s")
-	f.pool.Spec.K2Pow.Workers, f.pool.Spec.GPU = int32(*gpus), new(api.GPUWorkers)
+	f.pool.Spec.K2Pow.Workers, f.pool.Spec.GPU = int32(*gpus), &api.GPUWorkers{MaxPendingWorkers: int32(*gpus)}
 	f.pool.Spec.GPU.Resources = &corev1.ResourceRequirements{Limits: corev1.ResourceList{gpu: resource.MustParse("1")}}
 	f.create(f.pool)
-	f.await(f.pool, func() bool { return int(f.pool.Status.KubernetesNodes) == *gpus })
+	f.awaitReason(f.pool, api.Ready)
 	f.addStorageWorkers()
 
 	f.measure("converge", f.converge)
@@ -115,8 +115,6 @@ func (f *farm) kubelet(ctx context.Context, pod *corev1.Pod) error {
 		return f.finish(ctx, pod)
 	case pod.Spec.NodeName == "", pod.Status.Phase != corev1.PodPending:
 		return nil
-	case pod.Labels[api.LabelRole] == "probe":
-		return f.succeed(ctx, pod, `[{"id": 0, "name": "[GPU] Simulated/1", "gpu": true, "memory": 8589934592}]`)
 	}
 	return f.markReady(ctx, pod)
 }

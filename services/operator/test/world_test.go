@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -61,8 +60,12 @@ type world struct {
 	api, listener string
 	// leader is the operator of startNetwork.
 	leader *process
-	// gpuWorker is the address of the only GPU worker, in place of the chart's Service.
-	gpuWorker string
+	// gpuWorker is the address of the only GPU worker, in place of the chart's Service. gpuAdmin has its probes.
+	gpuWorker, gpuAdmin string
+	// parameters are further sections of the network's file.
+	parameters string
+	// metrics is the address of the leader's metrics.
+	metrics string
 }
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: namespace, Name: name} }
@@ -97,7 +100,7 @@ func newCluster(t testing.TB) *world {
 	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace,
 		"--values", chart+"/examples/standalone.yaml",
 		"--set", "mode=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z",
-		"--set", "operator.hostDirectories={"+w.diskRoot()+"}",
+		"--set", "operator.hostDirectories={"+w.diskRoot()+"},operator.seLinuxTypes={container_device_t}",
 		"--set", "config.main.poet-servers[0].address=http://poet.invalid") // startNetwork runs the real one
 	return w
 }
@@ -108,7 +111,7 @@ func (w *world) diskRoot() string { return w.dir + "/mnt" }
 func newWorld(t testing.TB) *world {
 	w := newCluster(t)
 	w.listener = porttest.Reserve(w.t)
-	w.gpuWorker = porttest.Reserve(w.t)
+	w.gpuWorker, w.gpuAdmin, w.metrics = porttest.Reserve(w.t), porttest.Reserve(w.t), porttest.Reserve(w.t)
 	w.api = strings.Replace(porttest.Reserve(w.t), "127.0.0.1", "localhost", 1)
 	for name, content := range w.secret(credentials).Data {
 		w.file(name, content)
@@ -180,7 +183,8 @@ const networkFile = "genesis-of-network.json"
 
 // configure writes the settings of a standalone network; more are further sections.
 func (w *world) configure(genesis time.Time, more string) {
-	w.file(networkFile, fmt.Appendf(nil, `{"genesis": {"genesis-time": %q}}`, genesis.UTC().Format(time.RFC3339)))
+	w.file(networkFile, fmt.Appendf(nil, `{%s "genesis": {"genesis-time": %q}}`,
+		w.parameters, genesis.UTC().Format(time.RFC3339)))
 	w.config = w.file("config.json", fmt.Appendf(nil, `{"preset": "standalone", %s
 		"smeshing": {"smeshing-coinbase": "standalone1qqqqqqp3qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqvqtwcg"},
 		"smeshery": {"database": %q, "nats": %q, "nats-credentials": %q, "metrics-listener": "127.0.0.1:0",
@@ -212,7 +216,7 @@ func (w *world) startNetwork(activationFlags ...string) network.Genesis {
 	w.awaitRows(1, "activation.members") // it creates the streams
 	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", poet)
 	w.startGateway("gateway")
-	w.leader = w.startOperator("300ms")
+	w.leader = w.startOperator("300ms", "--metrics-listener", w.metrics)
 	w.startKubelet()
 	return genesis
 }
@@ -257,7 +261,15 @@ func (w *world) run(program string, args ...string) {
 
 type process struct {
 	*exec.Cmd
-	stop func()
+	log    string
+	exited <-chan struct{}
+	stop   func()
+}
+
+// output returns the end of what the process has printed.
+func (p *process) output() string {
+	out, _ := os.ReadFile(p.log)
+	return string(out[max(0, len(out)-1500):])
 }
 
 // start runs a program until the end of the test, which prints the end of its output if it fails.
@@ -269,12 +281,14 @@ func (w *world) start(program string, args ...string) *process {
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, 30*time.Second
 	assert.NoError(w.t, cmd.Start())
-	p := &process{cmd, sync.OnceFunc(func() { cancel(); cmd.Wait(); log.Close() })}
+	exited := make(chan struct{})
+	go func() { cmd.Wait(); log.Close(); close(exited) }()
+	p := &process{cmd, log.Name(), exited, func() { cancel(); <-exited }}
 	w.t.Cleanup(func() {
-		out, _ := os.ReadFile(log.Name())
+		out := p.output()
 		p.stop()
 		if w.t.Failed() {
-			w.t.Logf("%s:\n%s", program, out[max(0, len(out)-1500):])
+			w.t.Logf("%s:\n%s", program, out)
 		}
 	})
 	return p

@@ -124,7 +124,7 @@ spec:
               resources:
                 description: |-
                   The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
-                  for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here.
+                  for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here. Claims are not supported.
                 properties:
                   claims:
                     description: |-
@@ -182,8 +182,40 @@ spec:
                       More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                     type: object
                 type: object
+                x-kubernetes-validations:
+                - message: claims are not supported; request devices in limits, such
+                    as nvidia.com/gpu
+                  rule: '!has(self.claims) || size(self.claims) == 0'
               runtimeClassName:
                 type: string
+              securityContext:
+                description: What the pods need for the devices or the disks of their
+                  Kubernetes nodes.
+                properties:
+                  seLinuxOptions:
+                    description: They replace the chart's.
+                    properties:
+                      level:
+                        description: The level, such as s0:c10,c20. By default each
+                          pod gets categories of its own.
+                        type: string
+                      type:
+                        description: Any other type than container_t must be in the
+                          chart's value operator.seLinuxTypes.
+                        type: string
+                    type: object
+                  supplementalGroups:
+                    description: |-
+                      Numeric ids of groups on the Kubernetes nodes, which are added to the chart's. GPUs of AMD and Intel usually need
+                      the group render.
+                    items:
+                      format: int64
+                      maximum: 2147483647
+                      minimum: 0
+                      type: integer
+                    maxItems: 64
+                    type: array
+                type: object
               tolerations:
                 items:
                   description: |-

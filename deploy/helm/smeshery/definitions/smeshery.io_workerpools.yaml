@@ -73,9 +73,17 @@ spec:
                     description: A build of smeshery-opencl with the driver. The default
                       is the release's image.
                     type: string
+                  maxPendingWorkers:
+                    default: 1
+                    description: The most pods that wait for a Kubernetes node at
+                      a time. An autoscaler adds that many Kubernetes nodes at once.
+                    format: int32
+                    minimum: 1
+                    type: integer
                   maxWorkers:
                     default: 256
-                    description: The most that run at a time.
+                    description: The most pods at a time, including pending pods.
+                      It also limits the Kubernetes nodes that an autoscaler fills.
                     format: int32
                     minimum: 1
                     type: integer
@@ -93,7 +101,7 @@ spec:
                   resources:
                     description: |-
                       The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
-                      for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here.
+                      for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here. Claims are not supported.
                     properties:
                       claims:
                         description: |-
@@ -151,8 +159,40 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                     type: object
+                    x-kubernetes-validations:
+                    - message: claims are not supported; request devices in limits,
+                        such as nvidia.com/gpu
+                      rule: '!has(self.claims) || size(self.claims) == 0'
                   runtimeClassName:
                     type: string
+                  securityContext:
+                    description: What the pods need for the devices or the disks of
+                      their Kubernetes nodes.
+                    properties:
+                      seLinuxOptions:
+                        description: They replace the chart's.
+                        properties:
+                          level:
+                            description: The level, such as s0:c10,c20. By default
+                              each pod gets categories of its own.
+                            type: string
+                          type:
+                            description: Any other type than container_t must be in
+                              the chart's value operator.seLinuxTypes.
+                            type: string
+                        type: object
+                      supplementalGroups:
+                        description: |-
+                          Numeric ids of groups on the Kubernetes nodes, which are added to the chart's. GPUs of AMD and Intel usually need
+                          the group render.
+                        items:
+                          format: int64
+                          maximum: 2147483647
+                          minimum: 0
+                          type: integer
+                        maxItems: 64
+                        type: array
+                    type: object
                   tolerations:
                     items:
                       description: |-
@@ -203,7 +243,7 @@ spec:
                   resources:
                     description: |-
                       The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
-                      for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here.
+                      for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here. Claims are not supported.
                     properties:
                       claims:
                         description: |-
@@ -261,8 +301,40 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                     type: object
+                    x-kubernetes-validations:
+                    - message: claims are not supported; request devices in limits,
+                        such as nvidia.com/gpu
+                      rule: '!has(self.claims) || size(self.claims) == 0'
                   runtimeClassName:
                     type: string
+                  securityContext:
+                    description: What the pods need for the devices or the disks of
+                      their Kubernetes nodes.
+                    properties:
+                      seLinuxOptions:
+                        description: They replace the chart's.
+                        properties:
+                          level:
+                            description: The level, such as s0:c10,c20. By default
+                              each pod gets categories of its own.
+                            type: string
+                          type:
+                            description: Any other type than container_t must be in
+                              the chart's value operator.seLinuxTypes.
+                            type: string
+                        type: object
+                      supplementalGroups:
+                        description: |-
+                          Numeric ids of groups on the Kubernetes nodes, which are added to the chart's. GPUs of AMD and Intel usually need
+                          the group render.
+                        items:
+                          format: int64
+                          maximum: 2147483647
+                          minimum: 0
+                          type: integer
+                        maxItems: 64
+                        type: array
+                    type: object
                   tolerations:
                     items:
                       description: |-
@@ -394,8 +466,13 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              failedKubernetesNodes:
+                description: Kubernetes nodes that GPU workers avoid, because a worker
+                  kept exiting there.
+                format: int32
+                type: integer
               gpuWorkers:
-                description: GPU workers that run.
+                description: GPU workers that are ready.
                 format: int32
                 type: integer
               k2powWorkers:
@@ -403,14 +480,23 @@ spec:
                 format: int32
                 type: integer
               kubernetesNodes:
-                description: Kubernetes nodes on which GPU workers can run.
+                description: Kubernetes nodes on which a GPU worker has passed its
+                  self-test.
                 format: int32
                 type: integer
+              lastGPUFailure:
+                description: The Kubernetes node on which a GPU worker failed last,
+                  with its error.
+                type: string
               nextGap:
                 description: The start of the first cycle gap in which an identity
                   has to prove.
                 format: date-time
                 type: string
+              pendingGPUWorkers:
+                description: GPU workers that wait for a Kubernetes node.
+                format: int32
+                type: integer
               toInitialize:
                 anyOf:
                 - type: integer

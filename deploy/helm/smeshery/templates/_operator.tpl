@@ -22,7 +22,7 @@ k2pow:
   args: ["--metrics-listener=:9090", --log-encoder={{ $encoder }}]
 gpu:
   role: gpu
-  args: ["--admin=:9090", --log-format={{ eq $encoder "json" | ternary "json" "text" }}]
+  args: ["--admin=:9090", --require-all-devices, --log-format={{ eq $encoder "json" | ternary "json" "text" }}]
 {{- end }}
 
 {{/* All directories of Kubernetes nodes that the workers may mount, as JSON. */}}

@@ -1,6 +1,7 @@
 {{- if .Values.operator.enabled }}
 {{- $user := print "system:serviceaccount:" (include "smeshery.namespace" .) ":" (include "smeshery.operatorAccount" .) }}
 {{- $paths := include "smeshery.hostPaths" . }}
+{{- $seLinuxTypes := append (.Values.operator.seLinuxTypes | default list) "container_t" }}
 {{- range $resource, $group := dict "pods" "" "jobs" "batch" "secrets" "" }}
 {{- $name := print (include "smeshery.clusterName" $) "." $resource }}
 {{- $metadata := include "smeshery.metadata" (dict "root" $ "name" "operator" "objectName" $name "namespace" "") }}
@@ -52,14 +53,14 @@ spec:
         !s.?privileged.orValue(false) && !s.?allowPrivilegeEscalation.orValue(true) &&
         'ALL' in s.?capabilities.?drop.orValue([]) && size(s.?capabilities.?add.orValue([])) == 0 &&
         s.?procMount.orValue('Default') == 'Default')
-    - message: the operator's pods may not loosen seccomp, AppArmor, SELinux or the kernel's settings
+    - message: the operator's pods may not loosen seccomp, AppArmor or the kernel's settings, or SELinux beyond operator.seLinuxTypes
       expression: >-
         has(object.spec.securityContext.seccompProfile) && !has(object.spec.securityContext.sysctls) &&
         object.metadata.?annotations.orValue({}).all(key,
         !key.startsWith('container.apparmor.') || object.metadata.annotations[key] != 'unconfined') &&
         variables.contexts.all(s, !has(s.windowsOptions) &&
         s.?seccompProfile.?type.orValue('') != 'Unconfined' && s.?appArmorProfile.?type.orValue('') != 'Unconfined' &&
-        s.?seLinuxOptions.?type.orValue('container_t') == 'container_t' &&
+        s.?seLinuxOptions.?type.orValue('container_t') in {{ toJson $seLinuxTypes }} &&
         !s.?seLinuxOptions.?user.hasValue() && !s.?seLinuxOptions.?role.hasValue())
     - message: the operator's pods may use no service account but the default, and no token
       expression: >-

@@ -1,7 +1,8 @@
 {{- if .Values.operator.enabled }}
 {{- $namespace := include "smeshery.workerNamespace" . }}
 {{- $listener := print (include "smeshery.host" (list . "workers")) ":9097" }}
-{{- $level := include "smeshery.hostPaths" . | fromJsonArray | empty | ternary "restricted" "privileged" }}
+{{- $exceptions := or (include "smeshery.hostPaths" . | fromJsonArray) .Values.operator.seLinuxTypes }}
+{{- $level := empty $exceptions | ternary "restricted" "privileged" }}
 {{- $labels := dict "pod-security.kubernetes.io/enforce" $level }}
 # It outlives the release, because it may have the claims of disks.
 apiVersion: v1

@@ -25,7 +25,7 @@ const (
 	LabelPool          = "smeshery.io/pool"
 	LabelStoragePool   = "smeshery.io/storage-pool"
 	LabelStorageWorker = "smeshery.io/storage-worker"
-	// LabelRole is storage, mount, timer, gpu, probe or k2pow.
+	// LabelRole is storage, mount, timer, gpu or k2pow.
 	LabelRole = "smeshery.io/role"
 )
 
@@ -55,6 +55,8 @@ const (
 	Ready = "Ready"
 	// KeyImported is true if the node has an identity's key and its current spec.
 	KeyImported = "KeyImported"
+	// GPUAvailable is true while a GPU worker of a pool is ready. A pool has it only while there are labels to compute.
+	GPUAvailable = "GPUAvailable"
 )
 
 // KeyFileSuffix follows the name of an identity in the name of its key file on the node. The operator never retires

@@ -47,19 +47,46 @@ type Scheduling struct {
 	NodeSelector map[string]string   `json:"nodeSelector,omitempty"`
 	Tolerations  []corev1.Toleration `json:"tolerations,omitempty"`
 	// The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
-	// for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here.
+	// for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here. Claims are not supported.
+	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="claims are not supported; request devices in limits, such as nvidia.com/gpu"
 	Resources        *corev1.ResourceRequirements `json:"resources,omitempty"`
 	RuntimeClassName *string                      `json:"runtimeClassName,omitempty"`
+	// What the pods need for the devices or the disks of their Kubernetes nodes.
+	SecurityContext *SecurityContext `json:"securityContext,omitempty"`
 }
 
-// GPUWorkers run on Kubernetes nodes where a probe finds an OpenCL device. A Kubernetes node runs one, which uses all
-// GPUs that it sees. So with an extended resource, such as nvidia.com/gpu, request all GPUs of a server.
+// SecurityContext is the part of a pod's security context that depends on the Kubernetes nodes.
+type SecurityContext struct {
+	// Numeric ids of groups on the Kubernetes nodes, which are added to the chart's. GPUs of AMD and Intel usually need
+	// the group render.
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:Minimum=0
+	// +kubebuilder:validation:items:Maximum=2147483647
+	SupplementalGroups []int64 `json:"supplementalGroups,omitempty"`
+	// They replace the chart's.
+	SELinuxOptions *SELinuxOptions `json:"seLinuxOptions,omitempty"`
+}
+
+// SELinuxOptions are the SELinux label of a pod.
+type SELinuxOptions struct {
+	// Any other type than container_t must be in the chart's value operator.seLinuxTypes.
+	Type string `json:"type,omitempty"`
+	// The level, such as s0:c10,c20. By default each pod gets categories of its own.
+	Level string `json:"level,omitempty"`
+}
+
+// GPUWorkers are ready when each of their devices has computed correct labels. A Kubernetes node runs one, which uses
+// all GPUs that it sees. So with an extended resource, such as nvidia.com/gpu, request all GPUs of a server.
 type GPUWorkers struct {
 	Scheduling `json:",inline"`
-	// The most that run at a time.
+	// The most pods at a time, including pending pods. It also limits the Kubernetes nodes that an autoscaler fills.
 	// +kubebuilder:default=256
 	// +kubebuilder:validation:Minimum=1
 	MaxWorkers int32 `json:"maxWorkers,omitempty"`
+	// The most pods that wait for a Kubernetes node at a time. An autoscaler adds that many Kubernetes nodes at once.
+	// +kubebuilder:default=1
+	// +kubebuilder:validation:Minimum=1
+	MaxPendingWorkers int32 `json:"maxPendingWorkers,omitempty"`
 	// The least memory that each device must have.
 	MinMemory resource.Quantity `json:"minMemory,omitempty"`
 	// A build of smeshery-opencl with the driver. The default is the release's image.
@@ -82,10 +109,16 @@ type K2PowWorkers struct {
 
 // WorkerPoolStatus counts Kubernetes nodes, workers and work.
 type WorkerPoolStatus struct {
-	// Kubernetes nodes on which GPU workers can run.
+	// Kubernetes nodes on which a GPU worker has passed its self-test.
 	KubernetesNodes int32 `json:"kubernetesNodes"`
-	// GPU workers that run.
+	// Kubernetes nodes that GPU workers avoid, because a worker kept exiting there.
+	FailedKubernetesNodes int32 `json:"failedKubernetesNodes,omitempty"`
+	// The Kubernetes node on which a GPU worker failed last, with its error.
+	LastGPUFailure string `json:"lastGPUFailure,omitempty"`
+	// GPU workers that are ready.
 	GPUWorkers int32 `json:"gpuWorkers"`
+	// GPU workers that wait for a Kubernetes node.
+	PendingGPUWorkers int32 `json:"pendingGPUWorkers,omitempty"`
 	// The PoST data that the running storage workers still have to write.
 	ToInitialize resource.Quantity `json:"toInitialize,omitempty"`
 	// k2pow workers that run.

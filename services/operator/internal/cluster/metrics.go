@@ -14,8 +14,12 @@ import (
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-var resources = prometheus.NewDesc("smeshery_operator_resources",
-	"Identities and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
+var (
+	resources = prometheus.NewDesc("smeshery_operator_resources",
+		"Identities and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
+	gpuWorkers = prometheus.NewDesc("smeshery_operator_gpu_workers",
+		"GPU workers that are ready, or pending without a Kubernetes node.", []string{"state"}, nil)
+)
 
 // Metrics counts the resources of the release at each scrape.
 type Metrics struct{ *Client }
@@ -24,7 +28,10 @@ type Metrics struct{ *Client }
 func (m Metrics) Start(context.Context) error { return metrics.Registry.Register(m) }
 
 // Describe implements prometheus.Collector.
-func (Metrics) Describe(out chan<- *prometheus.Desc) { out <- resources }
+func (Metrics) Describe(out chan<- *prometheus.Desc) {
+	out <- resources
+	out <- gpuWorkers
+}
 
 // Collect implements prometheus.Collector.
 func (m Metrics) Collect(out chan<- prometheus.Metric) {
@@ -57,4 +64,17 @@ func (m Metrics) Collect(out chan<- prometheus.Metric) {
 	for labels, n := range counts {
 		out <- prometheus.MustNewConstMetric(resources, prometheus.GaugeValue, n, labels[:]...)
 	}
+	m.collectGPUWorkers(out, pools.Items)
+}
+
+func (m Metrics) collectGPUWorkers(out chan<- prometheus.Metric, pools []api.WorkerPool) {
+	var ready, pending int32
+	for n := range pools {
+		if pool := &pools[n]; pool.Spec.Release == m.Release {
+			ready += pool.Status.GPUWorkers
+			pending += pool.Status.PendingGPUWorkers
+		}
+	}
+	out <- prometheus.MustNewConstMetric(gpuWorkers, prometheus.GaugeValue, float64(ready), "ready")
+	out <- prometheus.MustNewConstMetric(gpuWorkers, prometheus.GaugeValue, float64(pending), "pending")
 }

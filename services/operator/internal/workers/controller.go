@@ -57,9 +57,12 @@ type reconciler struct {
 	certificates []string
 }
 
-// Register adds both controllers. They run at an interval, not for each change of a pod.
+// Register adds both controllers, and the reports to the node. They run at an interval, not for each change of a pod.
 func Register(m manager.Manager, c *cluster.Client, n *node.Node, certificates []string) error {
-	var all []error
+	all := []error{m.Add(manager.RunnableFunc(func(ctx context.Context) error {
+		reportShortages(ctx, c, n)
+		return nil
+	}))}
 	for _, k := range []kind{storagePools, pools} {
 		empty, _, _ := k.begin(nil).fields()
 		// For pods whose resource was deleted while they were created, or while no operator ran.

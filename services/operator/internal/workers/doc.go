@@ -2,8 +2,11 @@
 // (docs/design/kubernetes.md).
 //
 // A StoragePool has a pod for each server with disks. A WorkerPool has GPU workers while there are labels to compute,
-// and k2pow workers around the cycle gaps in which identities prove. Two kinds of pods run only once: a trial tests
-// whether one claim can be mounted, and a probe finds the GPUs of a Kubernetes node. "The node" is Smeshery's node.
+// and k2pow workers around the cycle gaps in which identities prove. A trial is a pod that runs once, to test whether
+// one claim can be mounted. "The node" is Smeshery's node.
+//
+// The scheduler alone decides where a GPU worker fits, so an autoscaler sees its pending pod. The worker then tests its
+// devices, and exits if it has none or one fails. The pool labels such a Kubernetes node, and its workers avoid it.
 //
 // A pass is one reconciliation of a resource. It works by mark and sweep: all pods begin as unneeded, the pass keeps or
 // creates the pods that it needs, and apply deletes the rest. As in a StatefulSet, a pod's revision is a hash of what

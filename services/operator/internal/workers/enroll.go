@@ -121,7 +121,7 @@ func (p *pass) needsNewToken(pod *corev1.Pod, secret *corev1.Secret) bool {
 	}
 	unready := p.now.Sub(condition(pod, corev1.PodReady).LastTransitionTime.Time)
 	backoff := min(max(unready/2, minTokenAge), maxTokenAge)
-	return p.overdue(pod, corev1.PodReady) && age > backoff
+	return p.staysUnready(pod) && age > backoff
 }
 
 // invite writes a new token for a pod into secret.

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -24,7 +25,6 @@ const (
 	roleGPU     = "gpu"
 	roleK2Pow   = "k2pow"
 	roleMount   = "mount"
-	roleProbe   = "probe"
 	roleTimer   = "timer"
 )
 
@@ -34,6 +34,10 @@ const revision = "smeshery.io/revision"
 // startTimeout is how long a pod may take to be scheduled, to mount its volumes, or to become ready.
 const startTimeout = 2 * time.Minute
 
+// selfTestTimeout is how long a GPU worker may take to become ready. It pulls an image with a driver, and tunes each
+// device for up to three minutes.
+const selfTestTimeout = 10 * time.Minute
+
 func hash(parts ...any) string {
 	raw, _ := json.Marshal(parts) // never fails for objects of the API
 	sum := sha256.Sum256(raw)
@@ -42,6 +46,10 @@ func hash(parts ...any) string {
 
 // template returns a pod of a role, with a resource's settings.
 func (p *pass) template(ctx context.Context, role string, s *api.Scheduling) (*corev1.Pod, error) {
+	if s.Resources != nil && len(s.Resources.Claims) > 0 { // it was stored before the API server refused that
+		return nil, cluster.Problem("InvalidSpec",
+			"resources.claims is not supported; remove it, and request devices in resources.limits")
+	}
 	var from corev1.PodTemplate
 	if err := p.Get(ctx, p.WorkerKey(fmt.Sprintf("%s-%s-workers", p.NamePrefix, role)), &from); err != nil {
 		return nil, fmt.Errorf("%w; helm upgrade restores it", err)
@@ -62,7 +70,20 @@ func (p *pass) template(ctx context.Context, role string, s *api.Scheduling) (*c
 		c := &pod.Spec.Containers[0]
 		c.Resources = withLimitsOf(c.Resources, s.Resources)
 	}
+	if s.SecurityContext != nil {
+		addSecurityContext(pod, s.SecurityContext)
+	}
 	return pod, nil
+}
+
+func addSecurityContext(pod *corev1.Pod, more *api.SecurityContext) {
+	security := cmp.Or(pod.Spec.SecurityContext, new(corev1.PodSecurityContext))
+	security.SupplementalGroups = append(security.SupplementalGroups, more.SupplementalGroups...)
+	if label := more.SELinuxOptions; label != nil {
+		security.SELinuxOptions = &corev1.SELinuxOptions{Type: label.Type, Level: label.Level}
+		pod.Spec.Containers[0].SecurityContext.SELinuxOptions = nil // it would take precedence
+	}
+	pod.Spec.SecurityContext = security
 }
 
 func addArgs(pod *corev1.Pod, args ...string) {
@@ -135,6 +156,13 @@ func (p *pass) overdue(pod *corev1.Pod, kind corev1.PodConditionType) bool {
 	return c.Status == corev1.ConditionFalse && p.now.Sub(c.LastTransitionTime.Time) > startTimeout
 }
 
+// staysUnready reports whether a worker should be ready by now, and is not.
+func (p *pass) staysUnready(pod *corev1.Pod) bool {
+	unready := p.now.Sub(condition(pod, corev1.PodReady).LastTransitionTime.Time)
+	mayBeTesting := pod.Labels[api.LabelRole] == roleGPU && unready <= selfTestTimeout
+	return p.overdue(pod, corev1.PodReady) && !mayBeTesting
+}
+
 // failureReason describes why a pod's container does not start, or crashes; empty if it does neither.
 func failureReason(pod *corev1.Pod) string {
 	normalStart := []string{"ContainerCreating", "PodInitializing"}
@@ -147,16 +175,51 @@ func failureReason(pod *corev1.Pod) string {
 	return ""
 }
 
+// crash returns the last output of a worker that was restarted and has exited again soon; otherwise it is empty.
+func crash(pod *corev1.Pod) string {
+	isWorker := func(c corev1.ContainerStatus) bool { return c.Name == pod.Spec.Containers[0].Name }
+	n := slices.IndexFunc(pod.Status.ContainerStatuses, isWorker)
+	if n < 0 {
+		return ""
+	}
+	c := &pod.Status.ContainerStatuses[n]
+	exit := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
+	isDownAgain := c.RestartCount > 0 && c.State.Running == nil && exit != nil
+	if !isDownAgain || exit.FinishedAt.Sub(exit.StartedAt.Time) > selfTestTimeout {
+		return ""
+	}
+	return fmt.Sprintf("%.400s (%s, exit code %d)", lastError(exit.Message), exit.Reason, exit.ExitCode)
+}
+
+// lastError returns the error with which a worker has exited, or else its last line. The kubelet reports the end of
+// the log.
+func lastError(log string) string {
+	log = "\n" + strings.TrimSpace(log)
+	start := strings.LastIndex(log, "\nsmeshery ")
+	if start < 0 {
+		start = strings.LastIndexByte(log, '\n')
+	}
+	return cmp.Or(strings.Join(strings.Fields(log[start:]), " "), "no output")
+}
+
 // failure returns the problem of a worker that has a Kubernetes node, and does not work.
 func (p *pass) failure(pod *corev1.Pod) error {
+	if why := crash(pod); why != "" {
+		return cluster.Problem("WorkerFailed", "pod %s keeps exiting on %s: %s", pod.Name, pod.Spec.NodeName, why)
+	}
 	if why := failureReason(pod); why != "" {
 		return cluster.Problem("WorkerFailed", "%s", why)
 	}
-	if p.overdue(pod, corev1.PodReady) {
+	if p.staysUnready(pod) {
 		return cluster.Problem("WorkerFailed",
 			"pod %[1]s is not ready; see kubectl -n %[2]s describe pod %[1]s, and its log", pod.Name, pod.Namespace)
 	}
 	return nil
+}
+
+// isUnschedulable reports whether the scheduler has tried a pod, and has found no Kubernetes node.
+func isUnschedulable(pod *corev1.Pod) bool {
+	return condition(pod, corev1.PodScheduled).Status == corev1.ConditionFalse
 }
 
 // unschedulable returns the problem of a pod for which the scheduler has found no Kubernetes node for a while.

@@ -7,9 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
 func cpuAndMemory(cpu, memory string) corev1.ResourceList {
@@ -24,6 +21,7 @@ func (w *world) customize(role string) {
 	require.NoError(w.t, w.Get(w.t.Context(), w.WorkerKey("prefix-"+role+"-workers"), &template))
 	spec := &template.Template.Spec
 	spec.RuntimeClassName = new("sandbox")
+	spec.SecurityContext.SupplementalGroups = []int64{44}
 	spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{TopologyKey: "zone"}}
 	spec.Affinity = &corev1.Affinity{
 		NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
@@ -54,36 +52,6 @@ func requireOneShot(t *testing.T, pod *corev1.Pod) {
 	require.Empty(t, pod.Spec.TopologySpreadConstraints)
 	require.Nil(t, pod.Spec.Volumes[0].Secret)
 	require.NotNil(t, pod.Spec.Volumes[1].ConfigMap)
-}
-
-func TestPool_PodsHaveTheValuesOfTheChart(t *testing.T) {
-	inRack := func(rack string) *corev1.Node {
-		return &corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: "rack" + rack, Labels: map[string]string{"rack": rack}},
-			Status:     corev1.NodeStatus{Allocatable: cpuAndMemory("8", "8Gi")},
-		}
-	}
-	w := newWorld(t, pools, &api.WorkerPool{
-		ObjectMeta: named("pool"), Spec: api.WorkerPoolSpec{Release: "node", GPU: &api.GPUWorkers{MaxWorkers: 9}},
-	}, inRack("1"), inRack("2"))
-	w.customize(roleGPU)
-
-	w.run("Probing", roleProbe) // only in the allowed rack
-	probe := w.pods(roleProbe)[0]
-	requireOneShot(t, &probe)
-	probe.Status.Phase = corev1.PodSucceeded
-	probe.Status.Message = `[{"gpu": true, "memory": 1073741824}]`
-	require.NoError(t, w.Status().Update(t.Context(), &probe))
-
-	w.snapshot.Work.LabelsToInitialize = 1
-	w.run(api.Ready, roleGPU)
-	worker := w.pods(roleGPU)[0].Spec
-	require.Equal(t, new("sandbox"), worker.RuntimeClassName)
-	require.Len(t, worker.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution, 2)
-	terms := worker.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
-	require.Len(t, terms, 1)
-	require.Len(t, terms[0].MatchExpressions, 2)
-	require.Contains(t, terms[0].MatchExpressions, inRack1)
 }
 
 func TestClaims_TrialsFitBesideTheWorker(t *testing.T) {

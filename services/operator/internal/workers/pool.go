@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/smeshery/smeshery/pkg/post"
@@ -18,8 +17,8 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 )
 
-// labelsPerWorker is the least work for which a GPU worker starts: 256 MiB, or about a minute of a fast card.
-const labelsPerWorker = 1 << 24
+// avoids is an annotation with a hash of the servers that were revoked when a pod was created.
+const avoids = "smeshery.io/avoids"
 
 // poolPass is a pass of a WorkerPool.
 type poolPass struct {
@@ -36,37 +35,15 @@ func (p *poolPass) run(ctx context.Context) error {
 		return cluster.Unavailable(err)
 	}
 	p.pool.Status = api.WorkerPoolStatus{
-		Conditions:   p.pool.Status.Conditions,
-		ToInitialize: rounded(p.snapshot.Work.GetLabelsToInitialize() * post.LabelSize),
+		Conditions:     p.pool.Status.Conditions,
+		LastGPUFailure: p.pool.Status.LastGPUFailure,
+		ToInitialize:   rounded(p.snapshot.Work.GetLabelsToInitialize() * post.LabelSize),
 	}
 	gpu := p.runGPUWorkers(ctx)
 	k2pow := p.runK2PowWorkers(ctx)
-	return cmp.Or(p.apply(ctx), p.enroll(ctx), p.nodeProblem(), k2pow, gpu)
-}
-
-// runGPUWorkers runs a GPU worker for each labelsPerWorker that are left to compute, as far as the devices and the spec
-// allow.
-func (p *poolPass) runGPUWorkers(ctx context.Context) error {
-	spec := p.pool.Spec.GPU
-	if spec == nil {
-		_, err := p.cleanUp(ctx)
-		return err
-	}
-	base, err := p.template(ctx, roleGPU, &spec.Scheduling)
-	if err != nil {
-		return err
-	}
-	c := &base.Spec.Containers[0]
-	c.Image = cmp.Or(spec.Image, c.Image)
-	allowed := nodeaffinity.GetRequiredNodeAffinity(base)
-	requireOfKubernetesNode(base, p.withDevice())
-	base = withRevision(onePerKubernetesNode(base))
-	room, noDevices := p.findDevices(ctx, base, allowed)
-	labels := p.snapshot.Work.GetLabelsToInitialize()
-	needed := int(min((labels+labelsPerWorker-1)/labelsPerWorker, uint64(spec.MaxWorkers)))
-	workers := demand{needed: needed, room: room, most: int(spec.MaxWorkers)}
-	problem := p.scale(ctx, base, workers, &p.pool.Status.GPUWorkers)
-	return cmp.Or(noDevices, problem)
+	writes := cmp.Or(p.apply(ctx), p.enroll(ctx))
+	p.setGPUCondition(cmp.Or(writes, gpu))
+	return cmp.Or(writes, p.nodeProblem(), k2pow, gpu)
 }
 
 // runK2PowWorkers runs all k2pow workers from shortly before a cycle gap until its proofs are made. At other times it
@@ -87,9 +64,25 @@ func (p *poolPass) runK2PowWorkers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	base = withRevision(onePerKubernetesNode(base))
 	n := int(spec.Workers)
-	workers := demand{needed: n, room: n, most: n}
-	return p.scale(ctx, withRevision(onePerKubernetesNode(base)), workers, &p.pool.Status.K2PowWorkers)
+	return p.describeK2PowWorkers(p.scale(ctx, base, demand{needed: n, most: n, mostPending: n}, p.currentPods(base)))
+}
+
+// describeK2PowWorkers counts the workers that run. It returns a problem if one fails, or if none is scheduled.
+func (p *poolPass) describeK2PowWorkers(workers []*corev1.Pod) (problem error) {
+	for i, pod := range workers {
+		if i == 0 { // scheduled pods come first, so if this pod has no Kubernetes node, none has
+			problem = p.unschedulable(pod)
+		}
+		failure := p.failure(pod)
+		problem = cmp.Or(problem, failure)
+		// A worker can finish a small task before the kubelet has probed whether it is ready.
+		if failure == nil && pod.Status.Phase == corev1.PodRunning {
+			p.pool.Status.K2PowWorkers++
+		}
+	}
+	return problem
 }
 
 // nextGap returns the start of the first gap, of any schedule, that is not over and still has a proof to make; zero if
@@ -105,15 +98,18 @@ func (p *poolPass) nextGap() (opens time.Time) {
 	return opens
 }
 
-// demand is in workers: how many there is work for, how many the Kubernetes nodes have room for, and the limit.
-type demand struct{ needed, room, most int }
+// demand is in workers: how many there is work for, the limit, and how many may be without a Kubernetes node.
+type demand struct{ needed, most, mostPending int }
 
-// podCount counts the pods that a pass has kept or created. A pod is working unless it fails.
-type podCount struct{ total, working int }
+// podCount counts the pods that a pass has kept or created.
+type podCount struct{ total, failing, ready, pending int }
 
-// needsMore reports whether there is work and room for another worker. So a worker that fails gets a substitute.
+// needsMore reports whether there is work for another worker, within the limits. So a worker that fails gets a
+// substitute. Until one is ready, only a few do: a wrong image must not make an autoscaler add server after server.
 func (d demand) needsMore(have podCount) bool {
-	return have.working < d.needed && have.total < min(d.room, d.most)
+	isHopeless := have.ready == 0 && have.failing > d.mostPending
+	isWithinLimits := have.total < d.most && have.pending < d.mostPending
+	return have.total-have.failing < d.needed && isWithinLimits && !isHopeless
 }
 
 // keeps reports whether an existing pod stays. A worker that has a Kubernetes node stays until there is no work at all,
@@ -125,35 +121,28 @@ func (d demand) keeps(pod *corev1.Pod, have podCount) bool {
 	return d.needsMore(have)
 }
 
-// scale keeps and creates pods like base until the demand is met, and counts those that run. It returns a problem if a
-// worker fails, or if no worker has found a Kubernetes node.
-func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, running *int32) (problem error) {
-	if d.needed == 0 {
-		return nil
-	}
+// scale keeps the current pods that the demand allows, and returns them. It creates pods like base for the rest.
+func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, current []*corev1.Pod) (kept []*corev1.Pod) {
 	existing := maps.Clone(p.unneeded)
 	var have podCount
-	for i, pod := range p.currentPods(base) {
+	for _, pod := range current {
 		if !d.keeps(pod, have) {
 			break
 		}
 		p.keep(pod.Name)
+		kept = append(kept, pod)
 		have.total++
-		if i == 0 { // scheduled pods come first, so if this pod has no Kubernetes node, none has
-			problem = p.unschedulable(pod)
-		}
-		if failure := p.failure(pod); failure != nil {
-			problem = cmp.Or(problem, failure)
-			continue
-		}
-		have.working++
-		// A worker can finish a small task before the kubelet has probed whether it is ready.
-		if pod.Status.Phase == corev1.PodRunning {
-			*running++
+		switch {
+		case pod.Spec.NodeName == "":
+			have.pending++
+		case p.failure(pod) != nil:
+			have.failing++
+		case ready(pod):
+			have.ready++
 		}
 	}
 	p.createWorkers(ctx, base, d, have, existing)
-	return problem
+	return kept
 }
 
 // createWorkers creates the pods that the demand still needs. They get the lowest free names, so that a pass with an
@@ -169,18 +158,26 @@ func (p *poolPass) createWorkers(
 		pod := base.DeepCopy()
 		pod.Name = name
 		p.avoidRevoked(pod) // not in base, whose revision would then replace all other workers
+		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, avoids, p.revokedHash())
 		p.create(ctx, pod)
 		have.total++
-		have.working++
+		have.pending++
 	}
 }
 
-// currentPods returns the pods that were made from base and have not ended, those with a Kubernetes node first.
+func (p *poolPass) revokedHash() string {
+	return hash(slices.Sorted(slices.Values(p.snapshot.Workers.GetRevoked())))
+}
+
+// currentPods returns the pods that were made from base and have not ended, those with a Kubernetes node first. It
+// leaves out a pending pod if the revoked servers have changed, because that pod would avoid an admitted one for ever.
 func (p *poolPass) currentPods(base *corev1.Pod) (pods []*corev1.Pod) {
+	revoked := p.revokedHash()
 	for _, pod := range p.unneeded {
 		madeFromBase := pod.Labels[api.LabelRole] == base.Labels[api.LabelRole] &&
 			pod.Annotations[revision] == base.Annotations[revision]
-		if madeFromBase && active(pod) {
+		isOutdated := pod.Spec.NodeName == "" && pod.Annotations[avoids] != revoked
+		if madeFromBase && active(pod) && !isOutdated {
 			pods = append(pods, pod)
 		}
 	}
