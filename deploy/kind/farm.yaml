@@ -5,6 +5,7 @@ metadata: {name: pocl, namespace: smeshery}
 spec:
   release: node-0
   gpu:
+    nodeSelector: {opencl: pocl}
     tolerations: [{key: opencl}]
   k2pow:
     workers: 1

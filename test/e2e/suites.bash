@@ -285,6 +285,10 @@ suite_kind-pods() { ## in kind: place, isolate, kill, drain and reinstall pods, 
 	in_kind kind_pods
 }
 
+suite_kind-gpu() { ## in kind: a GPU worker is pending until a Kubernetes node joins, and ends with its work
+	in_kind kind_gpu
+}
+
 suite_kind-servers() { ## in kind: lose a Kubernetes node and the servers, and restore backups
 	in_kind kind_servers
 }

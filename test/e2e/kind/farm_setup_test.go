@@ -69,21 +69,23 @@ func (f farm) scenario(t *testing.T, name string, run func(farm, *testing.T)) {
 }
 
 // peer returns the node that is the rest of the network.
-func (f farm) peer() node { return node{f.in(f.namespace + "-network"), founder} }
+func (n node) peer() node { return node{n.in(n.namespace + "-network"), founder} }
 
-func (f farm) startNetwork() {
-	peer := f.peer()
+// startNetwork installs the peer unless it exists, and writes the network's file to NAMESPACE/network.json.
+func (n node) startNetwork() {
+	peer := n.peer()
 	if peer.hasRelease(founder) {
 		return
 	}
-	dir := f.path("farm/network")
-	f.check(os.RemoveAll(dir))
+	dir := n.path(n.namespace + "/network")
+	n.check(os.RemoveAll(dir))
 	peer.launch(dir, quickSettings, "--genesis-time=40s")
 	peer.helm("install", founder, chart, "-f", dir+"/values.yaml", "-f", dir+"/values-services.yaml",
-		"-f", f.path("values.yaml"), "-f", "deploy/kind/values/node-1.yaml",
+		"-f", n.path("values.yaml"), "-f", "deploy/kind/values/node-1.yaml",
 		"--set=networkServices.poets.instances.main.service.nodePort=0,config.p2p.min-peers=1,coinbase="+coinbase)
 	service := regexp.MustCompile(founder + `-(poet-main|bootstrap-api|bootnode-0)`)
-	f.write("farm/network.json", service.ReplaceAllString(f.read(dir+"/config.json"), "${0}."+peer.namespace+".svc"))
+	file := service.ReplaceAllString(n.read(dir+"/config.json"), "${0}."+peer.namespace+".svc")
+	n.write(n.namespace+"/network.json", file)
 }
 
 // openRegistry starts a registry from which both servers can pull, and returns the guide's variable for it.

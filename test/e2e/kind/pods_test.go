@@ -66,9 +66,6 @@ func (n testnet) isolation(t *testing.T) {
 }
 
 func (n testnet) placement(t *testing.T) {
-	const devices = `.metadata.labels.pocl\.smeshery\.opencl\.smeshery\.io/devices`
-	n.awaitField("node/"+n.firstServer, devices, "0")
-	n.awaitField("node/"+n.secondServer, devices, "1")
 	storage := n.split().workers().pod(rack)
 	require.Equal(t, n.firstServer, storage.Spec.NodeName)
 	n.split().requireGPUWorkers(t, storage)

@@ -79,6 +79,8 @@ func (n testnet) upgradeRelease(t *testing.T) {
 	const encrypted = "SELECT DISTINCT ssl FROM pg_stat_ssl JOIN pg_stat_activity USING (pid) WHERE client_port > 0"
 	require.Equal(t, "t", n.sql(encrypted))
 	n.requireEachATX(t, epoch)
+	require.NotContains(t, n.field("node/"+n.secondServer, ".metadata.labels"), "opencl.smeshery.io/probed")
+	n.awaitReason("workerpool/pocl", "Ready")
 	version := strings.Fields(n.run(".build/images/programs/static/usr/local/bin/smeshery", "version"))[1]
 	require.Equal(t, version, n.split().awaitProof(n.identity(), began).Version)
 	n.requireRecovery(t)
