@@ -35,7 +35,7 @@ changed. Name its network with the settings of smeshery run, such as --network o
 
 If the import is interrupted or killed, the same command resumes it, and also the download. The
 node does not start until the import has finished.
-See "Starting from a snapshot" in docs/operations.`
+See docs/operations/snapshots.md.`
 
 func snapshotImportCommand(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{

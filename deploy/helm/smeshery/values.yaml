@@ -362,7 +362,7 @@ console:
   # The pods that may connect, as peers of a NetworkPolicy; required with proxy. Empty is all.
   from: []
 
-# Problems are sent to a webhook, for people without Alertmanager; see docs/operations/alerts.md.
+# Problems are sent to a webhook, for people without Alertmanager; see docs/operations/monitoring.md.
 webhook:
   # A Secret with the webhook's URL in the key url. Empty is off.
   secret: ""

@@ -149,7 +149,7 @@ func (n testnet) memberFlags(release string, flags ...string) []string {
 	}, flags...)
 }
 
-// A node without the operator keeps its key, and gets it back as docs/operations/kubernetes.md describes.
+// A node without the operator keeps its key, and gets it back as docs/operations/kubernetes-restore.md describes.
 func (n testnet) deletedNamespace(t *testing.T) {
 	const claim = "pvc/data-node-node-0"
 	doomed := node{n.in(n.namespace + "-doomed"), "node"}
