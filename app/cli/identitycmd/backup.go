@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -69,14 +68,9 @@ func (b *backupFlags) privateKeys() ([]age.Identity, error) {
 	if b.key == "" {
 		return nil, command.Usagef("--key is required")
 	}
-	file, err := os.Open(b.key)
+	keys, err := backup.ReadKeys(b.key)
 	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	keys, err := age.ParseIdentities(file)
-	if err != nil {
-		return nil, fmt.Errorf("--key %s: %w", b.key, err)
+		return nil, fmt.Errorf("--key: %w", err)
 	}
 	return keys, nil
 }

@@ -7,12 +7,12 @@ import (
 	"io/fs"
 	"log/slog"
 	"net"
-	"os"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/workerport"
 )
@@ -56,7 +56,7 @@ func (f *joinFlags) readToken() (string, error) {
 	if f.tokenFile == "" {
 		return f.token, nil
 	}
-	text, err := os.ReadFile(f.tokenFile)
+	text, err := textfile.Read(f.tokenFile, textfile.Small)
 	if errors.Is(err, fs.ErrNotExist) {
 		return f.token, nil
 	}
