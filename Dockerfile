@@ -64,9 +64,14 @@ FROM unpacker AS full-files
 RUN bash /usr/local/bin/rootfs '?essential' mawk tini postgresql-15
 
 FROM unpacker AS opencl-files
-# Packages with drivers, such as mesa-opencl-icd.
+# Driver packages, and the Debian release of all files. The binary also runs with the libraries of later releases.
+#   NVIDIA   none, because the container runtime mounts the driver
+#   AMD      OPENCL_DRIVERS="rocm-opencl-icd libclang-common-17-dev" OPENCL_RELEASE=trixie
+#   Intel    OPENCL_DRIVERS=intel-opencl-icd
 ARG OPENCL_DRIVERS
-RUN bash /usr/local/bin/rootfs libc-bin dash coreutils librandomx0 ocl-icd-libopencl1 $OPENCL_DRIVERS
+ARG OPENCL_RELEASE=bookworm
+RUN DEBIAN_RELEASE=$OPENCL_RELEASE \
+    bash /usr/local/bin/rootfs libc-bin dash coreutils librandomx0 ocl-icd-libopencl1 $OPENCL_DRIVERS
 
 
 # The images.
@@ -89,6 +94,8 @@ FROM common AS smeshery-opencl
 COPY --from=opencl-files /rootfs /
 COPY --from=dynamic-program /out /
 ENV NVIDIA_DRIVER_CAPABILITIES=compute,utility
+# GKE mounts NVIDIA's driver here, and does not tell the dynamic linker.
+ENV LD_LIBRARY_PATH=/usr/local/nvidia/lib64
 
 FROM common AS smeshery-full
 COPY --from=full-files /rootfs /

@@ -25,5 +25,6 @@ reference() { echo "${REGISTRY:+$REGISTRY/}$1:${TAG:-dev}"; }
 build_stage() {
 	# shellcheck disable=SC2086 # the variable has several flags
 	docker build ${DOCKER_BUILD_FLAGS:-} --platform "linux/$ARCH" --target "$1" --tag "$2" "${@:3}" \
-		--build-arg BASE_IMAGE --build-arg GO_IMAGE --build-arg GO_LDFLAGS --build-arg OPENCL_DRIVERS .
+		--build-arg BASE_IMAGE --build-arg GO_IMAGE --build-arg GO_LDFLAGS \
+		--build-arg OPENCL_DRIVERS --build-arg OPENCL_RELEASE .
 }

@@ -201,13 +201,15 @@ func testMistakes(w *world) {
 	w.remove(pool)
 	w.await(foreign, func() bool { return foreign.Finalizers == nil && foreign.Status.Phase == "" })
 
-	examples, err := os.ReadFile(chart + "/examples/farm.yaml")
-	require.NoError(t, err)
-	for text := range strings.SplitSeq(string(examples), "---") {
-		var o unstructured.Unstructured
-		require.NoError(t, yaml.Unmarshal([]byte(text), &o))
-		o.SetNamespace(namespace)
-		require.NoError(t, w.Create(t.Context(), &o, client.DryRunAll, client.FieldValidation("Strict")))
+	for _, name := range []string{"farm", "gpu-nvidia", "gpu-amd", "gpu-intel"} {
+		examples, err := os.ReadFile(chart + "/examples/" + name + ".yaml")
+		require.NoError(t, err)
+		for text := range strings.SplitSeq(string(examples), "---") {
+			var o unstructured.Unstructured
+			require.NoError(t, yaml.Unmarshal([]byte(text), &o))
+			o.SetNamespace(namespace)
+			require.NoError(t, w.Create(t.Context(), &o, client.DryRunAll, client.FieldValidation("Strict")))
+		}
 	}
 }
 

@@ -5,7 +5,8 @@ metadata: {name: disks}
 spec:
   release: node
   nodeSelector: {smeshery.io/storage: "true"}
-  # Each file system that is mounted below it is a disk, and must belong to user 65532.
+  # Each file system that is mounted below it is a disk, and must belong to user 65532. With SELinux, mount it
+  # with the option context=system_u:object_r:container_file_t:s0.
   directory: /mnt/smeshery
 ---
 apiVersion: smeshery.io/v1alpha1
@@ -13,6 +14,7 @@ kind: WorkerPool
 metadata: {name: gpus}
 spec:
   release: node
+  # For GKE and for other vendors, see gpu-nvidia.yaml, gpu-amd.yaml and gpu-intel.yaml.
   gpu:
     minMemory: 4Gi
     runtimeClassName: nvidia
