@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
@@ -20,9 +19,8 @@ import (
 const (
 	amazon = "https://s3.amazonaws.com"
 	// maxFiles bounds the memory for a server whose list never ends.
-	maxFiles           = 1_000_000
-	attempts           = 3
-	credentialsTimeout = 10 * time.Second
+	maxFiles = 1_000_000
+	attempts = 3
 )
 
 var errTooManyFiles = errors.New("the bucket lists too many files")
@@ -30,6 +28,7 @@ var errTooManyFiles = errors.New("the bucket lists too many files")
 type bucket struct {
 	endpoint             *url.URL
 	region, name, prefix string
+	role                 func(http.RoundTripper) credentials.Provider
 }
 
 // openBucket refuses credentials in the address, because logs and the status show it.
@@ -49,7 +48,7 @@ func openBucket(address string) (Store, error) {
 	if !isHTTP || strings.Trim(endpoint.Path, "/") != "" {
 		return nil, fmt.Errorf("%w; an endpoint is https://HOST:PORT", ErrAddress)
 	}
-	b := &bucket{endpoint: endpoint, region: query.Get("region"), name: location.Host}
+	b := &bucket{endpoint: endpoint, region: query.Get("region"), name: location.Host, role: awsRole}
 	if prefix := strings.Trim(location.Path, "/"); prefix != "" {
 		b.prefix = prefix + "/"
 	}
@@ -69,13 +68,12 @@ func (b *bucket) client() (*minio.Client, error) {
 		return nil, err
 	}
 	transport.DisableKeepAlives = true
-	providers := []credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}}
-	if b.endpoint.String() == amazon { // no other server may see the token of a machine's role
-		client := &http.Client{Transport: transport, Timeout: credentialsTimeout}
-		providers = append(providers, &credentials.IAM{Client: client})
+	keys, err := b.credentials(transport)
+	if err != nil {
+		return nil, err
 	}
 	return minio.New(b.endpoint.Host, &minio.Options{
-		Creds: credentials.NewChainCredentials(providers), Region: b.region,
+		Creds: credentials.NewStaticV4(keys.AccessKeyID, keys.SecretAccessKey, keys.SessionToken), Region: b.region,
 		Secure: secure, Transport: transport, MaxRetries: attempts,
 	})
 }

@@ -24,6 +24,7 @@ func open(t *testing.T, address string) Store {
 func TestStore_KeepsFiles(t *testing.T) {
 	server := httptest.NewServer(fakes3.New())
 	defer server.Close()
+	setKeys(t)
 	ctx := t.Context()
 	require.NoError(t, open(t, "s3://backups/farm2?endpoint="+server.URL).Write(ctx, "foreign", []byte("x")))
 	bucket := "s3://backups/farm?endpoint=" + server.URL

@@ -86,9 +86,12 @@ func (n testnet) restoreKeys(t *testing.T) {
 	bucket := n.startBucket(t)
 	key := n.run("age-keygen")
 	settings := object{
-		"recipients":  []string{strings.TrimSpace(n.feed(key, "age-keygen", "-y"))},
-		"destination": "s3://node-0/keys?region=here&endpoint=" + bucket.endpoint,
+		"recipients":        []string{strings.TrimSpace(n.feed(key, "age-keygen", "-y"))},
+		"destination":       "s3://node-0/keys?region=here&endpoint=" + bucket.endpoint,
+		"credentialsSecret": "backup-credentials",
 	}
+	n.setSecret("backup-credentials", n.write("backup/credentials",
+		"[default]\naws_access_key_id = id\naws_secret_access_key = secret\n"))
 	began := time.Now()
 	n.install(splitNode, n.workingTree(), "--set-json=backup="+n.encode(settings), "--wait")
 	split.awaitBackup(began)
