@@ -1,11 +1,13 @@
 package activation
 
 import (
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -33,15 +35,28 @@ type vault struct {
 	address  string
 	key      *age.X25519Identity
 	interval time.Duration
+	// forbidsDeletion lets the server refuse to delete objects.
+	forbidsDeletion atomic.Bool
 }
 
 func newVault(t *testing.T) *vault {
 	needs.Time(t)
-	server := httptest.NewServer(fakes3.New())
-	t.Cleanup(server.Close)
+	t.Setenv("AWS_ACCESS_KEY_ID", "id")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	key, err := age.GenerateX25519Identity()
 	require.NoError(t, err)
-	return &vault{t: t, address: "s3://backups/farm?endpoint=" + server.URL, key: key, interval: 100 * time.Millisecond}
+	v := &vault{t: t, key: key, interval: 100 * time.Millisecond}
+	bucket := fakes3.New()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodDelete && v.forbidsDeletion.Load() {
+			w.WriteHeader(http.StatusForbidden)
+			return
+		}
+		bucket.ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	v.address = "s3://backups/farm?endpoint=" + server.URL
+	return v
 }
 
 // newNode starts an empty node that backs up to the vault.
@@ -114,6 +129,17 @@ func TestBackup_OnRequestHasTheLatestSignature(t *testing.T) {
 		}
 	}
 	require.ErrorContains(t, err, "too many backups")
+}
+
+func TestBackup_ReportsThatOldOnesCannotBeDeleted(t *testing.T) {
+	v := newVault(t)
+	v.interval = 20 * time.Millisecond
+	v.forbidsDeletion.Store(true)
+	node := v.newNode()
+	node.generateOnceAccepted()
+	results := node.awaitBackupError("old backups were not deleted")
+	protectsKey := func(r read.BackupResult) bool { return slices.Contains(r.Identities, node.key.NodeID()) }
+	require.True(t, slices.ContainsFunc(results, protectsKey), "the new backup still counts")
 }
 
 func TestBackup_EmptyNodeWaitsForItsKeys(t *testing.T) {

@@ -58,6 +58,7 @@ var untimedRetention = map[string][]string{
 	},
 	"It counts backups or their intervals, and keeps the last backup of each key.": {
 		"internal/domain/backup:Prune", "services/activation/internal/keys/backups:backups",
+		"services/activation/internal/keys/backups:prune",
 	},
 	"It counts entries, as go-spacemesh does.": {"services/consensus/internal/db:set_weights"},
 	"It is a cache, and the value is read or computed again.": {

@@ -167,10 +167,25 @@ func (w *Writer) backUpIf(ctx context.Context, isNeeded func(revision) bool) (_ 
 		return result{}, err
 	}
 	written, err := w.markBackedUp(ctx, file, files)
-	if err == nil {
-		w.due = began.Add(w.cfg.Interval - pollInterval)
+	if err != nil {
+		return written, err
 	}
-	return written, err
+	w.due = began.Add(w.cfg.Interval - pollInterval)
+	return written, w.prune(ctx, written)
+}
+
+// prune deletes old backups. If that fails, the new backup still counts, and the status shows the error beside it.
+func (w *Writer) prune(ctx context.Context, written result) error {
+	err := w.destination.Prune(ctx)
+	if err == nil {
+		return nil
+	}
+	w.cfg.Log.Warn("old backups not deleted", telemetry.KeyErr, err)
+	if written.failure != "" { // a replica has one stored failure, and that one matters more
+		return nil
+	}
+	failure := "old backups were not deleted, so the destination keeps growing: " + err.Error()
+	return w.save(ctx, result{failure: failure, class: errclass.Of(err)})
 }
 
 func (w *Writer) readHead(ctx context.Context) (*backup.Head, error) {
@@ -224,9 +239,6 @@ func (w *Writer) write(ctx context.Context, head *backup.Head, files []keyfile.I
 		return "", err
 	}
 	w.cfg.Log.Info("backup written", "file", file, "identities", len(files))
-	if err := w.destination.Prune(ctx); err != nil { // a bucket may forbid deletions on purpose
-		w.cfg.Log.Info("old backups not deleted", telemetry.KeyErr, err)
-	}
 	return file, nil
 }
 
