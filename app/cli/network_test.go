@@ -47,6 +47,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		"--name a --from-checkpoint=":                      "--from-checkpoint is empty",
 		"--name a --unit-size 100":                         "multiple of 16",
 		"--name a --disk-size large":                       "such as 20TB",
+		"--name a --disk-size 20,5TB":                      "ambiguous",
 		"--name a --disk-size 20":                          "the smallest identity needs",
 		"--name a --genesis-time tomorrow":                 "expected a time",
 		"--name a --vault amount=1,end=2":                  "has no unit",

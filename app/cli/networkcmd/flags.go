@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/launch"
+	"github.com/smeshery/smeshery/internal/platform/literal"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -168,7 +168,10 @@ func (f *launchFlags) setStart(text string) error {
 }
 
 func (f *launchFlags) setUnitSize(text string) error {
-	size, err := humanize.ParseBytes(text)
+	size, err := literal.Size(text)
+	if errors.Is(err, literal.ErrAmbiguous) {
+		return err
+	}
 	badSize := size == 0 || size%post.LabelSize != 0
 	if err != nil || badSize {
 		return fmt.Errorf("expected a size such as 64GiB that is a multiple of %d bytes", post.LabelSize)
@@ -177,7 +180,10 @@ func (f *launchFlags) setUnitSize(text string) error {
 }
 
 func (f *launchFlags) setDiskSize(text string) error {
-	size, err := humanize.ParseBytes(text)
+	size, err := literal.Size(text)
+	if errors.Is(err, literal.ErrAmbiguous) {
+		return err
+	}
 	if err != nil || size == 0 {
 		return errors.New("expected a size such as 20TB")
 	}

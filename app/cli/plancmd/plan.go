@@ -3,6 +3,7 @@ package plancmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/platform/literal"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -41,7 +43,10 @@ type quantity struct {
 
 // Set implements pflag.Value.
 func (q *quantity) Set(text string) error {
-	value, err := humanize.ParseBytes(strings.TrimSuffix(text, "/s"))
+	value, err := literal.Size(strings.TrimSuffix(text, "/s"))
+	if q.unit != "" && errors.Is(err, literal.ErrAmbiguous) {
+		return err
+	}
 	isPlainNumber := strings.Trim(text, "0123456789") == ""
 	wellFormed := err == nil && (q.unit != "" || isPlainNumber)
 	inRange := value >= q.least && value <= q.most

@@ -118,12 +118,12 @@ func (r *Report) print(w *terminal.Table) error {
 		}
 		terminal.Row(w, "--"+in.Flag, in.text, origin)
 	}
-	fmt.Fprintf(w, "\n%s identities on %s with %s of data.\n", humanize.Comma(int64(r.Identities)), r.Network,
-		humanize.SIWithDigits(r.Bytes, 1, "B"))
+	fmt.Fprintf(w, "\n%s %s on %s with %s of data.\n", humanize.Comma(int64(r.Identities)),
+		english.PluralWord(r.Identities, "identity", "identities"), r.Network, humanize.SIWithDigits(r.Bytes, 1, "B"))
 	fmt.Fprintf(w, "Initializing takes %s, with labels computed at %s.\n", r.Initializing,
 		humanize.SIWithDigits(r.LabelRate, 2, "B/s"))
 	fmt.Fprintf(w, "An epoch lasts %s. Each disk reads %s.\n", r.Epoch, outlook.Wear(r.YearlyReads))
-	fmt.Fprintf(w, "With these schedules, %.0f%% of each disk can earn: %s.\n\n", 100*r.EarningShare,
+	fmt.Fprintf(w, "With these schedules, %.0f%% of each disk earns: %s.\n\n", 100*r.EarningShare,
 		english.Plural(r.EarningIdentities, "identity", "identities"))
 	list := w.List("schedule", "phase shift", "cycle gap", terminal.Wide("identities of a disk"),
 		terminal.Wide("nonces"), "last proof after", "margin")
