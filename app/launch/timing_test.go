@@ -72,6 +72,7 @@ func TestTiming_KeepsWhatIsSetAndTheEpochsOfTests(t *testing.T) {
 	o.Test = true
 	n, _ := create(t, o)
 	require.EqualValues(t, 288, n.Params.LayersPerEpoch)
+	require.NotContains(t, n.Summary(), "hard disk")
 }
 
 func TestCreate_ScalesMainnetToEpochsOfADay(t *testing.T) {

@@ -20,7 +20,7 @@ const pauseEpochs = 3
 
 // Tradeoffs follow from the layers, the epochs and the gaps of a network.
 type Tradeoffs struct {
-	// Disk is nil if the network's units do not suit the members' largest disk.
+	// Disk is nil for a test network, and if the network's units do not suit the members' largest disk.
 	Disk *DiskUse
 	// FirstRewards is when the first epoch with ballots begins.
 	FirstRewards time.Time
@@ -51,14 +51,17 @@ func (n *Network) weigh(o *Options) {
 		gap = max(gap, s.CycleGap)
 	}
 	labelRate := outlook.AssumedGPULabels * float64(network.Mainnet().Post.ScryptN) / float64(p.Post.ScryptN)
-	disk := planDisk(p, n.schedules, o.diskSize())
+	var disk *DiskUse
+	if o.isForDisks() {
+		disk = planDisk(p, n.schedules, o.diskSize())
+	}
 	n.Tradeoffs = Tradeoffs{
 		Disk: disk, FirstRewards: n.calendar().EpochStart(n.firstEpoch()),
 		LongestPause: pauseEpochs * epochOf(n.cfg),
 		Issuance:     rewards.NewSchedule().Between(uint32(first), uint32(end)),
 		Recomputed:   labelRate * gap.Seconds(),
 	}
-	if disk == nil || !o.isForDisks() {
+	if disk == nil {
 		return
 	}
 	if !disk.isFull {
