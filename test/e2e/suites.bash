@@ -67,7 +67,7 @@ suite_byzantine() { ## let an adversary with a tenth of the weight attack whole 
 
 suite_outages() { ## stop and lose the machines of small networks, also those with their services
 	scripts/setup
-	go_test_verbose -parallel 3 ./test/e2e/outages
+	go_test_verbose -parallel 4 ./test/e2e/outages
 }
 
 suite_simulation() { ## 200 simulated networks that grow, shrink, stop and split

@@ -155,7 +155,7 @@ func (n *launched) pay(at *harness.Node) {
 func (n *launched) earners(at *harness.Node, epoch wire.EpochID) int {
 	first := uint32(n.params.FirstLayer(epoch))
 	earners := make(map[string]bool)
-	for _, reward := range at.Rewards(first, first+layersPerEpoch-1) {
+	for _, reward := range at.Rewards(first, first+n.params.LayersPerEpoch-1) {
 		earners[string(reward.Smesher)] = true
 	}
 	return len(earners)
@@ -165,7 +165,7 @@ func (n *launched) earners(at *harness.Node, epoch wire.EpochID) int {
 func (n *launched) requireOneLedger(epoch wire.EpochID, nodes ...*harness.Node) {
 	n.t.Helper()
 	first := uint32(n.params.EffectiveGenesis() + 1)
-	last := uint32(n.params.FirstLayer(epoch)) + layersPerEpoch/2
+	last := uint32(n.params.FirstLayer(epoch)) + n.params.LayersPerEpoch/2
 	for _, node := range nodes {
 		node.Reach(last + 1)
 		require.Equal(n.t, nodes[0].Layers(first, last), node.Layers(first, last))

@@ -3,9 +3,12 @@ package outages
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/launch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -30,6 +33,43 @@ func TestOutages_CostNoEpoch(t *testing.T) {
 	n.requireOneLedger(6, founder, small, large)
 	for epoch := wire.EpochID(2); epoch <= 6; epoch++ {
 		require.Equal(t, 3, n.earners(large, epoch), "epoch %d", epoch)
+	}
+}
+
+// defaultRatios returns the flags that scale the default gap and window to an epoch of some layers.
+func defaultRatios(t *testing.T, layers uint32) []string {
+	cfg, _, err := config.Resolve(config.Input{Optional: true})
+	require.NoError(t, err)
+	created, err := launch.Create(t.Context(), t.TempDir(), launch.Options{Name: "full", Config: cfg, Now: time.Now})
+	require.NoError(t, err)
+	full := &created.Params
+	gap := layerTime * time.Duration(layers) * (full.Poet.CycleGap / full.LayerDuration)
+	return []string{
+		"--layers-per-epoch", fmt.Sprint(layers),
+		"--cycle-gap", (gap / time.Duration(full.LayersPerEpoch)).Truncate(time.Second).String(),
+		"--tortoise-window-size", fmt.Sprint(full.Tortoise.WindowSize * layers / full.LayersPerEpoch),
+	}
+}
+
+// The gap is less than a tenth of the epoch, so that a second here stands for almost two hours.
+func TestOutages_CostNoEpochWithTheDefaultTiming(t *testing.T) {
+	n := create(t, append(defaultRatios(t, 2*layersPerEpoch), "--host", "127.0.4.1")...)
+	founder := n.start("founder", 2, n.services(0)...)
+	member := n.start("member", 3)
+
+	t.Log("the founder is down at the end of the registration, and when the round and the beacon are due")
+	n.outage(n.RoundStart(2).Add(-layerTime/8), n.RoundStart(2).Add(layerTime/8), founder)
+	n.reach(n.EpochStart(2))
+	n.execute(member, "spawn")
+
+	t.Log("all nodes lose their power, and return after the PoET's round")
+	n.outage(n.RoundEnds(2).Add(-layerTime), n.RoundEnds(2), founder, member)
+	n.pay(member)
+
+	n.reach(n.EpochStart(3).Add(layersPerEpoch * layerTime))
+	n.requireOneLedger(3, founder, member)
+	for epoch := wire.EpochID(2); epoch <= 3; epoch++ {
+		require.Equal(t, 2, n.earners(member, epoch), "epoch %d", epoch)
 	}
 }
 
