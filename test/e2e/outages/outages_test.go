@@ -73,7 +73,7 @@ func TestOutages_CostNoEpochWithTheDefaultTiming(t *testing.T) {
 	}
 }
 
-// It follows docs/operations/networks.md. The window is so short that the last node needs a trusted layer to join.
+// It follows docs/operations/network-recovery.md. The window is so short that the last node needs a trusted layer.
 func TestLoss_OfEitherMachineWithServicesCostsOnlyItsRewards(t *testing.T) {
 	n := create(t, "--host", "127.0.2.1", "--second-host", "127.0.2.2",
 		"--tortoise-window-size", fmt.Sprint(2*layersPerEpoch))
