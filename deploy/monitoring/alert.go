@@ -91,8 +91,8 @@ func meanings() string {
 		fmt.Fprintf(&template, "{{- %s eq $labels.problem %q }}%s\n", keyword, p.Name, p.Meaning)
 		keyword = "else if"
 	}
-	template.WriteString("{{- else }}These rules are from another release than the node. Its status explains the " +
-		"problem.{{ end }}")
+	template.WriteString("{{- else }}These rules are from a different release than the node. " +
+		"Its status explains the problem.{{ end }}")
 	return template.String()
 }
 

@@ -27,10 +27,10 @@ func addServer(b *dashboard.DashboardBuilder) {
 			shows("The size of each node's database.").
 			noLimit("Compare its growth with the free disk space.")).
 		WithPanel(summary("Connections", units.PercentUnit, worstHighest(connections)).
-			shows("The connections to the server of the worst node, as a share of its limit.").
+			shows("The worst node's Postgres connections, as a share of the server's limit.").
 			badFrom(0.9, "more than 90%. Services that restart may then be refused.")).
 		WithPanel(summary("Oldest transaction", units.Seconds, worstHighest(oldest)).
-			shows("The age of the oldest open transaction of the worst node.").
+			shows("The age of the worst node's oldest open transaction.").
 			badFrom(300, "more than five minutes, except for a backup. It may hold locks, and prevents vacuum."))
 }
 
@@ -40,30 +40,30 @@ func addPools(b *dashboard.DashboardBuilder) {
 	meanWait := perSecond(prefix+"acquire_seconds_total") + " / " + perSecond(prefix+"acquires_total")
 	b.WithRow(row("Pools")).
 		WithPanel(graph("Connections used", units.PercentUnit, each(onPostgres(), used)...).
-			shows("The share of its pool that the busiest process of each service uses.").
+			shows("Connection pool usage of each service's busiest process.").
 			badFrom(1, "100% for longer than a minute. Queries then wait, so duties are slow.")).
 		WithPanel(graph("Connections", units.Short, each(onPostgres(), sum(prefix+"connections", "state"))...).
-			shows("The connections in the pools of each service.").
-			noLimit("Together they must stay below the limit of the server.")).
-		WithPanel(graph("Wait for a connection, mean", units.Seconds, each(onPostgres(), meanWait)...).
+			shows("Pool connections, by service.").
+			noLimit("Together they must stay below the server's limit.")).
+		WithPanel(graph("Mean connection wait", units.Seconds, each(onPostgres(), meanWait)...).
 			shows("How long a query waits for a connection.").
 			noLimit("If it exceeds the duration of the queries, the pool is too small.")).
-		WithPanel(graph("Waits for a connection", units.OpsPerSecond,
+		WithPanel(graph("Connection waits", units.OpsPerSecond,
 			each(onPostgres(), perSecond(prefix+"acquire_waits_total"))...).
 			shows("The queries that found no idle connection.").
 			noLimit("Some waits are normal, because a pool opens connections on demand.")).
 		WithRow(row("Queries")).
 		WithPanel(graph("Queries and batches", units.OpsPerSecond,
 			each(onPostgres(), perSecond(prefix+"query_seconds_count"))...).
-			shows("The queries of each service.").
+			shows("Queries, by service.").
 			noLimit("They rise while the node catches up, and when ATXs arrive.")).
 		WithPanel(graph("Duration, 95th percentile", units.Seconds,
 			each(onPostgres(), quantile(prefix+"query_seconds"))...).
-			shows("The duration of queries, including the reading of their rows.").
+			shows("Query duration, including reading the rows.").
 			noLimit("If all services become slower together, the server or its disk is overloaded.")).
 		WithPanel(graph("Errors", units.OpsPerSecond,
 			each(onPostgres(), orZero(perSecond(prefix+"query_errors_total", "class")))...).
-			shows("The queries that have failed, by the class of their SQLSTATE.").
+			shows("Failed queries, by SQLSTATE class.").
 			badLines("connection|53|57|58|XX", "lost connections, and the classes 53 (out of resources), 57 (shut "+
 				"down or canceled), 58 and XX (corruption)."))
 }
@@ -81,7 +81,7 @@ func addOutboxes(b *dashboard.DashboardBuilder) {
 			shows("The messages that NATS has stored.").
 			noLimit("It must be above 0 while rows are pending.")).
 		WithPanel(graph("Failed attempts", units.OpsPerSecond, each(outboxes(), perSecond(prefix+"failed_total"))...).
-			shows("The attempts to pass messages to NATS that have failed.").
+			shows("Failed attempts to pass messages to NATS.").
 			badFrom(aboveZero, "more than 0, except while NATS restarts."))
 }
 
@@ -94,33 +94,33 @@ func addDiskSpace(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Disk space")).
 		WithPanel(stacked("Tables by service", units.BytesIEC,
 			each(owners, highest("smeshery_SERVICE_database_schema_bytes"))...).
-			shows("The size of the tables and indexes of each service.").
+			shows("Table and index size, by service.").
 			noLimit("Compare their growth with the free disk space.")).
 		WithPanel(graph("Free disk space", units.BytesIEC,
 			query(lowest("smeshery_process_disk_free_bytes", "directory"))).
-			shows("The free space on the file system of each directory of the node.").
+			shows("Free space on the filesystem of each of the node's directories.").
 			badBelow(gibibyte, "less than 1 GiB. Postgres, streams and PoET rounds stop on a full disk.")).
 		WithPanel(graph("Processes that cannot work", units.Short,
 			named("{{component}}: {{cause}}", sum("smeshery_process_unable", "component", "cause"))).
-			shows("The processes that cannot write to their disk, reach no NATS server, or hang.").
+			shows("Processes that cannot write to their disk, cannot reach NATS, or are hung.").
 			badFrom(1, "more than 0.")).
-		WithPanel(graph("Directories that cannot be written", units.Short,
+		WithPanel(graph("Unwritable directories", units.Short,
 			query(sum("smeshery_process_disk_read_only", "directory"))).
-			shows("The processes whose directory is on a read-only file system, or belongs to another user.").
+			shows("The processes whose directory is on a read-only filesystem, or belongs to another user.").
 			badFrom(1, "more than 0.")).
-		WithPanel(graph("Work that keeps failing", units.Seconds,
+		WithPanel(graph("Repeatedly failing operations", units.Seconds,
 			named("{{component}}: {{operation}}",
 				orZero(highest("smeshery_process_failing_seconds", "component", "operation")))).
-			shows("For how long each operation has failed again and again. The status has its last error.").
+			shows("How long each operation has been failing repeatedly. The status shows its last error.").
 			badFrom(1, "more than 0.")).
-		WithPanel(graph("Dropped lines of logs", units.Short,
+		WithPanel(graph("Dropped log lines", units.Short,
 			named("lines", increase("smeshery_process_log_lines_dropped_total"))).
-			shows("The lines that were dropped, because the reader or the disk of the log was too slow.").
-			badFrom(aboveZero, "more than 0. The node works on, but these lines are lost.")).
+			shows("Log lines dropped because the log reader or disk was too slow.").
+			badFrom(aboveZero, "more than 0. The node keeps working, but these lines are lost.")).
 		WithPanel(graph("Certificates that expire within four weeks", units.Short, query(orZero(expiring))).
 			shows("The TLS certificates that expire soon, or have expired.").
 			badFrom(1, "more than 0. Renew them.")).
-		WithPanel(graph("Hit rate of the account cache", units.PercentUnit, named("hits", orZero(hitRate))).
-			shows("The share of the reads of accounts that need no query.").
+		WithPanel(graph("Account cache hit rate", units.PercentUnit, named("hits", orZero(hitRate))).
+			shows("The share of account reads that need no query.").
 			noLimit("It is low after a start, and while there are few transactions."))
 }

@@ -18,22 +18,22 @@ func networkBoard() *dashboard.DashboardBuilder {
 func addPosition(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Now")).
 		WithPanel(number("Epoch", units.NoUnit, highest("smeshery_consensus_clock_epoch")).
-			shows("The epoch by the clock of each node.").
+			shows("The current epoch according to each node's clock.").
 			noLimit("All nodes of a network should agree.")).
 		WithPanel(number("Current layer", units.NoUnit, clockLayer()).
-			shows("The layer by the clock of each node.").
+			shows("The current layer according to each node's clock.").
 			noLimit("All nodes of a network should agree.")).
 		WithPanel(number("Applied layer", units.NoUnit, appliedLayer()).
 			shows("The last layer that each node has applied to its state.").
 			noLimit("It should follow the current layer.")).
 		WithPanel(summary("Layers behind", units.NoUnit, worstHighest(behindClock(appliedLayer()))).
-			shows("By how many layers the state of the worst node is behind its clock. One is normal.").
+			shows("How many layers the worst node's state lags behind its clock. One is normal.").
 			badOn(layersBehindScale(), "more than a few. Balances and rewards are then outdated.")).
 		WithPanel(summary("Synced", units.NoUnit, worstLowest(synced())).
 			shows("Whether all selected nodes are synced and take part in consensus.").
 			badOn(noOrYes(), "No. A node that is not synced neither proposes nor votes.")).
 		WithPanel(summary("Peers", units.NoUnit, worstLowest(peers())).
-			shows("The peers of the node that has the fewest.").
+			shows("The lowest peer count of any node.").
 			badOn(peersScale(), "0, unless the network is standalone.")).
 		WithRow(row("Problems")).
 		WithPanel(graph("Problems", units.Short,
@@ -46,14 +46,14 @@ func addPosition(b *dashboard.DashboardBuilder) {
 			named("processed", ofLeader("smeshery_consensus_processed_layer", consensusLeads)),
 			named("verified", ofLeader("smeshery_consensus_verified_layer", consensusLeads)),
 			named("applied", appliedLayer())).
-			shows("The layer by the clock, and the last layers that were processed, verified and applied.").
+			shows("The current layer, and the last layers that were processed, verified and applied.").
 			noLimit("All lines should rise together. A flat line shows the step that is stuck.")).
 		WithPanel(graph("Blocks and transactions", units.Short,
 			named("mempool", highest("smeshery_state_mempool_transactions")),
 			query(orZero(increase("smeshery_state_transactions_total", "outcome")))).
-			shows("Transactions of applied blocks, and in the mempool.").
+			shows("Transactions in applied blocks and in the mempool.").
 			noLimit("A mempool that only grows means that no blocks are applied.")).
-		WithPanel(graph("Applying a block, 95th percentile", units.Seconds,
+		WithPanel(graph("Block apply time, 95th percentile", units.Seconds,
 			query(quantile("smeshery_state_layer_seconds", "phase"))).
 			shows("The duration of each phase of applying a block.").
 			noLimit("Together they must take much less time than a layer."))
@@ -67,7 +67,7 @@ func addGossip(b *dashboard.DashboardBuilder) {
 			noLimit("A node whose identities are eligible should publish proposals.")).
 		WithPanel(stacked("Local messages by outcome", units.OpsPerSecond,
 			query(perSecond("smeshery_gossip_local_messages_total", "outcome"))).
-			shows("What became of the node's own messages.").
+			shows("Outcomes of the node's own messages.").
 			badLines("retried|expired", "retried messages, which the network did not accept, and expired votes.")).
 		WithPanel(graph("Validated ATXs, malfeasance proofs and PoET proofs", units.OpsPerSecond,
 			query(perSecond("smeshery_activation_objects_total", "object", "result"))).
@@ -76,8 +76,8 @@ func addGossip(b *dashboard.DashboardBuilder) {
 		WithPanel(graph("Blocks and transactions validated", units.OpsPerSecond,
 			query(orZero(perSecond("smeshery_state_validations_total", "kind", "result")))).
 			shows("The objects that state has validated, by result.").
-			noLimit("Anybody can send invalid transactions, but blocks should be accepted.")).
-		WithPanel(graph("Requests of peers", units.OpsPerSecond,
+			noLimit("Anyone can send invalid transactions, but blocks should be accepted.")).
+		WithPanel(graph("Peer requests", units.OpsPerSecond,
 			query(perSecond("smeshery_gossip_requests_served_total", "protocol", "outcome"))).
 			shows("The requests that peers have sent to the node, by outcome.").
 			badLines("failed", "failed requests, for which the database returned an error.")).
@@ -93,43 +93,43 @@ func addPeers(b *dashboard.DashboardBuilder) {
 	}
 	b.WithRow(row("Peers")).
 		WithPanel(graph("Connections", units.Short, query(orZero(sum("smeshery_gossip_connections", "direction")))).
-			shows("The connections with peers. A standalone network has none.").
+			shows("Peer connections. A standalone network has none.").
 			noLimit("Without inbound connections, other nodes probably cannot reach the node's port.")).
 		WithPanel(graph("Traffic", units.BytesPerSecondSI,
 			query(orZero(perSecond("smeshery_gossip_traffic_bytes_total", "protocol", "direction")))).
-			shows("The traffic with peers, by protocol.").
-			noLimit("Compare it with the bandwidth of the machine.")).
+			shows("Peer traffic, by protocol.").
+			noLimit("Compare it with the machine's bandwidth.")).
 		WithPanel(graph("Streams", units.Short, query(orZero(sum("smeshery_gossip_streams", "protocol")))).
 			shows("The open streams with peers, by protocol.").
 			noLimit("They should follow the number of peers.")).
-		WithPanel(graph("Messages of peers", units.OpsPerSecond,
+		WithPanel(graph("Peer messages", units.OpsPerSecond,
 			query(orZero(perSecond("smeshery_gossip_peer_messages_total", "outcome")))).
-			shows("The gossip messages of peers, by outcome.").
+			shows("Gossip messages from peers, by outcome.").
 			noLimit("Duplicates are normal, because several peers relay each message. Silence is not.")).
-		WithPanel(graph("Validation of peers' messages, 95th percentile", units.Seconds,
+		WithPanel(graph("Peer message validation, 95th percentile", units.Seconds,
 			query(orZero(quantile("smeshery_gossip_validation_seconds", "topic")))).
-			shows("The time until a message of a peer is validated.").
-			noLimit("Messages of hare must be validated well within a round.")).
+			shows("The time to validate a peer's message.").
+			noLimit("Hare messages must be validated well within a round.")).
 		WithPanel(graph("Peers that relay a topic", units.Short,
 			query(orZero(ofLeader("smeshery_gossip_mesh_peers", gossipLeads, "topic")))).
-			shows("The peers with which the node exchanges all messages of a topic.").
+			shows("The peers with which the node exchanges all messages on a topic.").
 			badBelow(1, "0, unless the network is standalone.")).
 		WithPanel(graph("Dials and pings", units.OpsPerSecond,
 			named("dials {{outcome}}", orZero(perSecond("smeshery_gossip_dials_total", "outcome"))),
 			named("pings {{outcome}}", orZero(perSecond("smeshery_gossip_pings_total", "outcome")))).
-			shows("The attempts to connect to peers, and the pings of the peers in the settings.").
+			shows("Attempts to connect to peers, and pings to the configured peers.").
 			noLimit("Many dials fail in an open network, but some must succeed.")).
 		WithPanel(graph("Clock", units.Seconds,
 			named("gossip to peers", offset("gossip")),
 			named("consensus to gossip", offset("consensus")),
 			named("activation to gossip", offset("activation"))).
-			shows("By how much the node's clock differs from the peers' clocks, and between its processes.").
+			shows("The clock offset between the node and its peers, and between its processes.").
 			badFrom(2, "more than two seconds. Proposals and votes are then too early or too late.")).
 		WithPanel(graph("Hostile or overloaded peers", units.Short,
 			named("unsent", orZero(increase("smeshery_gossip_unsent_messages_total"))),
 			named("below {{threshold}}", orZero(sum("smeshery_gossip_penalised_peers", "threshold"))),
 			named("dropped {{protocol}}", orZero(increase("smeshery_gossip_dropped_requests_total", "protocol")))).
-			shows("Peers with low gossip scores, requests above the limits of their protocol, and messages for "+
-				"peers that read too slowly.").
-			badLines("unsent|dropped", "lasting losses, which mean an attack or too little bandwidth."))
+			shows("Peers with low gossip scores, requests that exceed their protocol's limits, "+
+				"and messages for peers that read too slowly.").
+			badLines("unsent|dropped", "sustained losses, which mean an attack or too little bandwidth."))
 }

@@ -51,9 +51,10 @@ func healthTiles() *panel {
 		})
 	return (&panel{builder: builder}).
 		shows("The state of each node. A node is green only if its gateway has checked it in the last two minutes, "+
-			"and has found nothing. Yellow means that it starts or catches up. Click a node for its details.").
-		badOn(healthScale(), "orange for a warning, or for one gateway of several that is down. Red for a critical "+
-			"problem, and for a node of which nothing is known. A node that you have removed stays red for 14 days.")
+			"and found no problems. Yellow means that it is starting or catching up. Click a node for its details.").
+		badOn(healthScale(), "orange for a warning, or if one of several gateways is down. "+
+			"Red for a critical problem, or if the node's state is unknown. A node that you have removed stays red "+
+			"for 14 days.")
 }
 
 func nodeColumn() column { return column{title: "Node", label: "network", details: allDetails} }
@@ -73,8 +74,8 @@ func causesTable() *panel {
 		column{expr: causes(), hidden: true},
 	)
 	return (&panel{builder: builder.Span(12).Height(7).NoValue("None reported")}).
-		shows("The problems that no other problem explains, and the notices, which need no action. " +
-			"The node's status and its console say what each problem costs, and what to do.").
+		shows("Root causes, and notices, which need no action. The node's status and its console say what each " +
+			"problem costs, and what to do.").
 		bad("each row with the severity critical or warning.")
 }
 
@@ -86,8 +87,8 @@ func consequencesTable() *panel {
 		column{expr: consequences(), hidden: true},
 	)
 	return (&panel{builder: builder.Span(12).Height(7).NoValue("None reported")}).
-		shows("The problems that another problem has caused.").
-		noLimit("They end with their cause, so begin with the table Problems.")
+		shows("Problems caused by another problem.").
+		noLimit("They clear with their root cause, so start with the Problems table.")
 }
 
 func nodesTable() *panel {
@@ -123,8 +124,8 @@ func nodesTable() *panel {
 		},
 	)
 	return (&panel{builder: builder}).
-		shows("Each node with its next deadline, its income in the current epoch, and its disks. Bad disks are disks " +
-			"for PoST data that are unavailable. Free space is that of the node's fullest directory.").
+		shows("Each node with its next deadline, its income in the current epoch, and its disks. " +
+			"Bad disks are unavailable PoST data disks. Free space is that of the node's fullest directory.").
 		bad("a node that is layers behind, has no peers, has lost income, has a bad disk, or has less than a tenth " +
 			"of its space free. A standalone network has no peers.")
 }
@@ -134,7 +135,7 @@ func disksTable() *panel {
 	figure := func(title, unit, name string) column {
 		return column{title: title, unit: unit, expr: highest("smeshery_api_gateway_disk_"+name, perDisk...)}
 	}
-	builder := newTable("Disks for PoST data", ascending("Available"),
+	builder := newTable("PoST data disks", ascending("Available"),
 		nodeColumn(),
 		column{title: "Storage worker", label: "storage_worker"},
 		column{title: "Disk", label: "disk", details: []detailBoard{postDetails}},
@@ -149,9 +150,9 @@ func disksTable() *panel {
 		figure("Expected SMH", units.Short, "income_smh"),
 	)
 	return (&panel{builder: builder.Height(10).NoValue("None reported")}).
-		shows("Each disk, with the free space for new data, and with what its identities expect in the current epoch.").
-		bad("a disk that is not available, or whose proofs will not fit into the cycle gap, so that its margin is " +
-			"negative. A full disk is normal.")
+		shows("Each disk, with its free space for new data and its identities' expected income in the current epoch.").
+		bad("a disk that is unavailable, or whose proofs will not fit in the cycle gap, " +
+			"so that its margin is negative. A full disk is normal.")
 }
 
 func noOrYes() scale { return colored(red, step(1, green)).naming("No", "Yes") }

@@ -22,11 +22,11 @@ func queuesAbove(limit, perSubject string) *prometheus.DataqueryBuilder {
 func addQueues(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Queues")).
 		WithPanel(graph("Length", units.Short, each(onBus(), sum("smeshery_SERVICE_bus_queue_length"))...).
-			shows("The messages that wait for a handler, in all queues of a service.").
-			noLimit("A queue that does not become empty again has a handler that is too slow.")).
+			shows("Messages waiting for a handler, across all of a service's queues.").
+			noLimit("A queue that never drains has a handler that is too slow.")).
 		WithPanel(graph("Bytes", units.BytesIEC, each(onBus(), sum("smeshery_SERVICE_bus_queue_bytes"))...).
-			shows("The size of the messages that wait for a handler.").
-			noLimit("They count towards the memory of their process.")).
+			shows("The size of the messages waiting for a handler.").
+			noLimit("They count toward their process's memory usage.")).
 		WithPanel(graph("Oldest message", units.Seconds,
 			queuesAbove("1", highest("smeshery_SERVICE_bus_queue_oldest_seconds", "subject"))).
 			shows("The age of the oldest message in each queue that is more than a second behind.").
@@ -54,21 +54,21 @@ func addBusCalls(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Calls")).
 		WithPanel(graph("Requests sent", units.OpsPerSecond,
 			each(callers(), orZero(perSecond("smeshery_SERVICE_bus_calls_total", "code")))...).
-			shows("The requests of each service to other services, by the code of the reply.").
+			shows("Each service's requests to other services, by response code.").
 			badLines(faults, "requests that were late or failed, or that no service received.")).
 		WithPanel(graph("Failed requests", units.OpsPerSecond,
 			each(callers(), orZero(perSecond(`smeshery_SERVICE_bus_calls_total{code!="ok"}`, "subject", "code")))...).
-			shows("The requests whose reply was not ok, by subject.").
+			shows("Requests whose response was not ok, by subject.").
 			badLines(faults, "requests that keep being late or failing, or that no service receives.")).
 		WithPanel(graph("Requests handled", units.OpsPerSecond,
 			each(servers(), perSecond("smeshery_SERVICE_bus_requests_total", "code"))...).
-			shows("The requests that each service has handled, by the code of its reply.").
+			shows("Requests handled by each service, by response code.").
 			badLines(faults, "requests that were late or failed.")).
 		WithPanel(graph("Request duration, 95th percentile", units.Seconds,
 			each(servers(), quantile("smeshery_SERVICE_bus_request_seconds", "subject"))...).
-			shows("The time from the arrival of a request until its reply, including the queue.").
+			shows("The time from receiving a request to responding, including queue time.").
 			noLimit("If all subjects become slower together, look at the database.")).
-		WithPanel(graph("Panics of handlers", units.Short,
+		WithPanel(graph("Handler panics", units.Short,
 			each(onBus(), orZero(increase("smeshery_SERVICE_bus_panics_total", "subject")))...).
 			shows("The handlers that have panicked.").
 			badFrom(aboveZero, "more than 0. It is a bug, so please report it with the log."))
@@ -77,7 +77,7 @@ func addBusCalls(b *dashboard.DashboardBuilder) {
 func addStreams(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Streams")).
 		WithPanel(graph("Messages", units.Short, query(highest("smeshery_gossip_stream_messages", "stream"))).
-			shows("The messages in each stream of NATS.").
+			shows("Messages in each NATS stream.").
 			noLimit("GOSSIP_OUT and GOSSIP_ROUND have the unpublished messages, and should be nearly empty.")).
 		WithPanel(graph("Size", units.BytesIEC, query(highest("smeshery_gossip_stream_bytes", "stream"))).
 			shows("The size of each stream.").
@@ -103,29 +103,29 @@ func addAPICalls(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Calls")).
 		WithPanel(graph("gRPC calls", units.OpsPerSecond,
 			query(orZero(perSecond("smeshery_api_gateway_calls_total", "listener", "code")))).
-			shows("The gRPC calls that have ended, by their code.").
-			badLines("Internal|Unknown|Unavailable|DataLoss", "codes that mean a fault of the node.")).
+			shows("Completed gRPC calls, by status code.").
+			badLines("Internal|Unknown|Unavailable|DataLoss", "codes that indicate a fault in the node.")).
 		WithPanel(graph("gRPC, 95th percentile", units.Seconds,
 			query(orZero(quantile("smeshery_api_gateway_call_seconds", "method")))).
 			shows("The duration of gRPC calls. A stream counts until it ends.").
 			badFrom(5, "more than five seconds, except for streams.")).
 		WithPanel(graph("Open streams", units.Short, named("streams", sum("smeshery_api_gateway_open_streams"))).
 			shows("The gRPC streams that clients have open.").
-			noLimit("A line that only rises is a client that does not close its streams.")).
+			noLimit("A line that only rises indicates a client that does not close its streams.")).
 		WithPanel(graph("Rejected calls", units.OpsPerSecond,
 			query(orZero(perSecond("smeshery_api_gateway_rejected_calls_total", "reason")))).
-			shows("The calls that the budget has rejected, by the resource that was exhausted.").
+			shows("Calls rejected by API limits, by exhausted resource.").
 			badFrom(aboveZero, "more than 0, if the clients are your own.")).
 		WithPanel(graph("HTTP requests", units.OpsPerSecond,
 			query(orZero(perSecond("smeshery_api_gateway_http_request_seconds_count", "code")))).
 			shows("The requests to the JSON API, by HTTP status.").
-			badLines(serverErrors, "a status from 500 on.")).
+			badLines(serverErrors, "a status of 500 or above.")).
 		WithPanel(graph("HTTP, 95th percentile", units.Seconds,
 			query(orZero(quantile("smeshery_api_gateway_http_request_seconds", "handler")))).
 			shows("The duration of requests to the JSON API.").
 			badFrom(5, "more than five seconds, except for streams.")).
 		WithPanel(graph("Panics", units.Short, named("panics", increase("smeshery_api_gateway_panics_total"))).
-			shows("The handlers of the API that have panicked.").
+			shows("API handlers that panicked.").
 			badFrom(aboveZero, "more than 0. It is a bug, so please report it with the log."))
 }
 
@@ -134,7 +134,7 @@ func addConnections(b *dashboard.DashboardBuilder) {
 	b.WithRow(row("Connections")).
 		WithPanel(graph("Open", units.Short,
 			each(listening, orZero(sum("smeshery_SERVICE_open_connections", "listener")))...).
-			shows("The connections of the API's clients, of post-services to activation, and of the PoET's clients.").
+			shows("Connections from API clients, post-services and PoET clients.").
 			noLimit("The next panel shows whether they reach a limit.")).
 		WithPanel(graph("Closed because of a limit", units.OpsPerSecond,
 			each(listening, orZero(perSecond("smeshery_SERVICE_closed_connections_total", "listener", "reason")))...).
@@ -148,17 +148,17 @@ func addProcesses(b *dashboard.DashboardBuilder) {
 	}
 	b.WithRow(row("Processes")).
 		WithPanel(perProcess("Cores used", units.Short, "rate(process_cpu_seconds_total"+rate+")").
-			shows("The cores that each process of Smeshery uses.").
+			shows("CPU cores used by each Smeshery process.").
 			noLimit("A flat top means that the process has reached the limit of its machine or its container.")).
 		WithPanel(perProcess("Memory", units.BytesIEC, "process_resident_memory_bytes").
-			shows("The resident memory of each process of Smeshery.").
+			shows("Resident memory of each Smeshery process.").
 			noLimit("Compare it with the limit of the machine or the container.")).
 		WithPanel(perProcess("Goroutines", units.Short, "go_goroutines").
-			shows("The goroutines of each process of Smeshery.").
-			noLimit("They grow with identities and peers. A line that rises without them is a leak.")).
+			shows("Goroutines in each Smeshery process.").
+			noLimit("They grow with identities and peers. Growth for any other reason is a leak.")).
 		WithPanel(perProcess("Open files", units.PercentUnit, "process_open_fds / process_max_fds").
-			shows("The open files and connections of each process of Smeshery, as a share of its limit.").
-			badFrom(0.9, "more than 90%. At the limit, the process can open no file and no connection.")).
+			shows("Open files and connections of each Smeshery process, as a share of its limit.").
+			badFrom(0.9, "more than 90%. At the limit, the process cannot open files or connections.")).
 		WithPanel(graph("Versions", units.Short, query(count(buildInfo, "version"))).
 			shows("The processes that run each release.").
 			noLimit("Except during an upgrade, a node should run one release."))

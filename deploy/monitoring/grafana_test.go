@@ -59,7 +59,7 @@ func TestPanels_EvaluateInGrafana(t *testing.T) {
 	t.Run("planted mistakes", func(t *testing.T) {
 		graph := panelQuery(t, "Network / Layers").Panel
 		graph.FieldConfig.Defaults.Unit = new("furlongs")
-		table := panelQuery(t, "Overview / Disks for PoST data").Panel
+		table := panelQuery(t, "Overview / PoST data disks").Panel
 		table.FieldConfig.Overrides[0].Matcher.Options = "misspelled"
 		faults := w.faultsInGrafana(t, []*dashboard.Panel{graph, table})
 		require.Contains(t, faults[0], "unknown unit")

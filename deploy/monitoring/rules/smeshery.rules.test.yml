@@ -28,7 +28,7 @@ tests:
           - exp_labels: {part_of: smeshery, network: n, problem: NoLease, severity: critical, component: state}
             exp_annotations:
               summary: NoLease in state
-              description: These rules are from another release than the node. Its status explains the problem.
+              description: These rules are from a different release than the node. Its status explains the problem.
               runbook_url: https://smeshery.github.io/smeshery/reference/problems/#nolease
       - {eval_time: 3m, alertname: NodeProblem}
 
@@ -44,7 +44,7 @@ tests:
           - exp_labels: {part_of: smeshery, instance: a, problem: Queue, severity: warning, component: state, subject: state.execute}
             exp_annotations:
               summary: 'Queue in state: state.execute'
-              description: These rules are from another release than the node. Its status explains the problem.
+              description: These rules are from a different release than the node. Its status explains the problem.
               runbook_url: https://smeshery.github.io/smeshery/reference/problems/#queue
 
   - name: a warning is critical while it has a critical consequence on its own node
