@@ -24,7 +24,7 @@ func TestCheck_RefusesPathsOfWindows(t *testing.T) {
 }
 
 func TestCheck_KnowsEverySettingWithAPath(t *testing.T) {
-	describesPath := regexp.MustCompile(`^(PEM file|file|log file|directory|data directory)\b`)
+	describesPath := regexp.MustCompile(`^(file|log file|directory|data directory)\b|(PEM|key|token) file\b`)
 	for _, s := range Table() {
 		if describesPath.MatchString(s.Help) {
 			require.Regexp(t, pathSetting, s.Path)

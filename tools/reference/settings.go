@@ -24,8 +24,8 @@ func settings(p *page, _ fs.FS) error {
 		}
 		p.row(code(s.Path), flags(s), string(s.Kind), defaults(s), prose(s.Help))
 	}
-	p.paragraph("## Settings without effect\n\nThese settings are accepted so that files of go-spacemesh " +
-		"work unchanged. `smeshery config check` and the log of a start report those that are set.")
+	p.paragraph("## Settings with no effect\n\nThese settings are accepted so that go-spacemesh config files work " +
+		"unchanged. `smeshery config check` and the startup log report any that are set.")
 	p.table("key", "flag")
 	for _, s := range unused {
 		p.row(code(s.Path), flags(s))

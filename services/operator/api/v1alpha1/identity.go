@@ -8,8 +8,8 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StoragePool.
-// Deleting it retires it, leaves both, and adds the Secret NAME-records.
+// Identity is one smesher: a key in the Secret NAME-key, and PoST data on a StoragePool disk.
+// Deleting the resource retires the identity, keeps the key and the data, and adds the Secret NAME-records.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -47,21 +47,21 @@ type Identity struct {
 // +kubebuilder:validation:XValidation:rule="self == oldSelf",message="the release cannot be changed"
 type Release string
 
-// IdentitySpec is what an identity should be.
+// IdentitySpec is the desired state of an identity.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.units) || has(self.existingKey) && self.existingKey",message="units is required unless existingKey is set"
 type IdentitySpec struct {
 	Release Release `json:"release"`
-	// The size of the PoST data; on mainnet a unit has 64 GiB. A higher number grows existing data, and a lower one
-	// requires a confirmation. An existing key without units waits for its data, and gets no new data.
+	// The size of the PoST data; on mainnet a unit is 64 GiB. Raising it grows existing data, and lowering it
+	// requires confirmation. An existing key without units waits for its data, and gets no new data.
 	// +kubebuilder:validation:Minimum=1
 	Units int32 `json:"units,omitempty"`
-	// The address for rewards, from the next proof on. The default is the node's.
+	// The reward address, starting with the next proof. The default is the node's coinbase.
 	Coinbase string `json:"coinbase,omitempty"`
 	// Wait for the key's Secret, instead of generating a key if there is none.
 	ExistingKey bool `json:"existingKey,omitempty"`
-	// Where new data may be placed: the name of a storage worker or of a disk, or WORKER:DISK. The default
-	// is any disk with free space. Existing data is used wherever it is.
+	// Where new data may be placed: a storage worker name, a disk name, or WORKER:DISK. The default is any disk with
+	// free space. Existing data is used wherever it is.
 	// +kubebuilder:validation:MaxLength=512
 	Placement string `json:"placement,omitempty"`
 	// The name of one of the node's PoET schedules, or auto. The default is the node's. A change that may
@@ -80,25 +80,25 @@ func (s *IdentitySpec) Options() *pb.IdentityOptions {
 	}
 }
 
-// IdentityStatus is what the node and the cluster report of an identity.
+// IdentityStatus is the observed state of an identity.
 type IdentityStatus struct {
 	// The public key in hex, once the node has imported the key.
 	ID string `json:"id,omitempty"`
-	// The state in the words of the console and the commands, such as "waiting for PoET".
+	// The state as shown by the console and the CLI, such as "waiting for PoET".
 	State string `json:"state,omitempty"`
-	// For scripts: the name that the node's API has for the state, such as waiting_for_poet.
+	// The state's name in the node's API, such as waiting_for_poet. Use this in scripts.
 	Phase string `json:"phase,omitempty"`
-	// The signing state: active, or listening, halted or retired with the code of the reason.
+	// The signing state: active, or else listening, halted or retired with a reason code.
 	Signing string `json:"signing,omitempty"`
 	// The value for the annotation that confirms a key transfer, while one is required.
 	Ticket string `json:"ticket,omitempty"`
-	// The UID and version of the Secret that had the key.
+	// The UID and version of the Secret from which the key was imported.
 	CheckedSecret string `json:"checkedSecret,omitempty"`
-	// The share of the labels that are written.
+	// The share of the labels that have been written.
 	Initialized string `json:"initialized,omitempty"`
-	// The current speed of the initialization.
+	// The current initialization speed.
 	LabelsPerSecond int64 `json:"labelsPerSecond,omitempty"`
-	// How long the initialization still takes at that speed.
+	// The remaining initialization time at that speed.
 	ETA string `json:"eta,omitempty"`
 	// The publish epoch of the last ATX.
 	Epoch int64 `json:"epoch,omitempty"`
@@ -109,7 +109,7 @@ type IdentityStatus struct {
 	LastReward *Reward      `json:"lastReward,omitempty"`
 	// The size that is in use.
 	Units int64 `json:"units,omitempty"`
-	// How its data is being resized or moved, or why that waits.
+	// The progress of a resize or move, or why it is waiting.
 	Change string `json:"change,omitempty"`
 	// Where its data is, as WORKER:DISK.
 	Disk string `json:"disk,omitempty"`

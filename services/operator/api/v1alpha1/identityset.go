@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// IdentitySet is the identities NAME-0, NAME-1 and so on. A change of its spec applies to all of them.
+// IdentitySet manages the identities NAME-0, NAME-1 and so on. A change to its spec applies to all of them.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -32,7 +32,7 @@ type IdentitySet struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.units)",message="units is required"
 type IdentitySetSpec struct {
-	// The number of identities; a lower number retires the last ones. With fill it is a limit, and retires none.
+	// The number of identities; lowering it retires the last ones. With fill, it is only a limit and retires none.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=100000
 	Replicas int32 `json:"replicas"`
@@ -42,7 +42,7 @@ type IdentitySetSpec struct {
 	IdentitySpec `json:",inline"`
 }
 
-// IdentitySetStatus sums up the identities.
+// IdentitySetStatus summarizes the identities.
 type IdentitySetStatus struct {
 	// Identities that exist, including those that are being retired.
 	Replicas int32 `json:"replicas"`

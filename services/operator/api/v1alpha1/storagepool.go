@@ -5,8 +5,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// StoragePool runs a storage worker on each selected Kubernetes node. The worker has the name of its Kubernetes node,
-// and initializes and proves the PoST data on its disks. Deleting the pool stops the workers, and leaves the data.
+// StoragePool runs a storage worker on each selected Kubernetes node. The worker is named after its Kubernetes node,
+// and initializes and proves the PoST data on its disks. Deleting the pool stops the workers and keeps the data.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -37,8 +37,8 @@ type StoragePool struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.directory) || has(self.nodeSelector) && size(self.nodeSelector) > 0",message="a directory requires a nodeSelector"
 type StoragePoolSpec struct {
 	Release Release `json:"release"`
-	// Each file system that is mounted below this directory of a selected Kubernetes node is a disk. The directory
-	// must be in the chart's value operator.hostDirectories.
+	// Every filesystem mounted under this directory on a selected Kubernetes node is used as a disk. The directory must
+	// be listed in the chart's operator.hostDirectories value.
 	// +kubebuilder:validation:MaxLength=200
 	// +kubebuilder:validation:Pattern=`^(/[A-Za-z0-9_][A-Za-z0-9_.-]*)+$`
 	Directory string `json:"directory,omitempty"`
@@ -49,13 +49,13 @@ type StoragePoolSpec struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=128
 	Claims []Claim `json:"claims,omitempty"`
-	// The user of the workers, who must be able to read existing data, and to write disks for new data. Owners and
-	// modes of files are never changed.
+	// The user that the workers run as. It must be able to read existing data, and to write to disks for new data. File
+	// owners and modes are never changed.
 	// +kubebuilder:default=65532
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=2147483647
 	User *int64 `json:"user,omitempty"`
-	// The group of the workers.
+	// The group that the workers run as.
 	// +kubebuilder:default=65532
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2147483647
@@ -73,11 +73,11 @@ type Claim struct {
 	ReadOnly bool `json:"readOnly,omitempty"`
 }
 
-// StoragePoolStatus sums up the servers. `kubectl smeshery disk list` shows each disk.
+// StoragePoolStatus summarizes the servers. `kubectl smeshery disk list` shows each disk.
 type StoragePoolStatus struct {
 	// How many of the workers are ready, such as 9/10.
 	Workers string `json:"workers,omitempty"`
-	// How many workers have proofs due, so that a drain of their Kubernetes nodes waits.
+	// How many workers have proofs due, which delays a drain of their Kubernetes nodes.
 	Proving int32 `json:"proving"`
 	Space   `json:",inline"`
 	// +listType=map
@@ -88,15 +88,15 @@ type StoragePoolStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// Space is how disks are used. Sizes are rounded down.
+// Space describes disk usage. Sizes are rounded down.
 type Space struct {
 	// How many of the disks can be used, such as 11/12.
 	Disks string `json:"disks,omitempty"`
-	// The identities whose data is there.
+	// The number of identities with data on the disks.
 	Identities int32 `json:"identities"`
-	// The size of the file systems that can be used.
+	// The total size of the usable filesystems.
 	Size resource.Quantity `json:"size"`
-	// What is left for new identities when the data of these is complete.
+	// The space left for new identities once the existing ones are fully initialized.
 	FreeForData resource.Quantity `json:"freeForData"`
 }
 
@@ -104,13 +104,13 @@ type Space struct {
 type ServerStatus struct {
 	Name  string `json:"name"`
 	Space `json:",inline"`
-	// The start of the current or the next period in which the server should not be rebooted.
+	// The start of the current or next period in which the server should not be rebooted.
 	ProofsDueFrom *metav1.Time `json:"proofsDueFrom,omitempty"`
 	// The end of that period. A drain waits until the server's proofs are done, but not beyond this time.
 	ProofsDueUntil *metav1.Time `json:"proofsDueUntil,omitempty"`
-	// Why it is not ready, as in the condition Ready.
+	// Why it is not ready, as in the Ready condition.
 	Reason string `json:"reason,omitempty"`
-	// Only the first 20 servers with a problem have it.
+	// Set only for the first 20 servers with a problem.
 	Message string `json:"message,omitempty"`
 }
 

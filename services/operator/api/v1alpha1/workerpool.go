@@ -36,18 +36,18 @@ type WorkerPool struct {
 // +kubebuilder:validation:XValidation:rule="has(self.gpu) || has(self.k2pow)",message="gpu or k2pow is required"
 type WorkerPoolSpec struct {
 	Release Release `json:"release"`
-	// GPU workers, for all storage workers of the release. Unless a pool has them, new data waits.
+	// GPU workers, shared by all storage workers in the release. New data is not initialized until a pool has them.
 	GPU *GPUWorkers `json:"gpu,omitempty"`
 	// Workers that help the storage workers in each cycle gap.
 	K2Pow *K2PowWorkers `json:"k2pow,omitempty"`
 }
 
-// Scheduling is what a worker's pod asks of the scheduler, as in a pod's spec.
+// Scheduling holds a worker pod's scheduling settings, as in a pod spec.
 type Scheduling struct {
 	NodeSelector map[string]string   `json:"nodeSelector,omitempty"`
 	Tolerations  []corev1.Toleration `json:"tolerations,omitempty"`
-	// The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
-	// for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here. Claims are not supported.
+	// The chart's default requests half a core and 3 GiB, which leaves room for the RandomX dataset, or 1 GiB for a
+	// GPU worker. The chart's limits still apply to resources that have no limit here. Claims are not supported.
 	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0",message="claims are not supported; request devices in limits, such as nvidia.com/gpu"
 	Resources        *corev1.ResourceRequirements `json:"resources,omitempty"`
 	RuntimeClassName *string                      `json:"runtimeClassName,omitempty"`
@@ -87,21 +87,21 @@ type GPUWorkers struct {
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:Minimum=1
 	MaxPendingWorkers int32 `json:"maxPendingWorkers,omitempty"`
-	// The least memory that each device must have.
+	// The minimum memory that each device must have.
 	MinMemory resource.Quantity `json:"minMemory,omitempty"`
 	// A build of smeshery-opencl with the driver. The default is the release's image.
 	Image string `json:"image,omitempty"`
 }
 
-// K2PowWorkers run from shortly before the cycle gap of any schedule until its proofs are made. A Kubernetes node
-// runs one.
+// K2PowWorkers run from shortly before any schedule's cycle gap until its proofs are done. Each Kubernetes node runs at
+// most one.
 type K2PowWorkers struct {
 	Scheduling `json:",inline"`
-	// How many run in a gap.
+	// The number of workers that run during a cycle gap.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	Workers int32 `json:"workers"`
-	// How long before the gap they start.
+	// How long before the cycle gap the workers start.
 	// +kubebuilder:default=600
 	// +kubebuilder:validation:Minimum=1
 	WarmUpSeconds int32 `json:"warmUpSeconds,omitempty"`
@@ -121,7 +121,7 @@ type WorkerPoolStatus struct {
 	PendingGPUWorkers int32 `json:"pendingGPUWorkers,omitempty"`
 	// The PoST data that the running storage workers still have to write.
 	ToInitialize resource.Quantity `json:"toInitialize,omitempty"`
-	// k2pow workers that run.
+	// The number of running k2pow workers.
 	K2PowWorkers int32 `json:"k2powWorkers"`
 	// The start of the first cycle gap in which an identity has to prove.
 	NextGap *metav1.Time `json:"nextGap,omitempty"`
