@@ -6,7 +6,7 @@ body:
     attributes:
       value: >-
         Thank you. The kernel has not been measured on any GPU yet, so each report shows which variants are worth keeping.
-        Stop other programs that use the GPU, and run `smeshery post bench --report`. It takes some minutes for each GPU.
+        Stop other programs that use the GPU, and run `smeshery post bench --report`. It takes a few minutes per GPU.
   - type: textarea
     id: report
     attributes:

@@ -95,7 +95,7 @@ func TestStatus_ShowsWhyTheNodeHasExited(t *testing.T) {
 	require.NotContains(t, status(), "exited")
 
 	require.Contains(t, refused(t, "--data-dir", dir), "network.json")
-	require.Regexp(t, `its last process has exited at .*network\.json`, status())
+	require.Regexp(t, `its last process exited at .*network\.json`, status())
 
 	require.Contains(t, refused(t, "--data-dir", dir, "--config", "absent.json"), "absent.json")
 	require.Contains(t, status(), "absent.json")

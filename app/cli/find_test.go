@@ -43,7 +43,8 @@ func TestCommands_RefuseTheNodeOfAnotherNetwork(t *testing.T) {
 	own, other := member(t, dir, "mainnet", "a"), member(t, t.TempDir(), "mainnet", "b")
 	for _, command := range []func(int, ...string) string{commandsOf(t), commandsOf(t, "-d", dir)} {
 		for _, args := range [][]string{{"wallet", "send", "a", "1SMH"}, {"status"}, {"node", "migrate"}} {
-			require.Contains(t, command(exitError, append(args, "-c", other)...), `"b", but the network of`)
+			require.Contains(t, command(exitError, append(args, "-c", other)...),
+				`"b", but the data directory's network`)
 		}
 		require.Contains(t, command(exitError, "status", "-c", own), "no node is running in "+dir)
 	}

@@ -68,7 +68,7 @@ func TestBackupRestore_ReplacesNoKeyAndResumesNoMovedOne(t *testing.T) {
 	keys := filepath.Join(dir, keyfile.Dir)
 	require.NoError(t, keyfile.Store(keys, keyfile.Identity{Name: "a.key", Key: signing.NewKey([32]byte{9})}))
 	restore := []string{"identity", "backup", "restore", source, key, "--moved", "b.key"}
-	require.Contains(t, command(exitError, restore...), "is another key than in the backup")
+	require.Contains(t, command(exitError, restore...), "differs from the key in the backup")
 
 	require.NoError(t, os.Rename(filepath.Join(keys, "a.key"), filepath.Join(keys, "new.key")))
 	command(exitOK, restore...)

@@ -30,7 +30,7 @@ func TestIdentityImport_LeavesOnlyOneNodeWithTheKey(t *testing.T) {
 	old, _, _ := historytest.FormerNode(t, new(network.Testnet()), keyfile.LocalName)
 	oldKeys := filepath.Join(old, keyfile.Dir)
 	first, keys := importOf(t, old)
-	require.Contains(t, first(exitError, "--yes", "--rename-keys=false"), "needs --older-copy")
+	require.Contains(t, first(exitError, "--yes", "--rename-keys=false"), "requires --older-copy")
 	require.Contains(t, first(exitError), "not confirmed")
 	require.Equal(t, []string{"local.key"}, filesIn(t, oldKeys))
 
@@ -44,7 +44,7 @@ func TestIdentityImport_LeavesOnlyOneNodeWithTheKey(t *testing.T) {
 	require.Equal(t, []string{"local.key.moved"}, filesIn(t, oldKeys))
 	require.Equal(t, []string{"local.key", "signing"}, filesIn(t, keys))
 	second, _ := importOf(t, old)
-	require.Contains(t, second(exitError, "--yes"), "they were imported already")
+	require.Contains(t, second(exitError, "--yes"), "they were already imported")
 }
 
 func TestIdentityImport_ResumesAfterTheRename(t *testing.T) {

@@ -57,7 +57,7 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	text := identity(exitOK, "import", old, "--post-dir", postDir, "--dry-run")
 	require.Contains(t, text, "published in epoch 3 for epoch 4")
 	require.Regexp(t, `signed +1 atx\n`, text)
-	require.Regexp(t, `PoST data +`+postDir+`: 1 units, .*; used in place\ndry run: nothing was changed`, text)
+	require.Regexp(t, `PoST data +`+postDir+`: 1 unit, .*; used in place\ndry run: nothing was changed`, text)
 	require.Equal(t, before, filesIn(t, dir))
 
 	// While a process has the databases open, an import is refused.
@@ -88,12 +88,12 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, linked)
 	require.Equal(t, postDir, located)
-	require.Contains(t, identity(exitOK, "import", old, "--dry-run"), "keys were renamed before")
+	require.Contains(t, identity(exitOK, "import", old, "--dry-run"), "renamed earlier")
 
 	file := filepath.Join(t.TempDir(), "records.json")
 	require.Contains(t, identity(exitError, "export", key.NodeID().String(), file), "its signing history was imported")
 	require.NoError(t, os.WriteFile(file, []byte("{}"), 0o600))
-	require.Contains(t, identity(exitError, "import", file, "--dry-run"), "--dry-run is for the data directory")
+	require.Contains(t, identity(exitError, "import", file, "--dry-run"), "--dry-run applies to a go-spacemesh")
 }
 
 func TestIdentityImport_SeveralDirectories(t *testing.T) {
@@ -111,7 +111,7 @@ func TestIdentityImport_SeveralDirectories(t *testing.T) {
 	foreign, _, _ := historytest.FormerNode(t, new(network.Mainnet()), keyfile.LocalName)
 
 	require.Contains(t, command(exitError, second, first, foreign), "another network")
-	require.Contains(t, command(exitError, first, first+"/."), "named twice")
+	require.Contains(t, command(exitError, first, first+"/."), "listed twice")
 	require.Empty(t, filesIn(t, dir))
 
 	text := command(exitOK, second, first)

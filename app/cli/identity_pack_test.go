@@ -90,11 +90,11 @@ func TestIdentityPack_RealDirectory(t *testing.T) {
 	require.Equal(t, []string{"local.key"}, filesIn(t, keys))
 	require.NoError(t, os.Remove(file))
 
-	require.Contains(t, pack(exitOK, "--out="+file), "wrote 1 identities")
+	require.Contains(t, pack(exitOK, "--out="+file), "wrote 1 identity")
 	require.Equal(t, []string{"local.key.moved"}, filesIn(t, keys))
 	// A supervisor has started the old node again, which generated a key.
 	require.NoError(t, keyfile.Store(keys, keyfile.Identity{Name: keyfile.LocalName, Key: signing.NewKey([32]byte{})}))
-	require.Contains(t, pack(exitOK, "--out="+file), "local.key is left out")
+	require.Contains(t, pack(exitOK, "--out="+file), "local.key is skipped")
 
 	raw, err := os.ReadFile(file)
 	require.NoError(t, err)
@@ -112,7 +112,7 @@ func TestIdentityPack_RealDirectory(t *testing.T) {
 	command := node.serve(t, dir)
 	require.Contains(t, command(exitError, "identity", "import", file), "not confirmed")
 	require.Contains(t, command(exitOK, "identity", "import", file, "--yes"), "imported 1 identity")
-	require.Contains(t, command(exitOK, "identity", "import", file), "they are not changed")
+	require.Contains(t, command(exitOK, "identity", "import", file), "they are unchanged")
 	node.mu.Lock()
 	defer node.mu.Unlock()
 	require.Len(t, node.imported, 1)

@@ -43,7 +43,7 @@ func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
 		}
 	}
 	refused(`INSERT INTO activation.lease_holders VALUES ('one', now() + interval '1 day');
-		INSERT INTO activation.members VALUES ('one', '', 'one')`, "activation runs on this database (one)")
+		INSERT INTO activation.members VALUES ('one', '', 'one')`, "activation is running on this database (one)")
 	refused("DELETE FROM activation.members; DROP SCHEMA poet CASCADE", "run smeshery node migrate")
 	command(exitOK, "node", "migrate")
 	command(exitOK, "identity", "resume", "local", "--yes")

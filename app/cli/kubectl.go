@@ -22,11 +22,11 @@ var podDataDir = "/data/node"
 // localFlags name files or other servers. In a pod they would give a user the credentials of that pod.
 var localFlags = []string{"data-dir", "network", "config", "api", "ca-cert", "cert", "key", "total", "database"}
 
-var errNotInKubectl = errors.New("not available through kubectl, which reaches only the node's API; " +
-	"run it with smeshery itself")
+var errNotInKubectl = errors.New(
+	"not available through kubectl, which can only reach the node's API; run it with smeshery directly")
 
-const kubectlText = `Runs a command of smeshery for a node in Kubernetes. Select the node with kubectl's flags
---namespace (-n), --context and --kubeconfig, and with --release if the namespace has several nodes.`
+const kubectlText = `Runs a smeshery command against a node in Kubernetes. Select the node with the kubectl
+flags --namespace (-n), --context and --kubeconfig. Add --release if the namespace has several nodes.`
 
 // isKubectl reports whether the arguments are "kubectl USER COMMAND...", which the plugin kubectl-smeshery runs in a
 // pod. The chart's admission policy relies on this form (docs/design/kubernetes.md).

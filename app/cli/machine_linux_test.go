@@ -25,7 +25,7 @@ func TestCommands_RefuseToStartWithoutRandomX(t *testing.T) {
 			{"run", "post-service", "--dir", t.TempDir(), "--address", "http://127.0.0.1:1"},
 			{"run", "k2pow", "--bind-address", "127.0.0.1:0"},
 		} {
-			require.Contains(t, commandsOf(t)(exitError, args...), "install the package librandomx", args)
+			require.Contains(t, commandsOf(t)(exitError, args...), "install the librandomx-dev package", args)
 		}
 		require.Empty(t, filesIn(t, dir), "a refused start creates no keys and no genesis")
 	})

@@ -54,7 +54,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		"--name a --account a=1":                           "has no unit",
 		"--name a --vault amount=1SMH,end=2":               "keys= is missing",
 		"--name a --poet name=b,phase=1h":                  `"phase" is unknown`,
-		"--name a --layers-per-epoch 6":                    "proofs do not fit the gap",
+		"--name a --layers-per-epoch 6":                    "proofs do not fit in the cycle gap",
 		"--name a --preset standalone":                     "no other members",
 		"--name a --from-checkpoint x --layer-duration 1m": "--layer-duration: a restarted network keeps this",
 	} {
@@ -79,9 +79,9 @@ func TestNetworkCreate_AsksUntilTheRepliesWork(t *testing.T) {
 	}
 	in := strings.NewReader(strings.Join(replies, "\n") + "\n")
 	require.Equal(t, exitOK, run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out, Keyboard: in}, args), &out)
-	require.Contains(t, out.String(), "proofs do not fit the gap")
-	require.Contains(t, out.String(), "Layers in an epoch [16384]: ")
-	require.Contains(t, out.String(), "Layers in an epoch [30]: ")
+	require.Contains(t, out.String(), "proofs do not fit in the cycle gap")
+	require.Contains(t, out.String(), "Layers per epoch [16384]: ")
+	require.Contains(t, out.String(), "Layers per epoch [30]: ")
 	cfg := createdConfig(t, dir)
 	require.Equal(t, time.Minute, cfg.Main.LayerDuration)
 	require.Equal(t, config.Accounts{account: 2e9}, cfg.Genesis.Accounts)

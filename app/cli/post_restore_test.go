@@ -23,7 +23,7 @@ func TestPostInit_RestoresMetadataFromLabels(t *testing.T) {
 	code, stdout, stderr := init(append(all, "--max-file-size", "2048", "--to-file", "0")...)
 	require.Equal(t, exitOK, code, stderr)
 	require.Contains(t, stdout, "is incomplete: 1 of 2 label files")
-	require.Contains(t, stdout, "from postdata_1.bin on")
+	require.Contains(t, stdout, "starting with postdata_1.bin")
 	require.NotContains(t, stdout, "holds 2 units")
 	code, stdout, stderr = init()
 	require.Equal(t, exitOK, code, stderr)

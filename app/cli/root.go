@@ -30,15 +30,15 @@ import (
 // Groups of commands in the help.
 const (
 	running   = "Running a node or a network:"
-	observing = "Looking after a node:"
+	observing = "Managing a node:"
 	farming   = "Identities, disks and coins:"
 	other     = "Other commands:"
 )
 
 const rootText = `Smeshery runs Spacemesh identities.
 
-It also accepts the command lines of go-spacemesh: flags that include --config or --preset, without a command, are
-passed to smeshery run.`
+It also accepts go-spacemesh command lines: if there is no command and the flags include --config or --preset,
+they are passed to smeshery run.`
 
 // Commands returns the tree of all commands, for the reference. They print to out.
 func Commands(out io.Writer) *cobra.Command {

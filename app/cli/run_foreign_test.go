@@ -99,7 +99,7 @@ func TestRun_RefusesKeysOfGoSpacemesh(t *testing.T) {
 
 	params.Genesis.ExtraData = "private"
 	old, _, _ = historytest.FormerNode(t, &params, keyfile.LocalName)
-	require.Contains(t, commandsOf(t)(exitError, "run", "--data-dir", old), "FILE is the configuration file")
+	require.Contains(t, commandsOf(t)(exitError, "run", "--data-dir", old), "FILE is that node's config file")
 }
 
 func TestRun_PrintsTheImportForAnExternalDatabase(t *testing.T) {
@@ -112,6 +112,6 @@ func TestRun_PrintsTheImportForAnExternalDatabase(t *testing.T) {
 	require.Len(t, commands, 2)
 	text := command(exitOK, append(commands[0], "--yes")...)
 	require.Contains(t, text, "imported 1 identity")
-	require.Contains(t, text, postDir+": 1 units")
+	require.Contains(t, text, postDir+": 1 unit")
 	require.Contains(t, commands[1], "--database="+url)
 }

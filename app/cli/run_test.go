@@ -17,7 +17,7 @@ func TestRun_NamesWhatItsServicesLack(t *testing.T) {
 		"--target=poet --nats=nats://127.0.0.1:1":    "--database is missing",
 		"--target=poet --database=postgres://a/b":    "--nats is missing",
 		"--target=poet,state --poet-listener=:10010": "--nats is missing",
-		"--target=post-worker --nats=nats://a:1":     "only beside activation",
+		"--target=post-worker --nats=nats://a:1":     "only runs alongside activation",
 	} {
 		out := new(output)
 		args := append([]string{"run", "--preset=fastnet", "--data-dir", t.TempDir()}, strings.Fields(flags)...)
@@ -31,8 +31,8 @@ func TestRun_RefusesThePublicServersForAnotherNetwork(t *testing.T) {
 		dir := t.TempDir()
 		file, command := member(t, dir, preset, "demo"), commandsOf(t, "-d", dir)
 		before := logged(t, dir+"/network.json")
-		require.Contains(t, command(exitError, "config", "check"), "give --network")
-		require.Contains(t, command(exitError, "run"), "give --network")
+		require.Contains(t, command(exitError, "config", "check"), "pass --network")
+		require.Contains(t, command(exitError, "run"), "pass --network")
 		require.Equal(t, before, logged(t, dir+"/network.json"))
 		command(exitOK, "config", "check", "-c", file)
 		command(exitOK, "config", "check", "--bootstrap-url=", "--bootnodes=",

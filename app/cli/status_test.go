@@ -103,5 +103,5 @@ func TestStatus_EndsIfTheNodeIsFrozen(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = frozen.Close() })
 	out := inTerminal(t, exitError, "status", "--api", frozen.Addr().String(), "--data-dir", t.TempDir())
-	require.Contains(t, out, "has not replied within five seconds")
+	require.Contains(t, out, "did not respond within five seconds")
 }

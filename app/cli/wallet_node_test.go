@@ -69,7 +69,7 @@ func TestWallet_NamesATransactionThatMayStillBeExecuted(t *testing.T) {
 		args := []string{"wallet", "spawn", "--file", file, "--api", api, "--timeout", "1ms"}
 		require.Equal(t, exit, run(ctx, &terminal.UI{Stdout: out, Stderr: out}, args), out)
 		require.Len(t, ids, 1, out)
-		require.Contains(t, out.String(), fmt.Sprintf("transaction %x may still be executed; do not repeat", <-ids))
+		require.Contains(t, out.String(), fmt.Sprintf("transaction %x may still be executed; repeating the", <-ids))
 	}
 	api := fakeAPI(t, "", func(wire.TransactionID) error { return status.Error(codes.InvalidArgument, "bad nonce") })
 	require.Regexp(t, "^fee .*\nsmeshery wallet spawn: bad nonce\n$",

@@ -126,7 +126,7 @@ func (c *Config) Check() error {
 // servers checks the addresses of external servers.
 func (c *checker) servers() {
 	if err := c.Smeshery.InitKeys.Check(); err != nil {
-		c.add("smeshery.post-init-keys", "%v; expected names of key files such as local.key or rack7-*.key", err)
+		c.add("smeshery.post-init-keys", "%v; expected key file names such as local.key or rack7-*.key", err)
 	}
 	for path, text := range map[string]string{
 		"smeshery.database": c.Smeshery.Database, "smeshery.database-admin": c.Smeshery.DatabaseAdmin,
@@ -163,7 +163,7 @@ func (c *checker) nats() {
 // peers checks values that the host and the fetcher could not apply.
 func (c *checker) peers() {
 	if r := c.P2P.Reachability; !slices.Contains([]string{"", "public", "private"}, r) {
-		c.add("p2p.p2p-reachability", "%q, expected public or private, or nothing to detect it", r)
+		c.add("p2p.p2p-reachability", "%q, expected public or private, or empty to detect it", r)
 	}
 	if s := c.P2P.GossipEvictionStrategy; s != 0 && s != 1 {
 		c.add("p2p.gossip-eviction-strategy", "%d, expected 0 or 1", s)
@@ -175,7 +175,7 @@ func (c *checker) peers() {
 	for protocol, s := range c.Fetch.Servers {
 		lacksLimit := s.Interval <= 0 || s.Queue <= 0 || s.Requests <= 0
 		if lacksLimit {
-			c.add(section+"servers", "%s: expected an interval, a queue and requests of more than 0", protocol)
+			c.add(section+"servers", "%s: the interval, queue and requests must all be greater than 0", protocol)
 		}
 	}
 }
@@ -198,7 +198,8 @@ const (
 
 // bootstrapServers checks where the node gets its bootstrap documents.
 func (c *checker) bootstrapServers() {
-	const needsKey = "it needs a bootstrap-url that names a key, as in the file of smeshery network create"
+	const needsKey = "it requires a bootstrap-url that includes a key, as in the network config from smeshery " +
+		"network create"
 	key, err := bootstrap.KeyOf(c.Bootstrap.URL)
 	if err != nil {
 		c.add("bootstrap.bootstrap-url", "%v", err)
@@ -257,7 +258,7 @@ func (c *checker) smeshing() {
 		hasWallet := c.Main.Standalone && len(c.Smeshery.Targets) == 0
 		if c.Smeshing.Start && !hasWallet {
 			c.add("smeshing.smeshing-coinbase", "smeshing enabled but no coinbase account provided; "+
-				"name the address that gets the rewards, such as one from smeshery wallet create --file FILE")
+				"set the reward address, such as one from smeshery wallet create --file FILE")
 		}
 		return
 	}

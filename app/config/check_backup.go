@@ -14,7 +14,7 @@ func (c *checker) backup() {
 		return
 	}
 	if settings.Destination == "" {
-		c.add("smeshery.backup-destination", "it is empty, so nothing is backed up for smeshery.backup-recipients")
+		c.add("smeshery.backup-destination", "it is empty, so no backups are written for smeshery.backup-recipients")
 	} else if _, err := blobstore.Open(settings.Destination); err != nil {
 		c.add("smeshery.backup-destination", "%v", err)
 	}

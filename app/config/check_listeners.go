@@ -79,7 +79,7 @@ func (c *checker) limits() {
 			minServeBandwidth)
 	}
 	if n := c.Smeshery.PoET.MaxMembers; n == 0 || n > wire.MaxActiveSet {
-		c.add("smeshery.poet-max-members", "%d, expected 1 to %d, which is the most that nodes accept", n,
+		c.add("smeshery.poet-max-members", "%d, expected 1 to %d, the maximum that nodes accept", n,
 			wire.MaxActiveSet)
 	}
 	if n := c.Smeshery.PoET.Registrations; n < 0 {

@@ -31,7 +31,7 @@ func (c *checker) epochs() {
 		c.add("main.tick-size", "0, expected 1 or more")
 	}
 	if hrp := c.Main.NetworkHRP; hrp == "" || strings.ToLower(hrp) != hrp {
-		c.add("main.network-hrp", "%q, expected a prefix of addresses in lower case, such as sm", hrp)
+		c.add("main.network-hrp", "%q, expected a lower-case address prefix, such as sm", hrp)
 	}
 }
 
@@ -90,7 +90,7 @@ func (c *checker) beacon() {
 	if epoch := layer * time.Duration(layers); takes >= epoch {
 		c.add("main.layers-per-epoch",
 			"the beacon takes %v, but an epoch of %d layers of %v is only %v: use more or longer layers, "+
-				"or set the durations of the section beacon lower in a --config file", takes, layers, layer, epoch)
+				"or lower the durations in the beacon section in a --config file", takes, layers, layer, epoch)
 	}
 }
 
@@ -106,11 +106,13 @@ func (c *checker) strictBeacons() {
 	firstWithBallots := params.Epoch(params.EffectiveGenesis() + 1)
 	switch {
 	case from <= firstWithBallots:
-		c.add("beacon.beacon-rounds-number", "%d, but a network with the strict rules runs no beacon protocol; "+
-			"set it to 0, and name the network's bootstrap server in bootstrap.bootstrap-url", c.Beacon.RoundsNumber)
+		c.add("beacon.beacon-rounds-number", "%d, but a network with the strict rules does not run the beacon "+
+			"protocol; set it to 0, and specify the network's bootstrap server in bootstrap.bootstrap-url",
+			c.Beacon.RoundsNumber)
 	case c.Bootstrap.URL == "" && !c.Main.Standalone:
-		c.add("bootstrap.bootstrap-url", "missing: the strict rules end the beacon protocol, so the beacons of epoch "+
-			"%d and later come from a bootstrap server; set the URL of the network's server", from)
+		c.add("bootstrap.bootstrap-url", "missing: the strict rules disable the beacon protocol, "+
+			"so the beacons of epoch %d and later come from a bootstrap server; set the URL of the network's server",
+			from)
 	}
 }
 
@@ -164,7 +166,7 @@ func (c *checker) poet() {
 		c.add("poet.grace-period", "%v, expected 0 or more and less than the cycle gap, %v", grace, gap)
 	}
 	if c.Main.Standalone && len(c.Schedules().Usable()) == 0 {
-		c.add("main.poet-servers", "empty, so identities cannot register; leave it out to run a PoET in this network")
+		c.add("main.poet-servers", "empty, so identities cannot register; omit it to run a PoET in this network")
 	}
 	for i, p := range c.Main.PoetServers {
 		if !isHTTPURL(p.Address) {

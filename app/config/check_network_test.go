@@ -8,7 +8,7 @@ import (
 )
 
 func TestCheck_StrictNetworksRunNoBeaconProtocol(t *testing.T) {
-	const refused = "beacon.beacon-rounds-number): 4, but a network with the strict rules runs no beacon protocol"
+	const refused = "beacon.beacon-rounds-number): 4, but a network with the strict rules does not run the beacon"
 	restart := []string{"--recovery-uri=https://example.org/checkpoint", "--recovery-layer=40"}
 	for name, c := range map[string]struct {
 		from     int

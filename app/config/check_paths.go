@@ -30,8 +30,8 @@ func (c *checker) windowsPaths() {
 		}
 		for _, path := range textsOf(l.value) {
 			if IsWindowsPath(path) {
-				c.add(l.path, "%s has a drive letter or a backslash, as on Windows; "+
-					"name the path on this system, such as that of a mounted disk", path)
+				c.add(l.path, "%s has a drive letter or a backslash, as on Windows; use the path on this system, "+
+					"such as the disk's mount point", path)
 			}
 		}
 	}

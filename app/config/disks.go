@@ -54,7 +54,7 @@ func (s *Settings) listedDisks() (disks []settings.Disk) {
 func (c *checker) disks() {
 	const setting = "smeshery.disks"
 	if c.HasNoDisks() && len(c.Smeshery.Disks) > 1 {
-		c.add(setting, "%s is listed beside disks", noDisks)
+		c.add(setting, "%s is listed alongside disks", noDisks)
 	}
 	if n := len(c.Disks()); n > contract.MaxDisks {
 		c.add(setting, "%d disks, expected at most %d; start another post-worker", n, contract.MaxDisks)

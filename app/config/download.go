@@ -23,10 +23,10 @@ const (
 )
 
 var (
-	errPlainHTTP    = errors.New("expected https, because anyone on the way could change a file that comes over http")
+	errPlainHTTP    = errors.New("expected https, because a file fetched over http could be modified in transit")
 	errRedirects    = errors.New("too many redirects")
 	errEmptyNetwork = errors.New("--network is empty")
-	errTwoNetworks  = errors.New("--network and the URL of --config both name a network; leave one out")
+	errTwoNetworks  = errors.New("--network and the --config URL both specify a network; omit one of them")
 )
 
 func isURL(path string) bool {
@@ -50,7 +50,7 @@ func (c *Config) readFiles(dataDirIsFlag bool) (err error) {
 		in.NetworkFile, err = readBounded(in.Network)
 	}
 	if err != nil {
-		return fmt.Errorf("opening the network's file: %w", err)
+		return fmt.Errorf("opening the network config: %w", err)
 	}
 	needsNone := in.Path == "" && (in.Optional || in.Network != "")
 	if in.File != nil || needsNone || isURL(in.Path) {

@@ -29,6 +29,6 @@ func (c *Config) CheckInherited() error {
 	if len(flags) == 0 {
 		return nil
 	}
-	return Problems{{"--network", "missing: this node would not use the servers of its network; " +
-		"give --network at each start, or if it has no file, set " + strings.Join(flags, ", ")}}
+	return Problems{{"--network", "missing: this node would not use its network's servers; " +
+		"pass --network at each start or, if there is no network config, set " + strings.Join(flags, ", ")}}
 }

@@ -95,8 +95,8 @@ func (c *checker) schedules() {
 			c.add(schedulesPath, "the name of schedule %d is %q, expected up to 40 lower-case letters, digits and -",
 				i+1, s.Name)
 		case s.Name == schedule.Default, s.Name == schedule.Auto:
-			c.add(schedulesPath, "the name %s is reserved: %s is the section poet with main.poet-servers, and %s lets "+
-				"the node choose", s.Name, schedule.Default, schedule.Auto)
+			c.add(schedulesPath, "the name %s is reserved: %s is the poet section with main.poet-servers, "+
+				"and %s lets the node choose", s.Name, schedule.Default, schedule.Auto)
 		case names[s.Name]:
 			c.add(schedulesPath, "two schedules have the name %s", s.Name)
 		}
@@ -133,7 +133,7 @@ func (c *checker) schedulePoets(s schedule.Schedule, owners map[string]string) {
 			c.add(schedulesPath, "schedule %s: an address is %q, expected a URL such as https://poet.example",
 				s.Name, address)
 		} else if taken {
-			c.add(schedulesPath, "schedule %s: %s is in schedule %s already, but a PoET has only one phase",
+			c.add(schedulesPath, "schedule %s: %s is already in schedule %s, and a PoET has only one phase",
 				s.Name, address, owner)
 		}
 		owners[key] = s.Name

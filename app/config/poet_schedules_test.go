@@ -58,7 +58,7 @@ func TestSchedules_Mistakes(t *testing.T) {
 		"less than the cycle gap, 24h0m0s":      with("30m", "24h"),
 		"late: poet-servers is empty":           with(`{"address": "`+address+`"}`, ""),
 		`late: an address is "late.example"`:    with(address, "late.example"),
-		"is in schedule default already":        with(address, "https://mainnet-poet-0.spacemesh.network/"),
+		"is already in schedule default":        with(address, "https://mainnet-poet-0.spacemesh.network/"),
 		"expected default, late or auto":        append(with("", ""), "--poet-schedule", "early"),
 		"schedule default has no PoETs; choose": append(with("", ""), "--poet-servers", "[]"),
 	} {

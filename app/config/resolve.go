@@ -161,7 +161,7 @@ func (c *Config) load(rows []Setting, presets []string, presetIsFlag bool) error
 	ofNetwork := shared.preset()
 	c.named = cmp.Or(name, ofNetwork)
 	if ofNetwork != "" && c.named != ofNetwork {
-		return fmt.Errorf("the preset is %s, but the network of %s is based on %s; leave the preset out",
+		return fmt.Errorf("the preset is %s, but the network of %s is based on %s; omit the preset",
 			c.named, c.in.Network, ofNetwork)
 	}
 	if err := c.usePreset(rows, presets); err != nil {

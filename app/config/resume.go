@@ -121,7 +121,7 @@ func (r *resumption) pinned() {
 	}
 }
 
-const pinnedFormat = "%s, but the network of the data directory has %s; leave it out, or use another --data-dir"
+const pinnedFormat = "%s, but the data directory's network has %s; omit it, or use another --data-dir"
 
 func pinnedProblem(now, was leaf, set bool) Problem {
 	format := pinnedFormat

@@ -48,7 +48,7 @@ func TestResume_AcceptsWhatLeavesHistoryAlone(t *testing.T) {
 func TestResume_RefusesWhatReinterpretsHistory(t *testing.T) {
 	saved := save(t, resolve(t, `{}`))
 	for file, message := range map[string]string{
-		`{"main":{"tick-size":5}}`:          "(main.tick-size): 5, but the network of the data directory has 9331200",
+		`{"main":{"tick-size":5}}`:          "(main.tick-size): 5, but the data directory's network has 9331200",
 		`{"post":{"post-k2":5}}`:            "(post.post-k2): 5, but",
 		`{"genesis":{"accounts":{"a":1}}}`:  "(genesis.accounts): ",
 		`{"preset":"testnet"}`:              `(preset): "testnet", but`,

@@ -46,7 +46,7 @@ func schedules() []upgradeSchedule {
 			},
 			rule: func(s *Settings, epoch uint32) string {
 				p := s.protocol()
-				return fmt.Sprintf("a minimal weight of %d", p.MinimalActiveSetWeight(wire.EpochID(epoch)))
+				return fmt.Sprintf("a minimum weight of %d", p.MinimalActiveSetWeight(wire.EpochID(epoch)))
 			},
 		},
 		ruleVersionSchedule(),

@@ -12,18 +12,19 @@ import (
 
 var (
 	// ErrNotNetwork is returned for a file of --network that has a setting of a single node.
-	ErrNotNetwork = errors.New("a network's file may only have parameters of the network")
+	ErrNotNetwork = errors.New("a network config may only contain network parameters")
 	// ErrCombined is returned for a file of --config that has both a genesis and a sensitive setting.
-	ErrCombined = errors.New("a file that defines a genesis must not say where keys or secrets go, or who has access")
+	ErrCombined = errors.New(
+		"a file that defines a genesis must not control where keys or secrets go, or who has access")
 
-	errTwoGeneses = errors.New("the files are of different networks")
+	errTwoGeneses = errors.New("the files are for different networks")
 )
 
-const notNetworkAdvice = `If the file is from somebody else, ask for one without these settings. If you have written
-them, move them to a file of their own, which smeshery run takes as --config`
+const notNetworkAdvice = `If someone else gave you the file, ask for one without these settings. If you wrote them
+yourself, move them to a separate file and pass it to smeshery run with --config`
 
-const combinedAdvice = `A network's file comes from its founders, who could take your keys with such settings.
-If you have not written them yourself, do not use this file. Otherwise split it:
+const combinedAdvice = `A network config comes from its founders, who could steal your keys with such settings.
+If you did not write them yourself, do not use this file. Otherwise split it:
 
   1. Move %s to a file of your own, such as node.json.
   2. Run the command with --network %s --config node.json instead of --config %[2]s`

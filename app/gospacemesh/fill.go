@@ -26,7 +26,7 @@ const createEmpty = "let go-spacemesh create an empty state.sql in a new directo
 // Reasons for which a file is not filled. A *VersionError is another.
 var (
 	// ErrNoState: the file is missing, or go-spacemesh has not created it.
-	ErrNoState = errors.New("it is no database of go-spacemesh; " + createEmpty)
+	ErrNoState = errors.New("it is not a go-spacemesh database; " + createEmpty)
 	// ErrNotEmpty: the file has a part of a history.
 	ErrNotEmpty = errors.New("it is not empty, and an export never replaces a history; " + createEmpty)
 	// ErrInUse: another program has the file open.

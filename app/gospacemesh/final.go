@@ -10,8 +10,8 @@ import (
 )
 
 // ErrFinal is the reason for which a history of go-spacemesh v1.8 cannot be continued as it is.
-var ErrFinal = errors.New("it has version 2 in the final form of go-spacemesh v1.8, which Smeshery cannot validate; " +
-	"such a network continues only after smeshery network create --from-checkpoint")
+var ErrFinal = errors.New("it has version 2 in go-spacemesh v1.8's final format, which Smeshery cannot validate; " +
+	"restart the network with smeshery network create --from-checkpoint")
 
 // IsFinal reports whether an ATX has version 2, and is stored under its FinalID. It is false for nil.
 func IsFinal(a *history.ATX) bool {

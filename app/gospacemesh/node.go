@@ -162,7 +162,7 @@ func (n *Node) noteUnknownSchema(ctx context.Context) error {
 	}
 	if header.Version > localVersion {
 		n.Notes = append(n.Notes, fmt.Sprintf(
-			"%s has schema version %d, but the last known version is %d: check that nothing is missing below",
+			"%s has schema version %d, but the latest known version is %d: check that nothing is missing below",
 			LocalFile, header.Version, localVersion))
 	}
 	return nil
@@ -205,7 +205,7 @@ func where[T any](
 		out = append(out, row)
 		if len(out) > maxRows {
 			return nil, &history.Error{Path: d.Path,
-				Err: fmt.Errorf("%s: more than %d rows of one identity", k, maxRows)}
+				Err: fmt.Errorf("%s: more than %d rows for one identity", k, maxRows)}
 		}
 	}
 	return out, nil

@@ -21,8 +21,8 @@ type VersionError struct {
 
 func (e *VersionError) Error() string {
 	if e.Format == Smeshery {
-		return fmt.Sprintf("the snapshot has version %d of Smeshery's format, but this release reads version %d; "+
-			"use the release that has exported it, or a later one", e.Got, e.Known)
+		return fmt.Sprintf("the snapshot has format version %d, but this release reads version %d; "+
+			"use the release that exported it, or a later one", e.Got, e.Known)
 	}
 	return fmt.Sprintf("its schema has version %d, but Smeshery can only fill version %d; "+
 		"let go-spacemesh v1.7.6 create the file; a later go-spacemesh upgrades the filled file", e.Got, e.Known)

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 )
 
-var errNotInBackup = errors.New("the backup has no Identity resource of that name")
+var errNotInBackup = errors.New("the backup has no Identity resource with that name")
 
 // EncodeKeySecret returns only the Secret with the key of one Identity resource. Unlike records and resources, a key
 // is never outdated.

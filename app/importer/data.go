@@ -84,7 +84,7 @@ func addData(found map[wire.NodeID]*Data, dir string) error {
 		return err
 	}
 	if data.Stored.Complete == other.Stored.Complete {
-		return fmt.Errorf("%s has data of the same identity %v; select one with --post-dir", other.Dir, id)
+		return fmt.Errorf("%s has data for the same identity %v; select one with --post-dir", other.Dir, id)
 	}
 	if data.Stored.Complete {
 		found[id] = data
@@ -100,7 +100,7 @@ func isSameDir(a, b string) (bool, error) {
 }
 
 // ErrOtherData is returned if this node already has other data of the identity.
-var ErrOtherData = errors.New("this node already has other PoST data of the identity")
+var ErrOtherData = errors.New("this node already has different PoST data for the identity")
 
 // Use makes the data available to this node's post-worker, whose directory is dir: it moves
 // the data there, or writes a file there that names its location. Data is never copied.
@@ -133,7 +133,8 @@ func (d *Data) Use(dir string, move bool) error {
 	}
 	err = os.Rename(d.Dir, filepath.Join(dir, id.String()))
 	if errors.Is(err, syscall.EXDEV) || errors.Is(err, syscall.EBUSY) {
-		err = fmt.Errorf("%s is on another file system than %s, and data is never copied; use it in place", d.Dir, dir)
+		err = fmt.Errorf("%s is on a different filesystem from %s, and data is never copied; use it in place",
+			d.Dir, dir)
 	}
 	return err
 }

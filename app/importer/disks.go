@@ -66,7 +66,7 @@ func FindStorage(ctx context.Context, identities []*Identity, disks []settings.D
 	}
 	if len(s.Disks) > maxDisks {
 		return nil, fmt.Errorf("the PoST data is in %d places, and a StoragePool has at most %d disks; "+
-			"name the mount points of the disks with --disk", len(s.Disks), maxDisks)
+			"specify the disks' mount points with --disk", len(s.Disks), maxDisks)
 	}
 	s.setOwner(identities)
 	return s, nil

@@ -11,8 +11,8 @@ import (
 )
 
 // ErrMarried is returned for an identity whose chain of ATXs an ATX of version 1 cannot continue.
-var ErrMarried = errors.New("it has married under go-spacemesh v1.8, so its last ATX may be published by another " +
-	"identity, and a further one could cancel both; move its key out of the directory to import the others")
+var ErrMarried = errors.New("it was married under go-spacemesh v1.8, so another identity may publish its last ATX, " +
+	"and a further ATX could get both cancelled; move its key out of the directory to import the others")
 
 // finalATX records an ATX of go-spacemesh v1.8. A node only ever has it from a checkpoint, so its epoch is closed.
 func (s *signed) finalATX(a *history.ATX, signature wire.EdSignature) error {
@@ -28,7 +28,7 @@ func (s *signed) finalATX(a *history.ATX, signature wire.EdSignature) error {
 func (p *Plan) CheckRestart(restored wire.LayerID) error {
 	for _, i := range p.Identities {
 		if gospacemesh.IsFinal(i.Last) && p.network.Epoch(restored) <= i.Last.PublishEpoch {
-			return fmt.Errorf("%s: the last ATX of %s: %w; name the file of the restarted network with --network",
+			return fmt.Errorf("%s: the last ATX of %s: %w; pass the restarted network's config with --network",
 				p.Dir, i.Name, gospacemesh.ErrFinal)
 		}
 	}

@@ -270,7 +270,7 @@ func TestCopyMissing_OnlyUnknownATXs(t *testing.T) {
 func TestRead_ReturnsErrors(t *testing.T) {
 	for text, spoil := range map[string]func(*old){
 		"another network": func(o *old) { o.params.Genesis.ExtraData = "other" },
-		"every data directory": func(o *old) {
+		"every go-spacemesh data directory": func(o *old) {
 			require.NoError(o.t, os.Remove(filepath.Join(o.dir, "genesis.json")))
 		},
 		"local.sql: no such file": func(o *old) {
@@ -299,7 +299,7 @@ func TestRead_ReturnsErrors(t *testing.T) {
 				"commit_atx": b32(5), "vrf_nonce": 1,
 			})
 		},
-		"they were imported already": func(o *old) {
+		"they were already imported": func(o *old) {
 			for _, i := range []*importer.Identity{o.plan(0, false)} {
 				require.NoError(o.t, i.RenameKey())
 			}
@@ -327,7 +327,7 @@ func TestRead_OtherSchemas(t *testing.T) {
 	require.Equal(t, []string{
 		"local.sql: " + rowfile.LogHint,
 		"local.sql has unknown tables, which are not imported: of_the_next_release",
-		"local.sql has schema version 12, but the last known version is 9: check that nothing is missing below",
+		"local.sql has schema version 12, but the latest known version is 9: check that nothing is missing below",
 	}, p.Notes)
 	require.NotNil(t, p.Identities[0].Records.Progress.InitialPost)
 }

@@ -25,7 +25,7 @@ const (
 const LabelImport = "smeshery.io/import"
 
 // ErrNoManifest is returned for a file of another kind.
-var ErrNoManifest = errors.New(`not a file of "identity pack"`)
+var ErrNoManifest = errors.New(`not an "identity pack" file`)
 
 // Manifest is a list of Kubernetes objects with which a node continues the work of old ones.
 type Manifest struct {

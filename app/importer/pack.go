@@ -57,8 +57,8 @@ type OldSettings struct {
 
 // Reasons for which an identity cannot be packed with the given settings.
 var (
-	ErrSchedule = errors.New("its PoET round does not end when one of the settings would")
-	ErrCoinbase = errors.New("its first ATX is complete, and needs the coinbase of the old node")
+	ErrSchedule = errors.New("its PoET round's end time does not match the configured schedule")
+	ErrCoinbase = errors.New("its first ATX is complete, and needs the old node's coinbase")
 )
 
 // Pack returns the identity for a running node.

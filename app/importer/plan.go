@@ -96,8 +96,8 @@ const clockOffset = 10 * time.Second
 const maxUnrecorded = 36
 
 // ErrFuture is returned for a directory whose layers are far ahead of the clock.
-var ErrFuture = errors.New("its identities could not vote until then; correct this machine's clock, or, if the " +
-	"clock of the old node was ahead, back up its state.sql, and delete the future rows of the table layers there")
+var ErrFuture = errors.New("its identities could not vote until then; correct this machine's clock or, " +
+	"if the old node's clock was ahead, back up its state.sql and delete the future rows from its layers table")
 
 // lastPossibleVote returns the last layer in which the old node may have voted. Nothing opens a closed layer again, and
 // no peer has confirmed either clock, so neither of them closes the distant future alone. The exception is an older
@@ -180,8 +180,8 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	const neverRestarted = 0
 	if plan.CheckRestart(neverRestarted) != nil {
 		plan.Notes = append(plan.Notes,
-			"identities have ATXs of go-spacemesh v1.8, so they continue only in a network "+
-				"that was restarted from a checkpoint with their last ATXs")
+			"identities have go-spacemesh v1.8 ATXs, so they can only continue on a network restarted from a "+
+				"checkpoint that includes their last ATXs")
 	}
 	return plan, certifications(ctx, old, slotsOf)
 }
@@ -279,7 +279,7 @@ func (r *reader) closeUnrecorded(p *Plan, s *signed, i *Identity) {
 func checkNetwork(dir string, genesis network.Genesis) error {
 	found, err := node.ReadGenesis(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("%w; every data directory of go-spacemesh has this file, which identifies the network", err)
+		err = fmt.Errorf("%w; every go-spacemesh data directory has this file, which identifies the network", err)
 	}
 	if err != nil {
 		return err

@@ -24,9 +24,9 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 	isFinished := i.Last != nil && i.Last.PublishEpoch >= i.Publish && p.NIPoST == nil
 	switch {
 	case i.Publish < r.epoch:
-		i.dropChallenge("expired by this machine's clock")
+		i.dropChallenge("expired according to this machine's clock")
 	case gospacemesh.IsFinal(i.Last):
-		i.dropChallenge("not imported: it is for an ATX of go-spacemesh v1.8")
+		i.dropChallenge("not imported: it is for a go-spacemesh v1.8 ATX")
 	case isFinished:
 		i.dropChallenge("published")
 	case p.Challenge.PoetRef == nil:

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -31,7 +33,7 @@ func (o *Options) keys() (keys []keyfile.Identity, notes []string, _ error) {
 		return nil, nil, err
 	}
 	if noKeys != nil && len(renamed) > 0 {
-		noKeys = fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", noKeys, movedSuffix)
+		noKeys = fmt.Errorf("%w: they were already imported and renamed to *.key%s", noKeys, movedSuffix)
 	}
 	renamed = slices.DeleteFunc(renamed, func(k keyfile.Identity) bool {
 		return o.Renamed == nil || !o.Renamed(k.Key.NodeID())
@@ -39,13 +41,14 @@ func (o *Options) keys() (keys []keyfile.Identity, notes []string, _ error) {
 	if len(renamed) == 0 {
 		return keys, nil, noKeys
 	}
-	notes = []string{fmt.Sprintf("%d keys were renamed before. If another node has signed with them since, these "+
-		"records are outdated: export the identities there", len(renamed))}
+	notes = []string{fmt.Sprintf("%s renamed earlier. If another node has signed with them since, "+
+		"these records are outdated: export the identities from that node",
+		english.Plural(len(renamed), "key was", "keys were"))}
 	byName := make(map[string]keyfile.Identity, len(keys))
 	for _, k := range slices.Concat(keys, renamed) {
 		// A node that finds no key generates one.
 		if other, found := byName[k.Name]; found && other.Key.NodeID() != k.Key.NodeID() {
-			notes = append(notes, fmt.Sprintf("%s is left out: it is a new key beside %[1]s%s", k.Name, movedSuffix))
+			notes = append(notes, fmt.Sprintf("%s is skipped: it is a new key next to %[1]s%s", k.Name, movedSuffix))
 		}
 		byName[k.Name] = k
 	}

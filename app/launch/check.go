@@ -63,8 +63,8 @@ func check(member *config.Config, p *network.Params) error {
 	}
 	c.tortoise()
 	if nodeStarts && c.Poet.GracePeriod < minGracePeriod {
-		c.add("poet.grace-period", "%v, so that a PoET round begins before identities have registered for it; "+
-			"set it to several seconds or more", c.Poet.GracePeriod)
+		c.add("poet.grace-period", "%v, so a PoET round would start before identities have registered for it; "+
+			"set it to at least several seconds", c.Poet.GracePeriod)
 	}
 	canProve := nodeStarts && c.checkSmallestIdentity()
 	if canProve {
@@ -80,22 +80,22 @@ func check(member *config.Config, p *network.Params) error {
 
 func (c *checker) hare() {
 	if !c.Hare3.Enable && !c.Hare4.Enable {
-		c.add("hare3.enable", "no version of hare is enabled, so that the network makes no blocks")
+		c.add("hare3.enable", "no hare version is enabled, so the network would produce no blocks")
 	}
 	for name, h := range map[string]*network.HareParams{"hare3": &c.Hare3, "hare4": &c.Hare4} {
 		switch {
 		case !h.Enable:
 		case h.IterationsLimit == 0 || h.Leaders == 0:
-			c.add(name+".leaders", "%d leaders and %d iterations, so that the network makes no blocks; "+
+			c.add(name+".leaders", "%d leaders and %d iterations, so the network would produce no blocks; "+
 				"expected at least 1 of each", h.Leaders, h.IterationsLimit)
 		case h.RoundDuration < minRound:
 			c.add("main.layer-duration", "%s has rounds of %v in layers of %v, but its messages need at least %v; "+
 				"make layers longer, or set %[1]s.round-duration in a --config file",
 				name, h.RoundDuration, c.LayerDuration, minRound)
 		case h.Busy() > c.LayerDuration:
-			c.add("main.layer-duration", "%s waits %v for proposals and then has rounds of %v, so that a block takes "+
-				"%v, but a layer is only %v; make layers longer, or set %[1]s.preround-delay and "+
-				"%[1]s.round-duration lower in a --config file",
+			c.add("main.layer-duration", "%s waits %v for proposals and then has rounds of %v, so a block takes %v, "+
+				"but a layer is only %v; make layers longer, or set %[1]s.preround-delay and %[1]s.round-duration "+
+				"lower in a --config file",
 				name, h.PreroundDelay, h.RoundDuration, h.Busy(), c.LayerDuration)
 		}
 	}
@@ -123,11 +123,11 @@ func (c *checker) checkSmallestIdentity() bool {
 		c.add("post.post-labels-per-unit", "the smallest identity has %d labels of %d bytes, but proofs need %d; "+
 			"set --unit-size or --min-units higher", labels, post.LabelSize, least)
 	case uint64(c.Post.K2)*uint64(post.IndexBits(labels)) > 8*wire.MaxPostIndices:
-		c.add("post.post-k2", "a proof with %d labels does not fit the %d bytes that an ATX has for it; lower it",
+		c.add("post.post-k2", "a proof with %d labels does not fit in the %d bytes that an ATX allows; lower it",
 			c.Post.K2, wire.MaxPostIndices)
 	case c.Post.K2 > c.Post.K1 && forecast.New(c.Post).Proof(post.NumNonces).FurtherPass > maxNoProof:
-		c.add("post.post-k2", "a proof needs %d labels, but a nonce finds only about %d, so that identities often "+
-			"have no proof at all; lower it, or set --post-k1 higher", c.Post.K2, c.Post.K1)
+		c.add("post.post-k2", "a proof needs %d labels, but a nonce finds only about %d, "+
+			"so identities would often find no proof; lower it, or set --post-k1 higher", c.Post.K2, c.Post.K1)
 	default:
 		return true
 	}
@@ -156,8 +156,8 @@ func (c *checker) schedule(s schedule.Schedule) {
 	units := c.Post.MinNumUnits
 	proof := smallestProof(&c.Post)
 	if overhead := (forecast.Schedule{Gap: s.CycleGap}).Overhead(); proof+overhead > s.CycleGap {
-		c.add(gapPath, "%sproofs do not fit the gap of %v: the smallest identity has %d units of %s, and a disk "+
-			"with %s/s and %d cores need %v to prove them, so that it would earn only in every second epoch; "+
+		c.add(gapPath, "%sproofs do not fit in the cycle gap of %v: the smallest identity has %d units of %s, "+
+			"and a disk with %s/s and %d cores need %v to prove them, so it would earn only every other epoch; "+
 			"make the gap or the epoch longer, or set --unit-size or --min-units lower",
 			which, s.CycleGap, units, humanize.IBytes(c.Post.LabelsPerUnit*post.LabelSize),
 			humanize.Bytes(uint64(forecast.AssumedReadRate)), memberCores, proof.Round(time.Second))
@@ -172,8 +172,8 @@ func (c *checker) schedule(s schedule.Schedule) {
 			which, published.Round(time.Second), due)
 	}
 	if round := c.epoch() - s.CycleGap; round.Seconds()*slowPoETLeafRate < float64(c.TickSize) {
-		c.add("main.tick-size", "%sa PoET round of %v may make less than one tick of %d leaves, and ATXs without "+
-			"ticks have no weight; lower it, or make the gap shorter", which, round, c.TickSize)
+		c.add("main.tick-size", "%sa PoET round of %v may produce less than one tick of %d leaves, "+
+			"and ATXs without ticks have no weight; lower it, or make the gap shorter", which, round, c.TickSize)
 	}
 }
 
@@ -184,11 +184,11 @@ func (n *Network) advise() {
 		n.notef("Hare's rounds of %v are enough for one site, but may be too short for nodes across the internet.", d)
 	}
 	if p.Beacon.RoundsNumber == 0 {
-		n.notef("The network runs no beacon protocol, so each epoch needs the bootstrap server.")
+		n.notef("The network does not run the beacon protocol, so every epoch depends on the bootstrap server.")
 	}
 	hasOneMachine := n.services.SecondHost == "" && n.services.public
 	if hasOneMachine && len(p.RuleVersions) > 0 {
-		n.notef("The network pauses if the machine with its services is down for long; see --second-host.")
+		n.notef("The network pauses if the machine that runs its services is down for long; see --second-host.")
 	}
 	hasDefaultHost := n.services.Host == DefaultHost && n.services.Release == ""
 	if hasDefaultHost && n.services.loopback() {

@@ -76,7 +76,7 @@ func (n *Network) write() error {
 		w.file(certifierPublicKeyFile, []byte(s.certifierPublicKey()+"\n"), nil)
 		settings := n.certifierSettings()
 		settings["listen"] = "0.0.0.0" + listener(s.CertifierURL, certifierPort)
-		w.yaml(certifierFile, "The settings of smeshery run certifier, without its key.", settings)
+		w.yaml(certifierFile, "Settings for smeshery run certifier, without its key.", settings)
 	}
 	if schedules := s.schedules(); len(schedules) > 0 {
 		w.json(schedulesFile, schedules)
@@ -88,10 +88,11 @@ func (n *Network) write() error {
 	if err != nil {
 		return err
 	}
-	w.yaml(valuesFile, "Values of the Helm chart for each node of the network "+n.Name+".", member)
-	w.yaml(servicesFile, "More values for the one release that also runs the network's services.", n.serviceValues())
+	w.yaml(valuesFile, "Helm chart values for each node of the network "+n.Name+".", member)
+	w.yaml(servicesFile, "Additional values for the one release that also runs the network's services.",
+		n.serviceValues())
 	if s.SecondHost != "" {
-		w.yaml(secondFile, "More values for a release that is the second machine with services.", n.secondValues())
+		w.yaml(secondFile, "Additional values for the release on the second services machine.", n.secondValues())
 	}
 	w.file(readmeFile, []byte("# "+n.Name+"\n\n```\n"+n.Summary()+"```\n\n"+n.Guide(".")), nil)
 	w.file(ConfigFile, n.public, nil)

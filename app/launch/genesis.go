@@ -72,7 +72,7 @@ func (v *Vault) spawn(hrp string) (spawnedVault, error) {
 // prepareNew completes the settings of a new network.
 func (n *Network) prepareNew(o *Options) error {
 	if n.cfg.Recovery.URI != "" {
-		return errors.New("the settings name a checkpoint; to restart a network, use --from-checkpoint FILE")
+		return errors.New("the settings specify a checkpoint; to restart a network, use --from-checkpoint FILE")
 	}
 	genesis := &n.cfg.Genesis
 	now := o.Now()
@@ -93,8 +93,8 @@ func (n *Network) prepareNew(o *Options) error {
 	n.cfg.Main.LayersPerEpoch = timing.Layers
 	n.cfg.Poet.CycleGap = timing.Gap
 	if hadVersion2 := n.useVersion1(); hadVersion2 {
-		return config.Problems{{Path: "main.atx-versions", Text: "Smeshery has only a draft of version 2, which " +
-			"go-spacemesh v1.8 refuses; remove the setting"}}
+		return config.Problems{{Path: "main.atx-versions", Text: "Smeshery implements only a draft of version 2, " +
+			"which go-spacemesh v1.8 rejects; remove the setting"}}
 	}
 	if err := n.fund(o); err != nil {
 		return err
@@ -139,7 +139,7 @@ func (n *Network) setAccounts(hrp string, accounts []network.GenesisAccount) err
 	for _, a := range accounts {
 		parsed, err := address.Parse(hrp, a.Address)
 		if err != nil {
-			return fmt.Errorf("--account %s: %w; the addresses of this network begin with %s1", a.Address, err, hrp)
+			return fmt.Errorf("--account %s: %w; addresses on this network begin with %s1", a.Address, err, hrp)
 		}
 		text := address.Text(hrp, parsed)
 		if _, twice := funded[text]; twice {

@@ -97,7 +97,7 @@ func (g *guide) step(text string, lines ...string) {
 // Guide returns the commands that start and join the network, whose directory they name as dir.
 func (n *Network) Guide(dir string) string {
 	g := &guide{Network: n, from: dir}
-	fmt.Fprintf(g, "Publish %s. The directory %s is private: back it up, and keep it from other members.\n\n",
+	fmt.Fprintf(g, "Publish %s. The directory %s is private: back it up, and do not share it with other members.\n\n",
 		g.in(ConfigFile), g.in(KeysDir))
 	g.step("Below, ADDRESS receives the rewards. If you have none, create a wallet and show its address:",
 		"smeshery wallet create --file wallet.json\n    smeshery wallet address --file wallet.json --hrp "+n.Params.HRP)
@@ -118,13 +118,14 @@ func (n *Network) Guide(dir string) string {
 	g.step("In Kubernetes, a member needs only that file too:",
 		"helm install node deploy/helm/smeshery --set-file networkFile="+ConfigFile+" --set coinbase=ADDRESS")
 	if len(n.services.schedules()) > 0 {
-		g.step("To use the PoETs with other phases, a member also needs "+schedulesFile+", and adds:",
+		g.step("To use the PoETs that have other phases, a member also needs "+schedulesFile+", and adds:",
 			`--poet-schedules "$(cat `+schedulesFile+`)" --poet-schedule `+n.services.schedules()[0].Name)
 		g.step("In Kubernetes, it adds:", "--set-file schedulesFile="+schedulesFile)
 	}
 	if n.old != nil {
-		g.WriteString("A member of the old network names its existing data directory instead. A directory of " +
-			"go-spacemesh is for go-spacemesh only;\nsmeshery identity import moves its identities to Smeshery.\n")
+		g.WriteString("A member of the old network specifies its existing data directory instead. " +
+			"A go-spacemesh data directory only works with go-spacemesh;\nsmeshery identity import moves its " +
+			"identities to Smeshery.\n")
 	}
 	return strings.TrimSpace(g.String()) + "\n"
 }
@@ -202,7 +203,7 @@ func (g *guide) chart() {
 		"helm install %s deploy/helm/smeshery --set coinbase=ADDRESS", g.secretName(), g.in(KeysDir), release),
 		fmt.Sprintf("-f %s -f %s", g.in(valuesFile), g.in(servicesFile)))
 	if g.services.servesCheckpoint() {
-		g.step("When its pods have the status Init, upload the checkpoint for which they wait:",
+		g.step("When its pods reach the Init status, upload the checkpoint that they are waiting for:",
 			"kubectl exec -i $(kubectl get pods -o name -l smeshery.io/checkpoint="+release+" | head -1)",
 			"-c checkpoint -- sh /checkpoint/receive < "+g.in(CheckpointFile))
 	}

@@ -138,7 +138,8 @@ func Create(ctx context.Context, dir string, o Options) (_ *Network, err error) 
 		return nil, errors.Join(err, undo())
 	}
 	if _, omitted, _ := n.cfg.Public(); len(omitted) > 0 {
-		n.notef("These settings concern a single node, and are not in the file: %s.", strings.Join(omitted, ", "))
+		n.notef("These settings apply to a single node, and were left out of the file: %s.",
+			strings.Join(omitted, ", "))
 	}
 	n.advise()
 	return n, nil
@@ -181,8 +182,7 @@ func claimDir(dir string) (undo func() error, _ error) {
 		return nil, err
 	}
 	if len(found) > 0 {
-		return nil, fmt.Errorf("%s is not empty, and the keys of a network are never replaced; name another "+
-			"directory", dir)
+		return nil, fmt.Errorf("%s is not empty, and network keys are never overwritten; use another directory", dir)
 	}
 	if err := os.Mkdir(filepath.Join(dir, KeysDir), 0o700); err != nil { // it fails for the second of two commands
 		return nil, err

@@ -142,7 +142,7 @@ func TestCreate_ExplainsWhatDoesNotWorkTogether(t *testing.T) {
 	for args, expected := range map[string]string{
 		"--layer-duration 1s": "messages need at least 100ms",
 		`{"hare3":{"round-duration":"2s","iterations-limit":1}} ` + fast: "a block takes 19s, but a layer is only 15s",
-		"--layers-per-epoch 6":                                "proofs do not fit the gap",
+		"--layers-per-epoch 6":                                "proofs do not fit in the cycle gap",
 		"--post-labels-per-unit 1099511627776":                "4 units of 16 TiB",
 		"--layers-per-epoch 4000000":                          "more than a year",
 		"--layers-per-epoch 0":                                "0 layers",
@@ -152,13 +152,13 @@ func TestCreate_ExplainsWhatDoesNotWorkTogether(t *testing.T) {
 		"--grace-period 0s":                                   "before identities have registered",
 		"--tortoise-hdist 1":                                  "at least tortoise-zdist",
 		"--tortoise-window-size 0":                            "expected 1 or more",
-		"--post-k2 1000":                                      "that an ATX has for it",
-		"--post-k1 5":                                         "no proof at all",
+		"--post-k2 1000":                                      "that an ATX allows",
+		"--post-k1 5":                                         "often find no proof",
 		`{"hare3":{"leaders":0}}`:                             "0 leaders",
 		"--cycle-gap 400h --layers-per-epoch 4032":            "no time is left for PoET rounds",
 		"--tick-size 99999999999":                             "less than one tick",
 		fast + "--phase-shift 58s --cycle-gap 10s":            "count for the next one only until 45s",
-		`{"hare3":{"enable":false}}`:                          "no version of hare",
+		`{"hare3":{"enable":false}}`:                          "no hare version",
 		`{"genesis":{"genesis-time":"2020-01-01T00:00:00Z"}}`: "--from-checkpoint",
 	} {
 		err := refusal(t, options(t, strings.Fields(args)...))

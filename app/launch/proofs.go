@@ -10,9 +10,9 @@ import (
 )
 
 // errUnverifiable is returned if the history cannot show that the PoST parameters are the old ones.
-var errUnverifiable = errors.New("the PoST parameters cannot be verified, and with other ones than in the old " +
-	"network anyone could have its identities cancelled; use a state.sql with all proofs, or make sure that the " +
-	"configuration has the settings of the old nodes, and add --trust-post-parameters")
+var errUnverifiable = errors.New("the PoST parameters cannot be verified, and if they differ from the old network's, " +
+	"anyone could get its identities cancelled; use a state.sql with all proofs, or make sure that the configuration " +
+	"has the old nodes' settings and add --trust-post-parameters")
 
 // verifyProofs fails unless the PoST parameters are known to be the same as in the old network.
 func (n *Network) verifyProofs(ctx context.Context, o *Options) error {
@@ -42,7 +42,7 @@ func (n *Network) verifyProofs(ctx context.Context, o *Options) error {
 	}
 	lacksProofs := found.Verified == 0 || found.Unverified > 0
 	if lacksProofs && !o.TrustPost {
-		return fmt.Errorf("it lacks the proofs of ATXs, so %w", errUnverifiable)
+		return fmt.Errorf("it lacks the ATX proofs, so %w", errUnverifiable)
 	}
 	return nil
 }

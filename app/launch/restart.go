@@ -44,7 +44,7 @@ type oldNetwork struct {
 // maxAge keeps the times of a restarted network far from the overflow of a duration.
 const maxAge = 100 * 365 * 24 * time.Hour
 
-const describeNetwork = "name its file with --network, the configuration of a node with --config, or its --preset"
+const describeNetwork = "specify its network config with --network, a node's config with --config, or its --preset"
 
 // prepareRestart completes the genesis of the old network. It stays as it is: it is in all signatures and data
 // directories, and it defines the layers in which vaults vest.
@@ -54,7 +54,7 @@ func (n *Network) prepareRestart(o *Options) error {
 	}
 	rules := n.cfg.Smeshery.RuleVersions.Schedule()
 	if unknown, found := rules.FirstAbove(network.LatestRules); found {
-		return fmt.Errorf("the old network schedules version %d of the rules, which this release does not know; "+
+		return fmt.Errorf("the old network schedules rule version %d, which this release does not support; "+
 			"upgrade Smeshery", unknown.Version)
 	}
 	if o.GoSpacemesh && len(rules) > 0 {
@@ -145,8 +145,9 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	if !o.GoSpacemesh && !wasStrict {
 		n.cfg.Smeshery.RuleVersions = config.RuleVersions{uint32(publish): network.StrictRules}
 	}
-	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must keep " +
-		"its data directory: without that ATX, any further one would allow others to cancel it.")
+	n.notef("The checkpoint must be the network's latest state. If it lacks an identity's last ATX, " +
+		"that identity must keep its data directory: without that ATX, publishing another would allow others to " +
+		"cancel it.")
 	return n.resolve()
 }
 
@@ -273,8 +274,8 @@ func (n *Network) verify(o *Options, now time.Time) error {
 		return fmt.Errorf("its history reaches into the future: the configured network is now in layer %d of epoch %d",
 			current, params.Epoch(current))
 	case old.layer > 0 && old.epoch > params.Epoch(old.layer)+2:
-		return fmt.Errorf("its ATXs reach to epoch %d, but its balances only to layer %d, which is in epoch %d: "+
-			"its node was not synced, or epochs have another length", old.epoch, old.layer, params.Epoch(old.layer))
+		return fmt.Errorf("its ATXs reach epoch %d, but its balances only reach layer %d, which is in epoch %d: "+
+			"its node was not synced, or the epoch length is different", old.epoch, old.layer, params.Epoch(old.layer))
 	case !old.golden: // a checkpoint lacks the first identities if they are malicious
 		n.notef("Check the configuration: %s.", foreign)
 	}

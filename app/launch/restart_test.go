@@ -153,7 +153,7 @@ func TestRestart_RefusesAnotherNetwork(t *testing.T) {
 	o, _ := stopped(t)
 	require.ErrorContains(t, refusal(t, o), "no ATX refers to the genesis of mainnet")
 	o.Config = options(t, "--config", cases+"/config.json", "--layers-per-epoch", "40").Config
-	require.ErrorContains(t, refusal(t, o), "epochs have another length")
+	require.ErrorContains(t, refusal(t, o), "the epoch length is different")
 	o.Config = options(t, "--config", cases+"/config.json").Config
 	o.Now = func() time.Time { return o.Config.Genesis.Time.Add(time.Minute) }
 	require.ErrorContains(t, refusal(t, o), "reaches into the future")

@@ -41,9 +41,9 @@ const costOfGoSpacemesh = `go-spacemesh can join, so the network has no strict r
   - get ten times the weight, with a private PoET that runs for ten epochs
   - take half of the rewards with a twentieth of the weight, by drawing eight times and choosing its slots
   - empty each layer with less than a hundredth of the weight, by claiming a false state
-  - give a false beacon to nodes of go-spacemesh, and leave them without a committee for hare
-Nodes of Smeshery can only report that. go-spacemesh also ignores the signatures of beacons and the hash of a
-checkpoint. See docs/security.md.`
+  - give a false beacon to go-spacemesh nodes, and leave them without a hare committee
+Smeshery nodes can only report these attacks. go-spacemesh also ignores beacon signatures and checkpoint
+hashes. See docs/security.md.`
 
 // checkGoSpacemesh refuses labels that go-spacemesh would verify wrongly. It checks proofs of malfeasance with the
 // scrypt N of mainnet, so with any other N it accepts each honest ATX as a proof against its identity.
@@ -54,8 +54,9 @@ func (n *Network) checkGoSpacemesh(o *Options) error {
 	}
 	return config.Problems{{
 		Path: scryptNPath,
-		Text: fmt.Sprintf("%d, with which anybody can make go-spacemesh cancel each identity; expected %d for "+
-			"--allow-go-spacemesh, or --test if the network's coins have no value", n.Params.Post.ScryptN, expected),
+		Text: fmt.Sprintf("%d, which lets anyone make go-spacemesh cancel any identity; "+
+			"expected %d for --allow-go-spacemesh, or --test if the network's coins have no value",
+			n.Params.Post.ScryptN, expected),
 	}}
 }
 
@@ -95,11 +96,11 @@ func weaknesses(p *network.PostParams) config.Problems {
 	least := max(share*forecast.Hashes(mainnet.PowDifficulty), 2)
 	if hashes < 0.99*least { // deriveUnits rounds
 		c.add("post.post-pow-difficulty", "the proof of work is so easy that trying more nonces replaces data; "+
-			"expected %.0f hashes for a unit, got %.0f (use larger units, or a lower target)", least, hashes)
+			"expected %.0f hashes per unit, got %.0f (use larger units, or a lower target)", least, hashes)
 	}
 	if p.K2 < mainnet.K2 || uint64(p.K1)*uint64(mainnet.K2) > uint64(mainnet.K1)*uint64(p.K2) {
-		c.add("post.post-k2", "a proof needs %d labels where a nonce finds %d, so a part of the data is enough; "+
-			"expected at least %d for %d", p.K2, p.K1, mainnet.K2, mainnet.K1)
+		c.add("post.post-k2", "a proof needs %d labels where a nonce finds %d, so storing part of the data is "+
+			"enough; expected at least %d for %d", p.K2, p.K1, mainnet.K2, mainnet.K1)
 	}
 	if p.K3 < p.K2 {
 		c.add("post.post-k3", "a node verifies only %d of %d labels, which relies on thousands of nodes; "+

@@ -17,7 +17,7 @@ func TestCreate_RefusesWeakParametersInPublic(t *testing.T) {
 		"--post-labels-per-unit 1024":                                     "needs only 64 KiB",
 		"--post-pow-difficulty " + strings.Repeat("f", 64):                "proof of work",
 		`{"smeshing":{"smeshing-opts":{"smeshing-opts-scrypt":{"n":2}}}}`: "cheap to compute",
-		"--post-k1 37": "a part of the data",
+		"--post-k1 37": "part of the data",
 		"--post-k3 1":  "only 1 of 37",
 	} {
 		o := public(args)
@@ -43,7 +43,7 @@ func TestCreate_ForGoSpacemeshStatesTheCost(t *testing.T) {
 func TestCreate_ForGoSpacemeshRefusesOtherLabels(t *testing.T) {
 	o := options(t, `{"smeshing":{"smeshing-opts":{"smeshing-opts-scrypt":{"n":16384}}}}`)
 	o.GoSpacemesh = true
-	require.ErrorContains(t, refusal(t, o), "cancel each identity")
+	require.ErrorContains(t, refusal(t, o), "cancel any identity")
 	o.Test = true
 	create(t, o)
 }
@@ -60,5 +60,5 @@ func TestCreate_OnlyNetworksForGoSpacemeshRunTheBeaconProtocol(t *testing.T) {
 		require.Positive(t, n.Params.Beacon.RoundsNumber)
 	}
 	enabled := options(t, "--preset=fastnet", "--beacon-rounds-number=2")
-	require.ErrorContains(t, refusal(t, enabled), "runs no beacon protocol; set it to 0")
+	require.ErrorContains(t, refusal(t, enabled), "the beacon protocol; set it to 0")
 }

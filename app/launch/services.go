@@ -88,15 +88,15 @@ func checkServiceFlags(o *Options) error {
 	s := &o.Services
 	switch {
 	case s.Host != "" && s.Release != "":
-		return errors.New("--host and --release exclude each other")
+		return errors.New("--host and --release are mutually exclusive")
 	case s.Release != "" && !config.ValidNetworkName(s.Release):
-		return fmt.Errorf("--release: %q, expected the name of a Helm release", s.Release)
+		return fmt.Errorf("--release: %q, expected a Helm release name", s.Release)
 	case s.Host != "" && !validHost(s.Host):
 		return fmt.Errorf("--host: %q, expected a host name or an IP address, without a port", s.Host)
 	case s.SecondHost != "" && !validHost(s.SecondHost):
 		return fmt.Errorf("--second-host: %q, expected a host name or an IP address, without a port", s.SecondHost)
 	case s.SecondHost != "" && o.GoSpacemesh:
-		return errors.New("--second-host: go-spacemesh knows only one bootstrap server; use --bootnode and --poet")
+		return errors.New("--second-host: go-spacemesh supports only one bootstrap server; use --bootnode and --poet")
 	case o.Checkpoint == "" && s.CheckpointURL != "":
 		return errors.New("--checkpoint-url requires --from-checkpoint")
 	}
@@ -270,7 +270,8 @@ func (s *services) completePoETs() error {
 		case p.Name != MainPoET:
 			all = append(all, p)
 		case p.PhaseShift != 0 || p.CycleGap != 0:
-			return fmt.Errorf("--poet: %s has the times of the network; use --phase-shift and --cycle-gap", MainPoET)
+			return fmt.Errorf("--poet: %s uses the network's timing; set it with --phase-shift and --cycle-gap",
+				MainPoET)
 		default:
 			all[0] = p
 		}

@@ -40,7 +40,7 @@ func (n *Network) continueVersions() error {
 		n.notef("The network keeps the draft of ATX version 2, so go-spacemesh v1.8 cannot join it. If the old " +
 			"nodes ran v1.8, remove main.atx-versions from their configuration, and repeat the command.")
 	} else if n.useVersion1() || n.old.hasFinalATXs {
-		n.notef("The network continues with ATXs of version 1, because Smeshery has only a draft of version 2.")
+		n.notef("The network continues with version 1 ATXs, because Smeshery implements only a draft of version 2.")
 	}
 	return n.resolve()
 }
@@ -56,7 +56,7 @@ func (h *oldNetwork) readVersion(ctx context.Context, db *historyfile.Snapshot) 
 		return nil
 	}
 	if message, _, err := newest.Decode(); err != nil || message.ID != newest.ID {
-		return fmt.Errorf("ATX %v of epoch %d has neither the version of main.atx-versions nor the version of "+
+		return fmt.Errorf("ATX %v from epoch %d matches neither the version in main.atx-versions nor that of "+
 			"go-spacemesh v1.8; %s", newest.ID, newest.PublishEpoch, describeNetwork)
 	}
 	return nil

@@ -53,7 +53,7 @@ func (n *Node) serveAdmin(ctx, running context.Context, metrics prometheus.Gathe
 	}
 	l, err := listen(ctx, "tcp", cfg.listener)
 	if err != nil {
-		return fmt.Errorf("cannot listen for metrics: %w", err)
+		return fmt.Errorf("cannot open the metrics endpoint: %w", err)
 	}
 	n.admin = l.Addr()
 	admin := telemetry.Admin{

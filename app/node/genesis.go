@@ -75,7 +75,7 @@ func (g genesis) difference(other genesis) string {
 	case g.ExtraData != other.ExtraData:
 		return fmt.Sprintf("genesis extra data %q, not %q", g.ExtraData, other.ExtraData)
 	case !maps.Equal(g.Accounts, other.Accounts):
-		return "other genesis accounts"
+		return "different genesis accounts"
 	}
 	return ""
 }
@@ -101,8 +101,9 @@ func CheckNetwork(ctx context.Context, db store.Querier, genesis network.Genesis
 func (c *Config) checkRules(ctx context.Context, db store.Querier) error {
 	stored, err := state.ReadRules(ctx, db)
 	if configured := atx.PostRules(&c.Network); stored.Post != "" && stored.Post != configured {
-		return fmt.Errorf("%w: its PoST parameters are %s, but the configuration has %s; configure the old ones, "+
-			"because with others anyone can have identities cancelled", ErrOtherDatabase, stored.Post, configured)
+		return fmt.Errorf("%w: its PoST parameters are %s, but the configuration has %s; restore the old values, "+
+			"because different ones would let anyone get identities cancelled",
+			ErrOtherDatabase, stored.Post, configured)
 	}
 	nothingToCompare := stored.Settings == "" || c.Settings == nil
 	if err != nil || nothingToCompare {

@@ -14,7 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
-var errCutOff = errors.New("postgres does not reply, or refuses the login")
+var errCutOff = errors.New("postgres is not responding, or rejects the login")
 
 // services returns those that run.
 func (n *Node) services() map[string]running {

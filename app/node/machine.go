@@ -19,13 +19,13 @@ import (
 )
 
 // ErrOpenFiles is returned if the limit of open files is too low for the services themselves.
-var ErrOpenFiles = errors.New("the limit of open files is too low")
+var ErrOpenFiles = errors.New("the open file limit is too low")
 
 const (
 	// filesPerPeer allows for a second connection to each peer, or for an attempt to replace the peer.
 	filesPerPeer = 2
 
-	filesRemedy = "raise the limit with ulimit -n, LimitNOFILE in a systemd unit, or --ulimit nofile of Docker"
+	filesRemedy = "raise the limit with ulimit -n, LimitNOFILE in a systemd unit, or Docker's --ulimit nofile"
 )
 
 // CheckMachine looks for what the services of this process will need only some time after their start
@@ -131,13 +131,13 @@ func (m *machineCheck) checkOpenFiles() error {
 	forClients := connlimit.ClientFiles()
 	peers := (limit - connlimit.OwnFiles - forClients) / filesPerPeer
 	if m.hasPeers() && peers < m.cfg.Settings.P2P.HighPeers {
-		m.warnf("the process may open %d files, so more than %d peers can make its own work fail; %s, "+
-			"or lower --high-peers", limit, peers, filesRemedy)
+		m.warnf("the process can open only %d files, so more than %d peers may exhaust them; %s, or lower --high-peers",
+			limit, peers, filesRemedy)
 	}
 	hasListener := m.cfg.runsAny(contract.APIService, contract.PoetService, contract.BootstrapService)
 	expectsClients := hasListener && !m.cfg.Settings.Main.Standalone
 	if expectsClients && forClients < m.cfg.Settings.Smeshery.Limits.Connections {
-		m.warnf("the process may open %d files, so it keeps only %d connections of clients; %s, "+
+		m.warnf("the process can open only %d files, so it accepts only %d client connections; %s, "+
 			"or lower --connections", limit, forClients, filesRemedy)
 	}
 	return nil
@@ -150,7 +150,7 @@ func (m *machineCheck) checkProvider() {
 	}
 	for _, id := range m.cfg.worker().Providers {
 		if err := provider.Check(id); err != nil {
-			m.warnf("--smeshing-opts-provider: new PoST data waits for this device: %v; "+
+			m.warnf("--smeshing-opts-provider: initialization is waiting for this device: %v; "+
 				"smeshery post providers lists the devices", err)
 		}
 	}
@@ -170,7 +170,7 @@ func (m *machineCheck) checkCAs() {
 		return
 	}
 	if roots, err := x509.SystemCertPool(); err != nil || roots.Equal(x509.NewCertPool()) {
-		m.warnf("the system has no certificate authorities, so the node cannot reach %s or any other https server; "+
-			"install the package ca-certificates, or set SSL_CERT_FILE", urls[first])
+		m.warnf("the system has no CA certificates, so the node cannot reach %s or any other https server; "+
+			"install the ca-certificates package, or set SSL_CERT_FILE", urls[first])
 	}
 }

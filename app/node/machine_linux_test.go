@@ -84,11 +84,11 @@ func TestCheckMachine_WarnsOfTheLightModeOnlyWhereItSlowsProofs(t *testing.T) {
 func TestCheckMachine_ComparesOpenFilesWithTheSettings(t *testing.T) {
 	confinetest.Run(t, nil, func() {
 		confinetest.Limit(t, unix.RLIMIT_NOFILE, 1024)
-		require.Contains(t, machineWarnings(t), "may open 1024 files")
-		require.Contains(t, machineWarnings(t, "--connections=385"), "only 384 connections")
-		require.NotContains(t, machineWarnings(t, "--connections=384"), "may open")
-		require.Contains(t, machineWarnings(t, "--target=gossip", "--high-peers=500"), "may open")
-		require.NotContains(t, machineWarnings(t, "--target=state"), "may open")
+		require.Contains(t, machineWarnings(t), "can open only 1024 files")
+		require.Contains(t, machineWarnings(t, "--connections=385"), "only 384 client connections")
+		require.NotContains(t, machineWarnings(t, "--connections=384"), "can open only")
+		require.Contains(t, machineWarnings(t, "--target=gossip", "--high-peers=500"), "can open only")
+		require.NotContains(t, machineWarnings(t, "--target=state"), "can open only")
 
 		confinetest.Limit(t, unix.RLIMIT_NOFILE, 64)
 		_, err := checkMachine(t, "--target=state")
@@ -108,7 +108,7 @@ func TestCheckMachine_RequiresTemporaryFilesForPeers(t *testing.T) {
 func TestCheckMachine_WarnsOfAMissingOpenCL(t *testing.T) {
 	confinetest.Run(t, confinetest.ReplaceLibrary(t, nil, "libOpenCL.so.1", "libOpenCL.so"), func() {
 		const gpu = "--smeshing-opts-provider=0"
-		require.Regexp(t, "waits for this device.*OpenCL", machineWarnings(t, gpu))
+		require.Regexp(t, "is waiting for this device.*OpenCL", machineWarnings(t, gpu))
 		require.NotContains(t, machineWarnings(t), "OpenCL")
 		require.NotContains(t, machineWarnings(t, gpu, "--target=activation"), "OpenCL")
 	})

@@ -15,7 +15,7 @@ import (
 // ErrUnknownRules ends a node whose network switches to a version of the rules that this release does not know. Its
 // history then has nothing that was validated by the wrong rules, so a newer release continues it
 // (docs/design/consensus.md).
-var ErrUnknownRules = errors.New("this release does not know the rules of the network")
+var ErrUnknownRules = errors.New("this release does not support the network's rules")
 
 // appliesRules reports whether a module validates and stores history. The other services go on, so that a gateway can
 // still show why these have stopped.
@@ -42,7 +42,7 @@ func (n *Node) checkRulesAreKnown() error {
 	if params.Epoch(nextLayer) < unknown.Epoch {
 		return nil
 	}
-	return fmt.Errorf("%w: version %d applies from epoch %d; upgrade Smeshery, which then continues with the same data",
+	return fmt.Errorf("%w: version %d applies from epoch %d; upgrade Smeshery to continue with the same data",
 		ErrUnknownRules, unknown.Version, unknown.Epoch)
 }
 

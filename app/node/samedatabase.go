@@ -19,7 +19,7 @@ import (
 
 // ErrTwoDatabases is why a service does not run beside replicas that use another database. Each database would grant
 // the leases of all identities, so two replicas would sign for them.
-var ErrTwoDatabases = errors.New("replicas on one NATS use different databases")
+var ErrTwoDatabases = errors.New("replicas that share a NATS server use different databases")
 
 const (
 	// objectionTime is how long a service that starts waits for the replicas that use another database.

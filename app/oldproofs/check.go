@@ -22,8 +22,8 @@ import (
 )
 
 // ErrChanged is returned for parameters that differ from the parameters of the old network.
-var ErrChanged = errors.New("the PoST parameters differ from the parameters of the old network, " +
-	"so that anyone could have identities cancelled")
+var ErrChanged = errors.New(
+	"the PoST parameters differ from the old network's, which would let anyone get identities cancelled")
 
 // Published reports whether the network is the network of a preset, whose parameters need no evidence. It fails if they
 // differ from the preset's.

@@ -53,7 +53,7 @@ func checkChain(ctx context.Context, src history.Rows, progress Progress) (*Repo
 		}
 		// A node that changes its opinion of a layer rewrites the hashes above only when it can apply those layers.
 		report.Notes = append(report.Notes, fmt.Sprintf(
-			"layers after %v were not final on the other node and do not continue its chain; they are synced again",
+			"layers after %v were not final on the other node and do not continue its chain; they will be synced again",
 			report.Tip))
 		break
 	}
@@ -95,7 +95,7 @@ func decodeBlock(b *history.Block) (*wire.Block, error) {
 	err := codec.Decode(b.Blob, body)
 	matchesRow := err == nil && body.ID() == b.ID && body.LayerIndex == b.Layer
 	if !matchesRow {
-		return nil, damaged("block %v of layer %v has the bytes of another one", b.ID, b.Layer)
+		return nil, damaged("block %v of layer %v does not match its id", b.ID, b.Layer)
 	}
 	return body, nil
 }

@@ -27,14 +27,14 @@ import (
 )
 
 // ErrPruned is returned for the export of a node that lacks a part of its history.
-var ErrPruned = errors.New("this node has deleted old ballots or ATXs; " +
-	"export one that has always run with --retain-epochs 0")
+var ErrPruned = errors.New(
+	"this node has deleted old ballots or ATXs; export from a node that has always run with --retain-epochs 0")
 
 // Export writes the history of a node to a new file in Smeshery's format, from one moment of its database, so the node
 // may run. The file is compressed if its name ends with .zst. Export returns the numbers of rows. progress may be nil.
 func Export(ctx context.Context, url, path string, progress Progress) (map[history.Kind]int, error) {
 	if _, err := os.Lstat(path); err == nil {
-		return nil, fmt.Errorf("%s: %w; name a new file, or add --for-go-spacemesh to fill an empty state.sql",
+		return nil, fmt.Errorf("%s: %w; choose a new file name, or add --for-go-spacemesh to fill an empty state.sql",
 			path, fs.ErrExist)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

@@ -65,7 +65,7 @@ func Import(ctx context.Context, from string, o Options) (*Report, error) {
 	case path != from && !isURL(from) && isRefusal(ctx, err): // the user still has the file
 		err = errors.Join(err, w.remove())
 	case path != from:
-		err = fmt.Errorf("%w\nthe next attempt uses the copy in %s; delete it to fetch the file again", err, w.dir)
+		err = fmt.Errorf("%w\nthe next attempt will use the copy in %s; delete it to fetch the file again", err, w.dir)
 	}
 	return nil, s.fail(ctx, err)
 }

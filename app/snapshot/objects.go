@@ -42,7 +42,7 @@ func (l *loader) atxs(ctx context.Context) error {
 
 // checkUnique takes the place of a unique index, which the ids of ATXs do not have (docs/design/scale.md).
 func (l *loader) checkUnique(ctx context.Context) (err error) {
-	l.progress.report("checking ids of ATXs", 0, 0)
+	l.progress.report("checking ATX ids", 0, 0)
 	for a, failed := range read.RepeatedATXs(ctx, l) {
 		if err = failed; err == nil {
 			err = damaged("it has ATX %v more than once", a.ID)
@@ -72,7 +72,7 @@ func decodeATX(row *history.ATX) (*atx.Message, []atx.Post, error) {
 	matchesRow := hasItsID && message.PublishEpoch() == row.PublishEpoch && message.NodeID() == row.NodeID &&
 		message.Coinbase() == row.Coinbase
 	if !matchesRow {
-		return nil, nil, damaged("ATX %v has the bytes of another one", row.ID)
+		return nil, nil, damaged("ATX %v does not match its id", row.ID)
 	}
 	return message, posts, nil
 }
@@ -80,7 +80,7 @@ func decodeATX(row *history.ATX) (*atx.Message, []atx.Post, error) {
 func decodePoetProof(ref wire.PoetProofRef, blob []byte) (*wire.PoetProofMessage, error) {
 	proof := new(wire.PoetProofMessage)
 	if err := codec.Decode(blob, proof); err != nil || proof.Ref() != ref {
-		return nil, damaged("PoET proof %v has the bytes of another one", ref)
+		return nil, damaged("PoET proof %v does not match its id", ref)
 	}
 	return proof, nil
 }
@@ -153,7 +153,7 @@ func decodeBallot(b *history.Ballot) (consensus.Ballot, error) {
 	matchesRow := err == nil &&
 		ballot.ID == b.ID && ballot.Decoded.Layer == b.Layer && ballot.Decoded.SmesherID == b.NodeID
 	if !matchesRow {
-		return ballot, damaged("ballot %v of layer %v has the bytes of another one", b.ID, b.Layer)
+		return ballot, damaged("ballot %v of layer %v does not match its id", b.ID, b.Layer)
 	}
 	return ballot, nil
 }

@@ -12,7 +12,7 @@ import (
 // Errors about a snapshot.
 var (
 	// ErrGenesis: the snapshot is not of the configured network.
-	ErrGenesis = errors.New("the snapshot belongs to another network than the configured one")
+	ErrGenesis = errors.New("the snapshot is not for the configured network")
 	// ErrDamaged: the snapshot contradicts itself.
 	ErrDamaged = errors.New("the snapshot is damaged")
 )

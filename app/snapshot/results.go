@@ -57,7 +57,7 @@ func (l *loader) layers(ctx context.Context) error {
 			}
 			if layer.Layer <= l.report.Tip {
 				if layer.Applied == nil {
-					return 0, damaged("layer %v has changed during the import", layer.Layer)
+					return 0, damaged("layer %v changed during the import", layer.Layer)
 				}
 				row.Processed = true
 				row.Hash = layer.Aggregated
@@ -81,7 +81,7 @@ func (l *loader) transactions(ctx context.Context) error {
 
 func (l *loader) addTransaction(batch *state.History, t *history.Transaction) error {
 	if wire.NewRawTx(t.Raw).ID != t.ID {
-		return damaged("transaction %v has the bytes of another one", t.ID)
+		return damaged("transaction %v does not match its id", t.ID)
 	}
 	row := state.Transaction{ID: t.ID, Raw: t.Raw, Received: t.Received}
 	applied := len(t.Result) > 0 && t.Layer != nil && *t.Layer <= l.report.Tip
@@ -95,7 +95,7 @@ func (l *loader) addTransaction(batch *state.History, t *history.Transaction) er
 	if applied {
 		x := vm.Executed{ID: t.ID, Header: *row.Header}
 		if err := codec.Decode(t.Result, &x.Result); err != nil || x.Result.Layer != *t.Layer {
-			return damaged("transaction %v has no result of layer %v", t.ID, *t.Layer)
+			return damaged("transaction %v has no result in layer %v", t.ID, *t.Layer)
 		}
 		batch.Effects.Executed = append(batch.Effects.Executed, x)
 	}
@@ -136,7 +136,7 @@ func (l *loader) rewards(ctx context.Context) error {
 	})
 	if anonymous > 0 {
 		l.report.Notes = append(l.report.Notes, fmt.Sprintf(
-			"%d rewards name no identity; they are listed with an id of zeros", anonymous))
+			"%d rewards have no identity; they are listed with an all-zero id", anonymous))
 	}
 	return err
 }

@@ -40,7 +40,7 @@ func checkAccounts(ctx context.Context, src history.Rows) error {
 		got[a.Address] = a.Balance
 	}
 	if !maps.Equal(expected, got) {
-		return fmt.Errorf("%w: it has other genesis accounts; use the configuration of its network", ErrGenesis)
+		return fmt.Errorf("%w: it has different genesis accounts; use its network's config", ErrGenesis)
 	}
 	return nil
 }
@@ -116,7 +116,7 @@ func checkSample(ctx context.Context, src *historyfile.Snapshot, size int, progr
 	case len(s.forged) == 0:
 		return s, failed
 	case s.atxs+s.ballots == 0:
-		return nil, fmt.Errorf("%w: no signature is valid for genesis id %x; use the configuration of its network, "+
+		return nil, fmt.Errorf("%w: no signature is valid for genesis id %x; use its network's config, "+
 			"or --sample 0 for a generated history", ErrGenesis, genesis[:])
 	}
 	return nil, damaged("%d of %d signatures are invalid, such as the signature of %s", len(s.forged), done,

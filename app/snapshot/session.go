@@ -21,8 +21,8 @@ import (
 // Errors about the database.
 var (
 	// ErrHistory: the database is not empty.
-	ErrHistory = errors.New("this node has a history already, and an import never replaces one; " +
-		"let the node sync, or import into a new database and move the identities")
+	ErrHistory = errors.New("this node already has a history, and an import never replaces it; let the node sync, " +
+		"or import into a new database and move the identities")
 	// ErrNoImport: there is nothing to discard.
 	ErrNoImport = errors.New("the database has no unfinished import; nothing was changed")
 )

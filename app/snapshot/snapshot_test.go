@@ -109,8 +109,8 @@ func TestImport_RejectsDamagedExport(t *testing.T) {
 	before, export := w.structure(), w.converted(w.file)
 	w.o.Sample = 221
 	for change, expected := range map[string]string{
-		"PRAGMA user_version = 2":                                       "version 2 of Smeshery's format",
-		"UPDATE account_versions SET balance = 1 WHERE layer = 0":       "other genesis accounts",
+		"PRAGMA user_version = 2":                                       "has format version 2",
+		"UPDATE account_versions SET balance = 1 WHERE layer = 0":       "different genesis accounts",
 		"UPDATE layers SET mesh_hash = randomblob(32) WHERE layer = 60": "the hash of layer 60",
 		"UPDATE layers SET rowid = 1000 WHERE layer = 60":               "the hash of layer 61",
 		"UPDATE blocks SET rowid = 1000 WHERE layer = 60":               "expected rows in ascending order",

@@ -65,7 +65,7 @@ func (w *workspace) open() (err error) {
 		return err
 	}
 	if err := hostos.Lock(w.lock); err != nil {
-		return fmt.Errorf("another import uses %s; give each its own --work-dir: %w", w.dir, err)
+		return fmt.Errorf("another import is using %s; give each its own --work-dir: %w", w.dir, err)
 	}
 	return nil
 }
@@ -111,7 +111,7 @@ func (w *workspace) obtain(ctx context.Context, from string, expected download.C
 }
 
 func needsChecksum(cause error) error {
-	return fmt.Errorf("%w; add --sha256 with the hash that the snapshot's author has given you, or use an https URL",
+	return fmt.Errorf("%w; add --sha256 with the hash that the snapshot's author gave you, or use an https URL",
 		cause)
 }
 
@@ -170,7 +170,7 @@ func isCompressed(path string) (bool, error) {
 	if n > 0 && new(zstd.Header).Decode(start[:n]) == nil {
 		return true, nil
 	}
-	const expected = "a file of snapshot export or a state.sql, which may be compressed with zstd"
+	const expected = "a file from snapshot export or a state.sql, optionally compressed with zstd"
 	return false, errors.Join(damaged("%s: expected %s", path, expected), err)
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/process"
 )
 
-var errAttached = errors.New("the nodes of this network run elsewhere, and are only observed")
+var errAttached = errors.New("this network's nodes run elsewhere, and can only be observed")
 
 // Attach returns a network whose nodes run elsewhere, for Status, Compare and Serve. dir is for its socket, and file is
 // its configuration. nodes are NAME=HOST:PORT of public APIs that include the service smeshery_status.

@@ -22,7 +22,7 @@ func TestAttach_OnlyObserves(t *testing.T) {
 
 	reply := httptest.NewRecorder()
 	n.handler(t.Context(), nil).ServeHTTP(reply, httptest.NewRequest(http.MethodPost, "/kill?node=a", http.NoBody))
-	require.Contains(t, reply.Body.String(), "only observed")
+	require.Contains(t, reply.Body.String(), "only be observed")
 }
 
 func TestAttach_ShowsTheUsageThatPrometheusHas(t *testing.T) {

@@ -76,7 +76,7 @@ func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
 	}
 	all.Join()
 	if len(found) < 2 && failures == nil {
-		failures = append(failures, errors.New("fewer than two nodes run"))
+		failures = append(failures, errors.New("fewer than two nodes are running"))
 	}
 	return comparisonOf(found, firstEpoch), errors.Join(failures...)
 }

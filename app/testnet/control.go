@@ -147,7 +147,7 @@ func call(ctx context.Context, dir, method, path string, out any) error {
 	}
 	reply, err := client.Do(r)
 	if err != nil {
-		return fmt.Errorf("no testnet runs in %s: %w", dir, err)
+		return fmt.Errorf("no testnet is running in %s: %w", dir, err)
 	}
 	defer func() { _ = reply.Body.Close() }()
 	raw, err := io.ReadAll(reply.Body)

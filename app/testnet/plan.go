@@ -117,7 +117,7 @@ func LoadPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, planFile), err)
 	}
 	if o.Checkpoint != "" && !p.Restarted {
-		return nil, fmt.Errorf("--from-checkpoint: %s already has a network; name a new --data-dir", dir)
+		return nil, fmt.Errorf("--from-checkpoint: %s already has a network; use a new --data-dir", dir)
 	}
 	if err := p.configure(&o); err != nil {
 		return nil, err

@@ -133,7 +133,7 @@ func (m *Member) Status(ctx context.Context) Status {
 	return s
 }
 
-var errStarting = errors.New("services of the node are starting")
+var errStarting = errors.New("the node's services are starting")
 
 // read reads the status that a node has read last. Unlike GetStatus, that costs the node no query.
 func (s *Status) read(ctx context.Context, conn *grpc.ClientConn) error {

@@ -17,7 +17,7 @@ const (
 	exitInterrupted = 130
 )
 
-const usage = `Runs a command of smeshery for a node in Kubernetes.
+const usage = `Runs a smeshery command against a node in Kubernetes.
 
 Usage: kubectl smeshery [-n NAMESPACE] [--context NAME] [--kubeconfig FILE]
                         [--release NAME] COMMAND

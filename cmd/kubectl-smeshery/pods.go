@@ -18,7 +18,8 @@ const (
 )
 
 var (
-	errNoNode       = errors.New("found no pod of a node; check --namespace and --release, and that it is not stopped")
+	errNoNode = errors.New(
+		"found no node pods; check --namespace and --release, and that the node is not stopped")
 	errSeveralNodes = errors.New("the namespace has several nodes; choose one with --release")
 )
 
@@ -78,7 +79,7 @@ func (k kubectl) pods(ctx context.Context, flags ...string) ([]pod, error) {
 	}
 	var list struct{ Items []pod }
 	if err := json.Unmarshal(out, &list); err != nil {
-		return nil, fmt.Errorf("read the list of pods: %w", err)
+		return nil, fmt.Errorf("list pods: %w", err)
 	}
 	return list.Items, nil
 }

@@ -101,7 +101,7 @@ func TestGPUWorker_InitializesLikeALocalRun(t *testing.T) {
 	doomed, survivor := startGPUWorker(t, worker), startGPUWorker(t, worker)
 	text, err := initialize("refused", "--remote", survivor.address, "--certs", worker).CombinedOutput()
 	require.Error(t, err)
-	require.Contains(t, string(text), "no GPU worker accepts a connection")
+	require.Contains(t, string(text), "no GPU worker accepts connections")
 	require.NoDirExists(t, filepath.Join(dir, "refused"))
 
 	// The survivor is paused, so that it cannot compute all labels before the other has a range.

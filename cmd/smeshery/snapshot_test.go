@@ -40,7 +40,7 @@ func TestSnapshot_NodeContinues(t *testing.T) {
 
 	out, err = smeshery(load...)
 	require.Error(t, err)
-	require.Contains(t, out, "has a history already")
+	require.Contains(t, out, "already has a history")
 	out, err = smeshery(append(load, "--if-empty")...)
 	require.NoError(t, err, out)
 	exported := filepath.Join(t.TempDir(), "history.db.zst")

@@ -59,7 +59,7 @@ func TestNetworkFile_ChangesNothingButItsOwnFile(t *testing.T) {
 		if mode == "single" {
 			out, err := m.run(t, "bootnode-0", "config", "print")
 			require.Error(t, err, "%s", out)
-			require.Contains(t, string(out), "may only have parameters of the network")
+			require.Contains(t, string(out), "may only contain network parameters")
 		}
 		for name, configMap := range m {
 			if data, _ := configMap["data"].(object); data["network.json"] != nil {

@@ -31,7 +31,7 @@ var taskTitles = map[TaskKind]string{
 	PostCheck:    "Data check",
 	PostRepair:   "Data repair",
 	PostRehearse: "Read benchmark",
-	PostHide:     "Hiding an unused copy",
+	PostHide:     "Hiding unused data",
 	PostChecksum: "Copy verification",
 }
 
@@ -71,7 +71,7 @@ func (k *TaskKind) Scan(column any) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("unknown kind of task %q", column)
+	return fmt.Errorf("unknown task kind %q", column)
 }
 
 // TaskState is a value of the Postgres enum task_state. Activation's package tasks describes the transitions.

@@ -16,7 +16,7 @@ var (
 	// ErrJSON: not JSON, or a value out of its type's range.
 	ErrJSON = errors.New("not a readable checkpoint")
 	// ErrSchema: members are missing or of another type.
-	ErrSchema = errors.New("not a checkpoint by its schema")
+	ErrSchema = errors.New("does not match the checkpoint schema")
 	// ErrVersion: an unknown format.
 	ErrVersion = errors.New("unknown checkpoint version")
 	// ErrStore: an object occurs twice.

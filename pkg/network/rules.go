@@ -26,7 +26,7 @@ const (
 const MaxRuleSwitches = 32
 
 // ErrRuleSchedule is returned for a RuleSchedule that is not valid.
-var ErrRuleSchedule = errors.New("invalid schedule of rule versions")
+var ErrRuleSchedule = errors.New("invalid rule version schedule")
 
 // RuleSwitch is a version of the rules, and the first epoch in which it applies.
 type RuleSwitch struct {

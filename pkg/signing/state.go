@@ -47,25 +47,25 @@ type reasonEntry struct {
 }
 
 func (r Reason) entry() reasonEntry {
-	const listens = "; it signs after the node has been in the network for two layers without a sign of another node"
+	const listens = "; it will sign once the node has been on the network for two layers with no sign of another node"
 	const resume = ". Then stop this node, and run smeshery identity resume --all with its --data-dir"
 	return [reasons]reasonEntry{
-		NoHistory: {"no_history", Listening, "this node has no signing history of the key" + listens},
+		NoHistory: {"no_history", Listening, "this node has no signing history for the key" + listens},
 		Guarded:   {"guarded", Active, ""},
 		Imported:  {"imported", Listening, "its signing history was imported" + listens},
 		Confirmed: {"confirmed", Listening, "an operator confirmed that no other node signs" + listens},
 		Copied: {"copied", Halted, "the keys and the database were both copied, moved or restored; " +
-			"make sure that no other copy runs" + resume},
+			"make sure that no other copy is running" + resume},
 		OtherSigner: {"other_signer", Halted, "the network has a signature that this node has no record of; " +
 			"stop every other node with this key" + resume},
 		Exported:   {"exported", Retired, "it was exported"},
-		Superseded: {"superseded", Retired, "it has left this node, which lacks a part of its signing history"},
+		Superseded: {"superseded", Retired, "it has left this node, which lacks part of its signing history"},
 		Malicious:  {"malicious", Retired, "it is proven malicious: nothing that it signs counts any more"},
 		NetworkStopped: {"network_stopped", Listening, "an operator confirmed that the whole network has stopped; " +
-			"it signs after the node has been synced for two layers without a sign of another node"},
-		DatabaseMoved: {"database_moved", Listening, "the node uses another database than before" + listens},
-		SuspectedClone: {"suspected_clone", Halted, "another node signs for an identity of this node, and may have " +
-			"all its keys; stop every copy of this node" + resume},
+			"it will sign once the node has been synced for two layers with no sign of another node"},
+		DatabaseMoved: {"database_moved", Listening, "the node is using a different database than before" + listens},
+		SuspectedClone: {"suspected_clone", Halted, "another node is signing for one of this node's identities, " +
+			"and may have all its keys; stop every copy of this node" + resume},
 	}[r]
 }
 

@@ -103,7 +103,7 @@ func (k *KeyPair) Key() (signing.WalletKey, error) {
 	}
 	key := signing.NewWalletKey([32]byte(raw))
 	if public := key.PublicKey(); hex.EncodeToString(public[:]) != k.PublicKey {
-		return signing.WalletKey{}, fmt.Errorf("%q: public and secret key do not belong together", k.DisplayName)
+		return signing.WalletKey{}, fmt.Errorf("%q: public and secret key do not match", k.DisplayName)
 	}
 	return key, nil
 }

@@ -144,7 +144,7 @@ func TestKeyPair_InDeviceCannotSign(t *testing.T) {
 	require.ErrorContains(t, err, "no secret key")
 	pair.SecretKey = s.Master.SecretKey
 	_, err = pair.Key()
-	require.ErrorContains(t, err, "do not belong together")
+	require.ErrorContains(t, err, "do not match")
 	pair.PublicKey = "00"
 	_, err = pair.Address()
 	require.ErrorContains(t, err, "no public key")

@@ -193,7 +193,7 @@ func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 
 	to.key, to.name = signing.NewKey([32]byte{8}), "b.key"
 	_, err = to.importKey(to.transfer(retired.Records, false))
-	require.ErrorContains(t, err, "the records are of")
+	require.ErrorContains(t, err, "the records are for")
 }
 
 func TestKeyImport_KeepsTheExportedSchedule(t *testing.T) {
@@ -243,7 +243,7 @@ func TestKeyImport_RefusesChangedTransfer(t *testing.T) {
 	h := o.transfer(nil, false)
 	h.Generated = true
 	_, err := o.importKey(h)
-	require.ErrorContains(t, err, "another statement")
+	require.ErrorContains(t, err, "a different statement")
 
 	captured := o.transfer(nil, true)
 	require.True(t, o.imported(captured))
@@ -251,7 +251,7 @@ func TestKeyImport_RefusesChangedTransfer(t *testing.T) {
 	require.NoError(t, err)
 	captured.Ticket = o.transfer(nil, true).Ticket
 	_, err = o.importKey(captured)
-	require.ErrorContains(t, err, "another statement")
+	require.ErrorContains(t, err, "a different statement")
 }
 
 func TestKeyImport_DryRunChangesNothing(t *testing.T) {

@@ -37,7 +37,7 @@ func connectPostService(t *testing.T, address string, id wire.NodeID) {
 }
 
 const unknownMetric = `# HELP smeshery_activation_unknown_post_services ` +
-	`Post-services of the last minute for identities whose key no running activation has.
+	`Post-services seen in the last minute for identities whose key no running activation process has.
 # TYPE smeshery_activation_unknown_post_services gauge
 smeshery_activation_unknown_post_services 1
 `

@@ -47,7 +47,7 @@ func TestSetSchedule_AsksThePoets(t *testing.T) {
 			contract.SetScheduleRequest{Nodes: []wire.NodeID{id}, Schedule: name})
 	}
 	for name, text := range map[string]string{
-		"phase": phase + " states 30s, but schedule phase has 31s", "auto": "correct its phase-shift first",
+		"phase": phase + " reports 30s, but schedule phase has 31s", "auto": "correct its phase-shift first",
 		"other": "expected default, phase, gap or auto", "default": "has no PoETs",
 	} {
 		_, err := choose(name)
@@ -56,7 +56,7 @@ func TestSetSchedule_AsksThePoets(t *testing.T) {
 	}
 	reply, err := choose("gap")
 	require.NoError(t, err)
-	require.Contains(t, strings.Join(reply.Warnings, ""), gap+" states 30s, but schedule gap has 31s")
+	require.Contains(t, strings.Join(reply.Warnings, ""), gap+" reports 30s, but schedule gap has 31s")
 	options, err := read.OptionsOf(t.Context(), w.db, id)
 	require.NoError(t, err)
 	require.Equal(t, "gap", options.Schedule)

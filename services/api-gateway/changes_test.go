@@ -110,7 +110,7 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 			"Set the units of a.key (ca978112ca) to 4, deleting up to " + humanize.IBytes(r.Deletable) +
 				" of labels beyond them",
 			`Drain disk "rack1:d1"`,
-			`Drain disk "rack1:d1", and delete 1 old copies with 1.0 TiB`,
+			`Drain disk "rack1:d1", and delete 1 old copy with 1.0 TiB`,
 		}, g.audit.descriptions)
 	})
 }
@@ -137,7 +137,7 @@ func TestChanges_GivingUpARivalNeedsAConfirmation(t *testing.T) {
 		func(context.Context, contract.None) (contract.Enrollments, error) { return enrolled, nil })
 	require.NoError(t, err)
 
-	const warning = " of labels there can become useless"
+	const warning = " of labels there may become permanently useless"
 	client := pb.NewActionServiceClient(g.conn)
 	for worker, size := range map[string]string{"largest": "64 B", "second": "48 B", "tiny": ""} {
 		forget, err := client.ForgetDisk(ctx, &pb.ForgetDiskRequest{Disk: worker + ":d", DryRun: true})

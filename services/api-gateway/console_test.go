@@ -204,7 +204,7 @@ func TestConsole_RefusesToBeOpen(t *testing.T) {
 	}
 	cfg := gatewaytest.Config()
 	cfg.PublicServices = []string{"smeshery"}
-	require.ErrorContains(t, cfg.Validate(), "which is the operator's")
+	require.ErrorContains(t, cfg.Validate(), "which is meant for the operator")
 }
 
 func TestConsole_BadInput(t *testing.T) {
@@ -213,7 +213,7 @@ func TestConsole_BadInput(t *testing.T) {
 	v.expect(303, "", "POST /login token="+operatorToken)
 	for line, text := range map[string]string{
 		"GET /layers/-1":  "expected a number",
-		"GET /blocks/xyz": "40 hexadecimal digits", "GET /accounts/sm1": "an address of this network",
+		"GET /blocks/xyz": "40 hexadecimal digits", "GET /accounts/sm1": "an address on this network",
 		"GET /identities?sort=age":          "expected one of data,",
 		"GET /identities.csv?state=%3Cb%3E": "&lt;b&gt;", "GET /rewards.csv": "account is",
 		"GET /accounts?offset=999999999": "from 0 to 200000",

@@ -212,7 +212,7 @@ func (s *Service) setAuthentication(o *serve.Options) (err error) {
 		o.TLS, err = files.LoadGRPC()
 	case s.cfg.PrivateAuth == AuthToken:
 		o.Token = &serve.Token{File: s.cfg.TokenFile, Missing: fmt.Sprintf(
-			"the private API needs the token of %s: send the metadata \"authorization: Bearer TOKEN\", "+
+			`the private API needs the token in %s: send the metadata "authorization: Bearer TOKEN", `+
 				"or start the node with --private-api-auth=none", s.cfg.TokenFile)}
 	default:
 		s.deps.Log.Warn("the private API needs no token (--private-api-auth=none): everyone who reaches its address "+

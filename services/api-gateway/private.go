@@ -35,9 +35,9 @@ func (c *Config) validatePrivate() (errs []error) {
 		return []error{fmt.Errorf("private-api-auth is token, mtls or none, not %q", c.PrivateAuth)}
 	}
 	if c.NeedsToken() && !isLoopback(c.PrivateListener) {
-		errs = append(errs, fmt.Errorf("grpc-private-listener: a token would be sent to %s in the clear; "+
-			"use a loopback address such as 127.0.0.1:9093, "+
-			"--private-api-auth=mtls with certificates, or --private-api-auth=none where the network keeps others out",
+		errs = append(errs, fmt.Errorf("grpc-private-listener: a token would be sent to %s in plain text; "+
+			"use a loopback address such as 127.0.0.1:9093, --private-api-auth=mtls with certificates, "+
+			"or --private-api-auth=none where the network keeps others out",
 			c.PrivateListener))
 	}
 	usesMTLS := c.PrivateListener != "" && c.PrivateAuth == AuthMTLS
@@ -48,8 +48,8 @@ func (c *Config) validatePrivate() (errs []error) {
 	}
 	for _, name := range c.PublicServices {
 		if isOperatorService(name) {
-			errs = append(errs, fmt.Errorf("publicservices: everyone could use %q, which is the operator's; "+
-				"leave it to the private listener, or open it to all with --private-api-auth=none", name))
+			errs = append(errs, fmt.Errorf("publicservices: anyone could use %q, which is meant for the operator; "+
+				"serve it only on the private listener, or open it to everyone with --private-api-auth=none", name))
 		}
 	}
 	return errs

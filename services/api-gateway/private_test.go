@@ -180,12 +180,12 @@ func TestPrivate_RejectsExposedConfigurations(t *testing.T) {
 	}{
 		"everywhere":   {func(c *apigateway.Config) { c.PrivateListener = "0.0.0.0:9093" }, "--private-api-auth=mtls"},
 		"every host":   {func(c *apigateway.Config) { c.PrivateListener = ":9093" }, "--private-api-auth=none"},
-		"a network":    {func(c *apigateway.Config) { c.PrivateListener = "192.168.1.2:9093" }, "in the clear"},
+		"a network":    {func(c *apigateway.Config) { c.PrivateListener = "192.168.1.2:9093" }, "in plain text"},
 		"unknown":      {func(c *apigateway.Config) { c.PrivateAuth = "" }, "token, mtls or none"},
 		"certificates": {func(c *apigateway.Config) { c.PrivateAuth = apigateway.AuthMTLS }, "needs grpc-tls-cert"},
 		"public": {
 			func(c *apigateway.Config) { c.PublicServices = []string{"node", "smesher"} },
-			`publicservices: everyone could use "smesher"`,
+			`publicservices: anyone could use "smesher"`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

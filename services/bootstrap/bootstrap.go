@@ -83,7 +83,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	keys, err := diskwatch.LastValid(cfg.loadKeys)
 	if err != nil {
-		return nil, fmt.Errorf("bootstrap: --bootstrap-key-file must have the key that bootstrap-url names: %w", err)
+		return nil, fmt.Errorf("bootstrap: --bootstrap-key-file must contain the key given in bootstrap-url: %w", err)
 	}
 	rate := int(cfg.BootstrapBandwidth)
 	return &Service{

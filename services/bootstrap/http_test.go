@@ -60,7 +60,7 @@ func TestNew_RequiresTheKeyOfTheURL(t *testing.T) {
 	key, file := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), filepath.Join(t.TempDir(), KeyName)
 	require.NoError(t, os.WriteFile(file, keyfile.FormatSeed(key), 0o600))
 	cfg := Config{URL: bootstrap.WithKey("http://a.example", make([]byte, ed25519.PublicKeySize))}
-	for path, text := range map[string]string{"": "missing", file: "another key"} {
+	for path, text := range map[string]string{"": "missing", file: "a different key"} {
 		cfg.BootstrapListener, cfg.BootstrapKeyFile = ":0", path
 		_, err := New(cfg, Deps{})
 		require.ErrorContains(t, err, text)

@@ -36,7 +36,7 @@ func (c *Config) loadKeys() (signingKeys, error) {
 	}
 	keys, err := keyfile.LoadSeeds(c.BootstrapKeyFile)
 	if err == nil && signingKeys(keys).namedBy(c.URL) == nil {
-		return nil, fmt.Errorf("%s has another key", c.BootstrapKeyFile)
+		return nil, fmt.Errorf("%s has a different key", c.BootstrapKeyFile)
 	}
 	return keys, err
 }

@@ -33,15 +33,15 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	const namespace = "smeshery_bootstrap"
 	m := &metrics{
 		overdue: metric.GaugeVec(r, namespace+"_overdue_seconds",
-			"Time since a document became due that could not be published; 0 if there is none.", "document"),
+			"How long an unpublished document has been overdue; 0 if there is none.", "document"),
 		published: metric.CounterVec(r, namespace+"_published_total",
-			"Documents that this process published: as planned, or as a fallback for a protocol that failed.",
+			"Documents published by this process, either as planned or as a fallback for a failed protocol.",
 			"document", "reason"),
 		requests: metric.CounterVec(r, namespace+"_requests_total",
 			"Requests, by document and HTTP status. Most are polls for documents that do not exist.",
 			"document", "status"),
 		sent: metric.Counter(r, namespace+"_sent_bytes_total",
-			"Bytes of documents and checkpoints that were sent."),
+			"Bytes of documents and checkpoints sent."),
 	}
 	for _, label := range labels {
 		m.overdue.WithLabelValues(label)

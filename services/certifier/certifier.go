@@ -67,7 +67,7 @@ func New(cfg Config, deps Deps) *Certifier {
 		pending: quota.New[netip.Prefix](int64(cfg.Limits.Pending) + 1), // a quota always leaves one free
 		turns:   make(chan struct{}, cfg.Limits.Concurrent),
 		requests: metric.CounterVec(deps.Registry, "certifier_requests_total",
-			"Requests for certificates, by the status of their responses.", "status"),
+			"Certificate requests, by response status.", "status"),
 	}
 	// Checks of problems compare the refusals with this series, also while no request has succeeded.
 	c.requests.WithLabelValues(strconv.Itoa(http.StatusOK))
@@ -191,7 +191,7 @@ func (c *Certifier) awaitTurn(r *http.Request) error {
 	case c.turns <- struct{}{}:
 		return nil
 	case <-r.Context().Done():
-		return refuse(http.StatusBadRequest, "the client has left")
+		return refuse(http.StatusBadRequest, "the client disconnected")
 	}
 }
 

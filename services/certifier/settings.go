@@ -100,9 +100,9 @@ func (s *Settings) check() error {
 	case s.Listen == "":
 		return errors.New("listen is missing")
 	case s.SigningKey == "" && s.SigningKeyFile == "":
-		return errors.New(`signing_key_file is missing; "smeshery config generate certifier-key" makes a key`)
+		return errors.New(`signing_key_file is missing; create a key with "smeshery config generate certifier-key"`)
 	case s.SigningKey != "" && s.SigningKeyFile != "":
-		return errors.New("signing_key and signing_key_file exclude each other")
+		return errors.New("signing_key and signing_key_file are mutually exclusive")
 	case s.RandomX != "Light" && s.RandomX != "Fast":
 		return fmt.Errorf("randomx_mode: %q, expected Light or Fast", s.RandomX)
 	case s.Limits.Pending == nil:
@@ -177,7 +177,7 @@ func duration(text string) (sum time.Duration, err error) {
 		sum += d
 	}
 	if sum <= 0 {
-		return 0, fmt.Errorf("%q is no duration", text)
+		return 0, fmt.Errorf("%q is not a duration", text)
 	}
 	return sum, nil
 }

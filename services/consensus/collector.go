@@ -38,21 +38,21 @@ func newCollector(s *Service) *collector {
 	n := &s.cfg.Network
 	return &collector{
 		s: s, calendar: n.Clock(),
-		clock:     desc("clock_layer", "The layer by the clock."),
-		epoch:     desc("clock_epoch", "The epoch by the clock."),
-		perEpoch:  desc("epoch_layers", "Layers of an epoch."),
-		seconds:   desc("layer_duration_seconds", "Duration of a layer."),
+		clock:     desc("clock_layer", "The current layer according to the clock."),
+		epoch:     desc("clock_epoch", "The current epoch according to the clock."),
+		perEpoch:  desc("epoch_layers", "Layers per epoch."),
+		seconds:   desc("layer_duration_seconds", "Layer duration."),
 		genesis:   desc("effective_genesis_layer", "The last layer without ballots."),
 		leading:   desc("leading", "1 while this process is the leader."),
 		beacon:    desc("beacon_known", "1 if the epoch's beacon is known.", "epoch"),
 		processed: desc("processed_layer", "The highest processed layer."),
 		verified:  desc("verified_layer", "The tortoise's highest verified layer after the last processed one."),
 		final:     desc("final_layer", "The highest layer that the APIs report as final."),
-		inState:   desc("in_state_layer", "The highest layer that state applied for consensus."),
+		inState:   desc("in_state_layer", "The highest layer that the state service has applied for consensus."),
 		lastBlock: desc("last_block_layer",
-			"The highest layer that was applied with a block; 0 if there was none yet."),
+			"The highest layer that was applied with a block; 0 if there is none yet."),
 		waiting: desc("ballots_waiting_layers",
-			"For how many layers a ballot has been waiting for its epoch's beacon; 0 if none waits."),
+			"Layers that a ballot has been waiting for its epoch's beacon; 0 if none is waiting."),
 		identities: desc("identities", "Identities that propose, vote and take part in hare through this process."),
 	}
 }

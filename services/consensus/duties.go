@@ -29,13 +29,13 @@ func newDuties(r prometheus.Registerer) *duties {
 	d := &duties{
 		layer: metric.Gauge(r, prefix+"current_layer", "The last layer whose duties were started."),
 		missed: metric.Counter(r, prefix+"layers_missed_total",
-			"Layers without duties, because an earlier layer's duties still ran or the clock jumped."),
-		synced: metric.Gauge(r, prefix+"synced", "1 while the node is synced and takes part."),
+			"Layers whose duties were skipped because an earlier layer's were still running or the clock jumped."),
+		synced: metric.Gauge(r, prefix+"synced", "1 while the node is synced and participating."),
 		refused: metric.GaugeVec(r, prefix+"refused_weight_ratio",
-			"Share of the network's weight that was refused in the last six layers, with the main rule.", "rule"),
-		failed: metric.CounterVec(r, prefix+"duties_failed_total", "Duties of a layer that failed.",
+			"Share of the network's weight rejected in the last six layers, labeled with the main rule.", "rule"),
+		failed: metric.CounterVec(r, prefix+"duties_failed_total", "Layer duties that failed.",
 			"duty"),
-		seconds: metric.HistogramVec(r, prefix+"duty_seconds", "How long duties of a layer took.",
+		seconds: metric.HistogramVec(r, prefix+"duty_seconds", "Duration of a layer's duties.",
 			prometheus.ExponentialBuckets(0.001, 2, 15), "duty"),
 	}
 	for _, duty := range []string{

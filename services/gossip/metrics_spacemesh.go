@@ -40,12 +40,12 @@ func newSpacemeshMetrics(r prometheus.Registerer, params *network.Params, n Netw
 				"for it was received or published. The sign is pos, or neg for a message that was early.",
 			prometheus.ExponentialBuckets(0.1, 2, 12), "protocol", "type", "sign"),
 		processed: metric.HistogramVec(r, "spacemesh_p2p_processed_messages_duration",
-			"Nanoseconds for validating a message of a peer, by topic and result: accept, ignore, reject.",
+			"Time to validate a peer's message in nanoseconds, by topic and result: accept, ignore, reject.",
 			prometheus.ExponentialBuckets(1e6, 4, 10), "protocol", "result"),
-		received:       counter("received_messages_count", "Validated messages of peers, by topic."),
-		receivedBytes:  counter("received_messages_bytes", "Bytes of validated messages of peers, by topic."),
-		delivered:      counter("delivered_messages_count", "Accepted messages of peers, by topic."),
-		deliveredBytes: counter("delivered_messages_bytes", "Bytes of accepted messages of peers, by topic."),
+		received:       counter("received_messages_count", "Validated messages from peers, by topic."),
+		receivedBytes:  counter("received_messages_bytes", "Bytes of validated messages from peers, by topic."),
+		delivered:      counter("delivered_messages_count", "Accepted messages from peers, by topic."),
+		deliveredBytes: counter("delivered_messages_bytes", "Bytes of accepted messages from peers, by topic."),
 	}
 	m.latency.WithLabelValues(peer.TopicProposal, peer.TopicProposal, "pos")
 	for _, name := range m.names {
@@ -90,7 +90,7 @@ func (m *spacemeshMetrics) observeLatency(topic contract.GossipTopic, body []byt
 var (
 	totalPeers       = prometheus.NewDesc("spacemesh_p2p_total_peers", "Connected peers.", nil, nil)
 	peersPerProtocol = prometheus.NewDesc("spacemesh_p2p_peers_per_protocol",
-		"Peers by their version of gossip, such as /meshsub/1.2.0.", []string{"protocol"}, nil)
+		"Peers by gossip protocol version, such as /meshsub/1.2.0.", []string{"protocol"}, nil)
 	syncState = prometheus.NewDesc("spacemesh_syncer_sync_state",
 		"1 for the node's state: not, gossip or synced. atx_synced is 1 once the node has the ATXs of past epochs.",
 		[]string{"state"}, nil)

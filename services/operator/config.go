@@ -24,16 +24,16 @@ func parseFlags() (*config, error) {
 		name, usage string
 	}{
 		{&c.namespace, "namespace", "namespace of the node and its resources"},
-		{&c.keyNamespace, "key-namespace", "namespace of the identities' Secrets, and of no others"},
-		{&c.workerNamespace, "worker-namespace", "namespace of the workers' pods"},
+		{&c.keyNamespace, "key-namespace", "namespace that holds only the identities' Secrets"},
+		{&c.workerNamespace, "worker-namespace", "namespace of the worker pods"},
 		{&c.release, "release", "spec.release of the resources to reconcile"},
-		{&c.namePrefix, "name-prefix", "start of the names of the chart's objects"},
+		{&c.namePrefix, "name-prefix", "name prefix of the chart's objects"},
 		{&c.node.Address, "api", "address of the node's private API, as HOST:PORT"},
 		{&c.node.TLS.ServerName, "api-server-name", "host name for which the node's certificate must be valid"},
-		{&c.node.TLS.CAFile, "ca-cert", "file with the CA of the node's certificate"},
-		{&c.node.TLS.CertFile, "cert", "file with the operator's certificate"},
-		{&c.node.TLS.KeyFile, "key", "file with its key"},
-		{&c.transferSecret, "key-transfer-secret-file", "file with the secret of the same setting of activation"},
+		{&c.node.TLS.CAFile, "ca-cert", "CA certificate file for verifying the node"},
+		{&c.node.TLS.CertFile, "cert", "the operator's certificate file"},
+		{&c.node.TLS.KeyFile, "key", "the operator's private key file"},
+		{&c.transferSecret, "key-transfer-secret-file", "key-transfer secret file, with the same secret as activation"},
 	}
 	for _, f := range required {
 		flag.StringVar(f.value, f.name, "", f.usage)
@@ -43,8 +43,8 @@ func parseFlags() (*config, error) {
 			c.certificates = append(c.certificates, path)
 			return nil
 		})
-	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address for metrics and health")
-	flag.DurationVar(&c.node.Interval, "interval", 5*time.Second, "pause before a retry; pods are checked twice in it")
+	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address of the metrics and health endpoints")
+	flag.DurationVar(&c.node.Interval, "interval", 5*time.Second, "retry interval; pods are checked twice per interval")
 	flag.Parse()
 
 	var problems []error

@@ -23,12 +23,12 @@ func newMetrics(r prometheus.Registerer, s *Service) *metrics {
 	const prefix = "smeshery_poet_"
 	m := &metrics{
 		requests: metric.HistogramVec(r, prefix+"request_seconds",
-			"Duration of requests, by operation and HTTP status.", prometheus.ExponentialBuckets(0.001, 4, 8),
+			"Request duration, by operation and HTTP status.", prometheus.ExponentialBuckets(0.001, 4, 8),
 			"operation", "status"),
 		proved: metric.Counter(r, prefix+"rounds_proved_total", "Rounds proved by this process."),
 	}
 	m.connections = connlimit.NewMetrics("smeshery_poet", r)
-	metric.GaugeFunc(r, prefix+"members", "Registrations of the open round that this process knows.",
+	metric.GaugeFunc(r, prefix+"members", "Registrations in the open round that this process knows about.",
 		func() float64 {
 			if r := s.registry.Load(); r != nil {
 				return float64(r.Members())
@@ -36,21 +36,21 @@ func newMetrics(r prometheus.Registerer, s *Service) *metrics {
 			return 0
 		})
 	metric.GaugeFunc(r, prefix+"newcomer_extra_bits",
-		"Bits of work beyond the difficulty that a key needs if it has neither an ATX nor a certificate.",
+		"Extra proof-of-work bits required of a key that has neither an ATX nor a certificate.",
 		func() float64 {
 			if r := s.registry.Load(); r != nil {
 				return float64(r.ExtraBits())
 			}
 			return 0
 		})
-	metric.GaugeFunc(r, prefix+"leaves", "Leaves of the round in progress.", func() float64 {
+	metric.GaugeFunc(r, prefix+"leaves", "Leaves in the current round.", func() float64 {
 		if w := s.worker.Load(); w != nil {
 			_, leaves := w.Leaves()
 			return float64(leaves)
 		}
 		return 0
 	})
-	metric.GaugeFunc(r, prefix+"work_round", "The round in progress; 0 also if there is none.", func() float64 {
+	metric.GaugeFunc(r, prefix+"work_round", "The round in progress; also 0 if there is none.", func() float64 {
 		if w := s.worker.Load(); w != nil {
 			round, _ := w.Leaves()
 			return float64(round)
@@ -58,7 +58,7 @@ func newMetrics(r prometheus.Registerer, s *Service) *metrics {
 		return 0
 	})
 	metric.GaugeFunc(r, prefix+"proof_delay_ratio",
-		"Share of the cycle gap since a round ended that has no proof yet.", func() float64 {
+		"Fraction of the cycle gap that has passed since a round ended without a proof.", func() float64 {
 			if w := s.worker.Load(); w != nil {
 				return w.ProofDelay()
 			}
@@ -69,7 +69,7 @@ func newMetrics(r prometheus.Registerer, s *Service) *metrics {
 			now := s.deps.Now()
 			return s.schedule.RoundStart(s.schedule.OpenRound(now)).Sub(now).Seconds()
 		})
-	metric.GaugeFunc(r, prefix+"open_round", "The round that accepts registrations.", func() float64 {
+	metric.GaugeFunc(r, prefix+"open_round", "The round that is open for registration.", func() float64 {
 		return float64(s.schedule.OpenRound(s.deps.Now()))
 	})
 	return m

@@ -44,10 +44,10 @@ func TestAttack_TasksReachNoOtherFiles(t *testing.T) {
 		"label file among others is a link": {replace(first, symlink), "is a link"},
 		"metadata is a link":                {link(post.MetadataFile), "is a link"},
 		"metadata of labels is a link":      {replace(post.MetadataFile, symlink), "is a link"},
-		"label file is a pipe":              {replace(first, fifo), "no regular file"},
-		"metadata is a pipe":                {replace(post.MetadataFile, fifo), "no regular file"},
+		"label file is a pipe":              {replace(first, fifo), "not a regular file"},
+		"metadata is a pipe":                {replace(post.MetadataFile, fifo), "not a regular file"},
 		"label file is a directory": {
-			replace(first, func(path, _ string) error { return os.Mkdir(path, 0o700) }), "no regular file",
+			replace(first, func(path, _ string) error { return os.Mkdir(path, 0o700) }), "not a regular file",
 		},
 		"link to a file beside": {func(t *testing.T, dir, _ string) {
 			require.NoError(t, os.WriteFile(filepath.Join(dir, "identity.key"), []byte("secret"), 0o600))

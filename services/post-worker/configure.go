@@ -95,7 +95,7 @@ func (c *configurer) add(ctx context.Context, request *contract.DiskRequest) (re
 	name := contract.ParsePlace(request.Place).Disk
 	d := c.disks.find(func(d *disk) bool { return d.at.Disk == name })
 	if d == nil {
-		return result, fmt.Errorf("no disk is mounted at %.80q below the worker's --disk-root, which is %q",
+		return result, fmt.Errorf("no disk is mounted at %.80q under the worker's --disk-root, which is %q",
 			name, c.cfg.DiskRoot)
 	}
 	result, err := d.preview(ctx)
@@ -135,15 +135,15 @@ func (d *disk) lastStatus() (contract.DiskStatus, error) {
 	defer d.mu.Unlock()
 	status := d.lastScan.status
 	if d.secret != "" && d.lastScan.secretOnDisk == "" {
-		return status, fmt.Errorf("%s gets no new data: %w", d.Path, errReadOnly)
+		return status, fmt.Errorf("%s is not used for new data: %w", d.Path, errReadOnly)
 	}
 	if d.secret != "" {
 		return status, nil
 	}
 	if d.lastScan.blank && d.refusal == "" && d.secretWriteErr == nil { // it gets its secret with the node's reply
-		return status, errors.New(`the worker has the disk now, but the node has not answered it; ` +
-			`see "smeshery disk list"`)
+		return status, errors.New(
+			`the worker has added the disk, but the node has not responded; see "smeshery disk list"`)
 	}
-	return status, fmt.Errorf("the worker has the disk now, but cannot use it: %s",
+	return status, fmt.Errorf("the worker has added the disk, but cannot use it: %s",
 		cmp.Or(d.refusal, status.Error, `see "smeshery disk list"`))
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // errGPUsChanged stops the initializations that began with other GPU workers, or with none. They resume at once.
-var errGPUsChanged = errors.New("the node has named other GPU workers")
+var errGPUsChanged = errors.New("the node has changed the list of GPU workers")
 
 // gpuWorkers are the GPU workers that the node has named last. The zero value has none.
 type gpuWorkers struct {
@@ -76,11 +76,11 @@ func (s *Service) useGPUs(
 }
 
 var (
-	gpusConnected = prometheus.NewDesc(prefix+"gpu_workers", "GPU workers that are connected.", nil, nil)
+	gpusConnected = prometheus.NewDesc(prefix+"gpu_workers", "Connected GPU workers.", nil, nil)
 	gpusWaiting   = prometheus.NewDesc(prefix+"gpu_waiting_seconds",
-		"Time for which an initialization has had no GPU worker.", nil, nil)
+		"How long an initialization has been without a GPU worker.", nil, nil)
 	gpusDropped = prometheus.NewDesc(prefix+"gpu_worker_dropped",
-		"1 for each GPU worker that is not used, by address and reason: unreachable, failed, stalled, wrong_labels.",
+		"1 for each GPU worker that is out of use, by address and reason: unreachable, failed, stalled, wrong_labels.",
 		[]string{"worker", "reason"}, nil)
 )
 

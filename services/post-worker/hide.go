@@ -22,7 +22,7 @@ import (
 // if a proof needed them. It is long enough for a restart of the node, because a verification takes hours.
 const maxSilentHeartbeats = 300
 
-var errNoVerdict = errors.New("the node does not say whether the files may stay hidden")
+var errNoVerdict = errors.New("the node has not said whether the files may stay hidden")
 
 // hide keeps the files of an unused copy out of reach while the queue has the used copy verified. The files stay hidden
 // only as long as this job runs, so every end of it puts them back.
@@ -118,7 +118,7 @@ func (s *Service) hideIn(ctx context.Context, j *job, dir postdata.Dir, cfg post
 		}
 	}()
 	if owner := hidden.Metadata().NodeID; owner != j.task.Node {
-		return fmt.Errorf("%w: it is of %s, expected %s", ErrOtherIdentity, owner, j.task.Node)
+		return fmt.Errorf("%w: it belongs to %s, expected %s", ErrOtherIdentity, owner, j.task.Node)
 	}
 	verdict, err := s.awaitVerdict(ctx, j, &unusedReader{sum: hidden.Sum, cfg: cfg})
 	if err != nil || verdict.Step != contract.DeleteHidden {

@@ -150,7 +150,7 @@ func (s *Service) adoptExistingOptions(ctx context.Context, d *disk, opts *postd
 		return err
 	}
 	if data.Node != opts.NodeID {
-		return fmt.Errorf("%w: %s has data of %s, expected %s", ErrOtherIdentity, opts.Dir, data.Node, opts.NodeID)
+		return fmt.Errorf("%w: %s has data for %s, expected %s", ErrOtherIdentity, opts.Dir, data.Node, opts.NodeID)
 	}
 	if meta.CommitmentATX != opts.CommitmentATX {
 		s.deps.Log.Info("PoST data keeps its commitment", "smesher", opts.NodeID, "commitment", meta.CommitmentATX)

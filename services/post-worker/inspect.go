@@ -44,7 +44,7 @@ func (d *disk) readData(dir postdata.Dir) (data contract.PostData, m *post.Metad
 func (d *disk) completeData(dir postdata.Dir, id wire.NodeID) (*contract.PostData, post.Layout, error) {
 	data, m, flaw, err := d.readData(dir)
 	if err == nil && data.Node != id {
-		err = fmt.Errorf("%w: it is of %s, expected %s", ErrOtherIdentity, data.Node, id)
+		err = fmt.Errorf("%w: it belongs to %s, expected %s", ErrOtherIdentity, data.Node, id)
 	}
 	if err = errors.Join(err, flaw); err != nil {
 		return nil, post.Layout{}, err

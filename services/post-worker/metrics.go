@@ -23,17 +23,17 @@ const prefix = "smeshery_post_worker_"
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		tasks: metric.CounterVec(r, prefix+"tasks_total",
-			"Attempts at tasks, by kind and outcome: done, failed, retry, dropped.", "kind", "outcome"),
-		seconds: metric.HistogramVec(r, prefix+"task_seconds", "Duration of attempts.",
+			"Task attempts, by kind and outcome: done, failed, retry, dropped.", "kind", "outcome"),
+		seconds: metric.HistogramVec(r, prefix+"task_seconds", "Duration of task attempts.",
 			prometheus.ExponentialBuckets(0.01, 6, 9), "kind"),
-		running: metric.GaugeVec(r, prefix+"tasks_running", "Attempts in progress.", "kind"),
+		running: metric.GaugeVec(r, prefix+"tasks_running", "Task attempts in progress.", "kind"),
 		spaces: metric.GaugeVec(r, prefix+"spaces", "Identities with PoST data on disk, by state.",
 			"state"),
 		labels:   metric.Counter(r, prefix+"labels_total", "Labels written."),
 		scanned:  metric.Counter(r, prefix+"scanned_bytes_total", "Bytes of labels read for proofs."),
-		repaired: metric.Counter(r, prefix+"repaired_labels_total", "Wrong labels that were rewritten."),
+		repaired: metric.Counter(r, prefix+"repaired_labels_total", "Corrupt labels rewritten."),
 		providerUnavailable: metric.Gauge(r, prefix+"provider_unavailable",
-			"1 while the OpenCL device of smeshing-opts-provider is missing or fails."),
+			"1 while the OpenCL device set in smeshing-opts-provider is missing or failing."),
 	}
 	m.spaces.WithLabelValues("complete")
 	m.spaces.WithLabelValues("partial")

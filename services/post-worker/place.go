@@ -66,7 +66,7 @@ func (d *disk) placeAt(
 		return current, err
 	}
 	if !errors.Is(err, postdata.ErrMetadataMissing) {
-		return current, fmt.Errorf("%w: %s was requested, but %s has data already; delete or move it first",
+		return current, fmt.Errorf("%w: %s was requested, but %s already has data; delete or move it first",
 			errPlace, requested, current)
 	}
 	d.mu.Lock()

@@ -48,7 +48,7 @@ func (s *Service) proveIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	case err != nil:
 		return nil, s.classifyProve(dir, err)
 	case data.Node != j.task.Node:
-		return nil, fmt.Errorf("%w: %s has data of %s, expected %s", ErrOtherIdentity, dir, data.Node, j.task.Node)
+		return nil, fmt.Errorf("%w: %s has data for %s, expected %s", ErrOtherIdentity, dir, data.Node, j.task.Node)
 	case flaw != nil:
 		return nil, fmt.Errorf("prove %s: the data is not complete: %w", dir, flaw)
 	}

@@ -33,7 +33,7 @@ func (s *Service) rehearse(ctx context.Context, j *job) *contract.ProofCost {
 	rates, err := s.measure(ctx, j)
 	if err != nil {
 		if ctx.Err() == nil {
-			s.deps.Log.Warn("rehearsal failed", "dir", j.disk.Path, "err", err)
+			s.deps.Log.Warn("read benchmark failed", "dir", j.disk.Path, "err", err)
 		}
 		return new(contract.ProofCost)
 	}

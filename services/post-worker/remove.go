@@ -69,7 +69,7 @@ func (s *Service) removeIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 		}
 		deletable = uint64(max(m.NumUnits, postdata.Growing(dir, m))) * m.LabelsPerUnit * post.LabelSize
 		if m.NodeID != id {
-			return nil, fmt.Errorf("delete: %w: %s has data of %s, expected %s", ErrOtherIdentity, dir, data.Node, id)
+			return nil, fmt.Errorf("delete: %w: %s has data for %s, expected %s", ErrOtherIdentity, dir, data.Node, id)
 		}
 	}
 	switch err := postdata.Reset(dir, deletable); {

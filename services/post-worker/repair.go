@@ -19,8 +19,8 @@ import (
 // smallFile is the number of labels up to which all labels of a damaged file are checked, and not one in each sector.
 const smallFile = 1 << 16
 
-var errForeignFile = errors.New(`it has no right label, and may belong to other data; move it out of the directory, ` +
-	`and run "smeshery identity initialize IDENTITY"`)
+var errForeignFile = errors.New("it has no correct labels, and may belong to other data; " +
+	`move it out of the directory, and run "smeshery identity initialize IDENTITY"`)
 
 // refuseForeign confirms the repair of one file, unless that may destroy good labels.
 func refuseForeign(of []postdata.Damage) error {

@@ -28,7 +28,7 @@ var (
 	// errDiskChanged: the disk was unmounted or replaced since a task was accepted, or a scan began.
 	errDiskChanged = errors.New("the disk was unmounted or replaced")
 	// errReadOnly: the disk has no secret of its own, so nothing is written to it.
-	errReadOnly = errors.New("the disk is read-only or full, or has PoST data of another user")
+	errReadOnly = errors.New("the disk is read-only or full, or has another user's PoST data")
 )
 
 // readSecret returns the secret in a directory; empty if it has none.
@@ -67,7 +67,7 @@ func createSecret(dir string) error {
 	inode, hasOwner := hostos.InodeOf(info)
 	ownedByOtherUser := hasOwner && int(inode.UID) != os.Geteuid()
 	if createErr == nil && ownedByOtherUser {
-		return errors.Join(fmt.Errorf("the file system gives new files to user %d; mount it with uid=%d",
+		return errors.Join(fmt.Errorf("the filesystem assigns new files to user %d; mount it with uid=%d",
 			inode.UID, os.Geteuid()), os.Remove(path))
 	}
 	return nil

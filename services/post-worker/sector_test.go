@@ -69,7 +69,7 @@ func TestRepair_SparesAFileOfOtherData(t *testing.T) {
 	require.NoError(t, os.Rename(filepath.Join(other, name), filepath.Join(dir, name)))
 	w, before := start(t, dir, nil), snapshot(t, dir)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(2)), make([]byte, 2048), 0o600))
-	require.Contains(t, w.mustRepair(t, 1, contract.TaskFailed).Text, name+": it has no right label")
+	require.Contains(t, w.mustRepair(t, 1, contract.TaskFailed).Text, name+": it has no correct labels")
 	require.Equal(t, before, snapshot(t, dir), "the blank file is repaired")
 }
 
@@ -96,7 +96,7 @@ func TestDisk_ThatCannotBeWrittenBlocksNoOther(t *testing.T) {
 	disks := []settings.Disk{twoDisks(t)[0], {Path: smalldisk.ExFAT(t, 1234)}}
 	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = disks })
 	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
-		return strings.Contains(r.Status.Error, "gives new files to user 1234; mount it with uid=0")
+		return strings.Contains(r.Status.Error, "assigns new files to user 1234; mount it with uid=0")
 	})
 	task := initTask(1, 3, 2)
 	task.Disk = contract.DiskName(secretOf(1))

@@ -354,7 +354,7 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
 	t.Run("a second directory, or one outside the disk, is refused", func(t *testing.T) {
 		for id, c := range map[uint64]struct{ dir, says string }{
-			3: {filepath.Join(allowed, "third"), "has data already"},
+			3: {filepath.Join(allowed, "third"), "already has data"},
 			4: {"relative", "--disk"}, 5: {t.TempDir(), "--disk"},
 			6: {allowed + "/../other", "--disk"}, 7: {allowed + "-not", "--disk"},
 		} {

@@ -28,12 +28,12 @@ func newVMMetrics(r prometheus.Registerer) vmMetrics {
 		return metric.Counter(r, "spacemesh_vm_"+name, help)
 	}
 	return vmMetrics{
-		txs:     counter("txs", "Transactions of applied blocks."),
-		invalid: counter("invalid_txs", "Transactions of applied blocks that had no effect."),
-		fees:    counter("fees", "Fees of applied blocks, in smidge."),
-		subsidy: counter("subsidy", "Subsidies of applied blocks, in smidge."),
-		rewards: counter("rewards", "Rewards that applied blocks paid to all identities of the network, in smidge."),
-		burnt:   counter("rewards_burn", "Fees and subsidies of applied blocks that were not paid, in smidge."),
+		txs:     counter("txs", "Transactions in applied blocks."),
+		invalid: counter("invalid_txs", "Transactions in applied blocks that had no effect."),
+		fees:    counter("fees", "Fees in applied blocks, in smidge."),
+		subsidy: counter("subsidy", "Subsidies in applied blocks, in smidge."),
+		rewards: counter("rewards", "Rewards paid by applied blocks to all identities on the network, in smidge."),
+		burnt:   counter("rewards_burn", "Unpaid fees and subsidies in applied blocks, in smidge."),
 	}
 }
 
@@ -41,12 +41,12 @@ func newMetrics(s *Service, r prometheus.Registerer) *metrics {
 	const prefix = "smeshery_state_"
 	m := &metrics{
 		phases: metric.HistogramVec(r, prefix+"layer_seconds",
-			"Duration of the phases of applying a block.", prometheus.ExponentialBuckets(0.001, 3, 10), "phase"),
+			"Duration of each phase of applying a block.", prometheus.ExponentialBuckets(0.001, 3, 10), "phase"),
 		validations: metric.CounterVec(r, prefix+"validations_total",
 			"Validated objects, by kind, result and broken rule.", "kind", "result", "reason"),
 		reverts: metric.Counter(r, prefix+"reverts_total", "Successful requests to revert layers."),
 		txs: metric.CounterVec(r, prefix+"transactions_total",
-			"Transactions of applied blocks, by outcome.", "outcome"),
+			"Transactions in applied blocks, by outcome.", "outcome"),
 		vm: newVMMetrics(r),
 	}
 	applied := func() float64 { return float64(s.ledger.Tip().ID) }
@@ -54,11 +54,11 @@ func newMetrics(s *Service, r prometheus.Registerer) *metrics {
 	metric.GaugeFunc(r, prefix+"applied_layer", "The highest applied layer.", applied)
 	metric.GaugeFunc(r, prefix+"mempool_transactions", "Transactions in the mempool.",
 		func() float64 { return float64(s.pool.Len()) })
-	metric.GaugeFunc(r, prefix+"cached_accounts", "Entries of the account cache.", func() float64 {
+	metric.GaugeFunc(r, prefix+"cached_accounts", "Account cache entries.", func() float64 {
 		n, _, _ := s.ledger.CacheStats()
 		return float64(n)
 	})
-	metric.CounterFunc(r, prefix+"cache_hits_total", "Accounts found in the cache.", func() float64 {
+	metric.CounterFunc(r, prefix+"cache_hits_total", "Account cache hits.", func() float64 {
 		_, n, _ := s.ledger.CacheStats()
 		return float64(n)
 	})
@@ -66,7 +66,7 @@ func newMetrics(s *Service, r prometheus.Registerer) *metrics {
 		_, _, n := s.ledger.CacheStats()
 		return float64(n)
 	})
-	metric.GaugeFunc(r, prefix+"serving", "1 while this replica leads and serves requests.", func() float64 {
+	metric.GaugeFunc(r, prefix+"serving", "1 while this replica is the leader and serves requests.", func() float64 {
 		if s.Serving() {
 			return 1
 		}

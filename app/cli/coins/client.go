@@ -44,7 +44,7 @@ func Dial(ctx context.Context, cfg client.Config) (*Client, error) {
 	node, err := New(ctx, conn, "--api "+cfg.Address)
 	usesTLS := strings.HasPrefix(cfg.Address, "https://") || cfg.TLS != client.TLS{}
 	if errors.Is(err, errNoNode) && !usesTLS {
-		return nil, fmt.Errorf("%w; if it is behind TLS, use --api https://%s", err, cfg.Address)
+		return nil, fmt.Errorf("%w; if it uses TLS, use --api https://%s", err, cfg.Address)
 	}
 	return node, err
 }
@@ -61,7 +61,8 @@ func New(ctx context.Context, conn *grpc.ClientConn, place string) (*Client, err
 		case codes.Unavailable:
 			return nil, fmt.Errorf("%w at %s, or it is not ready: %w", errNoNode, place, unwrapStatus(err))
 		case codes.Unimplemented:
-			return nil, fmt.Errorf("the node at %s serves no wallets there; name its public API with --api", place)
+			return nil, fmt.Errorf("the node at %s does not serve the wallet API there; "+
+				"specify its public API with --api", place)
 		default:
 			return nil, fmt.Errorf("the node at %s: %w", place, unwrapStatus(err))
 		}
@@ -130,7 +131,7 @@ func (c *Client) PlanSpawn(ctx context.Context, key signing.WalletKey, gasPrice 
 		return nil, errors.New("the account is already spawned")
 	}
 	if from.Nonce != from.Executed { // a second spawn would fail, and cost its fee
-		return nil, errors.New("a spawn of the account already waits for a block")
+		return nil, errors.New("a spawn transaction for the account is already pending")
 	}
 	unsigned := vm.SelfSpawn(vm.Wallet, &args, vm.Payload{Nonce: from.Nonce, GasPrice: gasPrice})
 	return c.withFee(&Transaction{Cost: Cost{GasPrice: gasPrice}, key: key, unsigned: unsigned}, &from)
@@ -169,11 +170,11 @@ func (c *Client) Submit(ctx context.Context, tx *Transaction) (wire.TransactionI
 }
 
 // ErrRepeated is returned if the node already has a transaction with the same content and nonce.
-var ErrRepeated = errors.New("this command sent nothing, because an equal one has made the same transaction")
+var ErrRepeated = errors.New("nothing was sent, because an identical command already created the same transaction")
 
 // ErrUncertain is returned if the network may have a transaction whose result is not known.
-var ErrUncertain = errors.New("may still be executed; do not repeat the command, which could pay twice, " +
-	"before you have watched smeshery wallet balance for several layers")
+var ErrUncertain = errors.New("may still be executed; repeating the command could pay twice, " +
+	"so first watch smeshery wallet balance for several layers")
 
 func uncertain(id wire.TransactionID, cause error) error {
 	return fmt.Errorf("%w; transaction %x %w", unwrapStatus(cause), id[:], ErrUncertain)
@@ -187,7 +188,7 @@ func (c *Client) submitSigned(ctx context.Context, raw []byte) (wire.Transaction
 	case err == nil:
 		return id, nil
 	case isDuplicate(err):
-		return id, fmt.Errorf("%w, %x; repeat the command only to pay once more", ErrRepeated, id[:])
+		return id, fmt.Errorf("%w, %x; repeat the command only if you want to pay again", ErrRepeated, id[:])
 	case isRefusal(err):
 		return id, unwrapStatus(err)
 	case c.resubmit(ctx, request):

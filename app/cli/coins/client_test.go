@@ -242,7 +242,7 @@ func TestClient_SpawnThenSend(t *testing.T) {
 	id, err := spawn(t, client, key, 1)
 	require.NoError(t, err)
 	_, err = spawn(t, client, key, 1)
-	require.ErrorContains(t, err, "already waits")
+	require.ErrorContains(t, err, "already pending")
 	r, err := client.Wait(t.Context(), id)
 	require.NoError(t, err)
 	require.Equal(t, coins.Result{Success: true, Layer: 9, Fee: 5}, r)

@@ -20,9 +20,10 @@ import (
 
 // Errors of a drain.
 var (
-	ErrVault      = errors.New("the vault's address does not follow from its parameters in this network")
-	ErrPending    = errors.New("a transaction of the vault's owner is pending; wait until it is executed")
-	ErrSignatures = errors.New("the signatures are for another receiver, amount or gas price, or are already used")
+	ErrVault      = errors.New("the vault's address does not match its parameters on this network")
+	ErrPending    = errors.New("the vault's owner has a pending transaction; wait until it is executed")
+	ErrSignatures = errors.New(
+		"the signatures are for a different recipient, amount or gas price, or have already been used")
 )
 
 // Vault is an entry of a network's vaults.json.

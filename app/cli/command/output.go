@@ -25,7 +25,7 @@ func AddOutputFlags(ui *terminal.UI, c *cobra.Command) {
 		return
 	}
 	asJSON.Hidden = true
-	c.Flags().FuncP("output", "o", "`format`: wide for all columns of tables, or json, which --json selects too",
+	c.Flags().FuncP("output", "o", "output `format`: wide for all table columns, or json (same as --json)",
 		func(format string) error {
 			if format != "wide" && format != "json" {
 				return errOutput

@@ -15,10 +15,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-const configText = `Reads the configuration as a node does: the defaults of --preset (-p; mainnet without
-it), overridden by the files of --network and --config (-c), then by variables such as
-SMESHERY_MAIN_LAYER_DURATION, then by flags. The network of an existing data
-directory applies too. If nothing names a node or a network, that is the only one in the usual places.`
+const configText = `Loads the configuration the same way as a node. Each source overrides the previous one: the
+defaults of --preset (-p; mainnet if unset), the --network and --config (-c) files, environment variables such
+as SMESHERY_MAIN_LAYER_DURATION, and flags. An existing data directory also supplies its network. If you specify
+neither a node nor a network, the command uses the only node in the default locations.`
 
 // New returns the command config.
 func New(ui *terminal.UI) *cobra.Command {
@@ -29,8 +29,8 @@ func New(ui *terminal.UI) *cobra.Command {
 		name, summary string
 		run           func(*terminal.UI, *config.Config) error
 	}{
-		{"check", "report all invalid settings; the exit code is 2 then", configCheck},
-		{"print", "print the settings with which a node runs, as a configuration file", configPrint},
+		{"check", "report all invalid settings, and exit with 2 if there are any", configCheck},
+		{"print", "print the effective settings as a config file", configPrint},
 		{"diff", "print the settings that differ from the preset, or from mainnet", diff},
 	} {
 		run := func(_ context.Context, cfg *config.Config) error {

@@ -59,7 +59,7 @@ func ReachNew(ctx context.Context, url, dir string) (_ string, stop func(), err 
 // ReachExisting is Reach, but creates no database.
 func ReachExisting(ctx context.Context, url, dir string) (_ string, stop func(), err error) {
 	if !Exists(url, dir) {
-		return "", nil, command.Usagef("%s has no database; name the node with --data-dir or --database, "+
+		return "", nil, command.Usagef("%s has no database; specify the node with --data-dir or --database, "+
 			"restore its database, or create an empty one with smeshery node migrate", dir)
 	}
 	return Reach(ctx, url, dir)

@@ -51,8 +51,8 @@ type diskFilter struct {
 
 func (f *diskFilter) addFlags(c *cobra.Command) *cobra.Command {
 	c.Flags().StringVar(&f.placement, "placement", "",
-		"only the disks of a storage worker or with this `name`, or WORKER:DISK")
-	c.Flags().BoolVar(&f.attention, "attention", false, "only the disks that have a fault, are too slow or are drained")
+		"show only the disks of this storage worker, disks with this `name`, or WORKER:DISK")
+	c.Flags().BoolVar(&f.attention, "attention", false, "show only disks that are faulty, too slow or drained")
 	return c
 }
 
@@ -71,7 +71,7 @@ func (f *diskFilter) apply(all []*pb.Disk) ([]*pb.Disk, error) {
 func diskList(ui *terminal.UI) *cobra.Command {
 	var filter diskFilter
 	return filter.addFlags(workQuery{
-		name: "list", summary: "list the disks of storage workers", show: render.Disks,
+		name: "list", summary: "list the storage workers' disks", show: render.Disks,
 		part: func(all *pb.Work) (*pb.Work, error) {
 			disks, err := filter.apply(all.Disks)
 			return &pb.Work{Disks: disks, LabelsToInitialize: all.LabelsToInitialize}, err
@@ -91,7 +91,7 @@ func diskCopies(ui *terminal.UI) *cobra.Command {
 func diskForecast(ui *terminal.UI) *cobra.Command {
 	var filter diskFilter
 	return filter.addFlags(workQuery{
-		name: "forecast", summary: "show each disk's margin to the end of its cycle gaps", show: render.Forecast,
+		name: "forecast", summary: "show how much time each disk has to spare in its cycle gaps", show: render.Forecast,
 		part: func(all *pb.Work) (*pb.Work, error) {
 			disks, err := filter.apply(all.Disks)
 			return &pb.Work{Disks: disks}, err
@@ -101,13 +101,13 @@ func diskForecast(ui *terminal.UI) *cobra.Command {
 
 func workerTasks(ui *terminal.UI) *cobra.Command {
 	return workQuery{
-		name: "tasks", summary: "list the PoST tasks that run, wait or have ended", show: render.Work, isPaged: true,
+		name: "tasks", summary: "list running, queued and finished PoST tasks", show: render.Work, isPaged: true,
 		part: func(all *pb.Work) (*pb.Work, error) { return all, nil },
 	}.command(ui)
 }
 
 func workerList(ui *terminal.UI) *cobra.Command {
-	return liveview.Watchable(ui, nodeapi.Command(ui, "list", "list the workers, and the revoked servers",
+	return liveview.Watchable(ui, nodeapi.Command(ui, "list", "list workers and revoked servers",
 		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.ListWorkersResponse, error) {
 			return pb.NewActionServiceClient(conn).ListWorkers(ctx, new(pb.ListWorkersRequest))
 		}, render.Workers))

@@ -16,15 +16,15 @@ import (
 
 // Worker returns the command worker.
 func Worker(ui *terminal.UI) *cobra.Command {
-	return command.Parent(ui, "worker", "invite, drain and revoke the machines of a farm",
-		`Manages the storage, GPU and k2pow workers of a running node, which needs a --worker-listener.
-A node in one process has a worker of its own, whose name is sole.`,
+	return command.Parent(ui, "worker", "invite, drain and revoke a farm's machines",
+		`Manages the storage, GPU and k2pow workers of a running node. The node must have a --worker-listener. A
+single-process node has a built-in worker named sole.`,
 		workerList(ui), workerTasks(ui), workerInvite(ui), workerDrain(ui), workerRevoke(ui), workerAdmit(ui))
 }
 
 func workerInvite(ui *terminal.UI) *cobra.Command {
 	var roleName string
-	c := nodeapi.Command(ui, "invite NAME", "print the command with which a machine joins",
+	c := nodeapi.Command(ui, "invite NAME", "print the join command for a new machine",
 		func(ctx context.Context, c *grpc.ClientConn, args []string) (*pb.Change, error) {
 			role := pb.WorkerRoleNamed(roleName)
 			if role == pb.WorkerRole_WORKER_ROLE_UNSPECIFIED {
@@ -36,17 +36,18 @@ func workerInvite(ui *terminal.UI) *cobra.Command {
 			render.Effects(ui.Stderr, invitation.Effects)
 			fmt.Fprintln(ui.Stdout, invitation.Command) // a table would break it into lines
 		})
-	c.Long = `Prints one command for the new machine. Its token works once, within a day. The machine gets a certificate
-that fixes its NAME and its role, and renews it by itself. Only the command goes to the standard output.`
-	c.Flags().StringVar(&roleName, "role", "storage", "`role` of the worker: storage, gpu or k2pow")
+	c.Long = `Prints a command to run on the new machine. It contains a single-use token that is valid for one
+day. The machine receives a certificate bound to its NAME and role, and renews it automatically. Only the
+command is written to standard output.`
+	c.Flags().StringVar(&roleName, "role", "storage", "worker `role`: storage, gpu or k2pow")
 	return c
 }
 
 func workerRevoke(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "revoke WORKER [flags]", Short: "lock a machine out",
-		Long: `Disconnects all workers of a server at once. The server cannot return in any role until you run
-"smeshery worker admit". The command asks first if identities have their data there.`,
+		Use: "revoke WORKER [flags]", Short: "lock out a machine",
+		Long: `Immediately disconnects all workers on a server. The server cannot rejoin in any role until you
+run "smeshery worker admit". The command asks for confirmation if any identity has data there.`,
 	}
 	return nodeapi.WithChange(ui, c, 1, 1,
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
@@ -56,9 +57,9 @@ func workerRevoke(ui *terminal.UI) *cobra.Command {
 
 func workerAdmit(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "admit NAME [flags]", Short: "let a revoked machine be invited again",
-		Long: `Ends the revocation of a server. Its old keys stay invalid, so invite its workers again afterwards.
-In Kubernetes, the operator invites them.`,
+		Use: "admit NAME [flags]", Short: "allow a revoked machine to be invited again",
+		Long: `Lifts a server's revocation. Its old keys stay invalid, so you must invite its workers again. In
+Kubernetes, the operator invites them.`,
 	}
 	return nodeapi.WithChange(ui, c, 1, 1,
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {

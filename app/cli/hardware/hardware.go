@@ -37,7 +37,7 @@ func DefaultThreads() int { return max(1, runtime.GOMAXPROCS(0)*3/4) }
 func ProviderIDs(values []uint) (ids []uint32, _ error) {
 	for _, id := range values {
 		if id > uint(provider.CPU) {
-			return nil, command.Usagef("--provider: %d is not an id", id)
+			return nil, command.Usagef("--provider: %d is not a provider id", id)
 		}
 		ids = append(ids, uint32(id))
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"filippo.io/age"
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"google.golang.org/grpc"
@@ -25,19 +26,19 @@ import (
 
 const sourceText = `
 
-SOURCE is the node's --backup-destination, which stands for its newest backup, or one file
-NAME.age. See docs/operations/backups.md.`
+SOURCE is either the node's --backup-destination, which selects the newest backup, or a single NAME.age file.
+See docs/operations/backups.md.`
 
-var errNoResources = errors.New("the backup has no identities of the operator; use smeshery identity backup restore")
+var errNoResources = errors.New("the backup has no operator-managed identities; use smeshery identity backup restore")
 
 func identityBackup(ui *terminal.UI) *cobra.Command {
-	return command.Parent(ui, "backup", "create, verify and restore the backups of identities",
-		"A node writes its backups itself, if it runs with --backup-destination and --backup-recipients.",
+	return command.Parent(ui, "backup", "create, verify and restore identity backups",
+		"A node writes backups automatically if --backup-destination and --backup-recipients are set.",
 		backupCreate(ui), backupVerify(ui), backupRestore(ui), backupManifest(ui))
 }
 
 func backupCreate(ui *terminal.UI) *cobra.Command {
-	return nodeapi.Command(ui, "create", "write a backup now, and print where it is",
+	return nodeapi.Command(ui, "create", "write a backup now and print its location",
 		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.CreateBackupResponse, error) {
 			return pb.NewActionServiceClient(conn).CreateBackup(ctx, new(pb.CreateBackupRequest))
 		},
@@ -54,7 +55,7 @@ type backupFlags struct {
 
 func newBackupFlags(set *pflag.FlagSet) *backupFlags {
 	b := new(backupFlags)
-	set.StringVar(&b.key, "key", "", "`file` with the private key of a recipient, as age-keygen writes it")
+	set.StringVar(&b.key, "key", "", "`file` with a recipient's private key, as written by age-keygen")
 	return b
 }
 
@@ -95,7 +96,8 @@ func (b *backupFlags) load(ctx context.Context, source string) (*backup.Archive,
 }
 
 func describeBackup(archive *backup.Archive) string {
-	return fmt.Sprintf("the backup of %s with %d keys", archive.Created.Format(time.RFC3339), len(archive.Identities))
+	return fmt.Sprintf("the backup of %s with %s",
+		archive.Created.Format(time.RFC3339), english.Plural(len(archive.Identities), "key", ""))
 }
 
 // nodeCoinbase returns the coinbase that was set through the API; empty if there is none.
@@ -115,8 +117,8 @@ func printBackupJSON(ui *terminal.UI, archive *backup.Archive) error {
 
 func backupVerify(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "verify SOURCE --key FILE [flags]", Short: "decrypt a backup, and list its identities",
-		Long: "Shows that a backup can be restored with your private key. It needs no node." + sourceText,
+		Use: "verify SOURCE --key FILE [flags]", Short: "decrypt a backup and list its identities",
+		Long: "Checks that a backup can be restored with your private key. No node is required." + sourceText,
 	}
 	flags := newBackupFlags(c.Flags())
 	asJSON := command.JSONFlag(c.Flags())
@@ -144,17 +146,17 @@ func backupVerify(ui *terminal.UI) *cobra.Command {
 
 func backupManifest(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "manifest SOURCE --key FILE [flags]", Short: "print the Secrets and resources of a backup, for kubectl",
-		Long: `Prints the identities of the Kubernetes operator, with their private keys. Pipe the output into
-"kubectl apply --server-side --force-conflicts -f -". Each identity then waits until you confirm
-with its ticket that no other node signs for it.` + sourceText,
+		Use: "manifest SOURCE --key FILE [flags]", Short: "print a backup's Secrets and resources for kubectl",
+		Long: `Prints the identities managed by the Kubernetes operator, including their private keys.
+Pipe the output into "kubectl apply --server-side --force-conflicts -f -". Each identity then waits
+until you use its ticket to confirm that no other node signs for it.` + sourceText,
 	}
 	set := c.Flags()
 	flags := newBackupFlags(set).withMoved(set)
 	manifest := importer.Manifest{Name: "backup"}
-	set.StringVar(&manifest.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
+	set.StringVar(&manifest.Namespace, "namespace", "smeshery", "`name` of the node's Kubernetes namespace")
 	set.StringVar(&manifest.Release, "release", "smeshery", "`name` of the node's Helm release")
-	onlyKey := set.String("only-key-of", "", "print only the key's Secret of the Identity with this `name`")
+	onlyKey := set.String("only-key-of", "", "print only the key Secret of the Identity with this `name`")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		archive, err := flags.load(ctx, args[0])
 		if err != nil {
@@ -175,7 +177,7 @@ with its ticket that no other node signs for it.` + sourceText,
 			return errNoResources
 		}
 		if len(others) > 0 {
-			fmt.Fprintf(ui.Stderr, "%d keys, such as %q, are left out, because they do not belong to the operator; "+
+			fmt.Fprintf(ui.Stderr, "skipped %d keys, such as %q, because the operator does not manage them; "+
 				"use smeshery identity backup restore\n", len(others), others[0])
 		}
 		if coinbase := nodeCoinbase(archive); coinbase != "" {

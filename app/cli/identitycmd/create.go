@@ -41,30 +41,32 @@ const (
 
 func identityCreate(ui *terminal.UI) *cobra.Command {
 	f := newIdentityFlags("create [NAME.key …] [flags]", "create identities",
-		`Creates key files in go-spacemesh's format, with the given names or the next unused ones.
-A running node creates up to 100 at a time, and uses them at once. Otherwise the files are
-written to the data directory for the next start.`).withJSON()
+		`Creates key files in go-spacemesh's format, with the given names or the next unused ones. A
+running node creates up to 100 at a time and starts using them immediately. If the node is stopped, the
+files are written to the data directory for its next start.`).withJSON()
 	client := nodeapi.NewClient(ui, f.set, f.dir)
 	request := new(pb.AddIdentitiesRequest)
 	f.set.Uint32Var(&request.Count, "count", 1, "`number` of identities to create if no name is given")
 	f.set.StringVar(&request.Prefix, "prefix", "",
 		"running node: name them `PREFIX`-0001.key and so on; default identity")
 	f.set.Uint32Var(&request.Units, "units", 0,
-		"running node: `number` of units for each; default as the node's settings say")
-	f.set.StringVar(&request.Coinbase, "coinbase", "", "running node: `address` for their rewards; default the node's")
+		"running node: `number` of units per identity; default is from the node's settings")
+	f.set.StringVar(&request.Coinbase, "coinbase", "", "running node: reward `address`; default is the node's coinbase")
 	f.set.StringVar(&request.Placement, "placement", "",
-		"running node: `name` of a storage worker or a disk for their PoST data, or WORKER:DISK; default any disk")
-	f.set.StringVar(&request.Schedule, "schedule", "", "running node: `name` of their PoET schedule, or auto")
-	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
+		"running node: `name` of the storage worker or disk for the PoST data, or WORKER:DISK; default is any disk")
+	f.set.StringVar(&request.Schedule, "schedule", "", "running node: PoET schedule `name`, or auto")
+	total := f.set.Bool("total", false,
+		"stopped node: count existing key files toward --count, and create only the missing ones")
 	database := f.set.String("database", "",
-		"with --total: `URL` of the node's Postgres; create no key in place of one that the node has lost")
+		"with --total: `URL` of the node's Postgres, to avoid creating a new key in place of a lost one")
 	create := func(ctx context.Context, text *terminal.UI) ([]namedID, error) {
 		hasOptions := request.Units != 0 ||
 			cmp.Or(request.Prefix, request.Coinbase, request.Placement, request.Schedule) != ""
 		needsNode := client.API != "" || hasOptions
 		if *total {
 			if needsNode {
-				return nil, command.Usagef("--total prepares a data directory, and has no flags for a running node")
+				return nil, command.Usagef("--total prepares a data directory, and cannot be combined with flags for " +
+					"a running node")
 			}
 			return f.createMissing(ctx, text, *database, int(request.Count))
 		}

@@ -13,29 +13,29 @@ import (
 
 func identityInitialize(ui *terminal.UI) *cobra.Command {
 	r := new(pb.InitializeDataRequest)
-	c := nodeapi.ActionCommand(ui, "initialize IDENTITY", "initialize PoST data that is missing",
+	c := nodeapi.ActionCommand(ui, "initialize IDENTITY", "initialize missing PoST data",
 		func(ctx context.Context, client pb.ActionServiceClient, args []string) (*pb.Action, error) {
 			r.Identity = args[0]
 			return client.InitializeData(ctx, r)
 		})
-	c.Long = `Has a running node initialize missing or damaged PoST data. Without this command a node waits
-for data that an identity had before, since its disk may not be mounted. It also waits for a key
-that it has not generated, whose data may be elsewhere. Only missing labels are computed;
-postdata_metadata.json is restored from existing ones. Move a corrupt label file away first;
-"smeshery post verify" finds it.`
+	c.Long = `Tells a running node to initialize missing or damaged PoST data. Without this command, the node
+waits for an identity's earlier data to reappear, because its disk may just be unmounted. It also waits if it
+did not generate the key, because the data may be elsewhere. Only missing labels are computed, and
+postdata_metadata.json is restored from the existing ones. If a label file is corrupt, move it away first;
+"smeshery post verify" finds such files.`
 	c.Flags().Uint32Var(&r.Units, "units", 0, "`number` of units, for an identity without data on this node")
 	return c
 }
 
 func identityCheckData(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "check-data [IDENTITY] [flags]", Short: "request a check of PoST data",
-		Long: `Has a sample of the labels computed again, and compared with the disk.
-IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
-"smeshery worker tasks" shows the progress, and "smeshery status" any damage.`,
+		Use: "check-data [IDENTITY] [flags]", Short: "request a PoST data check",
+		Long: `Recomputes a sample of the labels and compares them with the disk. IDENTITY is a name, an id, or
+a quoted pattern such as 'rack7-*'. "smeshery worker tasks" shows the progress, and "smeshery status" reports
+any damage.`,
 	}
 	r := new(pb.CheckDataRequest)
-	c.Flags().Float64Var(&r.Percent, "percent", 0.001, "`share` of the labels to compute again")
+	c.Flags().Float64Var(&r.Percent, "percent", 0.001, "`percentage` of the labels to recompute")
 	c.Flags().StringVar(&r.Disk, "disk", "", "check all identities on this `disk` or storage worker")
 	return nodeapi.WithChange(ui, c, 0, 1,
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
@@ -56,16 +56,16 @@ IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
 
 func identityMove(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "move IDENTITY … PLACE [flags]", Short: "move the PoST data of identities to another disk or machine",
-		Long: `IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'. PLACE is a storage worker, the name of
-disks, or WORKER:DISK. With --cancel, leave out PLACE.
-The labels are copied, also between machines. Each identity proves from its old copy until the new one is verified, and
-loses no epoch. "smeshery identity list" shows the progress. Nothing is deleted without --delete.`,
+		Use: "move IDENTITY … PLACE [flags]", Short: "move identities' PoST data to another disk or machine",
+		Long: `IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'. PLACE is a storage worker, a
+disk name, or WORKER:DISK. Omit PLACE with --cancel. Labels are copied, between machines if necessary. Each
+identity proves from its old copy until the new one is verified, so it does not miss an epoch.
+"smeshery identity list" shows the progress. Nothing is deleted without --delete.`,
 	}
 	r := new(pb.MoveIdentitiesRequest)
 	nodeapi.RateFlag(c.Flags(), &r.Rate)
 	nodeapi.DeleteFlag(c.Flags(), &r.Delete)
-	cancel := c.Flags().Bool("cancel", false, "end the moves of these identities")
+	cancel := c.Flags().Bool("cancel", false, "cancel these identities' moves")
 	return nodeapi.WithChange(ui, c, 1, command.Many,
 		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
 			r.Identities = args

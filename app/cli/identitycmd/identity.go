@@ -22,7 +22,8 @@ import (
 // New returns the command identity.
 func New(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "identity", "manage identities, their keys and their PoST data",
-		"Commands use the API of a running node. Only for a stopped node do they use its files and its database.",
+		"If the node is running, these commands use its API. If it is stopped, they use its files and database "+
+			"directly.",
 		identityList(ui), identityInfo(ui), nodeapi.OfferToKubectl(identityCreate(ui)),
 		identityInitialize(ui), identityCheckData(ui), identitySaveKeys(ui),
 		identitySchedule(ui), identityExport(ui), identityImport(ui), identityPack(ui), identityUnits(ui),
@@ -93,7 +94,7 @@ func findKey(dir, name string) (keyfile.Identity, error) {
 	case 1:
 		return found[0], nil
 	default:
-		return keyfile.Identity{}, fmt.Errorf("several identities have an id like %s; use the name of a key file", name)
+		return keyfile.Identity{}, fmt.Errorf("several identities have an id like %s; use the key file name", name)
 	}
 }
 

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
@@ -32,22 +34,20 @@ import (
 
 const importText = `Imports identities from another node.
 
-A FILE of identity pack is imported into a running node, with the size, the coinbase and the PoET
-schedule of each identity. For the other two sources this node must be stopped.
+A FILE from identity pack is imported into a running node, including each identity's size, coinbase and PoET
+schedule. For the other two sources, this node must be stopped.
 
-A FILE of identity export has the records of one identity. Copy the key file to the identities
-directory of this node before the node starts. A FILE that lacks a signature which this node
-knows is refused.
+A FILE from identity export contains one identity's signing records. Copy the key file to this node's identities
+directory before you start the node. The FILE is rejected if it lacks a signature that this node knows about.
 
-DIR is the data directory of a go-spacemesh node of the same network. All its identities are
-imported, with their keys, the records of everything that they signed, and their progress
-towards the next ATX. Stop that node first. Its key files are renamed to *.key.moved, so that it
-cannot sign again. Nothing else is changed there, unless you give --post move. If this node
-has never run, name its network with the settings of smeshery run, such as --preset.
+DIR is the data directory of a go-spacemesh node on the same network. All its identities are imported, with
+their keys, their signing records and their progress toward the next ATX. Stop that node first. Its key files
+are renamed to *.key.moved so that it cannot sign again. Nothing else in DIR is changed unless you pass --post
+move. If this node has never run, specify its network as for smeshery run, for example with --preset.
 
-Several directories become one node, which is what go-spacemesh's merge-nodes does. All are
-checked before any is imported. A key that is in several of them gets the records of all.
-See docs/operations/importing.md.`
+Several directories are merged into one node, as with go-spacemesh's merge-nodes. All of them are checked before
+any is imported. If a key is in several directories, their records are combined. See
+docs/operations/importing.md.`
 
 // importFlags are the flags for an import from a data directory.
 type importFlags struct {
@@ -65,15 +65,15 @@ type importFlags struct {
 
 func newImportFlags(f *identityFlags) *importFlags {
 	m := &importFlags{identityFlags: f, yes: f.yesFlag()}
-	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in "+
-		"DIR, smeshing-opts-datadir, and ~/post/data)", func(dir string) error {
+	f.set.Func("post-dir", "PoST data `directory`, or a parent of several; repeatable (default post in DIR, "+
+		"smeshing-opts-datadir, and ~/post/data)", func(dir string) error {
 		m.postDirs = append(m.postDirs, dir)
 		return nil
 	})
-	f.set.StringVar(&m.post, "post", "link", "complete PoST data: `link` uses it in place, "+
-		"move moves it to this node's directory on the same file system, leave leaves it to a post-service")
+	f.set.StringVar(&m.post, "post", "link", "what to do with complete PoST data: `link` uses it in place, "+
+		"move moves it to this node's directory on the same filesystem, leave leaves it to a post-service")
 	f.set.BoolVar(&m.rename, renameFlag, true,
-		"rename the keys in DIR to *.key.moved; unless this flag is given, an older copy or a read-only DIR keeps them")
+		"rename the keys in DIR to *.key.moved; by default, keys in an older copy or a read-only DIR are not renamed")
 	m.add(f.set)
 	return m
 }
@@ -227,10 +227,11 @@ func (m *importFlags) place(
 			return fmt.Errorf("%w; repeat the same command to resume", err)
 		}
 		if slices.Contains(waiting, identity.Key.NodeID()) {
-			fmt.Fprintf(ui.Stdout, "%s builds no ATX until this node has synced its last one\n", keys.NameFor(identity))
+			fmt.Fprintf(ui.Stdout, "%s will not build an ATX until this node has synced its last one\n",
+				keys.NameFor(identity))
 		}
 	}
-	fmt.Fprintf(ui.Stdout, "imported %s, which this node uses after its next start\n", countIdentities(len(all)))
+	fmt.Fprintf(ui.Stdout, "imported %s; this node will use it after its next start\n", countIdentities(len(all)))
 	m.reportOldKeys(ui)
 	return nil
 }
@@ -286,7 +287,7 @@ func copyMissing(ctx context.Context, ui *terminal.UI, db *store.DB, plans []*im
 		}
 		if atxs > 0 {
 			fmt.Fprintf(ui.Stdout,
-				"copied %d ATXs that this node does not have; they are validated at its next start\n", atxs)
+				"copied %d ATXs that this node does not have; they will be validated at its next start\n", atxs)
 		}
 	}
 	return nil
@@ -351,7 +352,8 @@ func (m *importFlags) showData(line func(name, format string, args ...any), iden
 		use = fmt.Sprintf("only %d of %d labels, so it cannot be proved: not imported",
 			d.Stored.Labels, d.Stored.Layout.Labels)
 	}
-	line("PoST data", "%s: %d units, commitment %s; %s", d.Dir, d.Metadata.NumUnits, d.Metadata.CommitmentATX, use)
+	line("PoST data", "%s: %s, commitment %s; %s",
+		d.Dir, english.Plural(int(d.Metadata.NumUnits), "unit", ""), d.Metadata.CommitmentATX, use)
 }
 
 // signedSummary counts slots by kind.

@@ -33,7 +33,7 @@ type oldNodeFlags struct {
 func (o *oldNodeFlags) add(set *pflag.FlagSet) {
 	set.BoolVar(&o.dryRun, "dry-run", false, "show the plan without changing anything")
 	set.BoolVar(&o.isOlder, "older-copy", false,
-		"DIR is a copy from before the old node's last run: sign no ATX that it may have signed since")
+		"DIR was copied before the old node's last run; do not sign any ATX that it may have signed since")
 	nodeconfig.Record(&o.runFlags).VisitAll(func(s *pflag.Flag) {
 		if set.Lookup(s.Name) == nil && s.Name != "data-folder" {
 			s.Hidden = true
@@ -68,15 +68,15 @@ func readPlans(
 		case err != nil:
 			return nil, err
 		case !info.IsDir():
-			return nil, command.Usagef("%s is a file; only directories are imported together", dir)
+			return nil, command.Usagef("%s is a file; only directories can be imported together", dir)
 		case slices.ContainsFunc(seen, func(other fs.FileInfo) bool { return os.SameFile(info, other) }):
-			return nil, command.Usagef("%s is named twice", dir)
+			return nil, command.Usagef("%s is listed twice", dir)
 		default:
 			seen = append(seen, info)
 		}
 		plan, err := read(dir)
 		if errors.Is(err, importer.ErrOtherNetwork) {
-			err = fmt.Errorf("%w; name the old node's settings with --config or --preset", err)
+			err = fmt.Errorf("%w; specify the old node's settings with --config or --preset", err)
 		}
 		if err != nil {
 			return nil, err
@@ -102,7 +102,7 @@ func (o *oldNodeFlags) mayProceed(ui *terminal.UI, plans []*importer.Plan) (bool
 	switch {
 	case slices.ContainsFunc(plans, func(p *importer.Plan) bool { return len(p.Running) > 0 }):
 		return false,
-			errors.New("stop the old node first: the network permanently cancels an identity that two nodes use")
+			errors.New("stop the old node first: the network permanently cancels an identity that runs on two nodes")
 	case o.dryRun:
 		fmt.Fprintln(ui.Stdout, "dry run: nothing was changed")
 	}

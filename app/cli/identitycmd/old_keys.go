@@ -20,15 +20,15 @@ func (m *importFlags) chooseKeptDirs(ui *terminal.UI, plans []*importer.Plan) er
 		readOnly := plan.CheckWritable()
 		switch {
 		case mustRename && readOnly != nil:
-			return fmt.Errorf("the old keys cannot be renamed: %w; make the directory writable, or leave out --%s",
+			return fmt.Errorf("the old keys cannot be renamed: %w; make the directory writable, or omit --%s",
 				readOnly, renameFlag)
 		case mustRename:
 		case readOnly != nil, m.isOlder:
 			m.keptDirs = append(m.keptDirs, plan.Dir)
-			fmt.Fprintf(ui.Stdout, "the keys in %s are not renamed: it is read-only or an older copy\n", plan.Dir)
+			fmt.Fprintf(ui.Stdout, "the keys in %s will not be renamed: it is read-only or an older copy\n", plan.Dir)
 		case !m.rename:
-			return command.Usagef("--%s=false would let the node of %s sign again; it needs --older-copy, "+
-				"or a read-only directory", renameFlag, plan.Dir)
+			return command.Usagef("--%s=false would let the node in %s sign again; it requires --older-copy or a "+
+				"read-only directory", renameFlag, plan.Dir)
 		}
 	}
 	return nil
@@ -39,7 +39,7 @@ func (m *importFlags) confirmation() string {
 	if len(m.keptDirs) == 0 {
 		return soleSigner
 	}
-	return fmt.Sprintf("%s\nThe keys in %s stay usable. Confirm also that you have removed them from the old node.",
+	return fmt.Sprintf("%s\nThe keys in %s stay usable. Also confirm that you have removed them from the old node.",
 		soleSigner, strings.Join(m.keptDirs, ", "))
 }
 

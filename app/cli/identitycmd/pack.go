@@ -27,16 +27,16 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-const packText = `Writes all identities of stopped go-spacemesh nodes to one file: their keys, the records of what
-they signed, their progress towards the next ATX, their size, coinbase and PoET schedule, and
-the disks with their data. Run it on the old machine. It needs no database and no network.
+const packText = `Writes all identities of stopped go-spacemesh nodes to one file, including their keys, signing
+records, progress toward the next ATX, size, coinbase, PoET schedule and data disks. Run it on the old machine.
+It needs no database or network access.
 
-The file is for "kubectl apply", or for "smeshery identity import FILE" on a running node.
-PoST data is only read. The keys in DIR are renamed to *.key.moved, so that the old node
-cannot sign again. The command can be repeated.
+Pass the file to "kubectl apply", or to "smeshery identity import FILE" on a running node. PoST data is not
+modified. The keys in DIR are renamed to *.key.moved so that the old node cannot sign again. It is safe to
+repeat the command.
 
-Name the settings of the old nodes with --config, or with the flags of smeshery run, such as
---preset and --smeshing-coinbase. See "Moving a farm" in docs/operations/importing.md.`
+Specify the old nodes' settings with --config, or with smeshery run flags such as --preset and
+--smeshing-coinbase. See "Moving a farm" in docs/operations/importing.md.`
 
 // maxWorkerName is the longest name of a StoragePool.
 const maxWorkerName = 40
@@ -50,23 +50,23 @@ type packFlags struct {
 
 func identityPack(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "pack DIR... --out FILE [flags]", Short: "write the identities of go-spacemesh nodes to one file",
+		Use: "pack DIR... --out FILE [flags]", Short: "write go-spacemesh nodes' identities to one file",
 		Long: packText,
 	}
 	p := new(packFlags)
 	set := c.Flags()
 	m := &p.manifest
 	asJSON := command.JSONFlag(set)
-	set.StringVar(&p.output, "out", "", "`file` to write; it has private keys")
-	set.StringP("config", "c", "", "configuration `file` of the old nodes")
+	set.StringVar(&p.output, "out", "", "output `file`; it will contain private keys")
+	set.StringP("config", "c", "", "the old nodes' config `file`")
 	nodeconfig.NetworkFlag(set)
 	set.StringVar(&p.schedule, "schedule", "",
-		"`name` of their PoET schedule on the new node, or auto; default is the one with their phase shift")
-	set.StringVar(&m.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
+		"PoET schedule `name` on the new node, or auto; default is the schedule with the same phase shift")
+	set.StringVar(&m.Namespace, "namespace", "smeshery", "`name` of the node's Kubernetes namespace")
 	set.StringVar(&m.Release, "release", "smeshery", "`name` of the node's Helm release")
-	set.StringVar(&m.Name, "name", "", "`name` of the StoragePool; default is the name of this machine")
+	set.StringVar(&m.Name, "name", "", "StoragePool `name`; default is this machine's hostname")
 	set.StringVar(&m.KubernetesNode, "kubernetes-node", "",
-		"`name` of the Kubernetes node with the disks; default is the name of this machine")
+		"`name` of the Kubernetes node with the disks; default is this machine's hostname")
 	p.add(set)
 	nodeconfig.Show(set, network.MainnetName, "disk")
 	return command.WithArgs(c, 1, command.Many, func(ctx context.Context, args []string) error {
@@ -170,8 +170,8 @@ func (p *packFlags) pack(all []*importer.Identity, old *importer.OldSettings) er
 	for _, i := range all {
 		packed, err := i.Pack(old)
 		if errors.Is(err, importer.ErrSchedule) || errors.Is(err, importer.ErrCoinbase) {
-			err = fmt.Errorf("%w; name the old node's settings with --config, and pack nodes with other settings "+
-				"into another file", err)
+			err = fmt.Errorf("%w; specify the old node's settings with --config, and pack nodes with different "+
+				"settings into a separate file", err)
 		}
 		if err != nil {
 			return fmt.Errorf("identity %s of %s: %w", i.Name, i.Dir, err)
@@ -225,8 +225,8 @@ func concernsOf(identity *importer.Identity) (texts []string) {
 			"its nodes signed different messages for "+identity.Conflict+", so the network may cancel it")
 	}
 	if identity.Units() == 0 {
-		texts = append(texts, "it has no ATX, and no data was found; name its disk with --disk. "+
-			"Otherwise it waits for its data")
+		texts = append(texts,
+			"it has no ATX and no data was found; specify its disk with --disk. Otherwise it waits for its data")
 	}
 	return texts
 }
@@ -244,8 +244,8 @@ func (p *packFlags) write(ui *terminal.UI, plans []*importer.Plan) error {
 	if err := p.renameKeysAndWrite(plans, raw); err != nil {
 		return fmt.Errorf("%w; repeat the same command to resume", err)
 	}
-	fmt.Fprintf(ui.Stdout, packDone, len(manifest.Identities), shell.Path(p.output), manifest.Namespace,
-		manifest.KeyNamespace(), importer.LabelImport+"="+manifest.Name)
+	fmt.Fprintf(ui.Stdout, packDone, countIdentities(len(manifest.Identities)), shell.Path(p.output),
+		manifest.Namespace, manifest.KeyNamespace(), importer.LabelImport+"="+manifest.Name)
 	return nil
 }
 
@@ -265,7 +265,7 @@ func (p *packFlags) renameKeysAndWrite(plans []*importer.Plan, content []byte) e
 	return atomicfile.Replace(p.output, content, 0o600)
 }
 
-const packDone = `wrote %[1]d identities to %[2]s, and renamed their old keys to *.key.moved
+const packDone = `wrote %[1]s to %[2]s, and renamed the old keys to *.key.moved
 In Kubernetes, apply the file, read the ticket, and confirm with it that no other node signs:
   kubectl apply --server-side -f %[2]s
   kubectl -n %[3]s get identities -l %[5]s -o jsonpath='{.items[0].status.ticket}'
@@ -289,7 +289,7 @@ func (p *packFlags) mayReplace() error {
 	}
 	before, err := importer.Unpack(raw)
 	if err != nil || slices.ContainsFunc(before, func(i importer.Packed) bool { return !packed[i.Key.NodeID()] }) {
-		return fmt.Errorf("%s exists, and has other content than these identities; use another name", p.output)
+		return fmt.Errorf("%s already exists with different content; use another name", p.output)
 	}
 	return nil
 }

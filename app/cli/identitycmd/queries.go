@@ -24,7 +24,7 @@ import (
 
 func identityList(ui *terminal.UI) *cobra.Command {
 	filter := new(pb.ListIdentitiesRequest)
-	c := nodeapi.CommandOrStopped(ui, "list [IDENTITY]", "list identities; of a stopped node, its key files",
+	c := nodeapi.CommandOrStopped(ui, "list [IDENTITY]", "list identities, or a stopped node's key files",
 		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.ListIdentitiesResponse, error) {
 			filter.Query = args[0]
 			return allIdentities(ctx, pb.NewNodeServiceClient(conn), filter)
@@ -34,13 +34,14 @@ func identityList(ui *terminal.UI) *cobra.Command {
 			}
 			return listKeyFiles(n, args[0])
 		})
-	c.Flags().StringVar(&filter.State, "state", "", "only those in a `state`, or that need \"attention\"")
+	c.Flags().StringVar(&filter.State, "state", "",
+		"show only identities in this `state`, or those that need \"attention\"")
 	c.Flags().StringVar(&filter.Placement, "placement", "",
-		"only those with data on a storage worker or a disk of this `name`, or on WORKER:DISK")
+		"show only identities with data on the storage worker or disk with this `name`, or on WORKER:DISK")
 	c.Flags().StringVar(&filter.Sort, "sort", "name",
-		"`order`: name, state, units, data, weight, eligibilities, reward, lost or deadline; - before it reverses it")
-	c.Long = `Lists the identities of a running node, or the key files of a stopped node. IDENTITY limits the list to a
-part of a name, or the beginning of an id. All commands accept the ids as this list prints them.`
+		"sort `order`: name, state, units, data, weight, eligibilities, reward, lost or deadline; prefix - to reverse")
+	c.Long = `Lists the identities of a running node, or the key files of a stopped node. IDENTITY filters the
+list by part of a name or by id prefix. All commands accept ids as they are printed here.`
 	return liveview.Watchable(ui, c)
 }
 
@@ -63,7 +64,7 @@ func allIdentities(
 			return list, nil
 		}
 	}
-	return nil, errors.New("the list changes faster than it can be read; sort it by name, or narrow it")
+	return nil, errors.New("the list is changing faster than it can be read; sort it by name, or filter it")
 }
 
 func joinPages(
@@ -87,7 +88,7 @@ func joinPages(
 
 func listKeyFiles(n *nodeapi.Client, query string) error {
 	if _, err := os.Stat(*n.Dir); errors.Is(err, fs.ErrNotExist) { // an empty list would look like lost keys
-		return fmt.Errorf("the data directory %s does not exist; name the node with --data-dir or --api", *n.Dir)
+		return fmt.Errorf("the data directory %s does not exist; specify the node with --data-dir or --api", *n.Dir)
 	}
 	found, err := loadKeys(*n.Dir)
 	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
@@ -118,7 +119,7 @@ func listKeyFiles(n *nodeapi.Client, query string) error {
 func identityInfo(ui *terminal.UI) *cobra.Command {
 	var present uint32
 	c := nodeapi.CommandOrStopped(ui, "info IDENTITY",
-		"show an identity with its history; of a stopped node, its key file",
+		"show an identity and its history, or its key file if the node is stopped",
 		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.IdentityHistory, error) {
 			client := pb.NewNodeServiceClient(conn)
 			s, err := client.GetStatus(ctx, new(pb.GetStatusRequest))

@@ -50,17 +50,17 @@ func (f *identityFlags) settings() (*config.Config, error) {
 	}
 	cfg, _, err := config.Resolve(in)
 	if err != nil {
-		return nil, fmt.Errorf("%w; name the network with --data-dir or --network", err)
+		return nil, fmt.Errorf("%w; specify the network with --data-dir or --network", err)
 	}
 	return cfg, nil
 }
 
 func identityExport(ui *terminal.UI) *cobra.Command {
 	f := newIdentityFlags("export IDENTITY FILE [flags]", "retire an identity and export its signing records",
-		`Retires an identity on this node and writes the records of what it signed to FILE, so
-that another node can continue with it and never signs twice. FILE does not contain the
-key: move the key file to the other node, then import FILE there. Only an active identity is
-exported, because the records of any other may be incomplete.`).withDatabase().withJSON()
+		`Retires an identity on this node and writes its signing records to FILE, so that
+another node can take it over without double signing. FILE does not contain the key: move
+the key file to the other node, then import FILE there. Only an active identity can be
+exported, because in any other state its records may be incomplete.`).withDatabase().withJSON()
 	n := nodeapi.NewClient(ui, f.set, f.dir)
 	return f.withArgs(2, 2, func(ctx context.Context, args []string) error {
 		name := args[0]
@@ -145,11 +145,11 @@ func isNew(path string) error {
 }
 
 func identityImport(ui *terminal.UI) *cobra.Command {
-	f := newIdentityFlags("import FILE|DIR... [flags]", "import an identity, or all identities of go-spacemesh nodes",
+	f := newIdentityFlags("import FILE|DIR... [flags]", "import one identity, or all identities of go-spacemesh nodes",
 		importText).withDatabase().withJSON()
 	fromPack := &unpacker{Client: nodeapi.NewClient(ui, f.set, f.dir)}
 	f.set.StringVar((*string)(&fromPack.secret), "key-transfer-secret-file", "",
-		"`file` of that setting, if the running node has it")
+		"key-transfer secret `file`, if the running node uses one")
 	importing := newImportFlags(f)
 	return f.withArgs(1, command.Many, func(ctx context.Context, _ []string) error {
 		text := ui.ForText(*f.asJSON)
@@ -172,7 +172,7 @@ func (m *importFlags) importAny(ctx context.Context, ui *terminal.UI, fromPack *
 		return m.run(ctx, ui)
 	}
 	if name := m.directoryFlag(); name != "" {
-		return command.Usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file", name, first)
+		return command.Usagef("--%s applies to a go-spacemesh data directory, but %s is a file", name, first)
 	}
 	raw, err := command.ReadDocument(first)
 	if err != nil {

@@ -17,9 +17,10 @@ import (
 )
 
 func backupRestore(ui *terminal.UI) *cobra.Command {
-	f := newIdentityFlags("restore SOURCE --key FILE [flags]", "bring the identities of a backup into a stopped node",
-		`Restores the keys that the node lacks, with their signing records and options. It replaces
-only older coinbases, and can be repeated. A backup lacks what was signed after it, so the
+	f := newIdentityFlags("restore SOURCE --key FILE [flags]", "restore identities from a backup into a stopped node",
+		`Restores missing keys, with their signing records and options. A
+coinbase is replaced only if the backup's is newer. It is safe to repeat the
+command. A backup does not record anything signed after it was taken, so the
 restored identities are halted until you run "smeshery identity resume --all".`+sourceText).withDatabase().withJSON()
 	flags := newBackupFlags(f.set).withMoved(f.set)
 	return f.withArgs(1, 1, func(ctx context.Context, args []string) error {
@@ -89,7 +90,7 @@ func (f *identityFlags) missingKeys(archive *backup.Archive) (missing []keyfile.
 			continue
 		}
 		if hasName[identity.Name] {
-			return nil, fmt.Errorf("%s in %s is another key than in the backup; rename that file, and repeat the "+
+			return nil, fmt.Errorf("%s in %s differs from the key in the backup; rename that file and repeat the "+
 				"command", identity.Name, f.keys())
 		}
 		missing = append(missing, keyfile.Identity{Name: identity.Name, Key: identity.Key.Key})

@@ -13,36 +13,35 @@ import (
 )
 
 // soleSigner is the only thing about signing that an operator is asked, because no node can know it.
-const soleSigner = `Confirm that no other node signs with these keys, and that none ever will: no original of this
-node, no copy, no backup that may be started, and no go-spacemesh node. If that is wrong, two
-nodes sign for one slot, and the network cancels the identities for ever.`
+const soleSigner = `Confirm that no other node signs with these keys, and that none ever will: not the original of
+this node, a copy, a backup that may be started, or a go-spacemesh node. Otherwise two nodes
+will sign for the same slot, and the network will cancel the identities permanently.`
 
 // stoppedNetwork is asked where the evidence that a node waits for cannot exist.
-const stoppedNetwork = `Also confirm that the whole network has stopped, has no identities of other nodes, or has pruned
+const stoppedNetwork = `Also confirm that the whole network has stopped, has no identities on other nodes, or has pruned
 an epoch that this node needs, and that this node's peers have the last ATXs of its identities.
-If this node is only cut off from the network, it may sign a second ATX for an epoch, and the
-network then cancels the identities for ever.`
+If this node is merely cut off from the network, it may sign a second ATX for an epoch, and the
+network will cancel the identities permanently.`
 
-const listensFirstNote = "signing begins when the node has been synced for two layers without a sign of another node"
+const listensFirstNote = "signing starts once the node has been synced for two layers with no sign of another node"
 
 func (f *identityFlags) yesFlag() *bool {
 	return f.set.Bool("yes", false, "confirm that no other node signs with the keys, or ever will")
 }
 
 func identityResume(ui *terminal.UI) *cobra.Command {
-	f := newIdentityFlags("resume IDENTITY | --all [flags]", "confirm that no other node signs, so that this node does",
-		`An identity halts if another node may be signing for it: the network has a signature that this
-node did not make, or the node is a copy. Stop every other node with the key, and this
-node, then run this command.
-It also brings back a retired identity whose last node is lost with its records.
+	f := newIdentityFlags("resume IDENTITY | --all [flags]", "resume signing after confirming that no other node signs",
+		`An identity halts if another node may be signing for it: either the network has a signature that this
+node did not make, or this node is a copy. Stop this node and every other node that has the key, then run this
+command. It also brings back a retired identity whose last node was lost along with its records.
 
-The identity first listens for two layers, and halts again at a sign of another node. It signs
-for no earlier layer. Listening needs a peer that has recent ballots of other nodes. If the
+The identity first listens for two layers, and halts again if it detects another node. It does not
+sign for earlier layers. Listening requires a peer that has recent ballots from other nodes. If the
 whole network has stopped, add --network-stopped. See docs/concepts/signing.md.`).withDatabase()
 	yes := f.yesFlag()
-	all := f.set.Bool("all", false, "resume all identities that are halted")
+	all := f.set.Bool("all", false, "resume all halted identities")
 	stopped := f.set.Bool("network-stopped", false,
-		"confirm that no other node votes; with --all, also resume the identities that are listening")
+		"confirm that no other node is voting; with --all, also resume listening identities")
 	return f.withArgs(0, 1, func(ctx context.Context, args []string) error {
 		if *all == (len(args) > 0) {
 			return command.Usagef("expected either an identity or --all")

@@ -17,18 +17,18 @@ import (
 
 func identitySchedule(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "schedule SCHEDULE IDENTITY … [flags]", Short: "change the PoET schedule of identities",
-		Long: `Has a running node register identities with the PoETs of another schedule. SCHEDULE is a name
-from "smeshery node schedules", auto, which divides each disk among the schedules, or - for the
-node's setting. IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
+		Use: "schedule SCHEDULE IDENTITY … [flags]", Short: "change identities' PoET schedule",
+		Long: `Tells a running node to register identities with another schedule's PoETs. SCHEDULE is a name
+from "smeshery node schedules", auto to spread each disk across the schedules, or - for the node's default.
+IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
 
-Each identity finishes its pending ATX first. If the change may cost an epoch, as one to an
-earlier phase does, the command asks before it changes anything.`,
+Each identity finishes its pending ATX first. If the change may cost an epoch, as a change to an earlier phase
+does, the command asks for confirmation.`,
 	}
 	client := nodeapi.ClientFor(ui, c)
-	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
+	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the response as JSON")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
-	yes := c.Flags().Bool("yes", false, "accept the loss of an epoch without a question")
+	yes := c.Flags().Bool("yes", false, "accept losing an epoch without prompting")
 	return command.WithArgs(c, 2, command.Many, func(ctx context.Context, args []string) error {
 		request := &pb.SetScheduleRequest{Identities: args[1:]}
 		if args[0] != schedule.Unset {
@@ -84,13 +84,13 @@ func changeText(c *pb.ScheduleChange) string {
 	var cost string
 	switch c.Cost {
 	case pb.ScheduleCost_SCHEDULE_COST_TIGHT:
-		cost = "costs an epoch unless the pending ATX is published before the registration closes"
+		cost = "costs an epoch unless the pending ATX is published before registration closes"
 	case pb.ScheduleCost_SCHEDULE_COST_LOSES_EPOCH:
 		cost = fmt.Sprintf("costs an epoch: no rewards in epoch %d", c.PublishEpoch)
 	default:
 		cost = "costs no epoch"
 	}
-	return fmt.Sprintf("%s: from %s to %s %s. The registration for the ATX of epoch %d closes at %s.",
+	return fmt.Sprintf("%s: from %s to %s %s. Registration for the epoch %d ATX closes at %s.",
 		who, c.From, c.To, cost, c.PublishEpoch, render.Time(c.RegistrationCloses))
 }
 
@@ -99,7 +99,7 @@ func showScheduleChanges(w *terminal.Table, r *pb.SetScheduleResponse) {
 		terminal.Row(w, changeText(c))
 	}
 	if len(r.Changes) == 0 {
-		fmt.Fprintln(w, "No identity gets another schedule now.")
+		fmt.Fprintln(w, "No identity's schedule changes now.")
 	}
 	for _, text := range r.Warnings {
 		terminal.Row(w, "warning: "+text)

@@ -62,7 +62,7 @@ func checkStopped(ctx context.Context, url string, private bool) error {
 	replicas, err := read.Replicas(ctx, conn)
 	if len(replicas) > 0 {
 		return fmt.Errorf(
-			"activation runs on this database (%s); stop the node first, or wait for its leases to expire",
+			"activation is running on this database (%s); stop the node first, or wait for its leases to expire",
 			strings.Join(replicas, ", "))
 	}
 	return err

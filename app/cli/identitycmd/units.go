@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -18,19 +19,20 @@ import (
 
 func identityUnits(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "units UNITS IDENTITY … [flags]", Short: "grow or shrink the PoST data of identities",
-		Long: `Has a running node change the size of identities. IDENTITY is a name, an id, or a quoted pattern
-such as 'rack7-*'.
+		Use: "units UNITS IDENTITY … [flags]", Short: "grow or shrink identities' PoST data",
+		Long: `Tells a running node to resize identities. IDENTITY is a name, an id, or a quoted pattern such as
+'rack7-*'.
 
-Data grows on its disk, which needs the free space. The identity proves with its old size meanwhile, and
-loses no epoch. The network counts the new size from the second ATX that has it.
+Data grows in place, so its disk needs enough free space. Meanwhile the identity keeps proving with its old
+size, and does not miss an epoch. The network counts the new size from the second ATX that has it.
 
-Fewer units than the disk has labels for delete those, also during a growth. The command asks first.`,
+Shrinking deletes the labels beyond the new size, including those that an unfinished expansion has written. The
+command asks for confirmation first.`,
 	}
 	client := nodeapi.ClientFor(ui, c)
-	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
+	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the response as JSON")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
-	yes := c.Flags().Bool("yes", false, "delete labels without a question")
+	yes := c.Flags().Bool("yes", false, "delete labels without prompting")
 	return command.WithArgs(c, 2, command.Many, func(ctx context.Context, args []string) error {
 		units, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil {
@@ -81,27 +83,27 @@ func confirmShrink(ui *terminal.UI, yes bool, changes []*pb.SizeChange) (deletab
 		return 0, nil
 	}
 	return deletable, ui.Confirm(yes, lines.String()+
-		"To get these labels back, they must be computed again. An identity's weight follows its units.")
+		"Deleted labels can only be restored by recomputing them. An identity's weight is proportional to its units.")
 }
 
 func sizeText(c *pb.SizeChange) string {
-	text := fmt.Sprintf("%s: from %d to %d units", c.Identity, c.From, c.To)
+	text := fmt.Sprintf("%s: from %d to %s", c.Identity, c.From, english.Plural(int(c.To), "unit", ""))
 	if c.Deletable > 0 && c.To >= c.From {
-		text = fmt.Sprintf("%s: its growth ends at %d units", c.Identity, c.To)
+		text = fmt.Sprintf("%s: stops growing at %s", c.Identity, english.Plural(int(c.To), "unit", ""))
 	}
 	if c.AfterFirstAtx {
 		text += " after its first ATX"
 	}
 	switch {
 	case c.From == 0:
-		return fmt.Sprintf("%s: has no data yet, and gets %d units", c.Identity, c.To)
+		return fmt.Sprintf("%s: has no data yet, and will get %s", c.Identity, english.Plural(int(c.To), "unit", ""))
 	case c.Deletable > c.Bytes:
-		return fmt.Sprintf("%s; deletes the last %s of labels in %s, and what its growth adds until it stops: "+
-			"at most %s in all", text, humanize.IBytes(c.Bytes), c.Location, humanize.IBytes(c.Deletable))
+		return fmt.Sprintf("%s; deletes the last %s of labels in %s, plus any written before it stops growing: "+
+			"at most %s in total", text, humanize.IBytes(c.Bytes), c.Location, humanize.IBytes(c.Deletable))
 	case c.Deletable > 0, c.To < c.From:
 		return fmt.Sprintf("%s; deletes the last %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
 	case c.From == c.To:
-		return fmt.Sprintf("%s: keeps its %d units", c.Identity, c.To)
+		return fmt.Sprintf("%s: keeps its %s", c.Identity, english.Plural(int(c.To), "unit", ""))
 	}
 	return fmt.Sprintf("%s; adds %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
 }

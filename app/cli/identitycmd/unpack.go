@@ -33,13 +33,13 @@ type arrival struct {
 func (u *unpacker) run(ctx context.Context, all []importer.Packed, yes bool) error {
 	arrivals, err := u.prepare(ctx, all)
 	if errors.Is(err, nodeapi.ErrNoNode) {
-		err = fmt.Errorf(`%w. A file of "identity pack" is imported into a running node`, err)
+		err = fmt.Errorf(`%w. An "identity pack" file can only be imported into a running node`, err)
 	}
 	if err != nil {
 		return err
 	}
 	if known := len(all) - len(arrivals); known > 0 {
-		fmt.Fprintf(u.Stdout, "the node signs for %d of the identities already; they are not changed\n", known)
+		fmt.Fprintf(u.Stdout, "the node already signs for %d of the identities; they are unchanged\n", known)
 	}
 	if len(arrivals) == 0 {
 		return nil
@@ -118,7 +118,7 @@ func (u *unpacker) createSecret() error {
 	}
 	u.secret = keyfile.SecretIn(filepath.Join(*u.Dir, keyfile.Dir))
 	if err := u.secret.Create(); err != nil {
-		return fmt.Errorf("%w; name the node's --data-dir, or its --key-transfer-secret-file", err)
+		return fmt.Errorf("%w; specify the node's --data-dir or its --key-transfer-secret-file", err)
 	}
 	return nil
 }

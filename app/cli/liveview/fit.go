@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/dustin/go-humanize/english"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
@@ -45,7 +47,8 @@ func (s Size) Shorten(lines []string) []string {
 	for rows := s.Rows(lines[0]); rows < s.Height; rows += s.Rows(lines[kept]) {
 		kept++
 	}
-	return append(slices.Clone(lines[:kept]), cut(fmt.Sprintf("… and %d more lines", len(lines)-kept), s.Width))
+	return append(slices.Clone(lines[:kept]), cut(fmt.Sprintf("… and %s",
+		english.Plural(len(lines)-kept, "more line", "")), s.Width))
 }
 
 // SplitLines returns the lines of a text that ends with a line break.

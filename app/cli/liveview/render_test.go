@@ -126,7 +126,7 @@ func TestRender_KeepsTheWorstProblemIn80By24(t *testing.T) {
 		if count <= 3 {
 			require.Regexp(t, `Cause 0\nto do +Do this(?s:.*)cost +It costs 3 SMH.\nleads to +- Symptom`, text)
 		}
-		require.Regexp(t, fmt.Sprintf(`Cause %d|and \d+ more lines$`, count-1), text)
+		require.Regexp(t, fmt.Sprintf(`Cause %d|and \d+ more lines?$`, count-1), text)
 	}
 }
 

@@ -23,7 +23,7 @@ const (
 
 // Watchable gives the flag --watch to a command that only reads, and returns the command.
 func Watchable(ui *terminal.UI, c *cobra.Command) *cobra.Command {
-	c.Flags().BoolP("watch", "w", false, "show the output again whenever it changes, until Ctrl-C")
+	c.Flags().BoolP("watch", "w", false, "refresh the output whenever it changes, until Ctrl-C")
 	once := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !IsWatched(c) {
@@ -74,7 +74,7 @@ func (w *watch) run(ctx context.Context) error {
 		isFirst = false
 		if screen.Terminal >= 0 {
 			now := time.Now()
-			text = fmt.Sprintf("%s; Ctrl-C ends the watch\n\n%s", terminal.TimeOfDay(now, now), text)
+			text = fmt.Sprintf("%s; press Ctrl-C to stop\n\n%s", terminal.TimeOfDay(now, now), text)
 		}
 		return SplitLines(text)
 	})

@@ -20,12 +20,12 @@ func (f *flags) restoreDump(ctx context.Context, out io.Writer) error {
 	}
 	dir := filepath.Join(*f.dir, postgres.Dir)
 	if postgres.HasDatabase(dir) {
-		return fmt.Errorf("--restore-dump: %s has a database; stop the node, and move that directory away", dir)
+		return fmt.Errorf("--restore-dump: %s already has a database; stop the node and move that directory away", dir)
 	}
 	programs, err := postgres.FindBinDirForDump(ctx, f.dump)
 	if err != nil {
-		return fmt.Errorf("--restore-dump %s: expected a file of pg_dump --format=custom, "+
-			"from an installed version of Postgres: %w", f.dump, err)
+		return fmt.Errorf("--restore-dump %s: expected a pg_dump --format=custom file from an installed Postgres "+
+			"version: %w", f.dump, err)
 	}
 	url, stop, err := database.StartPrivate(ctx, *f.dir, programs)
 	if err != nil {

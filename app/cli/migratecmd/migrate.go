@@ -27,28 +27,26 @@ import (
 // New returns the command node migrate.
 func New(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "migrate --database URL [--passfile FILE] | --data-dir DIR", Short: "migrate the schemas of a database",
-		Long: "Migrates the schemas of all services to this release. No other command does, except the\n" +
-			"start of a whole node. With --data-dir the node must be stopped. The role of the URL must be\n" +
-			"allowed to create schemas and roles. Put passwords into PGPASSFILE.\n\n" +
-			"If a migration is pending, the command waits until all services have stopped.\n" +
-			"Afterwards the earlier release refuses the database.\n\n" +
-			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
-			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +
-			"postgres://db/smeshery?passfile=FILE.\n\n" +
-			"With --network or --config it also restores the checkpoint that the section recovery names,\n" +
-			"unless the database has it already. All services must be stopped for that.\n\n" +
-			"--upgrade-postgres first converts a private Postgres to a newer major version. It needs the\n" +
-			"programs of both versions, and free space for a copy. The old database remains in postgres/data.old.\n\n" +
-			"--restore-dump first creates a private Postgres from a file of pg_dump --format=custom. The\n" +
-			"data directory must have no database.",
+		Use: "migrate --database URL [--passfile FILE] | --data-dir DIR", Short: "migrate the database schemas",
+		Long: "Migrates all services' schemas to this release. The only other thing that does so is starting a " +
+			"single-process node. With --data-dir, the node must be stopped. The role in the URL must be allowed to " +
+			"create schemas and roles. Put passwords in PGPASSFILE.\n\nIf a migration is pending, " +
+			"the command waits until all services have stopped. Earlier releases cannot open the database " +
+			"afterwards.\n\nEach service has its own role. --passfile sets these roles' passwords from FILE, " +
+			"and adds any missing passwords to FILE. Start the services with a URL that has no user, " +
+			"such as postgres://db/smeshery?passfile=FILE.\n\nWith --network or --config, " +
+			"the command also restores the checkpoint given in the recovery section, unless the database already has " +
+			"it. All services must be stopped for that.\n\n--upgrade-postgres first upgrades an embedded Postgres to " +
+			"a newer major version. It needs the binaries of both versions and free space for a copy. " +
+			"The old database is kept in postgres/data.old.\n\n--restore-dump first creates an embedded Postgres " +
+			"from a pg_dump --format=custom file. The data directory must not already have a database.",
 	}
 	set := c.Flags()
 	f := &flags{set: set, dir: nodeconfig.DataDirFlag(set)}
 	set.StringVar(&f.database, "database", "", "`URL` of the Postgres database")
-	set.StringVar(&f.passfile, "passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
-	set.BoolVar(&f.upgrade, "upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
-	set.StringVar(&f.dump, "restore-dump", "", "create the Postgres of --data-dir from this `FILE` of pg_dump")
+	set.StringVar(&f.passfile, "passfile", "", "`FILE` with the services' passwords, in PGPASSFILE format")
+	set.BoolVar(&f.upgrade, "upgrade-postgres", false, "upgrade the Postgres in --data-dir to a newer major version")
+	set.StringVar(&f.dump, "restore-dump", "", "create the Postgres in --data-dir from this pg_dump `FILE`")
 	asJSON := command.JSONFlag(set)
 	return command.WithRun(c, func(ctx context.Context) error {
 		if err := f.migrate(ctx, ui.ForText(*asJSON)); err != nil || !*asJSON {
@@ -84,7 +82,7 @@ func (f *flags) findPrivate() error {
 		return nil
 	}
 	if !datadir.Exists(*f.dir) || f.set.Changed("database") {
-		return command.Usagef("--database is missing, or --data-dir for a private Postgres")
+		return command.Usagef("--database is missing; for an embedded Postgres, use --data-dir")
 	}
 	return nil
 }

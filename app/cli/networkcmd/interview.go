@@ -55,28 +55,29 @@ func currentTiming(f *launchFlags, c *config.Config) launch.Timing {
 }
 
 var (
-	nameQuestion = question{"name", "Name of the network", func(f *launchFlags, _ *config.Config) any { return f.Name }}
+	nameQuestion = question{"name", "Network name", func(f *launchFlags, _ *config.Config) any { return f.Name }}
 	hostQuestion = question{"host", "Host name or IP address at which members reach the services",
 		func(*launchFlags, *config.Config) any { return launch.DefaultHost }}
-	restartQuestion = question{"restart-time", "Time by which the services and the nodes run, or a delay", currentStart}
-	presetQuestion  = question{"preset", "Base parameters: mainnet, testnet, or fastnet for epochs of a minute",
+	restartQuestion = question{"restart-time", "Time by which the services and nodes will be running, or a delay",
+		currentStart}
+	presetQuestion = question{"preset", "Base preset: mainnet, testnet, or fastnet for one-minute epochs",
 		func(_ *launchFlags, c *config.Config) any { return cmp.Or(c.Preset, network.MainnetName) }}
 
 	// parameterQuestions are repeated if the replies do not work together.
 	parameterQuestions = []question{
 		{"genesis-time", "Genesis time, such as 2030-01-02T15:00:00Z, or a delay", currentStart},
-		{"layer-duration", "Duration of a layer",
+		{"layer-duration", "Layer duration",
 			func(_ *launchFlags, c *config.Config) any { return c.Main.LayerDuration }},
-		{"unit-size", "Size of a unit of PoST data",
+		{"unit-size", "PoST data unit size",
 			func(_ *launchFlags, c *config.Config) any {
 				return humanize.IBytes(c.Post.LabelsPerUnit * post.LabelSize)
 			}},
 		{"disk-size", "Size of the members' largest hard disk", func(f *launchFlags, _ *config.Config) any {
 			return humanize.SI(float64(cmp.Or(f.DiskSize, launch.DefaultDiskSize)), "B")
 		}},
-		{"layers-per-epoch", "Layers in an epoch",
+		{"layers-per-epoch", "Layers per epoch",
 			func(f *launchFlags, c *config.Config) any { return currentTiming(f, c).Layers }},
-		{"cycle-gap", "Cycle gap, in which identities prove their data",
+		{"cycle-gap", "Cycle gap, during which identities prove their data",
 			func(f *launchFlags, c *config.Config) any { return currentTiming(f, c).Gap }},
 	}
 	fundQuestions = []question{
@@ -160,7 +161,7 @@ func (i *interview) line(ctx context.Context) (string, error) {
 		return "", ctx.Err()
 	case err := <-done:
 		if err != nil {
-			return "", fmt.Errorf("no reply, and nothing was written: %w", err)
+			return "", fmt.Errorf("no answer, so nothing was written: %w", err)
 		}
 		return strings.TrimSpace(line), nil
 	}

@@ -20,26 +20,25 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-const networkCreateText = `Writes the files of a new network to a directory: config.json, with which nodes
-join it, the private keys of its bootnodes, PoETs and certifier, values for the Helm
-chart, and a README.md with the commands that start it. It starts nothing. go-spacemesh can join
-only with --allow-go-spacemesh.
+const networkCreateText = `Writes a new network's files to a directory: the network config (config.json) that
+nodes use to join, private keys for the bootnodes, PoETs and certifier, Helm chart values, and a README.md with
+the commands to start the network. It does not start anything. go-spacemesh nodes can join only if you pass
+--allow-go-spacemesh.
 
-The epoch and the cycle gap are the shortest with which the members' largest hard disk earns in
-full, and reads at most 550 TB a year. A test network keeps short epochs: one with --test, another
-preset, or identities below 1 GiB. Other times that you do not set are scaled from the preset.
+The epoch and the cycle gap are the shortest that let the members' largest hard disk earn in full while reading
+at most 550 TB a year. A test network keeps short epochs; that is one with --test, another preset, or identities
+below 1 GiB. Other timings that you do not set are scaled from the preset.
 
-On a terminal it asks for what no flag states. If parameters do not work together, it explains why
-and writes nothing.
+In a terminal, the command prompts for anything that is not set by a flag. If the parameters are incompatible,
+it explains why and writes nothing.
 
-With --from-checkpoint it restarts a network that has stopped. Balances, vaults and identities
-remain, and so do the genesis and the numbers of layers. Existing PoST data earns again.
-See docs/operations/networks.md.`
+With --from-checkpoint, it restarts a stopped network. Balances, vaults, identities, the genesis and layer
+numbers are preserved, and existing PoST data earns rewards again. See docs/operations/networks.md.`
 
 // New returns the command network.
 func New(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "create --name NAME [flags]", Short: "write the files of a new or a restarted network",
+		Use: "create --name NAME [flags]", Short: "write the files for a new or restarted network",
 		Long: networkCreateText, DisableFlagsInUseLine: true,
 	}
 	f := newLaunchFlags(c)
@@ -96,7 +95,7 @@ func (f *launchFlags) createOrAskAgain(ctx context.Context, ui *terminal.UI, ask
 		if !errors.As(err, new(config.Problems)) {
 			return created, err
 		}
-		err = fmt.Errorf("these parameters do not work together, and nothing was written:\n%w", err)
+		err = fmt.Errorf("these parameters are incompatible, so nothing was written:\n%w", err)
 		if ask == nil || f.Checkpoint != "" {
 			return nil, err
 		}
@@ -162,7 +161,7 @@ func (f *launchFlags) resolve() (*config.Config, error) {
 		return nil, command.Usagef("a standalone network has no other members; use --preset fastnet")
 	}
 	if f.preset == network.MainnetName && cfg.Preset != "" {
-		return nil, command.Usagef("--preset is %s, but %s names the preset %s", f.preset,
+		return nil, command.Usagef("--preset is %s, but %s uses the preset %s", f.preset,
 			cmp.Or(f.network, f.config), cfg.Preset)
 	}
 	return cfg, nil

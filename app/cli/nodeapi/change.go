@@ -31,9 +31,9 @@ type ChangeMethod func(ctx context.Context, c pb.ActionServiceClient, args []str
 // change that the node says needs a confirmation.
 func WithChange(ui *terminal.UI, c *cobra.Command, least, most int, call ChangeMethod) *cobra.Command {
 	client := ClientFor(ui, c)
-	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
-	onlyDryRun := c.Flags().Bool("dry-run", false, "only show what it would do")
-	yes := c.Flags().Bool("yes", false, "do it without a question")
+	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the response as JSON")
+	onlyDryRun := c.Flags().Bool("dry-run", false, "only show what would be done")
+	yes := c.Flags().Bool("yes", false, "do not ask for confirmation")
 	return command.WithArgs(c, least, most, func(ctx context.Context, args []string) error {
 		var reply Change
 		request := func(dryRun bool) error {
@@ -72,12 +72,13 @@ func confirm(ui *terminal.UI, yes bool, preview Change) error {
 
 // DeleteFlag adds --delete to a command that moves identities.
 func DeleteFlag(set *pflag.FlagSet, deletes *bool) {
-	set.BoolVar(deletes, "delete", false, "delete each old copy after the new one was verified without it; asks first")
+	set.BoolVar(deletes, "delete", false,
+		"delete each old copy once the new one has been verified without it; asks for confirmation")
 }
 
 // RateFlag adds --rate to a command that copies labels.
 func RateFlag(set *pflag.FlagSet, bytesPerSecond *uint64) {
-	set.Func("rate", "most `bytes` that are read from each disk in a second, such as 100MB; default is no limit",
+	set.Func("rate", "maximum `bytes` per second to read from each disk, such as 100MB; default is no limit",
 		func(text string) (err error) {
 			*bytesPerSecond, err = literal.Rate(text)
 			return err

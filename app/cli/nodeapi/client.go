@@ -57,9 +57,9 @@ func NewClient(ui *terminal.UI, set *pflag.FlagSet, dir *string) *Client {
 
 // TLSFlags adds the flags for TLS at --api.
 func TLSFlags(set *pflag.FlagSet, files *client.TLS) {
-	set.StringVar(&files.CAFile, "ca-cert", "", "`file` with the CA of the node's certificate, for TLS at --api")
-	set.StringVar(&files.CertFile, "cert", "", "`file` with your certificate, for mTLS")
-	set.StringVar(&files.KeyFile, "key", "", "`file` with its key")
+	set.StringVar(&files.CAFile, "ca-cert", "", "CA certificate `file` for TLS connections to --api")
+	set.StringVar(&files.CertFile, "cert", "", "client certificate `file` for mTLS")
+	set.StringVar(&files.KeyFile, "key", "", "client private key `file`")
 }
 
 // ClientOf returns a client for the parsed flags of a command. It reports false if the command cannot name a node.
@@ -96,7 +96,7 @@ func CommandOrStopped[T proto.Message](
 ) *cobra.Command {
 	c := &cobra.Command{Use: use, Short: summary}
 	n := ClientFor(ui, c)
-	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
+	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the response as JSON")
 	// Each word of the usage after the command's name is an argument, and brackets mark the optional ones.
 	most := strings.Count(use, " ")
 	optional := strings.Count(use, "[")
@@ -202,9 +202,9 @@ func DialSocket(ctx context.Context, set *pflag.FlagSet, dir *string) (*grpc.Cli
 
 func noNodeIn(dir string) error {
 	if failure := datadir.LastFailure(dir); failure != "" {
-		return fmt.Errorf("%w in %s; its last process has exited %s", ErrNoNode, dir, failure)
+		return fmt.Errorf("%w in %s; its last process exited %s", ErrNoNode, dir, failure)
 	}
-	return fmt.Errorf("%w in %s; start it, wait until it has started, or name another with --data-dir or --api",
+	return fmt.Errorf("%w in %s; start it, wait until it has started, or specify another node with --data-dir or --api",
 		ErrNoNode, dir)
 }
 

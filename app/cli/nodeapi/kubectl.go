@@ -16,7 +16,7 @@ import (
 const needsOnlyAPI = "needs-only-api"
 
 // errNoGateway is not ErrNoNode, because no command may fall back to the files of a pod.
-var errNoGateway = errors.New(`the API gateway in the pod is not running; "kubectl logs" has the reason`)
+var errNoGateway = errors.New(`the API gateway in the pod is not running; see "kubectl logs"`)
 
 // ClientFor is NewClient for a command that needs only the API. It also adds --data-dir.
 func ClientFor(ui *terminal.UI, c *cobra.Command) *Client {

@@ -13,7 +13,7 @@ import (
 
 func nodeActions(ui *terminal.UI) []*cobra.Command {
 	return []*cobra.Command{
-		nodeapi.ActionCommand(ui, "start-smeshing", "let all identities of a running node smesh",
+		nodeapi.ActionCommand(ui, "start-smeshing", "start smeshing with all identities on a running node",
 			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
 				return c.StartSmeshing(ctx, new(pb.StartSmeshingRequest))
 			}),
@@ -22,7 +22,7 @@ func nodeActions(ui *terminal.UI) []*cobra.Command {
 				return c.StopSmeshing(ctx, new(pb.StopSmeshingRequest))
 			}),
 		confirmDeparture(ui),
-		nodeapi.ActionCommand(ui, "test-webhook", "send a test message to the webhook and to the heartbeat URL",
+		nodeapi.ActionCommand(ui, "test-webhook", "send a test message to the webhook and the heartbeat URL",
 			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
 				return c.TestWebhook(ctx, new(pb.TestWebhookRequest))
 			}),

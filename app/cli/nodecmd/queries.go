@@ -18,19 +18,20 @@ import (
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
-const statusText = `Shows where a running node is, what it earns, and what needs attention.
+const statusText = `Shows a running node's sync state, its earnings, and anything that needs attention.
 
-Each problem is a cause, with what to do about it. Below it are its cost and the other problems that it causes, which
-end with it. A notice needs no action, but all is not well yet, as while the node starts or syncs.
+Each problem is a root cause, and comes with advice on how to fix it. Its cost and the problems that it causes
+are grouped under it, and clear when it does. A notice needs no action, but means that the node is not fully
+healthy yet, for example while it starts or syncs.
 
-The exit code is 0 if all is well, 1 if there is a problem or a notice, and 2 if the node does not reply.
-The command ends within five seconds. What the node could not find out by then is marked as unknown.`
+The exit code is 0 if all is well, 1 if there is a problem or a notice, and 2 if the node does not respond. The
+command returns within five seconds. Anything that the node could not determine by then is marked as unknown.`
 
 // statusTimeout is longer than the node takes for a status, whichever of its parts hangs.
 const statusTimeout = 4500 * time.Millisecond
 
-var errNoStatus = errors.New("the node has not replied within five seconds, so nothing is known about it; " +
-	"check whether its process is frozen, overloaded or cut off")
+var errNoStatus = errors.New("the node did not respond within five seconds, so its state is unknown; " +
+	"check whether its process is frozen, overloaded or unreachable")
 
 func getStatus(ctx context.Context, conn *grpc.ClientConn) (*pb.Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
@@ -45,7 +46,7 @@ func getStatus(ctx context.Context, conn *grpc.ClientConn) (*pb.Status, error) {
 // Status returns the command status.
 func Status(ui *terminal.UI) *cobra.Command {
 	var c *cobra.Command
-	c = nodeapi.Command(ui, "status", "show whether all is well, and what to do if not",
+	c = nodeapi.Command(ui, "status", "show the node's health, and how to fix any problems",
 		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.Status, error) {
 			return getStatus(ctx, conn)
 		},
@@ -65,7 +66,7 @@ func Status(ui *terminal.UI) *cobra.Command {
 
 // Peers returns the command peers.
 func Peers(ui *terminal.UI) *cobra.Command {
-	c := nodeapi.Command(ui, "peers", "list the peers of a running node",
+	c := nodeapi.Command(ui, "peers", "list a running node's peers",
 		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.ListPeersResponse, error) {
 			return pb.NewNodeServiceClient(conn).ListPeers(ctx, new(pb.ListPeersRequest))
 		}, render.Peers)
@@ -76,16 +77,16 @@ A standalone network has neither.`
 
 func nodeAudit(ui *terminal.UI) *cobra.Command {
 	older := new(pb.ListActionsRequest)
-	c := nodeapi.Command(ui, "audit", "list the actions of operators",
+	c := nodeapi.Command(ui, "audit", "show the audit log",
 		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.ListActionsResponse, error) {
 			return pb.NewActionServiceClient(conn).ListActions(ctx, older)
 		}, render.Actions)
-	c.Flags().Int64Var(&older.Before, "before", 0, "only actions before this `id`")
+	c.Flags().Int64Var(&older.Before, "before", 0, "show only actions before this `id`")
 	return liveview.Watchable(ui, c)
 }
 
 func nodeSchedules(ui *terminal.UI) *cobra.Command {
-	return liveview.Watchable(ui, nodeapi.Command(ui, "schedules", "list PoET schedules with their next gaps",
+	return liveview.Watchable(ui, nodeapi.Command(ui, "schedules", "list PoET schedules and their next cycle gaps",
 		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.Status, error) {
 			s, err := pb.NewNodeServiceClient(conn).GetStatus(ctx, new(pb.GetStatusRequest))
 			return &pb.Status{Schedules: s.GetSchedules()}, err

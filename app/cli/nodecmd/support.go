@@ -13,23 +13,23 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bundle"
 )
 
-const supportText = `Writes a new zip file for a report of a fault, which takes about ten seconds. It has the node's
-status, and the version, settings, metrics, profiles and recent log of each process. Of a stopped node it has the end of
-the log. With - as FILE, it is written to the standard output.
+const supportText = `Writes a new zip file to attach to a bug report. This takes about ten seconds. The file
+contains the node's status, and each process's version, settings, metrics, profiles and recent log. For a
+stopped node, it contains the end of the log. If FILE is -, the zip is written to standard output.
 
-It has no key, password or token. It does name your identities, coinbases, machines and peers.`
+It contains no keys, passwords or tokens, but it does list your identities, coinbases, machines and peers.`
 
 // toStdout is the name of the standard output.
 const toStdout = "-"
 
 func supportBundle(ui *terminal.UI) *cobra.Command {
-	c := &cobra.Command{Use: "support-bundle FILE", Short: "collect what a report of a fault needs", Long: supportText}
+	c := &cobra.Command{Use: "support-bundle FILE", Short: "collect diagnostics for a bug report", Long: supportText}
 	node := nodeapi.ClientFor(ui, c)
 	c.Flags().BoolVar(&node.AsJSON, "json", false, "print the result as JSON")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		file := args[0]
 		if nodeapi.IsKubectl(ctx) && file != toStdout {
-			return command.Usagef("the file must directly follow node support-bundle, and end the command")
+			return command.Usagef("the file must directly follow node support-bundle, and be the last argument")
 		}
 		b := bundle.New()
 		if err := collect(ctx, node, b); err != nil {

@@ -39,7 +39,7 @@ func collect(ctx context.Context, node *nodeapi.Client, b *bundle.Bundle) error 
 		b.NoteMissing("a part of processes/", addProcesses(ctx, conn, b))
 		return nil
 	})
-	b.NoteMissing("the state of the node", nodeErr)
+	b.NoteMissing("the node's state", nodeErr)
 	if node.API != "" || *node.Dir == "" {
 		return cmp.Or(nodeErr, ctx.Err())
 	}

@@ -19,8 +19,8 @@ var PackageDir = "/var/lib/smeshery"
 
 // The help texts of the flags that name a node.
 const (
-	DataDirText    = "data `directory` of the node; default is the only one in the usual places"
-	ConfigFileText = "`file` with the settings of the node"
+	DataDirText    = "the node's data `directory`; default is the only one in the default locations"
+	ConfigFileText = "the node's config `file`"
 )
 
 // DataDirFlag adds the flags that FindDataDir reads, and returns the value of --data-dir.
@@ -76,7 +76,7 @@ func Find(args []string) (*config.Config, error) {
 	case 1:
 		return Find(append(slices.Clone(args), "--data-dir", found[0]))
 	default:
-		return nil, command.Usagef("there are nodes in %s; name one with --data-dir", strings.Join(found, " and "))
+		return nil, command.Usagef("there are nodes in %s; select one with --data-dir", strings.Join(found, " and "))
 	}
 }
 
@@ -89,7 +89,7 @@ func FileIn(dir string) (string, error) {
 	if usual := filepath.Join(dir, "config.json"); len(found) > 1 {
 		if !slices.Contains(found, usual) {
 			return "", command.Usagef(
-				"there is more than one configuration beside the database; name one with --config: %s",
+				"there are several config files next to the database; select one with --config: %s",
 				strings.Join(found, ", "))
 		}
 		return usual, nil

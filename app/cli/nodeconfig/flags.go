@@ -40,7 +40,7 @@ func Command(
 	c := &cobra.Command{Use: use, Short: summary, Long: text}
 	var args []string
 	c.Flags().AddFlagSet(Record(&args))
-	c.Flag("config").Usage = "`FILE` with this node's settings: JSON, YAML or TOML"
+	c.Flag("config").Usage = "this node's config `FILE`: JSON, YAML or TOML"
 	c.Flag("network").Usage = NetworkText
 	Show(c.Flags(), preset, "preset", "data-dir")
 	all := c.Flags().Bool("help-all", false, "list the flags of all settings")

@@ -31,19 +31,19 @@ var helpGroups = []struct {
 	{"APIs", []string{"api.", "smeshery.api-", "smeshery.private-api-", "smeshery.connections", "smeshery.request-"}},
 	{"Logs and metrics", []string{"smeshery.log-", "logging.", "smeshery.metrics-", "main.metrics", "main.pprof-"}},
 	{"Services and their servers", []string{"smeshery."}},
-	{"Parameters of the network", []string{""}},
+	{"Network parameters", []string{""}},
 }
 
-const helpEnd = `Each setting also has a key in the file of --config and an environment variable; some have no flag.
-docs/reference/configuration.md describes all of them, smeshery config print shows their values, and
-smeshery config check validates them. The other flags of go-spacemesh are accepted without effect.`
+const helpEnd = `Each setting also has a config file key and an environment variable; some have no flag.
+docs/reference/configuration.md describes all of them, smeshery config print shows their values, and smeshery
+config check validates them. Other go-spacemesh flags are accepted but have no effect.`
 
 // settingsHelp describes the flags of all settings that have an effect, with the defaults of a network.
 func settingsHelp(network string) string {
 	flags := config.Flags()
 	listed := make(map[string]bool)
 	var out strings.Builder
-	fmt.Fprintf(&out, "The defaults are from the preset %s.\n", network)
+	fmt.Fprintf(&out, "The defaults are from the %s preset.\n", network)
 	for _, group := range helpGroups {
 		set := pflag.NewFlagSet("", pflag.ContinueOnError)
 		for _, setting := range config.Table() {

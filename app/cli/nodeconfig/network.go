@@ -13,7 +13,7 @@ import (
 )
 
 // NetworkText is the help text of --network.
-const NetworkText = "`FILE` or https URL with the parameters of the network"
+const NetworkText = "network config `FILE` or https URL"
 
 // networkVariable names the network's file that belongs to a --config without --network. The chart's toolbox sets it.
 const networkVariable = "SMESHERY_NETWORK"

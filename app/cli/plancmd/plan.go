@@ -24,14 +24,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-const planText = `Calculates how long a farm needs to initialize its disks, how many nonces and PoET schedules it
-needs, the margin to the end of each cycle gap, and how much each disk reads in a year. It needs no
-node, and uses the arithmetic of a node's forecast. It plans for mainnet, unless --network names
-the config.json of your network. The exit code is 1 if a gap does not fit.
+const planText = `Calculates how long a farm takes to initialize its disks, how many nonces and PoET schedules
+it needs, how much time it has to spare in each cycle gap, and how much each disk reads per year. It uses the
+same model as a node's forecast, but does not need a node. The exit code is 1 if the proofs do not fit in a gap.
+It plans for mainnet, unless you pass your network config with --network.
 
-All defaults are assumptions, not measurements; the output marks them. They describe one server
-with 12 hard disks and 8 GPUs. The speed of a GPU is taken from an RTX 3080 with postcli; measure
-yours with "smeshery post bench", at 16 bytes a label.`
+All defaults are assumptions rather than measurements, and are marked in the output. They describe one server
+with 12 hard disks and 8 GPUs. The GPU speed is that of an RTX 3080 with postcli; measure yours with
+"smeshery post bench", at 16 bytes per label.`
 
 // quantity is a flag for a number within limits. It may have a unit of bytes, such as 18TB or 16TiB.
 type quantity struct {
@@ -93,21 +93,22 @@ func newPlanFlags(set *pflag.FlagSet) *planFlags {
 		return q
 	}
 	f.servers = add("servers", "", 1, 1, 10_000, "storage servers")
-	f.disks = add("disks", "", outlook.AssumedDisks, 1, 256, "disks of a server")
-	f.diskSize = add("disk-size", "B", 18e12, 1, 1e16, "size of a disk")
-	f.diskSpeed = add("disk-speed", "B/s", forecast.AssumedReadRate, 1e3, 1e12, "mean sequential speed of a disk")
-	f.units = add("units", "", 16, 1, 1<<20, "units of an identity")
-	f.identities = add("identities", "", 0, 0, outlook.MaxPlannedProofs, "identities on a disk; 0 fills it")
+	f.disks = add("disks", "", outlook.AssumedDisks, 1, 256, "disks per server")
+	f.diskSize = add("disk-size", "B", 18e12, 1, 1e16, "size of each disk")
+	f.diskSpeed = add("disk-speed", "B/s", forecast.AssumedReadRate, 1e3, 1e12,
+		"average sequential read speed per disk")
+	f.units = add("units", "", 16, 1, 1<<20, "units per identity")
+	f.identities = add("identities", "", 0, 0, outlook.MaxPlannedProofs, "identities per disk; 0 fills the disk")
 	f.cores = add("cores", "", outlook.AssumedCores, 1, 4096,
-		"cores of a server; its storage worker uses three quarters")
-	f.k2powCores = add("k2pow-cores", "", 0, 0, 1e6, "cores of all k2pow workers")
-	f.hashRate = add("hash-rate", "", forecast.AssumedHashRate, 1, 1e5, "RandomX hashes of a core in a second")
-	f.scanSpeed = add("scan-speed", "B/s", forecast.AssumedScanRate, 1e3, 1e12, "what a core scans for 16 nonces")
-	f.nonces = add("nonces", "", 0, 0, post.NumNonces, "nonces of a pass; 0 chooses them")
-	f.gpus = add("gpus", "", 8, 0, 1e5, "GPUs of the farm; with 0 the cores of the servers initialize")
-	f.gpuSpeed = add("gpu-speed", "B/s", outlook.AssumedGPULabels, 1e3, 1e12, "labels that a GPU computes")
+		"cores per server; its storage worker uses three quarters of them")
+	f.k2powCores = add("k2pow-cores", "", 0, 0, 1e6, "total k2pow worker cores")
+	f.hashRate = add("hash-rate", "", forecast.AssumedHashRate, 1, 1e5, "RandomX hashes per core per second")
+	f.scanSpeed = add("scan-speed", "B/s", forecast.AssumedScanRate, 1e3, 1e12, "scan speed per core with 16 nonces")
+	f.nonces = add("nonces", "", 0, 0, post.NumNonces, "nonces per pass; 0 chooses automatically")
+	f.gpus = add("gpus", "", 8, 0, 1e5, "total GPUs in the farm; with 0, the servers' CPUs initialize the data")
+	f.gpuSpeed = add("gpu-speed", "B/s", outlook.AssumedGPULabels, 1e3, 1e12, "label output per GPU")
 	nodeconfig.NetworkFlag(set)
-	set.StringP("preset", "p", network.MainnetName, "`name` of the network, without --network")
+	set.StringP("preset", "p", network.MainnetName, "network `name`, if --network is not set")
 	set.StringSliceVar(&f.schedules, "schedule", nil,
 		"`[NAME=]PHASE/GAP` of each PoET schedule; default is as many as are needed, with the network's gap")
 	return f
@@ -116,7 +117,7 @@ func newPlanFlags(set *pflag.FlagSet) *planFlags {
 // New returns the command plan.
 func New(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "plan [flags]", Short: "calculate whether the proofs of planned hardware fit", Long: planText,
+		Use: "plan [flags]", Short: "check whether planned hardware can prove in time", Long: planText,
 	}
 	c.Flags().SortFlags = false
 	f := newPlanFlags(c.Flags())
@@ -217,7 +218,8 @@ func parseSchedules(n *network.Params, texts []string) (all []schedule.Schedule,
 		}
 		taken := slices.ContainsFunc(all, func(other schedule.Schedule) bool { return other.Name == name })
 		if taken || !schedule.ValidName(name) {
-			return nil, fmt.Errorf("--schedule: the name %q is used twice, or is not of letters, digits and -", name)
+			return nil, fmt.Errorf("--schedule: the name %q is used twice, or has characters other than letters, "+
+				"digits and -", name)
 		}
 		all = append(all, s)
 	}

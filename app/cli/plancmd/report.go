@@ -120,12 +120,12 @@ func (r *Report) print(w *terminal.Table) error {
 	}
 	fmt.Fprintf(w, "\n%s %s on %s with %s of data.\n", humanize.Comma(int64(r.Identities)),
 		english.PluralWord(r.Identities, "identity", "identities"), r.Network, humanize.SIWithDigits(r.Bytes, 1, "B"))
-	fmt.Fprintf(w, "Initializing takes %s, with labels computed at %s.\n", r.Initializing,
+	fmt.Fprintf(w, "Initialization takes %s, with labels computed at %s.\n", r.Initializing,
 		humanize.SIWithDigits(r.LabelRate, 2, "B/s"))
 	fmt.Fprintf(w, "An epoch lasts %s. Each disk reads %s.\n", r.Epoch, outlook.Wear(r.YearlyReads))
 	fmt.Fprintf(w, "With these schedules, %.0f%% of each disk earns: %s.\n\n", 100*r.EarningShare,
 		english.Plural(r.EarningIdentities, "identity", "identities"))
-	list := w.List("schedule", "phase shift", "cycle gap", terminal.Wide("identities of a disk"),
+	list := w.List("schedule", "phase shift", "cycle gap", terminal.Wide("identities per disk"),
 		terminal.Wide("nonces"), "last proof after", "margin")
 	for _, g := range r.Schedules {
 		list.Row(g.Name, g.PhaseShift.exact(), g.CycleGap.exact(), g.Identities, g.Nonces, g.Expected, g.Margin)
@@ -141,7 +141,7 @@ func (r *Report) print(w *terminal.Table) error {
 	}
 	if len(r.Fewer) > 0 {
 		fmt.Fprintf(w, "With the network's schedule alone the margin is %s.\n", r.Fewer[0].Margin)
-		fmt.Fprintln(w, "Each schedule needs PoETs with its phase shift and cycle gap.")
+		fmt.Fprintln(w, "Each schedule needs PoETs with a matching phase shift and cycle gap.")
 	}
 	return w.Flush()
 }

@@ -39,7 +39,7 @@ func (s *Speed) failure() error {
 	}
 	if first := slices.IndexFunc(s.Trials, provider.Trial.ShowsFault); first >= 0 {
 		trial := s.Trials[first]
-		return fmt.Errorf("provider %d fails with the variant %q: %s", s.Provider, trial.Variant, trial.Error)
+		return fmt.Errorf("provider %d fails with kernel variant %q: %s", s.Provider, trial.Variant, trial.Error)
 	}
 	return nil
 }
@@ -58,17 +58,17 @@ type bench struct {
 func postBench(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "bench [flags]", Short: "measure how fast devices compute labels",
-		Long: "Measures the labels per second of each device, or of those that --provider selects. It fails if\n" +
-			"a device does. With --report it also measures every variant of the OpenCL kernel, compares its\n" +
-			"labels with those of the CPU, and prints Markdown that you can paste into an issue. That takes\n" +
-			"some minutes for each GPU.",
+		Long: "Measures labels per second on every device, or on those selected by --provider. " +
+			"The command fails if any device fails. With --report, it also measures every OpenCL kernel variant, " +
+			"compares its labels with the CPU's, and prints Markdown that you can paste into an issue. " +
+			"That takes a few minutes per GPU.",
 	}
 	b := &bench{ui: ui, asJSON: command.JSONFlag(c.Flags())}
-	c.Flags().UintSliceVar(&b.ids, "provider", nil, "`ids` of the devices, as in post providers (default all)")
-	c.Flags().Uint64Var(&b.scryptN, "scrypt-n", 8192, "scrypt `N` of a label")
+	c.Flags().UintSliceVar(&b.ids, "provider", nil, "device `ids`, as listed by post providers (default all)")
+	c.Flags().Uint64Var(&b.scryptN, "scrypt-n", 8192, "scrypt `N` parameter for labels")
 	c.Flags().IntVar(&b.threads, "threads", hardware.DefaultThreads(), "`cores` to use")
-	c.Flags().DurationVar(&b.duration, "duration", 5*time.Second, "`time` for each device")
-	c.Flags().BoolVar(&b.report, "report", false, "measure and check every variant of the kernel")
+	c.Flags().DurationVar(&b.duration, "duration", 5*time.Second, "measurement `time` per device")
+	c.Flags().BoolVar(&b.report, "report", false, "measure and check every kernel variant")
 	return command.WithRun(c, b.run)
 }
 

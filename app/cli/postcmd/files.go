@@ -17,7 +17,7 @@ type fileFlags struct {
 func newFileFlags(set *pflag.FlagSet, verb string) fileFlags {
 	return fileFlags{
 		from: set.Uint64("from-file", 0, "first `file` to "+verb),
-		to:   set.Int64("to-file", -1, "last `file` to "+verb+"; -1 is the last one of the data"),
+		to:   set.Int64("to-file", -1, "last `file` to "+verb+"; -1 is the last file"),
 	}
 }
 
@@ -27,7 +27,7 @@ func (f fileFlags) all() bool { return *f.from == 0 && *f.to == -1 }
 func (f fileFlags) bounds() ([2]uint64, error) {
 	switch {
 	case *f.to < -1:
-		return [2]uint64{}, command.Usagef("--to-file: %d, expected the number of a file, or -1 for the last", *f.to)
+		return [2]uint64{}, command.Usagef("--to-file: %d, expected a file number, or -1 for the last", *f.to)
 	case *f.to == -1:
 		return [2]uint64{*f.from, math.MaxUint64}, nil
 	}

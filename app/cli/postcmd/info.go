@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/command"
@@ -32,8 +33,8 @@ type DataInfo struct {
 
 func postInfo(ui *terminal.UI) *cobra.Command {
 	f := newPostFlags("info --dir DIR", "describe PoST data",
-		"Describes the PoST data in a directory, and verifies its VRF nonce. The exit code is 1 if it is incomplete\n"+
-			"or the nonce is wrong.")
+		"Describes the PoST data in a directory and verifies its VRF nonce. The exit code is 1 if the data is "+
+			"incomplete or the nonce is wrong.")
 	f.jsonFlag()
 	return f.withParams(func(_ context.Context, params post.Params) error {
 		info, err := f.printInfo(ui, &params)
@@ -92,7 +93,7 @@ func describe(f *postFlags, params *post.Params) (*DataInfo, error) {
 // findFlaw returns what is wrong with data, apart from missing labels.
 func (f *postFlags) findFlaw(meta *post.Metadata, stored *postdata.Stored, params *post.Params) error {
 	if err := postdata.Surplus(postdata.At(*f.dir), meta); err != nil {
-		return fmt.Errorf("%w; the metadata may be from other data", err)
+		return fmt.Errorf("%w; the metadata may belong to different data", err)
 	}
 	mayStillFindNonce := meta.Nonce == nil && stored.Labels != stored.Layout.Labels
 	if stored.Labels == 0 || mayStillFindNonce {
@@ -125,8 +126,8 @@ func (i *DataInfo) print(ui *terminal.UI) {
 	for _, line := range [][2]string{
 		{"identity", i.Identity}, {"commitment", i.Commitment},
 		{
-			"size", fmt.Sprintf("%d units of %d labels, %d bytes in %d files",
-				i.Units, i.LabelsPerUnit, i.Labels*post.LabelSize, i.Files),
+			"size", fmt.Sprintf("%s of %d labels, %d bytes in %d files",
+				english.Plural(int(i.Units), "unit", ""), i.LabelsPerUnit, i.Labels*post.LabelSize, i.Files),
 		},
 		{"VRF nonce", nonce}, {"state", state},
 	} {

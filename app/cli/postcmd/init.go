@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/command"
@@ -34,14 +35,14 @@ type initFlags struct {
 }
 
 func postInit(ui *terminal.UI, runLine Runner) *cobra.Command {
-	f := newInitFlags("init --dir DIR [flags]", "initialize PoST data, or resume",
-		"Initializes PoST data on the CPU, on the devices of --provider, or on the GPU workers of --remote.\n"+
-			"Existing data is resumed, so it can be interrupted at any time. Without an identity a new one is\n"+
-			"created, in identity.key. Several runs can share a directory, each with its own --from-file and\n"+
-			"--to-file. It asks before it deletes labels, or begins data that the network rejects.\n\n"+
-			"If labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n"+
-			"--num-units restore it, after they were verified against the labels.\n\n"+
-			"It also accepts the flags of smeshery post postcli.")
+	f := newInitFlags("init --dir DIR [flags]", "initialize PoST data, or resume initialization",
+		"Initializes PoST data on the CPU, on the --provider devices, or on the --remote GPU workers. "+
+			"You can interrupt the command at any time; running it again resumes the work. If no identity is given, "+
+			"a new one is created in identity.key. Several runs can share a directory, each with its own --from-file "+
+			"and --to-file. The command asks for confirmation before it deletes labels or creates data that the "+
+			"network would reject.\n\nIf labels exist but postdata_metadata.json is missing or damaged, pass --id, "+
+			"--commitment and --num-units to restore it. The values are verified against the labels first.\n\n"+
+			"The flags of smeshery post postcli are also accepted.")
 	p := newPostcliFlags(f, runLine, true)
 	return command.WithRun(f.command, func(ctx context.Context) error { return p.run(ctx, ui) })
 }
@@ -49,16 +50,16 @@ func postInit(ui *terminal.UI, runLine Runner) *cobra.Command {
 func newInitFlags(use, summary, text string) *initFlags {
 	f := &initFlags{postFlags: newPostFlags(use, summary, text)}
 	f.id = f.set.String("id", "", "`identity`, in hex or base64")
-	f.commitment = f.set.String("commitment", "", "`ATX` that the data is bound to, in hex or base64")
+	f.commitment = f.set.String("commitment", "", "commitment `ATX` that the data is bound to, in hex or base64")
 	f.units = f.set.Uint32("num-units", 0, "`number` of units")
-	f.maxFileSize = f.set.Uint64("max-file-size", 4<<30, "`bytes` of a label file")
+	f.maxFileSize = f.set.Uint64("max-file-size", 4<<30, "label file size in `bytes`")
 	f.files = newFileFlags(f.set, "initialize")
 	f.threads = f.set.Int("threads", hardware.DefaultThreads(), "`cores` to use")
 	f.providers = providerFlag(f.set)
 	f.remote = f.set.StringSlice("remote", nil,
 		"`hosts` that run smeshery run gpu-worker, as HOST or HOST:PORT; all their addresses are used")
 	f.certs = f.set.String("certs", "", "data `directory` of a running storage worker, for --remote")
-	f.yes = f.yesFlag("deleting labels, or using other parameters than the network's")
+	f.yes = f.yesFlag("deleting labels or using parameters that differ from the network's")
 	f.jsonFlag()
 	return f
 }
@@ -113,14 +114,14 @@ func (f *initFlags) report(ui *terminal.UI, session *postdata.Session) {
 	meta := session.Metadata()
 	layout := session.Layout()
 	if missing, first := postdata.Incomplete(postdata.At(*f.dir), layout); missing > 0 {
-		fmt.Fprintf(ui.Stdout, "%s is incomplete: %d of %d label files of %s are missing, from %s on\n",
+		fmt.Fprintf(ui.Stdout, "%s is incomplete: %d of %d label files of %s are missing, starting with %s\n",
 			*f.dir, missing, layout.Files, meta.NodeID, first)
 		fmt.Fprintln(ui.Stdout,
 			"wait for the other runs, copy their files here, or run post init without --from-file and --to-file")
 		return
 	}
-	fmt.Fprintf(ui.Stdout, "%s holds %d units of %d labels for %s\n",
-		*f.dir, meta.NumUnits, meta.LabelsPerUnit, meta.NodeID)
+	fmt.Fprintf(ui.Stdout, "%s holds %s of %d labels for %s\n",
+		*f.dir, english.Plural(int(meta.NumUnits), "unit", ""), meta.LabelsPerUnit, meta.NodeID)
 	if meta.Nonce != nil {
 		fmt.Fprintf(ui.Stdout, "VRF nonce %d\n", *meta.Nonce)
 		return
@@ -141,7 +142,7 @@ func (f *initFlags) prepare(ctx context.Context, ui *terminal.UI, opts *postdata
 	}
 	if !known {
 		if !f.files.all() {
-			return command.Usagef("--from-file and --to-file need --id: all parts must be of the same identity")
+			return command.Usagef("--from-file and --to-file need --id: all parts must belong to the same identity")
 		}
 		var seed [32]byte
 		_, _ = rand.Read(seed[:]) // never fails

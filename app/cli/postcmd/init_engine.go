@@ -19,9 +19,10 @@ func (f *initFlags) openEngine(
 ) (where string, release func(), err error) {
 	switch remote := len(*f.remote) > 0; {
 	case remote && f.isSet("provider"):
-		return "", nil, command.Usagef("--remote and --provider exclude each other; run a gpu-worker here, too")
+		return "", nil, command.Usagef("--remote and --provider are mutually exclusive; " +
+			"run a gpu-worker on this machine too")
 	case remote && *f.certs == "":
-		return "", nil, command.Usagef("--certs is missing: the data directory of a running storage worker")
+		return "", nil, command.Usagef("--certs is missing: specify the data directory of a running storage worker")
 	case remote:
 		stream, err := f.openRemote(ctx, ui, *opts)
 		if err != nil {
@@ -31,7 +32,7 @@ func (f *initFlags) openEngine(
 		opts.BatchSize = stream.BatchSize()
 		return strings.Join(*f.remote, " and "), stream.Close, nil
 	case f.isSet("certs") || f.isSet("remote"):
-		return "", nil, command.Usagef("--remote needs the hosts of GPU workers")
+		return "", nil, command.Usagef("--remote requires GPU worker hosts")
 	}
 	pool, err := openProviders(ui, *f.providers, *f.threads, cpu.InitializingNice)
 	if err != nil {

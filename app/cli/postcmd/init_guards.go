@@ -39,7 +39,7 @@ func (f *initFlags) concerns(o *postdata.Options, unusual []string) ([]string, e
 	}
 	if !hasLabels {
 		if f.guessesNetwork() {
-			return nil, command.Usagef("new data is valid in only one network; name it with --network FILE|URL, " +
+			return nil, command.Usagef("new data is valid in only one network; specify it with --network FILE|URL, " +
 				"or with --preset NAME, such as mainnet")
 		}
 		if o.MaxFileSize%post.LabelSize != 0 {
@@ -91,8 +91,8 @@ func (f *initFlags) planShrink(o *postdata.Options) (string, error) {
 		return "", nil // the session refuses other sizes
 	}
 	if o.NumUnits > meta.NumUnits {
-		return "", fmt.Errorf("%s has %d units, and this command cannot grow data to %d; a node does that with "+
-			`"smeshery identity units"`,
+		return "", fmt.Errorf("%s has %d units, and this command cannot grow data to %d; on a node, "+
+			`use "smeshery identity units"`,
 			*f.dir, meta.NumUnits, o.NumUnits)
 	}
 	if o.NumUnits == meta.NumUnits && postdata.Surplus(o.Dir, meta) == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/command"
@@ -12,10 +13,11 @@ import (
 )
 
 func postMerge(ui *terminal.UI) *cobra.Command {
-	f := newPostFlags("merge --dir DIR OTHER...", "join data that several machines made",
-		"Copies the label files of other directories to --dir, after a check of some labels: parts that several\n"+
-			"machines made with post init --from-file and --to-file. Run it again after an interruption.")
-	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to check")
+	f := newPostFlags("merge --dir DIR OTHER...", "merge data initialized on several machines",
+		"Merges the parts that several machines created with post init --from-file and --to-file. "+
+			"It checks a sample of the labels, then copies the label files from the other directories to --dir. "+
+			"If it is interrupted, run it again.")
+	percent := f.set.Float64("percent", 0.2, "`percentage` of labels to check in each file")
 	f.jsonFlag()
 	return command.WithArgs(f.command, 1, command.Many, func(ctx context.Context, args []string) error {
 		params, err := f.parse()
@@ -31,7 +33,7 @@ func postMerge(ui *terminal.UI) *cobra.Command {
 			added, err := postdata.Merge(ctx, postdata.At(*f.dir), postdata.At(from), postdata.CheckConfig{
 				Scrypt: params.Scrypt, Percent: *percent, Last: true,
 			})
-			fmt.Fprintf(f.messages(ui), "%s: %d files\n", from, added)
+			fmt.Fprintf(f.messages(ui), "%s: %s\n", from, english.Plural(added, "file", ""))
 			if err != nil {
 				return err
 			}

@@ -18,8 +18,8 @@ var errNoNonce = errors.New(post.MetadataFile + " has no VRF nonce; run post non
 
 func postNonce(ui *terminal.UI) *cobra.Command {
 	f := newPostFlags("nonce --dir DIR", "find a lost VRF nonce",
-		"Reads all labels to find the VRF nonce, and writes it to the metadata. It replaces a wrong one.\n"+
-			"A search in only some of the files keeps a valid one.")
+		"Reads all labels to find the VRF nonce and writes it to the metadata, replacing an incorrect one.\n"+
+			"A search of only some of the files never replaces a valid nonce.")
 	part := newFileFlags(f.set, "read")
 	return f.withParams(func(ctx context.Context, params post.Params) error {
 		files, err := part.bounds()

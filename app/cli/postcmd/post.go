@@ -53,7 +53,7 @@ type postFlags struct {
 func (f *postFlags) jsonFlag() { f.set.BoolVar(&f.json, "json", false, "print the result as JSON") }
 
 func (f *postFlags) yesFlag(what string) *bool {
-	return f.set.Bool("yes", false, "do not ask before "+what)
+	return f.set.Bool("yes", false, "do not ask for confirmation before "+what)
 }
 
 // messages returns where text goes, so that it is not mixed with JSON.
@@ -64,11 +64,11 @@ func newPostFlags(use, summary, text string) *postFlags {
 	fs := c.Flags()
 	fs.SetNormalizeFunc(postcliNames)
 	nodeconfig.NetworkFlag(fs)
-	fs.String("preset", network.MainnetName, "`network` whose parameters to use without --network")
+	fs.String("preset", network.MainnetName, "`network` whose parameters apply if --network is not set")
 	return &postFlags{
-		command: c, set: fs, dir: fs.String("dir", "", "`directory` of the PoST data"),
+		command: c, set: fs, dir: fs.String("dir", "", "PoST data `directory`"),
 		labelsPerUnit: fs.Uint64("labels-per-unit", 0, "`number` of labels per unit; default is the network's"),
-		scryptN:       fs.Uint64("scrypt-n", 0, "scrypt `N` of a label; default is the network's"),
+		scryptN:       fs.Uint64("scrypt-n", 0, "scrypt `N` parameter for labels; default is the network's"),
 	}
 }
 
@@ -100,7 +100,7 @@ func (f *postFlags) parse() (post.Params, error) {
 		params.LabelsPerUnit = *f.labelsPerUnit
 	}
 	if n := *f.scryptN; n == 1 || n&(n-1) != 0 {
-		return post.Params{}, command.Usagef("--scrypt-n: %d, expected a power of two from 2 on", n)
+		return post.Params{}, command.Usagef("--scrypt-n: %d, expected a power of two, at least 2", n)
 	}
 	if *f.scryptN > 0 {
 		params.Scrypt.N = *f.scryptN

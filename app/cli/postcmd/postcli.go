@@ -34,11 +34,12 @@ func postcliNames(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 }
 
 func postcli(ui *terminal.UI, runLine Runner) *cobra.Command {
-	f := newInitFlags(PostcliName+" [flags]", "initialize PoST data with the flags of postcli",
-		"Replaces postcli in scripts; a link to smeshery with the name postcli runs it. It is post init, and with\n"+
-			"one of postcli's other flags the command of post that does the same. Flags have one dash or two, and\n"+
-			"also postcli's names: -datadir, -numUnits, -commitmentAtxId, -labelsPerUnit, -scryptN, -maxFileSize,\n"+
-			"-fromFile, -toFile, -fraction. The default directory is ~/post/data, and -provider is required.")
+	f := newInitFlags(PostcliName+" [flags]", "initialize PoST data using postcli's flags",
+		"Replaces postcli in scripts; a symlink to smeshery named postcli runs this command. "+
+			"By default it runs post init, and postcli's other flags run the equivalent post commands. "+
+			"Flags take one or two dashes, and postcli's names are accepted too: -datadir, -numUnits, "+
+			"-commitmentAtxId, -labelsPerUnit, -scryptN, -maxFileSize, -fromFile, -toFile, -fraction. "+
+			"The default directory is ~/post/data, and -provider is required.")
 	const hideFlags = false
 	p := newPostcliFlags(f, runLine, hideFlags)
 	return command.WithRun(f.command, func(ctx context.Context) error {
@@ -62,12 +63,12 @@ var postcliActions = []struct {
 	// command is the command of post that does it, with the flags of it that are passed on.
 	command, passed string
 }{
-	{flag: "printProviders", usage: "list the devices, as post providers", command: "providers", passed: "json"},
+	{flag: "printProviders", usage: "list the devices, like post providers", command: "providers", passed: "json"},
 	{flag: "printNumFiles", usage: "print the number of label files"},
 	{flag: "printConfig", usage: "print the parameters"},
-	{"verify", "verify the data, as post verify", "verify", rangeFlags + " percent json"},
-	{"searchForNonce", "find a lost VRF nonce, as post nonce", "nonce", rangeFlags},
-	{"reset", "delete labels and metadata, as post reset", "reset", "dir yes"},
+	{"verify", "verify the data, like post verify", "verify", rangeFlags + " percent json"},
+	{"searchForNonce", "find a lost VRF nonce, like post nonce", "nonce", rangeFlags},
+	{"reset", "delete labels and metadata, like post reset", "reset", "dir yes"},
 }
 
 // Runner runs a command line of smeshery, and returns its exit code. Some flags of postcli stand for other commands.
@@ -83,9 +84,9 @@ type postcliFlags struct {
 func newPostcliFlags(f *initFlags, runLine Runner, hidden bool) *postcliFlags {
 	set := pflag.NewFlagSet(PostcliName, pflag.ContinueOnError)
 	p := &postcliFlags{initFlags: f, runLine: runLine}
-	p.prove = set.Bool("genproof", false, "afterwards prove the zero challenge, as post prove")
+	p.prove = set.Bool("genproof", false, "then prove the zero challenge, like post prove")
 	set.Float64("percent", 0.2, "`percentage` of the labels that -verify recomputes")
-	set.String("logLevel", "", "`level`; has no effect")
+	set.String("logLevel", "", "log `level`; has no effect")
 	for _, a := range postcliActions {
 		set.Bool(a.flag, false, a.usage)
 	}

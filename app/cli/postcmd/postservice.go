@@ -44,9 +44,9 @@ func Service(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use:   ServiceName + " --dir DIR --address URL [flags]",
 		Short: "prove PoST data for a node on another machine",
-		Long: "Proves PoST data for a node, Smeshery or go-spacemesh, with the flags of the existing " +
-			"post-service.\nRepeat --dir for more identities. Defaults are mainnet's; " +
-			"post flags prints the flags of other networks." + pauseText,
+		Long: "Proves PoST data for a Smeshery or go-spacemesh node, and accepts the same flags as the original " +
+			"post-service. Repeat --dir for more identities. The defaults are for mainnet; " +
+			"post flags prints the flags for other networks." + pauseText,
 		Version: version.Get().Version,
 	}
 	f := new(serviceFlags)
@@ -63,42 +63,44 @@ func Service(ui *terminal.UI) *cobra.Command {
 }
 
 func (f *serviceFlags) connectionFlags(set *pflag.FlagSet) {
-	set.StringArrayVarP(&f.cfg.Dirs, "dir", "d", nil, "`directory` of an identity's PoST data")
-	set.StringVarP(&f.cfg.Address, "address", "a", "", "`URL` of the node's listener for post-services, http or https")
-	set.Uint32Var(&f.reconnect, "reconnect-interval-s", 5, "`seconds` before each further connection")
-	set.IntVar(&f.cfg.MaxRetries, "max-retries", -1, "`number` of retries of a failed connection; -1 is unlimited")
-	set.IntVar(&f.watch, "watch-pid", 0, "exit when the process with this `id` has ended")
+	set.StringArrayVarP(&f.cfg.Dirs, "dir", "d", nil, "an identity's PoST data `directory`")
+	set.StringVarP(&f.cfg.Address, "address", "a", "", "http or https `URL` of the node's post-service endpoint")
+	set.Uint32Var(&f.reconnect, "reconnect-interval-s", 5, "`seconds` to wait before reconnecting")
+	set.IntVar(&f.cfg.MaxRetries, "max-retries", -1, "`number` of connection retries; -1 is unlimited")
+	set.IntVar(&f.watch, "watch-pid", 0, "exit when the process with this `id` exits")
 	set.StringVar(&f.operator, "operator-address", "", "`address` that serves /status, without authentication")
-	set.StringVar(&f.cfg.TLS.CA, "ca-cert", "", "`file` with the CA of the node's certificate")
-	set.StringVar(&f.cfg.TLS.Cert, "cert", "", "`file` with the client certificate")
-	set.StringVar(&f.cfg.TLS.Key, "key", "", "`file` with its key")
-	set.StringVar(&f.cfg.Domain, "domain", "", "`name` in the node's certificate; default is the host of --address")
+	set.StringVar(&f.cfg.TLS.CA, "ca-cert", "", "CA certificate `file` for verifying the node")
+	set.StringVar(&f.cfg.TLS.Cert, "cert", "", "client certificate `file`")
+	set.StringVar(&f.cfg.TLS.Key, "key", "", "client private key `file`")
+	set.StringVar(&f.cfg.Domain, "domain", "",
+		"server `name` in the node's certificate; default is the host in --address")
 }
 
 func (f *serviceFlags) networkFlags(set *pflag.FlagSet) {
 	p := &f.cfg.Prove.Params
 	mainnet := network.Mainnet().Post
-	set.Uint32Var(&p.MinNumUnits, "min-num-units", mainnet.MinNumUnits, "smallest `number` of units")
-	set.Uint32Var(&p.MaxNumUnits, "max-num-units", math.MaxUint32, "largest `number` of units")
-	set.Uint32Var(&p.K1, "k1", mainnet.K1, "expected `number` of good labels of a nonce")
+	set.Uint32Var(&p.MinNumUnits, "min-num-units", mainnet.MinNumUnits, "minimum `number` of units")
+	set.Uint32Var(&p.MaxNumUnits, "max-num-units", math.MaxUint32, "maximum `number` of units")
+	set.Uint32Var(&p.K1, "k1", mainnet.K1, "expected `number` of good labels per nonce")
 	set.Uint32Var(&p.K2, "k2", mainnet.K2, "`number` of labels in a proof")
 	set.StringVar(&f.difficulty, "pow-difficulty", fmt.Sprintf("%x", mainnet.PowDifficulty),
-		"`difficulty` of proofs of work")
-	set.Uint64VarP(&p.Scrypt.N, "scrypt-n", "n", uint64(mainnet.ScryptN), "scrypt `N` of a label")
+		"proof-of-work `difficulty`")
+	set.Uint64VarP(&p.Scrypt.N, "scrypt-n", "n", uint64(mainnet.ScryptN), "scrypt `N` parameter for labels")
 	set.Uint64VarP(&p.Scrypt.R, "scrypt-r", "r", 1, "scrypt `r`")
 	set.Uint64VarP(&p.Scrypt.P, "scrypt-p", "p", 1, "scrypt `p`")
 }
 
 func (f *serviceFlags) provingFlags(set *pflag.FlagSet) {
-	set.IntVar(&f.cfg.Prove.Threads, "threads", 1, "`cores` for all proofs together; 0 is all")
+	set.IntVar(&f.cfg.Prove.Threads, "threads", 1, "total `cores` for all proofs; 0 uses all")
 	pinnedFlag(set, &f.cfg.Prove.Cores)
 	set.Uint32Var(&f.cfg.Prove.Nonces, "nonces", 128, "`number` of nonces per pass over the data, a multiple of 16")
 	set.StringVar(&f.mode,
-		"randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB more, auto depends on the difficulty")
+		"randomx-mode", "fast", "RandomX `mode`: light needs 256 MiB, fast 2080 MiB more; auto chooses by difficulty")
 	set.StringVar(&f.remote,
-		"remote-k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery run k2pow")
-	set.Uint32Var(&f.parallelism, "remote-k2pow-parallelism", powserver.Parallelism, "`number` of its jobs at a time")
-	set.Uint32Var(&f.backoff, "remote-k2pow-backoff", 5, "`seconds` between requests for a job")
+		"remote-k2pow", "", "`URL` of a proof-of-work server, such as smeshery run k2pow")
+	set.Uint32Var(&f.parallelism, "remote-k2pow-parallelism", powserver.Parallelism,
+		"`number` of concurrent jobs on that server")
+	set.Uint32Var(&f.backoff, "remote-k2pow-backoff", 5, "`seconds` between polls for a job's result")
 }
 
 func (f *serviceFlags) run(ctx context.Context, ui *terminal.UI) (err error) {

@@ -24,7 +24,7 @@ const pauseText = "\nSIGUSR1 pauses proving, SIGUSR2 resumes it."
 
 func pinnedFlag(set *pflag.FlagSet, cores *cpu.Cores) {
 	set.IntSliceVar((*[]int)(cores), "pinned-cores", nil,
-		"`cores` that get one thread each, such as 0,1,2, in place of --threads")
+		"`cores` to pin one thread each to, such as 0,1,2; replaces --threads")
 }
 
 // openPow sets the threads of cfg, their scheduler, and a RandomX for them, which the caller must close. With the
@@ -65,7 +65,7 @@ func remotePow(ui *terminal.UI, cfg *postdata.ProveConfig, address string, jobs 
 	if at, err := url.Parse(address); err != nil || at.Host == "" {
 		return command.Usagef("k2pow server is %q, expected an address such as http://10.0.0.5:3000", address)
 	}
-	unavailable := func(err error) { fmt.Fprintf(ui.Stderr, "k2pow server not available; retrying: %v\n", err) }
+	unavailable := func(err error) { fmt.Fprintf(ui.Stderr, "k2pow server unavailable; retrying: %v\n", err) }
 	cfg.Solver = nil
 	cfg.Remote = &powserver.Client{
 		URL: address, Backoff: max(backoff, time.Second/10), Unavailable: unavailable,

@@ -37,16 +37,19 @@ func postProve(ui *terminal.UI) *cobra.Command {
 	f.set.UintVar(&p.nonces, "nonces", 0,
 		"`number` of nonces per pass over the data, a multiple of 16; 0 is 288, or 16 for small data")
 	p.cfg = postdata.ProveConfig{
-		Nice:       cpu.ProvingNice,
-		SaveFailed: func(err error) { fmt.Fprintf(ui.Stderr, "work is lost if this is interrupted: %v\n", err) },
-		Damaged:    func(_ uint64, err error) { fmt.Fprintf(ui.Stderr, "%v; run post repair\n", err) },
+		Nice: cpu.ProvingNice,
+		SaveFailed: func(err error) {
+			fmt.Fprintf(ui.Stderr, "progress will be lost if this is interrupted: %v\n",
+				err)
+		},
+		Damaged: func(_ uint64, err error) { fmt.Fprintf(ui.Stderr, "%v; run post repair\n", err) },
 	}
 	f.set.IntVar(&p.cfg.Threads, "threads", hardware.DefaultThreads(), "`cores` to use")
 	pinnedFlag(f.set, &p.cfg.Cores)
 	f.command.MarkFlagsMutuallyExclusive("threads", "pinned-cores")
-	f.set.StringVar(&p.mode, "randomx", "auto", "`mode`: light needs 256 MiB, fast 2080 MiB")
+	f.set.StringVar(&p.mode, "randomx", "auto", "RandomX `mode`: light needs 256 MiB, fast 2080 MiB")
 	f.set.StringVar(&p.k2pow, "k2pow", "",
-		"`URL` of a server that solves the proofs of work, such as smeshery run k2pow")
+		"`URL` of a proof-of-work server, such as smeshery run k2pow")
 	f.jsonFlag() // the proof is always JSON
 	return f.withParams(func(ctx context.Context, params post.Params) error { return p.run(ctx, ui, params) })
 }
@@ -105,7 +108,7 @@ func (f *proveFlags) prove(
 	bar.Close()
 	switch {
 	case errors.Is(err, postdata.ErrCanceled):
-		return nil, fmt.Errorf("%w; the same command resumes the work", err)
+		return nil, fmt.Errorf("%w; run the same command again to resume", err)
 	case errors.Is(err, postdata.ErrInvalidProof):
 		fmt.Fprintf(ui.Stderr, "%s: %v\n", f.command.CommandPath(), err)
 		return nil, command.ErrCheckFailed

@@ -19,13 +19,13 @@ import (
 // providerFlag selects what computes labels.
 func providerFlag(set *pflag.FlagSet) *[]uint {
 	return set.UintSlice("provider", []uint{uint(provider.CPU)},
-		"`ids` of the devices that compute labels, as in post providers")
+		"`ids` of the devices that compute labels, as listed by post providers")
 }
 
 // openProviders opens what --provider selects, and reports devices that fail.
 func openProviders(ui *terminal.UI, ids []uint, threads, nice int) (*provider.Pool, error) {
 	opts := provider.Options{Threads: threads, Nice: nice, Failed: func(err error, retry time.Duration) {
-		fmt.Fprintf(ui.Stderr, "\n%v; others continue, it is tried again in %s\n", err, retry)
+		fmt.Fprintf(ui.Stderr, "\n%v; the other devices continue, and this one is retried in %s\n", err, retry)
 	}}
 	var err error
 	if opts.IDs, err = hardware.ProviderIDs(ids); err != nil {
@@ -52,9 +52,9 @@ func providerNames(ids []uint) string {
 func postProviders(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "providers", Short: "list the devices that can compute labels",
-		Long: "Lists the CPU and all OpenCL devices. GPUs have the same ids as with postcli; ids change with the\n" +
-			"drivers. POST_OCL_PLATFORMS_BLACKLIST and POST_OCL_DEVICES_BLACKLIST, regular expressions, leave\n" +
-			"platforms and devices out.",
+		Long: "Lists the CPU and all OpenCL devices. GPUs have the same ids as in postcli; " +
+			"ids can change when the drivers do. To exclude platforms or devices, set POST_OCL_PLATFORMS_BLACKLIST " +
+			"or POST_OCL_DEVICES_BLACKLIST to a regular expression.",
 	}
 	asJSON := command.JSONFlag(c.Flags())
 	return command.WithRun(c, func(context.Context) error {

@@ -16,14 +16,14 @@ import (
 )
 
 func postRepair(ui *terminal.UI) *cobra.Command {
-	f := newPostFlags("repair --dir DIR [flags]", "find wrong labels and rewrite them",
-		"Recomputes one label of each 4 KiB, which is what disks lose at once, and rewrites the labels around\n"+
-			"wrong ones, after a confirmation. It takes 1/256 of the time that the data took. It refuses while a\n"+
-			"proof or an initialization is using the directory.")
+	f := newPostFlags("repair --dir DIR [flags]", "find and rewrite corrupt labels",
+		"Recomputes one label in every 4 KiB, the amount that a disk loses at a time. After a confirmation, "+
+			"it rewrites the labels around each wrong one. This takes 1/256 as long as initialization. "+
+			"The command refuses to run while a proof or an initialization is using the directory.")
 	yes := f.yesFlag("rewriting labels")
-	all := f.set.Bool("all", false, "recompute all labels, which takes as long as new data")
+	all := f.set.Bool("all", false, "recompute all labels, which takes as long as initialization")
 	part := newFileFlags(f.set, "check")
-	threads := f.set.Int("threads", hardware.DefaultThreads(), "`cores` to use, one for each file")
+	threads := f.set.Int("threads", hardware.DefaultThreads(), "`cores` to use, one per file")
 	f.jsonFlag()
 	return f.withParams(func(ctx context.Context, params post.Params) error {
 		files, err := part.bounds()
@@ -45,7 +45,7 @@ func postRepair(ui *terminal.UI) *cobra.Command {
 				lock.Lock()
 				defer lock.Unlock()
 				repaired += labels
-				fmt.Fprintf(f.messages(ui), "%s: %d labels from byte %d on\n", file, labels, offset)
+				fmt.Fprintf(f.messages(ui), "%s: %d labels starting at byte %d\n", file, labels, offset)
 			},
 		}
 		if *all {
@@ -82,7 +82,7 @@ func damageText(dir string, all []postdata.Damage) string {
 	for _, d := range all {
 		line := fmt.Sprintf("  %s: %d of %d checked labels are wrong", d.File, d.Wrong, d.Checked)
 		if d.Wrong == d.Checked {
-			line += "; it may be a file of other data, which would be lost"
+			line += "; the file may belong to different data, which would be lost"
 		}
 		lines = append(lines, line)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
@@ -15,9 +16,10 @@ import (
 
 func postReset(ui *terminal.UI) *cobra.Command {
 	f := newPostFlags("reset --dir DIR [--yes]", "delete labels and metadata",
-		"Deletes labels and metadata, but no other files, after a confirmation. It refuses while a proof or an\n"+
-			"initialization is using the directory. It also refuses data on a node's disk, which may be the only\n"+
-			"copy even if it looks like a duplicate. Have the node delete that with \"smeshery disk prune\".")
+		"Deletes labels and metadata after a confirmation, and leaves other files alone. "+
+			"The command refuses to run while a proof or an initialization is using the directory. "+
+			"It also refuses to delete data on a node's disk, which may be the only copy even if it looks like a "+
+			`duplicate. Use "smeshery disk prune" for that.`)
 	yes := f.yesFlag("deleting")
 	return f.withParams(func(context.Context, post.Params) error {
 		excess, err := postdata.Beyond(postdata.At(*f.dir), post.Layout{})
@@ -27,7 +29,7 @@ func postReset(ui *terminal.UI) *cobra.Command {
 		what := fmt.Sprintf("%s and %s in %s", excessText(excess), post.MetadataFile, *f.dir)
 		switch meta, err := f.metadata(); {
 		case meta != nil:
-			what += fmt.Sprintf(": the %d units of identity %s", meta.NumUnits, meta.NodeID)
+			what += fmt.Sprintf(": the %s of identity %s", english.Plural(int(meta.NumUnits), "unit", ""), meta.NodeID)
 		case err == nil && excess.Bytes == 0:
 			fmt.Fprintf(ui.Stdout, "%s has no PoST data\n", *f.dir)
 			return nil
@@ -46,8 +48,8 @@ func postReset(ui *terminal.UI) *cobra.Command {
 	})
 }
 
-var errManaged = errors.New(`a node may use these labels, so nothing is deleted; ` +
-	`"smeshery disk prune" deletes a copy after it has verified that the copy is spare`)
+var errManaged = errors.New(`a node may be using these labels, so nothing was deleted; "smeshery disk prune" deletes ` +
+	"a copy after verifying that it is not needed")
 
 // refuseManaged fails for a directory in the inventory of a node. It does not ask the node, which may not run, and
 // whose other copy may only be claimed by a worker, or be a second path to these files.

@@ -16,9 +16,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-const postFlagsText = `Prints the flags that post-services need for a network, and the node's RandomX mode.
-The network is taken from --data-dir, --network, --config or --preset. Without them it is taken from the only node in
-the usual places, or mainnet if there is none.`
+const postFlagsText = `Prints the flags that post-services need for a network, and the node's RandomX mode. The
+network comes from --data-dir, --network, --config or --preset. If none is set, it comes from the only node in
+the default locations, or is mainnet if there is no node.`
 
 func postServiceFlags(ui *terminal.UI) *cobra.Command {
 	return nodeconfig.Command(ui, "flags", "print the flags that post-services need for a network", postFlagsText,
@@ -30,7 +30,7 @@ func printPostFlags(ui *terminal.UI, cfg *config.Config) error {
 	if cfg.IsSet("main.data-folder") {
 		var err error
 		if cfg, err = datadir.Resume(cfg, time.Now()); errors.Is(err, fs.ErrNotExist) {
-			err = fmt.Errorf("%w; name the network with --network instead", err)
+			err = fmt.Errorf("%w; specify the network with --network instead", err)
 		}
 		if err != nil {
 			return err

@@ -20,10 +20,10 @@ import (
 
 func postVerify(ui *terminal.UI) *cobra.Command {
 	f := newPostFlags("verify --dir DIR [flags]", "verify PoST data or a proof",
-		"Recomputes some labels of each file and the VRF nonce, and checks that identity.key belongs to the data. "+
-			"With\n--proof it verifies the output of post prove. The exit code is 1 if something is invalid.")
-	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to recompute")
-	path := f.set.String("proof", "", "`file` with a proof, - is standard input")
+		"Recomputes the VRF nonce and a sample of the labels in each file, and checks that identity.key belongs to "+
+			"the data. With --proof, it verifies the output of post prove. The exit code is 1 if anything is invalid.")
+	percent := f.set.Float64("percent", 0.2, "`percentage` of labels to recompute in each file")
+	path := f.set.String("proof", "", "proof `file`, or - for standard input")
 	part := newFileFlags(f.set, "check")
 	f.jsonFlag()
 	// Proofs are verified without --dir, too.
@@ -127,7 +127,7 @@ func verifyProof(ui *terminal.UI, f *postFlags, path string, params post.Params,
 		return fmt.Errorf("proof %s: %w", path, textfile.WithLine(raw, err))
 	}
 	if data != nil && data.NodeID != in.Metadata.NodeID {
-		return f.printVerdict(ui, fmt.Errorf("the proof is of %s, but the data belongs to %s",
+		return f.printVerdict(ui, fmt.Errorf("the proof is for %s, but the data belongs to %s",
 			in.Metadata.NodeID, data.NodeID), "")
 	}
 	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey)})

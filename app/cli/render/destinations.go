@@ -13,12 +13,12 @@ func Destinations(status *pb.Status, row func(title, text string)) {
 		return
 	}
 	if to.CoinbaseSource == "" {
-		row("coinbase", "none; give --coinbase to earn rewards")
+		row("coinbase", "none; set --coinbase to earn rewards")
 	} else {
 		row("coinbase", fmt.Sprintf("%s (from %s)", status.Coinbase, to.CoinbaseSource))
 	}
 	if to.Wallet != "" {
-		row("wallet", to.Wallet+" (no backup contains it)")
+		row("wallet", to.Wallet+" (not in any backup)")
 	}
 	if to.Backup != "" {
 		row("backup to", fmt.Sprintf("%s (from %s)", to.Backup, to.BackupSource))

@@ -34,7 +34,7 @@ func Identities(t *terminal.Table, r *pb.ListIdentitiesResponse) {
 		fmt.Fprintf(t, "--state attention lists the %d with a note\n", withNote)
 	}
 	for _, id := range r.RefusedPostServices {
-		fmt.Fprintf(t, "the post-service of %s is refused: its key file is missing here\n", id)
+		fmt.Fprintf(t, "the post-service for %s was rejected: its key file is missing on this node\n", id)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -18,9 +19,10 @@ const maxNamedWorkers = 3
 func rebootText(worker *pb.StorageWorker) string {
 	switch {
 	case worker.ProofsDue > 0:
-		return fmt.Sprintf("do not reboot: %d proofs are due by %s", worker.ProofsDue, Time(worker.BusyUntil))
+		return fmt.Sprintf("do not reboot: %s due by %s",
+			english.Plural(int(worker.ProofsDue), "proof is", "proofs are"), Time(worker.BusyUntil))
 	case worker.ProofsOverdue > 0:
-		return fmt.Sprintf("a reboot delays %d proofs that have missed their gap", worker.ProofsOverdue)
+		return fmt.Sprintf("a reboot delays %s", english.Plural(int(worker.ProofsOverdue), "overdue proof", ""))
 	case worker.BusyFrom != nil:
 		return "a reboot risks no proof until " + Time(worker.BusyFrom)
 	default:

@@ -5,6 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
@@ -28,7 +30,7 @@ func Overview(w io.Writer, status *pb.Status) {
 	}
 	terminal.Row(w, "network", status.Network+", "+position)
 	if status.UnknownPart(pb.PartPeers) == nil {
-		fmt.Fprintf(w, "synced\t%t, %d peers\n", status.Synced, status.Peers)
+		fmt.Fprintf(w, "synced\t%t, %s\n", status.Synced, english.Plural(int(status.Peers), "peer", ""))
 	}
 	if status.Sync != nil {
 		terminal.Row(w, "", status.Sync.Text(status.Time.AsTime()))

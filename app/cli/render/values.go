@@ -48,7 +48,7 @@ func Percent(p *pb.Progress) string {
 // epochTitle marks an epoch that has not begun, whose zeros are no results.
 func epochTitle(epoch, current uint32) string {
 	if epoch > current {
-		return fmt.Sprintf("epoch %d (not begun)", epoch)
+		return fmt.Sprintf("epoch %d (not started)", epoch)
 	}
 	return fmt.Sprint("epoch ", epoch)
 }

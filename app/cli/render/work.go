@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/terminal"
@@ -85,7 +86,7 @@ func Disks(t *terminal.Table, r *pb.Work) {
 		list.Remark(notes)
 	}
 	showCounts(t, "disks", counts)
-	fmt.Fprintf(t, "%s wait to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
+	fmt.Fprintf(t, "%s waiting to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
 }
 
 // diskState returns one word. Whether a disk can be removed is only in its notes.
@@ -142,7 +143,8 @@ func drainText(d *pb.Disk) string {
 		return d.DrainedText()
 	}
 	if onlyVerifies := p.Total-p.Done == uint64(d.DrainVerifying); onlyVerifies {
-		return fmt.Sprintf("draining: %s, the node verifies %d new copies", Percent(p), d.DrainVerifying)
+		return fmt.Sprintf("draining: %s, the node is verifying %s",
+			Percent(p), english.Plural(int(d.DrainVerifying), "new copy", ""))
 	}
 	return fmt.Sprintf("draining: %s, %s left", Percent(p), humanize.IBytes(p.Total-p.Done)) + endText(p)
 }
@@ -163,7 +165,7 @@ func Copies(t *terminal.Table, r *pb.Work) {
 		list.Remark(c.Directory)
 		list.Remark(c.Note)
 	}
-	showPage(t, "directories that are not in use, or damaged", len(r.Copies), r.TotalCopies)
+	showPage(t, "unused or damaged directories", len(r.Copies), r.TotalCopies)
 }
 
 // Forecast writes a row for each cycle gap of each disk, and then what to do about disks that are too slow.
@@ -174,7 +176,7 @@ func Forecast(t *terminal.Table, r *pb.Work) {
 	for _, d := range r.Disks {
 		switch {
 		case d.Error != "":
-			notes = append(notes, fmt.Sprintf("%s is not available: %s", d.Place, d.Error))
+			notes = append(notes, fmt.Sprintf("%s is unavailable: %s", d.Place, d.Error))
 		case d.BytesPerSecond == 0 && d.Identities > 0:
 			unmeasured = append(unmeasured, d.Place)
 		case d.BytesReadPerYear > forecast.RatedYearlyReads:
@@ -190,7 +192,7 @@ func Forecast(t *terminal.Table, r *pb.Work) {
 		}
 	}
 	if len(unmeasured) > 0 {
-		notes = append(notes, "Not measured yet, which needs complete PoST data: "+firstNames(unmeasured))
+		notes = append(notes, "Not measured yet (requires complete PoST data): "+firstNames(unmeasured))
 	}
 	if len(worn) > 0 {
 		notes = append(notes, fmt.Sprintf("These disks read more than %s a year, the rating of data center hard "+

@@ -18,7 +18,7 @@ func Workers(t *terminal.Table, r *pb.ListWorkersResponse) {
 			rows = append(rows, []any{e.Name, e.Role.Name(), "joined " + Time(e.Joined)})
 		}
 		if e.OtherProtocol {
-			rows = append(rows, []any{e.Name, e.Role.Name(), "refused: it runs another release than the node"})
+			rows = append(rows, []any{e.Name, e.Role.Name(), "rejected: its release differs from the node's"})
 		}
 		if e.InvitedUntil != nil {
 			rows = append(rows, []any{e.Name, e.Role.Name(), "invited until " + Time(e.InvitedUntil)})

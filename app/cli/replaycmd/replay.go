@@ -27,19 +27,17 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-const replayText = `Replays the objects of another node through this node's services, and compares the
-results of the two. The source is a recording (a directory with a manifest.json) or the
-state.sql of a go-spacemesh node, which is opened read-only. An uncompressed file of snapshot
-export is treated like a state.sql.
+const replayText = `Replays another node's history through this node's services and compares the results. The
+source is a recording (a directory with a manifest.json) or a go-spacemesh node's state.sql, which is opened
+read-only. An uncompressed file from snapshot export is treated like a state.sql.
 
-A state.sql does not name its network. The network is read from other files in the node's
-data directory: genesis.json, and the node's configuration, config.json or another name with
-"config" in it. Flags override both.
+A state.sql does not identify its network, so the network is read from other files in the node's data directory:
+genesis.json and the node's config file (config.json, or another name containing "config"). Flags override both.
 
-A replay that was interrupted or killed resumes with the same --data-dir. Without it, a
-temporary directory is used.
+To resume an interrupted replay, run it again with the same --data-dir. Without --data-dir, a temporary
+directory is used.
 
-The exit code is 0 without differences, 1 with differences, 2 after an error.`
+The exit code is 0 if there are no differences, 1 if there are, and 2 on error.`
 
 // replayFlags are the values of the flags.
 type replayFlags struct {
@@ -54,32 +52,32 @@ type replayFlags struct {
 }
 
 func (f *replayFlags) declare(fs *pflag.FlagSet) {
-	fs.StringVarP(&f.dataDir, "data-dir", "d", "", "`DIR` for the database, to resume after an interruption")
-	fs.StringVar(&f.database, "database", "", "`URL` of a Postgres to use instead of a private one")
-	fs.Uint64Var(&f.fromLayer, "from-layer", 0, "compare from layer `N` on; earlier layers are only processed")
-	fs.Uint64Var(&f.stopAt, "stop-at", 0, "process no layer after `N`")
+	fs.StringVarP(&f.dataDir, "data-dir", "d", "", "database `DIR`, which allows resuming after an interruption")
+	fs.StringVar(&f.database, "database", "", "`URL` of a Postgres to use instead of an embedded one")
+	fs.Uint64Var(&f.fromLayer, "from-layer", 0, "start comparing at layer `N`; earlier layers are only processed")
+	fs.Uint64Var(&f.stopAt, "stop-at", 0, "stop after layer `N`")
 	fs.BoolVar(&f.asJSON, "json", false, "print the report as JSON")
 	fs.BoolVar(&f.verbose, "verbose", false, "print the services' logs")
 	fs.StringVar(&f.preset,
-		"preset", "", "`NAME` of the network of a state.sql: mainnet, testnet, fastnet or standalone")
+		"preset", "", "network `NAME` for a state.sql: mainnet, testnet, fastnet or standalone")
 	fs.StringVar(&f.networkFile, "network", "", nodeconfig.NetworkText)
 	fs.StringVarP(&f.config, "config", "c", "",
-		"configuration `FILE` of the state.sql's node, or a file in the format of a recording's manifest.json")
-	fs.Func("genesis-time", "genesis `TIME` of the network of a state.sql", func(text string) (err error) {
+		"config `FILE` of the node that wrote the state.sql, or a file in a recording's manifest.json format")
+	fs.Func("genesis-time", "genesis `TIME` for a state.sql", func(text string) (err error) {
 		if f.genesisTime, err = literal.Time(text); err != nil {
 			return errors.New("expected a time such as 2023-07-14T08:00:00Z")
 		}
 		f.genesisTime = f.genesisTime.UTC()
 		return nil
 	})
-	fs.StringVar(&f.genesisExtra, "genesis-extra-data", "", "genesis `TEXT` of the network of a state.sql")
+	fs.StringVar(&f.genesisExtra, "genesis-extra-data", "", "genesis extra data `TEXT` for a state.sql")
 }
 
 // parse checks the flags and sets the source.
 func (f *replayFlags) parse(args []string) error {
 	switch {
 	case len(args) == 0:
-		return command.Usagef("missing argument: the directory of a recording, or a state.sql")
+		return command.Usagef("missing argument: a recording directory or a state.sql")
 	case f.dataDir != "" && f.database != "":
 		return command.Usagef("--data-dir and --database cannot be used together")
 	case f.fromLayer > math.MaxUint32 || f.stopAt > math.MaxUint32:

@@ -18,18 +18,19 @@ import (
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
-const exportText = `Prints a row of CSV for each reward, the oldest first: its time in UTC, its layer, its epoch, the
-identity, the coinbase, the amount in SMH, and the part of it that is no fee. With -o json, each reward is a line of
-JSON, and its amounts are in smidge.
+const exportText = `Prints one CSV row per reward, oldest first: UTC time, layer, epoch, identity, coinbase,
+amount in SMH, and the amount excluding fees. With -o json, each reward is a line of JSON with amounts in
+smidge.
 
-The rewards are those of all identities that the node has or had. IDENTITY limits them to names, ids or quoted patterns.
+The export covers all of the node's current and former identities. IDENTITY filters them by name, id or quoted
+pattern.
 
-Only final layers are exported, which is normally all but the last two. The command fails if a layer up to --to is not
-final yet, or if --from lies before the checkpoint with which the node began. Without --to, it fails if the node is not
-synced or finality is delayed.
+Only final layers are exported, which is normally all but the last two. The command fails if a layer up to --to
+is not final yet, or if --from is before the checkpoint that the node started from. Without --to, it fails if
+the node is not synced or finality is delayed.
 
-A POINT is a day in UTC such as 2027-01-31, a time such as 2027-01-31T12:00:00+01:00, epoch:12 or layer:4000.
-Both ends are included, so --to with a day includes that whole day.`
+A POINT is a UTC day such as 2027-01-31, a time such as 2027-01-31T12:00:00+01:00, epoch:12 or layer:4000. The
+range is inclusive, so --to with a day includes that whole day.`
 
 // export has the flags of reward export.
 type export struct {
@@ -43,9 +44,10 @@ func rewardExport(ui *terminal.UI) *cobra.Command {
 	set := c.Flags()
 	e := &export{client: nodeapi.ClientFor(ui, c)}
 	set.BoolVar(&e.client.AsJSON, "json", false, "print each reward as a line of JSON")
-	set.StringVar(&e.coinbase, "coinbase", "", "export all rewards for this `address`, also those of other nodes")
-	set.Func("from", "first `POINT` in time; default is the beginning of the node's history", e.from.parse)
-	set.Func("to", "last `POINT` in time; default is the last final layer", e.to.parse)
+	set.StringVar(&e.coinbase, "coinbase", "",
+		"export all rewards for this `address`, including those earned by other nodes")
+	set.Func("from", "start `POINT`; default is the beginning of the node's history", e.from.parse)
+	set.Func("to", "end `POINT`; default is the last final layer", e.to.parse)
 	return command.WithArgs(c, 0, command.Many, func(ctx context.Context, identities []string) error {
 		if e.coinbase != "" && len(identities) > 0 {
 			return command.Usagef("expected either identities or --coinbase")

@@ -17,13 +17,13 @@ import (
 // New returns the command reward.
 func New(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "reward", "show and export rewards, and set where they go",
-		"Shows what the identities of a running node have earned. A coinbase is an account that receives rewards.",
+		"Shows what a running node's identities have earned. A coinbase is an account that receives rewards.",
 		rewardSummary(ui), rewardExport(ui), rewardSetCoinbase(ui))
 }
 
 func rewardSummary(ui *terminal.UI) *cobra.Command {
 	request := new(pb.ListCoinbasesRequest)
-	c := nodeapi.Command(ui, "summary", "show the balance and the rewards of each coinbase",
+	c := nodeapi.Command(ui, "summary", "show each coinbase's balance and rewards",
 		func(ctx context.Context, conn *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
 			return pb.NewNodeServiceClient(conn).ListCoinbases(ctx, request)
 		}, render.Coinbases)
@@ -33,7 +33,7 @@ func rewardSummary(ui *terminal.UI) *cobra.Command {
 
 func rewardSetCoinbase(ui *terminal.UI) *cobra.Command {
 	return nodeapi.ActionCommand(ui, "set-coinbase ADDRESS [IDENTITY]",
-		"change the coinbase of the node or of an identity",
+		"change the node's or an identity's coinbase",
 		func(ctx context.Context, client pb.ActionServiceClient, args []string) (*pb.Action, error) {
 			return client.SetCoinbase(ctx, &pb.SetCoinbaseRequest{Coinbase: args[0], Identity: args[1]})
 		})

@@ -66,7 +66,7 @@ func printNetwork(out io.Writer, dir *datadir.Dir, nodeCfg *node.Config, log str
 	fmt.Fprintf(out, "directory  %s\n", dir.Path)
 	fmt.Fprintf(out, "identities %d\n", len(dir.Identities))
 	if nodeCfg.WorkerListener != "" {
-		fmt.Fprintf(out, "storage    %s; admit each machine with disks with \"smeshery worker invite NAME\"\n",
+		fmt.Fprintf(out, "storage    %s; add each storage machine with \"smeshery worker invite NAME\"\n",
 			nodeCfg.WorkerListener)
 	}
 	fmt.Fprintf(out, "logs       %s\n", log)

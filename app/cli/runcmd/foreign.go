@@ -16,9 +16,9 @@ import (
 
 const foreignText = `%s is the data directory of a go-spacemesh node. Nothing was changed.
 
-Its keys must not sign without the records of what they have signed: the network permanently
+Its keys must not be used without their signing records: the network permanently
 cancels an identity that signs twice. Stop that node for good, and import its identities into
-a new data directory, which may have any other path:
+a new data directory, at any other path:
 
   %s
 `
@@ -42,7 +42,7 @@ func refuseGoSpacemesh(cfg *config.Config, given []string) error {
 		commandLine([]string{"run"}, dir, flags))
 	text := fmt.Sprintf(foreignText, old, strings.Join(commands, "\n  "))
 	if slices.Contains(flags, unknownConfig) {
-		text += "\nFILE is the configuration file of that node, whose network is not a public one.\n"
+		text += "\nFILE is that node's config file, which is needed because its network is not a public one.\n"
 	}
 	return errors.New(text + "\nSee docs/operations/importing.md.")
 }

@@ -36,23 +36,23 @@ type gpuWorkerFlags struct {
 func GPUWorker(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "gpu-worker HOST:PORT [flags]", Short: "compute labels for disks on other machines",
-		Long: "Computes labels on this machine's GPUs, for the storage workers of one node.\n" + joinText,
+		Long: "Computes labels on this machine's GPUs for one node's storage workers.\n" + joinText,
 	}
 	f := &gpuWorkerFlags{logs: telemetry.DefaultLogConfig()}
 	set := c.Flags()
 	join := newJoinFlags(set, contract.GPURole)
 	set.StringVarP(&f.server.Certs, "data-dir", "d", config.DataDir("gpu-worker"),
 		"`directory` for the worker's certificate")
-	set.StringVar(&f.server.Address, "listen", ":"+gpuworker.Port, "`address` for clients")
+	set.StringVar(&f.server.Address, "listen", ":"+gpuworker.Port, "listen `address` for clients")
 	set.StringVar(&f.admin, "admin", "", "`address` that serves /metrics, /healthz and /readyz, without authentication")
 	set.UintSliceVar(&f.providers, "provider", nil,
-		"`ids` of the devices, as in post providers; default is the discrete GPUs, or else all GPUs or devices")
+		"device `ids`, as listed by post providers; default is the discrete GPUs, or else all GPUs or devices")
 	set.IntVar(&f.threads, "threads", hardware.DefaultThreads(), "`cores` to use if --provider selects the CPU")
 	set.StringVar(&f.minMemory, "min-memory", "0", "`size`, such as 4GiB; exit if a device has less memory")
 	set.BoolVar(&f.server.RequireAllDevices, "require-all-devices", false,
 		"exit if a device fails its self-test, instead of using the others")
-	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "`level`: debug, info, warn or error")
-	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "`format`: text or json")
+	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "log `level`: debug, info, warn or error")
+	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "log `format`: text or json")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if err := f.parse(); err != nil {
 			return err

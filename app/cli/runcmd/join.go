@@ -18,9 +18,9 @@ import (
 )
 
 // joinText is a part of the help of each worker.
-const joinText = `HOST:PORT is the node's --worker-listener; separate the addresses of replicas by
-commas. "smeshery worker invite" on the node prints this command with a token.
-Only the first start needs that token; it gets the worker's certificate.`
+const joinText = `HOST:PORT is the node's --worker-listener; separate replica addresses with commas. Run
+"smeshery worker invite" on the node to get this command with a token. The token is only needed on the first
+start, to obtain the worker's certificate.`
 
 // joinFlags are the flags with which a worker of any role joins its node.
 type joinFlags struct {
@@ -31,9 +31,9 @@ type joinFlags struct {
 func newJoinFlags(set *pflag.FlagSet, role string) *joinFlags {
 	f := &joinFlags{role: role}
 	set.StringVar(&f.token, "token", "",
-		"`token` of the invitation, unless the file of --token-file exists; it is ignored once it has been used")
+		"invitation `token`; ignored if the --token-file exists or the token has been used")
 	set.StringVar(&f.tokenFile, "token-file", "",
-		"`file` with the token; the worker waits for it, and joins again when it has a new token")
+		"token `file`; the worker waits for it, and rejoins when it contains a new token")
 	return f
 }
 

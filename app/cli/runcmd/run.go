@@ -20,18 +20,17 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-const runText = `Runs a node of a network with peers. A new data directory needs a network: name it with
---network or --preset. One process is the whole node, with a private Postgres and an embedded NATS server.
+const runText = `Runs a node on a network with peers. A new data directory needs --network or --preset. By
+default, one process runs the whole node, with embedded Postgres and NATS servers.
 
-With --nats and --database it runs some services of a node, and logs to stderr; prepare the database with
-smeshery node migrate. A PoET needs neither server, and post-worker runs only beside activation.
-The services are %s.`
+With --nats and --database, it runs selected services and logs to stderr; prepare the database with smeshery
+node migrate. A PoET needs neither server, and post-worker only runs alongside activation. The services are %s.`
 
 // New returns the command run.
 func New(ui *terminal.UI) *cobra.Command {
 	text := fmt.Sprintf(runText, strings.Join(node.Services(), ", "))
 	var c *cobra.Command
-	c = nodeconfig.Command(ui, "run", "run a node, or a worker or server for it", text, network.MainnetName,
+	c = nodeconfig.Command(ui, "run", "run a node, or one of its workers or servers", text, network.MainnetName,
 		recordingResolver(config.Input{}),
 		func(ctx context.Context, cfg *config.Config) error {
 			return recordingFailure(cfg.Main.DataFolder, func() error {
@@ -47,7 +46,8 @@ func New(ui *terminal.UI) *cobra.Command {
 func saveDownload(ui *terminal.UI, cfg *config.Config) error {
 	path, err := cfg.SaveDownload()
 	if err == nil && path != "" {
-		fmt.Fprintf(ui.Stderr, "note: each start reads the network from %s; delete that file to download it again\n",
+		fmt.Fprintf(ui.Stderr,
+			"note: the network config is read from %s at each start; delete that file to download it again\n",
 			path)
 	}
 	return err
@@ -58,21 +58,21 @@ func checkServers(cfg *config.Config) error {
 	own := &cfg.Smeshery
 	only := func(service string) bool { return slices.Equal(own.Targets, []string{service}) }
 	missing := func(flag string) error {
-		return command.Usagef("--%s is missing; without both, one process runs the whole node", flag)
+		return command.Usagef("--%s is missing; omit both to run the whole node in one process", flag)
 	}
 	switch separatePoet := only(contract.PoetService) && own.NATS == "" && own.Database == ""; {
 	case separatePoet && own.PoET.Listen == "":
-		return command.Usagef("--poet-listener is missing: the address at which identities register")
+		return command.Usagef("--poet-listener is missing: specify the address at which identities register")
 	case separatePoet && cfg.Genesis.Time.IsZero():
 		return command.Usagef(
-			"--genesis-time is missing: the rounds of a PoET follow from it; name the network with --network")
+			"--genesis-time is missing: PoET rounds are timed from it; specify the network with --network")
 	case separatePoet:
 		return nil
 	case only(contract.PostWorkerService) && strings.HasPrefix(own.NATS, workerport.Scheme):
 		return nil
 	case cfg.Runs(contract.PostWorkerService) && !cfg.Runs(contract.ActivationService):
-		return command.Usagef(`--target: post-worker runs only beside activation; a worker in a process of its own ` +
-			`joins with "smeshery worker invite NAME"`)
+		return command.Usagef("--target: post-worker only runs alongside activation; add a separate worker process " +
+			`with "smeshery worker invite NAME"`)
 	case own.NATS == "":
 		return missing("nats")
 	case own.Database == "":
@@ -91,7 +91,7 @@ func runServices(
 	}
 	if nodeconfig.IsWholeNode(cfg) {
 		if dir := cfg.Main.DataFolder; !cfg.NamesNetwork() && !datadir.Exists(dir) {
-			return command.Usagef("%s has no network yet; name one with --network FILE|URL or --preset NAME", dir)
+			return command.Usagef("%s has no network yet; specify one with --network FILE|URL or --preset NAME", dir)
 		}
 		return prepareNode(ctx, ui, cfg)
 	}

@@ -23,12 +23,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-const standaloneText = `Runs a whole Spacemesh network in this process: PoET, identities whose PoST data is
-initialized on the CPU, consensus, state and APIs, with an embedded NATS server and a
-private Postgres. The first start creates a data directory with the identities' keys and a
-wallet for rewards; later starts resume the same network. Ctrl-C stops it.
+const standaloneText = `Runs a whole Spacemesh network in this process: a PoET, identities with CPU-initialized
+PoST data, consensus, state and the APIs, with embedded NATS and Postgres servers. The first start creates a
+data directory with the identities' keys and a wallet for rewards; later starts resume the same network. Press
+Ctrl-C to stop it.
 
-The default data directory follows XDG_DATA_HOME.`
+The default data directory depends on XDG_DATA_HOME.`
 
 // Standalone returns the command standalone.
 func Standalone(ui *terminal.UI) *cobra.Command {
@@ -50,7 +50,7 @@ func prepareStandalone(ctx context.Context, ui *terminal.UI, cfg *config.Config,
 		return err
 	}
 	if !cfg.Smeshing.Start {
-		return command.Usagef("--smeshing-start=false: a network without smeshing identities makes no blocks")
+		return command.Usagef("--smeshing-start=false: a network without smeshing identities produces no blocks")
 	}
 	if len(cfg.Smeshery.Targets) > 0 {
 		return command.Usagef("--target is for smeshery run; standalone runs all services")

@@ -32,12 +32,11 @@ const settingsTimeout = 5 * time.Second
 // StorageWorker returns the command run storage-worker.
 func StorageWorker(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "storage-worker HOST:PORT [flags]", Short: "give this machine's disks to a node",
+		Use: "storage-worker HOST:PORT [flags]", Short: "provide this machine's disks to a node",
 		Long: `Initializes and proves PoST data for a node.
 ` + joinText + `
-Each file system that is mounted below --disk-root is a disk.
-The worker needs no database, and gets no keys of identities. It also accepts
-the other flags of smeshery run. See docs/operations/workers.md.`,
+Every filesystem mounted under --disk-root is used as a disk. The worker needs no database and never receives
+identity keys. It also accepts the other smeshery run flags. See docs/operations/workers.md.`,
 	}
 	w := newPostWorker(ui, c, contract.StorageRole, "disk", "disk-root", "data-dir", "copy-listener",
 		"copy-address", "allow-system-disk", "metrics-listener")
@@ -47,8 +46,8 @@ the other flags of smeshery run. See docs/operations/workers.md.`,
 // K2PowWorker returns the command run k2pow-worker.
 func K2PowWorker(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "k2pow-worker HOST:PORT [flags]", Short: "give this machine's cores to a node",
-		Long: "Solves proofs of work for the storage workers that have --remote-k2pow cluster.\n" + joinText,
+		Use: "k2pow-worker HOST:PORT [flags]", Short: "provide this machine's CPU cores to a node",
+		Long: "Solves proofs of work for storage workers that run with --remote-k2pow cluster.\n" + joinText,
 	}
 	w := newPostWorker(ui, c, contract.K2PowRole, "data-dir", "metrics-listener")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
@@ -77,7 +76,7 @@ func newPostWorker(ui *terminal.UI, c *cobra.Command, role string, shown ...stri
 
 func (w *postWorker) run(ctx context.Context, addresses string, flagsOfRole ...string) error {
 	if lastValue(w.flags, "gpu-workers") != "" {
-		return command.Usagef("--gpu-workers is a flag of the node, which tells its workers")
+		return command.Usagef("--gpu-workers is a node flag; the node passes it on to its workers")
 	}
 	dir := cmp.Or(dataDirIn(w.flags), os.Getenv("SMESHERY_MAIN_DATA_FOLDER"), w.defaultDir)
 	return recordingFailure(dir, func() error { return w.runIn(ctx, dir, addresses, flagsOfRole) })

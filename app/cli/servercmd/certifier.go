@@ -33,12 +33,13 @@ import (
 func Certifier(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "certifier [--config FILE]", Short: "sign certificates for identities with valid proofs",
-		Long: "Serves POST /certify: it verifies a PoST proof, and signs a certificate with which the identity may\n" +
-			"register at PoETs that trust this certifier. Settings are in the file, and in variables such as\n" +
-			"CERTIFIER_LISTEN. The address of the setting metrics serves /metrics with the certifier's problems,\n" +
+		Long: "Serves POST /certify, which verifies a PoST proof and signs a certificate. " +
+			"The certificate lets the identity register with PoETs that trust this certifier. " +
+			"Settings come from the config file and from environment variables such as CERTIFIER_LISTEN. " +
+			"The address in the metrics setting serves /metrics (including the certifier's problems), " +
 			"/healthz and /readyz.",
 	}
-	path := c.Flags().StringP("config", "c", "config.yml", "`file` with settings; also CERTIFIER_CONFIG_PATH")
+	path := c.Flags().StringP("config", "c", "config.yml", "config `file`; also CERTIFIER_CONFIG_PATH")
 	return command.WithRun(c, func(ctx context.Context) error {
 		if at := os.Getenv("CERTIFIER_CONFIG_PATH"); at != "" && !c.Flags().Changed("config") {
 			*path = at

@@ -16,12 +16,12 @@ import (
 
 // Generate returns the command config generate.
 func Generate(ui *terminal.UI) *cobra.Command {
-	return command.Parent(ui, "generate", "create the credentials of servers", "",
+	return command.Parent(ui, "generate", "create server credentials", "",
 		certifierKey(ui), natsAccounts(ui))
 }
 
 func certifierKey(ui *terminal.UI) *cobra.Command {
-	c := &cobra.Command{Use: "certifier-key", Short: "create the key of a certifier, and print it as JSON"}
+	c := &cobra.Command{Use: "certifier-key", Short: "create a certifier key and print it as JSON"}
 	command.JSONFlag(c.Flags()) // the key is always JSON
 	return command.WithRun(c, func(context.Context) error {
 		public, private, err := ed25519.GenerateKey(rand.Reader)
@@ -37,12 +37,11 @@ func certifierKey(ui *terminal.UI) *cobra.Command {
 
 func natsAccounts(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "nats-accounts DIR [NEW_DIR]", Short: "create the services' credentials for a NATS server",
-		Long: "Creates missing keys of services in DIR, and prints the authorization block for the\n" +
-			"configuration of a NATS server, with the permissions of each service. Services read\n" +
-			"their keys with --nats-credentials DIR; each needs only its own file. Print the block\n" +
-			"again after an upgrade: a release may use more subjects. With NEW_DIR, the block admits\n" +
-			"the keys of both directories, for a rotation.",
+		Use: "nats-accounts DIR [NEW_DIR]", Short: "create the services' NATS credentials",
+		Long: "Creates any missing service keys in DIR, and prints the authorization block for the NATS server " +
+			"config, with each service's permissions. Services read their keys from --nats-credentials DIR; " +
+			"each needs only its own file. Print the block again after an upgrade, because a release may use new " +
+			"subjects. To rotate keys, add NEW_DIR: the block then accepts the keys in both directories.",
 	}
 	asJSON := command.JSONFlag(c.Flags())
 	return command.WithArgs(c, 1, 2, func(_ context.Context, args []string) error {

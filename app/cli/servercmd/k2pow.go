@@ -22,14 +22,14 @@ import (
 func K2pow(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "k2pow [flags]", Short: "solve proofs of work for other machines",
-		Long: "Solves the proofs of work that proofs of space need, for post-services and for post prove --k2pow.\n" +
-			"The RandomX dataset stays in memory between them.",
+		Long: "Solves the proofs of work that PoST proofs require, for post-services and post prove --k2pow.\n" +
+			"The RandomX dataset stays in memory between jobs.",
 	}
 	address := c.Flags().StringP("bind-address", "b", "127.0.0.1:3000",
-		"`address` of the server, which has no authentication; 0.0.0.0:3000 serves other machines")
-	cores := c.Flags().Uint8("cores", 0, "`number` of cores to use; 0 is all")
-	mode := c.Flags().String("randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB")
-	large := c.Flags().Bool("randomx-large-pages", false, "use large pages if the system has some")
+		"listen `address`, without authentication; use 0.0.0.0:3000 to serve other machines")
+	cores := c.Flags().Uint8("cores", 0, "`number` of cores to use; 0 uses all")
+	mode := c.Flags().String("randomx-mode", "fast", "RandomX `mode`: light needs 256 MiB, fast 2080 MiB")
+	large := c.Flags().Bool("randomx-large-pages", false, "use large pages if available")
 	return command.WithRun(c, func(ctx context.Context) error {
 		modes := map[string]randomx.Mode{"fast": randomx.Fast, "light": randomx.Light}
 		selected, ok := modes[*mode]

@@ -16,13 +16,12 @@ import (
 func NATSServer(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "nats-server FILE", Short: "run the built-in NATS server",
-		Long: "Runs the NATS server that is part of this program, with a configuration file of nats-server.\n" +
-			"The server applies changes of that file, of its certificates and of its keys within a second.",
+		Long: "Runs the built-in NATS server with a nats-server config file. Changes to that file, " +
+			"the certificates or the keys take effect within a second.",
 	}
 	var server bus.Program
 	c.Flags().StringArrayVar(&server.Keys, "keys", nil,
-		"`directory` with the keys of the services, in place of accounts in FILE; "+
-			"repeat it to admit old and new keys")
+		"`directory` with the service keys, replacing the accounts in FILE; repeat it to accept both old and new keys")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		signal.Ignore(syscall.SIGHUP) // people send it to reload a NATS server, and it would end this one
 		server.File = args[0]

@@ -20,21 +20,20 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )
 
-const snapshotExportText = `Writes the history of a node to a new FILE, for node snapshot import.
-The node may run meanwhile.
-FILE is compressed if its name ends with .zst. It has only what the whole network knows: no keys
-and no signing records.
+const snapshotExportText = `Writes a node's history to a new FILE for node snapshot import. The node can keep
+running. FILE is compressed if its name ends in .zst. It contains only public network data, and no keys or
+signing records.
 
-go-spacemesh cannot read that file. To go back to go-spacemesh, let it create an empty state.sql,
-stop it, and name that file with --for-go-spacemesh. If the export fails, the file stays empty.
-See "Going back to go-spacemesh" in docs/operations/snapshots.md.`
+go-spacemesh cannot read that file. To go back to go-spacemesh, let it create an empty state.sql, stop it, and
+pass that file with --for-go-spacemesh. If the export fails, the file stays empty. See "Going back to
+go-spacemesh" in docs/operations/snapshots.md.`
 
 func snapshotExportCommand(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
-		Use: "export FILE [flags]", Short: "write the history of a node to a file", Long: snapshotExportText,
+		Use: "export FILE [flags]", Short: "write a node's history to a file", Long: snapshotExportText,
 	}
 	forGoSpacemesh := c.Flags().Bool("for-go-spacemesh", false,
-		"FILE is an empty state.sql that go-spacemesh has created; fill it")
+		"fill FILE, an empty state.sql created by go-spacemesh")
 	settings := snapshotNode(c, "`URL` of an external Postgres")
 	asJSON := command.JSONFlag(c.Flags())
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {

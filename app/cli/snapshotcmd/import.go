@@ -24,18 +24,17 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/download"
 )
 
-const snapshotImportText = `Starts a node from the history of another one, instead of syncing it. The snapshot is a
-file of node snapshot export, or the state.sql of a go-spacemesh node. It may be compressed with zstd,
-and may be a URL; plain http needs --sha256. You trust its author: only the genesis, the chain of
-layer hashes, the ids of all objects and a random sample of signatures are checked. A compressed
-file may expand to 100 times its size, plus 64 MiB.
+const snapshotImportText = `Starts a node from another node's history instead of syncing it. The snapshot is a
+file from node snapshot export, or a go-spacemesh node's state.sql. It may be compressed with zstd, and may be a
+URL; plain http requires --sha256. You must trust its author: only the genesis, the layer hash chain, all object
+ids and a random sample of signatures are checked. A compressed file may expand to at most 100 times its size,
+plus 64 MiB.
 
-The node must be stopped, and must have no history yet. Its keys and signing records are not
-changed. Name its network with the settings of smeshery run, such as --network or --preset.
+The node must be stopped and must have no history yet. Its keys and signing records are not changed. Specify its
+network as for smeshery run, for example with --network or --preset.
 
-If the import is interrupted or killed, the same command resumes it, and also the download. The
-node does not start until the import has finished.
-See docs/operations/snapshots.md.`
+If the import is interrupted, run the same command again to resume both the download and the import. The node
+will not start until the import has finished. See docs/operations/snapshots.md.`
 
 func snapshotImportCommand(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
@@ -46,11 +45,11 @@ func snapshotImportCommand(ui *terminal.UI) *cobra.Command {
 		"verify the signatures of `N` random ATXs and N ballots; 0 for a generated history")
 	c.Flags().StringVar(&o.WorkDir, "work-dir", "",
 		"`directory` for the download and the decompressed file (default the data directory)")
-	c.Flags().Func("sha256", "refuse a file that does not have this `HASH`", func(text string) (err error) {
+	c.Flags().Func("sha256", "reject the file unless it has this `HASH`", func(text string) (err error) {
 		o.SHA256, err = download.ParseChecksum(text)
 		return err
 	})
-	ifEmpty := c.Flags().Bool("if-empty", false, "do nothing, and succeed, if the node has a history")
+	ifEmpty := c.Flags().Bool("if-empty", false, "succeed without doing anything if the node already has a history")
 	settings := snapshotNode(c, ownerText)
 	asJSON := command.JSONFlag(c.Flags())
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
@@ -66,7 +65,7 @@ func snapshotImportCommand(ui *terminal.UI) *cobra.Command {
 			if *asJSON {
 				return ui.PrintJSON(terminal.Object{"imported": false})
 			}
-			fmt.Fprintln(ui.Stdout, "this node has a history; nothing was imported")
+			fmt.Fprintln(ui.Stdout, "this node already has a history; nothing was imported")
 			return nil
 		}
 		return err
@@ -81,7 +80,7 @@ func importSnapshot(
 		return err
 	}
 	if options.Network.Genesis.Time.IsZero() {
-		return command.Usagef("the genesis time is missing; name the network with --network, as for smeshery run")
+		return command.Usagef("the genesis time is missing; specify the network with --network, as for smeshery run")
 	}
 	dir := cfg.Main.DataFolder
 	options.WorkDir = cmp.Or(options.WorkDir, dir)
@@ -140,8 +139,8 @@ func printImport(out io.Writer, r *snapshot.Report, o *snapshot.Options, took ti
 		fmt.Fprintf(out, "note: %s\n", note)
 	}
 	if o.SHA256 == nil {
-		fmt.Fprintln(out, "The hash of the layer covers no balances. Compare the hash of the whole file\n"+
-			"with the one that its author has given you.")
+		fmt.Fprintln(out, "The layer hash does not cover balances. Compare the hash of the whole file\n"+
+			"with the one that its author gave you.")
 	}
-	fmt.Fprintln(out, "Start the node; it syncs the rest.")
+	fmt.Fprintln(out, "Start the node to sync the rest.")
 }

@@ -20,7 +20,7 @@ import (
 
 // New returns the command snapshot.
 func New(ui *terminal.UI) *cobra.Command {
-	return command.Parent(ui, "snapshot", "start a node from the history of another", "",
+	return command.Parent(ui, "snapshot", "start a node from another node's history", "",
 		snapshotImportCommand(ui), snapshotExportCommand(ui), snapshotDiscardCommand(ui))
 }
 
@@ -29,7 +29,7 @@ func snapshotNode(c *cobra.Command, database string) func() (*config.Config, err
 	var args []string
 	shown := map[string]string{
 		"data-dir": nodeconfig.DataDirText, "config": nodeconfig.ConfigFileText,
-		"network": nodeconfig.NetworkText, "preset": "`NAME` of the network", "database": database,
+		"network": nodeconfig.NetworkText, "preset": "network `NAME`", "database": database,
 	}
 	nodeconfig.Record(&args).VisitAll(func(s *pflag.Flag) {
 		s.Usage = shown[s.Name]
@@ -47,7 +47,7 @@ func snapshotNode(c *cobra.Command, database string) func() (*config.Config, err
 	}
 }
 
-const ownerText = "`URL` of an external Postgres, with the credentials of smeshery node migrate"
+const ownerText = "`URL` of an external Postgres, with the same credentials as for smeshery node migrate"
 
 func rowCounts(rows map[history.Kind]int) string {
 	var parts []string
@@ -60,8 +60,8 @@ func rowCounts(rows map[history.Kind]int) string {
 func snapshotDiscardCommand(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "discard [flags]", Short: "delete what an unfinished import has loaded",
-		Long: "Deletes what an unfinished import has loaded, so that the node can start and sync. It never\n" +
-			"deletes the history of a finished import or of a node, nor keys or signing records.",
+		Long: "Deletes what an unfinished import has loaded, so that the node can start and sync. " +
+			"It never deletes keys, signing records, or history from a finished import or a sync.",
 	}
 	settings := snapshotNode(c, ownerText)
 	return command.WithRun(c, func(ctx context.Context) error {

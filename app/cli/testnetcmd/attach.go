@@ -12,11 +12,12 @@ import (
 
 func testnetAttach(ui *terminal.UI, dir *string) *cobra.Command {
 	c := &cobra.Command{Use: "attach CONFIG --node NAME=HOST:PORT...", Short: "observe nodes that run elsewhere",
-		Long: `Serves the commands status and compare for nodes of the network of a config.json, such as those
-in Kubernetes. It starts no nodes. Their public APIs must include the service smeshery_status.`}
+		Long: `Makes the status and compare commands work with nodes that run elsewhere, such as in Kubernetes,
+on the network defined by a config.json. It does not start any nodes. Their public APIs must include the
+smeshery_status service.`}
 	nodes := c.Flags().StringSlice("node", nil, "a node and its public API, as `NAME=HOST:PORT`; repeatable")
 	prometheus := c.Flags().String("prometheus", "",
-		"`URL` of a Prometheus for memory and CPU; its label network must be a node's NAME")
+		"Prometheus `URL` for memory and CPU usage; its network label must match a node's NAME")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if len(*nodes) == 0 {
 			return command.Usagef("expected --node for each node")

@@ -19,9 +19,9 @@ import (
 	"github.com/smeshery/smeshery/app/testnet"
 )
 
-const testnetText = `Runs a network of several whole nodes on this machine, connected as on the internet, and shows
-them side by side. Their keys, databases, ports and logs are in the data directory; run the same
-command again to resume. Ctrl-C stops all nodes.`
+const testnetText = `Runs a network of several full nodes on this machine, connected as they would be over the
+internet, and shows them side by side. Their keys, databases, ports and logs are kept in the data directory; run
+the same command again to resume. Ctrl-C stops all nodes.`
 
 // maxNodes is more than a machine can run.
 const maxNodes = 50
@@ -31,22 +31,22 @@ func New(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "testnet [flags]", Short: "run a network of several nodes", Long: testnetText, DisableFlagsInUseLine: true,
 	}
-	dir := c.PersistentFlags().StringP("data-dir", "d", config.DataDir("testnet"), "`directory` of the network")
-	nodes := c.Flags().Int("nodes", 6, "`number` of nodes of a new network")
-	identities := c.Flags().Int("identities", 1, "`number` of identities of each node of a new network")
-	preset := c.Flags().String("preset", "fastnet", "`name` of the parameters of a new network")
+	dir := c.PersistentFlags().StringP("data-dir", "d", config.DataDir("testnet"), "the network's `directory`")
+	nodes := c.Flags().Int("nodes", 6, "`number` of nodes in a new network")
+	identities := c.Flags().Int("identities", 1, "`number` of identities per node in a new network")
+	preset := c.Flags().String("preset", "fastnet", "preset `name` for a new network")
 	file := c.Flags().StringP("config", "c", "",
-		"`file` with settings for all nodes, instead of the settings of the last start")
+		"config `file` for all nodes; default is the settings from the last start")
 	networkFile := c.Flags().String("network", "", nodeconfig.NetworkText)
 	checkpoint := c.Flags().String("from-checkpoint", "",
-		"restart the network of --network from this checkpoint or state.sql `file`, with new identities")
+		"restart the --network from this checkpoint or state.sql `file`, with new identities")
 	nodeconfig.CompletePresets(c)
 	c.AddCommand(
 		testnetStatus(ui, dir), testnetCompare(ui, dir),
 		testnetControl(dir, "start NODE...", "start stopped nodes"),
-		testnetControl(dir, "stop [NODE...]", "stop nodes in order, or the whole network"),
+		testnetControl(dir, "stop [NODE...]", "gracefully stop nodes, or the whole network"),
 		testnetControl(dir, "kill NODE...", "kill nodes, as a power cut would"),
-		testnetControl(dir, "partition NODE...", "separate nodes from all others"),
+		testnetControl(dir, "partition NODE...", "partition nodes from all others"),
 		testnetControl(dir, "heal", "end a partition"),
 		testnetAdd(ui, dir),
 		testnetAttach(ui, dir),
@@ -73,7 +73,7 @@ func runTestnet(ctx context.Context, ui *terminal.UI, dir string, o testnet.Opti
 		return err
 	}
 	if _, err := testnet.StatusOf(ctx, dir); err == nil {
-		return fmt.Errorf("a testnet already runs in %s; smeshery testnet stop ends it", dir)
+		return fmt.Errorf("a testnet is already running in %s; stop it with smeshery testnet stop", dir)
 	}
 	if _, _, err := config.Resolve(config.Input{Optional: true, Args: []string{"--preset", o.Preset}}); err != nil {
 		return command.Usage(err)
@@ -101,7 +101,7 @@ func runTestnet(ctx context.Context, ui *terminal.UI, dir string, o testnet.Opti
 	}
 	fmt.Fprintf(ui.Stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n",
 		dir, len(plan.Accounts), funds)
-	fmt.Fprintf(ui.Stdout, "config     %s, with which other nodes join\n", plan.PublicFile())
+	fmt.Fprintf(ui.Stdout, "config     %s, for other nodes to join\n", plan.PublicFile())
 	fmt.Fprintf(ui.Stdout, "API        %s\n\n", plan.Nodes[0].Public)
 	return n.Run(ctx, func(ctx context.Context) error {
 		screen := liveview.ScreenOf(ui)
@@ -137,7 +137,7 @@ func testnetStatus(ui *terminal.UI, dir *string) *cobra.Command {
 }
 
 func testnetCompare(ui *terminal.UI, dir *string) *cobra.Command {
-	c := &cobra.Command{Use: "compare", Short: "compare all layers of the running nodes",
+	c := &cobra.Command{Use: "compare", Short: "compare all layers across the running nodes",
 		Long: `Compares the blocks, mesh hashes and state roots of all layers, and the ATXs of all epochs. Exits
 with 1 if running nodes differ.`}
 	asJSON := command.JSONFlag(c.Flags())

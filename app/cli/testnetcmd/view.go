@@ -126,7 +126,7 @@ func findingsOf(all []testnet.Status) (problems, notices []*pb.Problem) {
 			return s.Causes
 		}
 		differs := &pb.Problem{
-			Critical: true, Summary: "The state differs from the state of another node",
+			Critical: true, Summary: "The state differs from another node's state",
 			Resolution: "`smeshery testnet compare` shows the layers that differ.",
 		}
 		return append([]*pb.Problem{differs}, s.Causes...)

@@ -20,10 +20,11 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 )
 
-const waitText = `Waits until all URLs are ready, and prints why they are not. It is for containers without a shell.
+const waitText = `Waits until all URLs are ready, and prints why they are not. It is meant for containers
+without a shell.
 
   tcp://HOST:PORT          accepts connections
-  http://HOST:PORT/PATH    replies with 200, such as /readyz of a service
+  http://HOST:PORT/PATH    returns 200, such as a service's /readyz
   postgres://HOST/NAME     is migrated for this release, and no snapshot is
                            being imported; the URL is as for smeshery run`
 
@@ -41,7 +42,7 @@ var probes = map[string]func(context.Context, *url.URL) error{
 // New returns the command node wait.
 func New(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{Use: "wait URL... [flags]", Short: "wait until servers and services are ready", Long: waitText}
-	timeout := c.Flags().Duration("timeout", 10*time.Minute, "`time` after which the command fails")
+	timeout := c.Flags().Duration("timeout", 10*time.Minute, "`time` to wait before failing")
 	return command.WithArgs(c, 1, command.Many, func(ctx context.Context, args []string) error {
 		var urls []*url.URL
 		for i, text := range args {

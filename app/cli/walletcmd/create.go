@@ -21,8 +21,8 @@ import (
 
 func walletCreate(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("create [N] [flags]", "create a wallet with N accounts",
-		`Creates a wallet file with N accounts (default 1), in smcli's format. Its mnemonic is new,
-or comes from --words-file. Write the mnemonic down: it restores the accounts.`)
+		`Creates a wallet file with N accounts (default 1), in smcli's format. The mnemonic is generated, or
+read from --words-file. Write the mnemonic down: you need it to restore the accounts.`)
 	f.set.Lookup("file").Usage = "new wallet `file`; default is one in ~/.spacemesh"
 	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
 	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")
@@ -122,13 +122,13 @@ func newPassword(ui *terminal.UI, f *walletFlags) (string, error) {
 	if *f.password != "" {
 		return readNewPassword(*f.password)
 	}
-	password, err := ui.AskHidden("password of the new wallet (may be empty): ")
+	password, err := ui.AskHidden("password for the new wallet (may be empty): ")
 	if err != nil || password == "" {
 		return password, err
 	}
 	again, err := ui.AskHidden("again: ")
 	if err == nil && again != password {
-		err = errors.New("the two passwords differ")
+		err = errors.New("the passwords do not match")
 	}
 	return password, err
 }

@@ -20,11 +20,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/wallet"
 )
 
-const walletDrainText = `Sends vested coins from a vault to an address. VAULTS is the vaults.json of network create.
-The first drain also spawns the vault and its owner, which pays the fees.
+const walletDrainText = `Sends vested coins from a vault to an address. VAULTS is the vaults.json file from
+network create. The first drain also spawns the vault and its owner, which pays the fees.
 
-All keys of the vault that the wallet has sign. If more are required, their holders run the same command one after the
-other, and pass on the file of --signatures. The last one sends the coins; before that the exit code is 1.`
+The command signs with all of the vault's keys that are in the wallet. If more signatures are required, the
+other key holders run the same command in turn, passing on the --signatures file. The last signer sends the
+coins; until then, the exit code is 1.`
 
 type drainFlags struct {
 	*walletFlags
@@ -34,8 +35,8 @@ type drainFlags struct {
 func walletDrain(ui *terminal.UI) *cobra.Command {
 	f := &drainFlags{walletFlags: newWalletFlags("drain VAULTS TO AMOUNT [flags]", "send coins from a vault",
 		walletDrainText+amountText+feeText).withTransaction()}
-	f.set.StringVar(&f.vault, "vault", "", "`address` of the vault, if the wallet has keys of several")
-	f.set.StringVar(&f.signatures, "signatures", "", "`file` that collects the signatures of several wallets")
+	f.set.StringVar(&f.vault, "vault", "", "vault `address`, if the wallet has keys for several vaults")
+	f.set.StringVar(&f.signatures, "signatures", "", "`file` that collects signatures from several wallets")
 	return command.WithArgs(f.command, 3, 3,
 		func(ctx context.Context, args []string) error { return f.run(ctx, ui, args) })
 }

@@ -30,13 +30,13 @@ func (f *walletFlags) withAPI() *walletFlags {
 }
 
 func (f *walletFlags) withAccount() *walletFlags {
-	f.account = f.set.Uint("account", 0, "`number` of the account, starting with 0")
+	f.account = f.set.Uint("account", 0, "account `number`, starting at 0")
 	return f
 }
 
 func (f *walletFlags) withTransaction() *walletFlags {
 	f.gasPrice = f.set.Uint64("gas-price", coins.MinGasPrice, "`smidge` per unit of gas")
-	f.yes = f.set.Bool("yes", false, "pay an unusual fee without a question")
+	f.yes = f.set.Bool("yes", false, "pay an unusually high fee without prompting")
 	f.wait = f.set.Bool("wait", true, "wait until the transaction is executed, and print its result")
 	f.timeout = f.set.Duration("timeout", 30*time.Minute, "maximum `time` to wait, which should be several layers")
 	return f.withAPI()

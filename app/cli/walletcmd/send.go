@@ -23,14 +23,15 @@ AMOUNT needs a unit, as in 1.5SMH or 1500000smidge. One SMH is 1000000000 smidge
 
 const feeText = `
 
-The command prints what the transaction costs before it signs. It computes the fee itself, and does not trust the node
-for it. If --gas-price raises the fee above 0.01 SMH or above the amount, the command asks first. Without a terminal it
-then needs --yes.`
+The command prints the cost of the transaction before signing it. It computes the fee itself instead of trusting
+the node. If --gas-price raises the fee above 0.01 SMH or above the amount, the command asks for confirmation,
+or requires --yes if there is no terminal.`
 
 func walletSpawn(ui *terminal.UI) *cobra.Command {
-	f := newWalletFlags("spawn [flags]", "spawn an account, so that it can send",
-		`Spawns an account: it publishes the public key, which is required before the account can
-send coins. The account needs coins for the fee. Receiving needs no spawn.`+feeText).withAccount().withTransaction()
+	f := newWalletFlags("spawn [flags]", "spawn an account so that it can send coins",
+		`Spawns an account by publishing its public key, which is required
+before the account can send coins. The account needs coins to pay the fee. It
+can receive coins without being spawned.`+feeText).withAccount().withTransaction()
 	return command.WithRun(f.command, func(ctx context.Context) error {
 		const noReceiver = ""
 		return f.transact(ctx, ui, noReceiver,
@@ -109,7 +110,7 @@ func (f *walletFlags) approve(ctx context.Context, ui *terminal.UI, receiver str
 	if why == "" {
 		return nil
 	}
-	question := fmt.Sprintf("A fee of %s is unusual: %s.", rewards.Coins(cost.Fee), why)
+	question := fmt.Sprintf("A fee of %s is unusually high: %s.", rewards.Coins(cost.Fee), why)
 	if err := ui.Confirm(*f.yes, question); err != nil {
 		return err
 	}

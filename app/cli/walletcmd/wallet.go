@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -49,9 +50,9 @@ func newWalletFlags(use, summary, text string) *walletFlags {
 	fs := c.Flags()
 	return &walletFlags{
 		command: c, set: fs, dir: nodeconfig.DataDirFlag(fs),
-		file: fs.String("file", "", "wallet `file`, in smcli's format; default is the wallet of the node"),
+		file: fs.String("file", "", "wallet `file`, in smcli's format; default is the node's wallet"),
 		password: fs.String("password-file", "",
-			"`file` with the password in its first line; default is to ask on the terminal"),
+			"`file` with the password on its first line; default is to prompt for it"),
 	}
 }
 
@@ -84,7 +85,7 @@ func (f *walletFlags) open(ui *terminal.UI) (wallet.Secrets, error) {
 		return wallet.Secrets{}, err
 	}
 	if file.Weak() {
-		fmt.Fprintf(ui.Stderr, "warning: the key derivation of %s is weak, so its password is easy to guess\n", path)
+		fmt.Fprintf(ui.Stderr, "warning: %s uses weak key derivation, so its password is easy to guess\n", path)
 	}
 	if *f.password != "" {
 		secrets, err := openWithPasswordFile(&file, *f.password)
@@ -112,10 +113,10 @@ func decryptionError(path string, err error) error {
 }
 
 func walletShow(ui *terminal.UI) *cobra.Command {
-	f := newWalletFlags("show [flags]", "list the accounts of a wallet", "Lists the accounts of a wallet.")
-	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --network or --data-dir, or sm")
-	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
-	f.parent = f.set.Bool("parent", false, "show the master key, too")
+	f := newWalletFlags("show [flags]", "list a wallet's accounts", "Lists a wallet's accounts.")
+	f.hrp = f.set.String("hrp", "", "address `prefix`; default is from --network or --data-dir, or sm")
+	f.private = f.set.Bool("private", false, "also show the private keys and the mnemonic")
+	f.parent = f.set.Bool("parent", false, "also show the master key")
 	f.json = command.JSONFlag(f.set)
 	return command.WithRun(f.command, func(context.Context) error {
 		s, err := f.open(ui)
@@ -208,8 +209,8 @@ func (f *walletFlags) prefix() (string, error) {
 }
 
 func walletAddress(ui *terminal.UI) *cobra.Command {
-	f := newWalletFlags("address [flags]", "print the address of an account", "Prints the address of an account.")
-	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --network or --data-dir, or sm")
+	f := newWalletFlags("address [flags]", "print an account's address", "Prints an account's address.")
+	f.hrp = f.set.String("hrp", "", "address `prefix`; default is from --network or --data-dir, or sm")
 	f.json = command.JSONFlag(f.set)
 	f.withAccount()
 	return command.WithRun(f.command, func(context.Context) error {
@@ -240,7 +241,8 @@ func (f *walletFlags) pair(ui *terminal.UI) (*wallet.KeyPair, error) {
 		return nil, err
 	}
 	if *f.account >= uint(len(s.Accounts)) {
-		return nil, fmt.Errorf("--account %d: the wallet has %d accounts, starting with 0", *f.account, len(s.Accounts))
+		return nil, fmt.Errorf("--account %d: the wallet has %s, numbered from 0",
+			*f.account, english.Plural(len(s.Accounts), "account", ""))
 	}
 	return &s.Accounts[*f.account], nil
 }

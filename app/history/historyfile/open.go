@@ -23,7 +23,7 @@ func Open(ctx context.Context, path string, params *network.Params) (history.Sou
 	if st.IsDir() {
 		if params != nil {
 			return nil, &history.Error{
-				Path: path, Err: fmt.Errorf("the network of a recording is in its %s; omit the flags for it",
+				Path: path, Err: fmt.Errorf("a recording's network is defined in its %s; omit the network flags",
 					manifestFile),
 			}
 		}
@@ -36,7 +36,7 @@ func Open(ctx context.Context, path string, params *network.Params) (history.Sou
 	if params == nil {
 		return nil, &history.Error{
 			Path: path,
-			Err:  errors.New("unknown network: a database does not name it; use --network, --preset or --config"),
+			Err:  errors.New("unknown network: the database does not identify it; use --network, --preset or --config"),
 		}
 	}
 	d, err := openDatabase(ctx, path, *params)

@@ -207,7 +207,7 @@ func TestOpen_ReportsFileAndLine(t *testing.T) {
 		},
 		"fraction": {
 			edit("layers", 3, replace(`"layer":9`, `"layer":9.5`)),
-			`layers\.jsonl\.gz:3: layer is 9\.5, expected an integer`,
+			`layers\.jsonl\.gz:3: layer is 9\.5, expected a 64-bit integer`,
 		},
 		"layer too large": {
 			edit("layers", 3, replace(`"layer":9`, `"layer":4294967296`)), `layers\.jsonl\.gz:3: layer is 4294967296`,

@@ -34,7 +34,7 @@ func openRecording(ctx context.Context, dir string) (history.Source, error) {
 	if m.Files == nil {
 		return nil, &history.Error{
 			Path: filepath.Join(dir, manifestFile),
-			Err:  errors.New("files is missing: it has the number of rows of each file"),
+			Err:  errors.New("files is missing: it lists each file's row count"),
 		}
 	}
 	r := &recording{dir: dir, manifest: m, unsorted: make(map[history.Kind]bool)}

@@ -77,7 +77,7 @@ func (f *Fields) OptionalBytes(names ...string) []byte {
 		}
 		return b
 	}
-	f.Fail(names[0], "is not a string of bytes")
+	f.Fail(names[0], "is not a byte string")
 	return nil
 }
 
@@ -101,7 +101,7 @@ func (f *Fields) id20(name string) [20]byte { return f.unpaddedID(name, f.Option
 func (f *Fields) unpaddedID(name string, b []byte) (id [20]byte) {
 	isPadded := len(b) == 32 && [12]byte(b[20:]) == [12]byte{}
 	if len(b) != 20 && !isPadded {
-		f.Fail(name, "is not an id of 20 bytes")
+		f.Fail(name, "is not a 20-byte id")
 		return id
 	}
 	return [20]byte(b)
@@ -145,7 +145,7 @@ func (f *Fields) Optional64(names ...string) (uint64, bool) {
 		if i, err := strconv.ParseInt(v.String(), 10, 64); err == nil {
 			return uint64(i), true
 		}
-		f.Fail(names[0], "is %s, expected an integer of 64 bits", v)
+		f.Fail(names[0], "is %s, expected a 64-bit integer", v)
 		return 0, true
 	}
 	f.Fail(names[0], "is not a number")

@@ -47,7 +47,7 @@ const maxGenesisAge = 10 * time.Minute
 const maxSkippedLayers = 1 << 30
 
 // ErrInUse is returned if another process uses the directory.
-var ErrInUse = errors.New("another smeshery uses the data directory")
+var ErrInUse = errors.New("another smeshery process is using the data directory")
 
 // Dir is a prepared data directory. It is locked until Close.
 type Dir struct {
@@ -148,8 +148,8 @@ func (p *preparation) network() error {
 		return p.checkGenesisTime(genesis, restores)
 	case restores:
 		return config.Problems{{Path: "genesis.genesis-time",
-			Text: fmt.Sprintf("missing: a checkpoint does not have the genesis time of its network; "+
-				"set the parameters of the network, or copy the %s of one of its nodes to %s", NetworkFile, p.Path)}}
+			Text: fmt.Sprintf("missing: a checkpoint does not include the genesis time; set the network parameters, "+
+				"or copy the %s from one of the network's nodes to %s", NetworkFile, p.Path)}}
 	}
 	p.Config.Genesis.Time = genesis
 	return nil
@@ -159,7 +159,8 @@ func (p *preparation) network() error {
 func (p *preparation) checkNetworkWithPeers() error {
 	if p.Config.Genesis.Time.IsZero() {
 		return config.Problems{
-			{Path: "genesis.genesis-time", Text: "missing: it identifies the network, so all its nodes have the same"},
+			{Path: "genesis.genesis-time", Text: "missing: it identifies the network, so it must be the same on all " +
+				"nodes"},
 		}
 	}
 	return nil
@@ -179,10 +180,10 @@ func (p *preparation) checkGenesisTime(example time.Time, restores bool) error {
 		return nil
 	case t.Before(p.now.Add(-maxGenesisAge)):
 		text = fmt.Sprintf("%s is in the past; for a new network it must be now or later, such as %s; "+
-			"an existing network is joined from a checkpoint, with --recovery-uri", t.Format(time.RFC3339),
+			"to join an existing network from a checkpoint, use --recovery-uri", t.Format(time.RFC3339),
 			example.Format(time.RFC3339))
 	case t.After(p.now.Add(maxGenesisDelay)):
-		text = fmt.Sprintf("%s is more than %v away; leave it out to start now",
+		text = fmt.Sprintf("%s is more than %v away; omit it to start now",
 			t.Format(time.RFC3339), maxGenesisDelay)
 	default:
 		return nil

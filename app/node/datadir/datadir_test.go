@@ -138,7 +138,7 @@ func TestPrepare_NetworkFromCheckpoint(t *testing.T) {
 	restore := []string{"--recovery-uri", "http://127.0.0.1:1/snapshot-100", "--recovery-layer", "110"}
 	_, err := datadir.Prepare(resolve(t, dir, restore...), now, rand.Reader)
 	require.ErrorContains(t, err,
-		"--genesis-time (genesis.genesis-time): missing: a checkpoint does not have the genesis time")
+		"--genesis-time (genesis.genesis-time): missing: a checkpoint does not include the genesis time")
 	began := now.Add(-time.Hour).UTC().Truncate(time.Second)
 	first := prepare(t, dir, append(restore, "--genesis-time", began.Format(time.RFC3339))...)
 	require.True(t, first.New)
@@ -287,7 +287,7 @@ func TestSeed_IsGeneratedOnce(t *testing.T) {
 	require.NotEqual(t, seeds[0], other)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "seed"), []byte("abc\n"), 0o600))
 	_, err = datadir.Seed(dir, rand.Reader)
-	require.ErrorContains(t, err, "remove it, and a new one is generated")
+	require.ErrorContains(t, err, "remove it to generate a new one")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "seed"), make([]byte, 65), 0o600))
 	_, err = datadir.Seed(dir, rand.Reader)
 	require.NoError(t, err, "a zeroed file is replaced")

@@ -56,12 +56,12 @@ func secret(dir, name string, random io.Reader) ([]byte, error) {
 	}
 	if mode := info.Mode().Perm(); hostos.Shared(mode) {
 		return nil, fmt.Errorf(
-			"--data-dir: %s is open to other users (mode %04o); remove it, and a new one is generated", path, mode)
+			"--data-dir: %s is open to other users (mode %04o); remove it to generate a new one", path, mode)
 	}
 	out, err := hex.DecodeString(strings.TrimSpace(string(raw)))
 	if err != nil || len(out) != secretSize {
-		return nil, fmt.Errorf("--data-dir: %s is not a line of %d hexadecimal digits; remove it, "+
-			"and a new one is generated", path, 2*secretSize)
+		return nil, fmt.Errorf("--data-dir: %s is not a line of %d hexadecimal digits; remove it to generate a new one",
+			path, 2*secretSize)
 	}
 	return out, nil
 }

@@ -53,7 +53,8 @@ var (
 		"this node has no history of the network; make the checkpoint available at that address, then start again")
 	// ErrRole: the role is not allowed to change schemas.
 	ErrRole = errors.New(
-		"this role is not allowed to change schemas; use the credentials of smeshery node migrate for the first start")
+		"this role is not allowed to change schemas; use the same credentials as for smeshery node migrate for the " +
+			"first start")
 )
 
 // sessionTimeout is the default of Deps.SessionTimeout.
@@ -115,8 +116,8 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 		if !hasHistory && deps.Network.Genesis.Time.Before(deps.Now()) {
 			return 0, fmt.Errorf("%w: %w", err, ErrNoHistory)
 		}
-		return 0, fmt.Errorf("--recovery-uri: %w; the node does not continue with the history that it was told to "+
-			"leave: start again when the checkpoint is available, or name a copy with --checkpoint-file", err)
+		return 0, fmt.Errorf("--recovery-uri: %w; the node will not continue with its old history: "+
+			"start it again when the checkpoint is available, or pass a copy with --checkpoint-file", err)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("--recovery-uri %s: %w", cfg.URI, err)

@@ -49,7 +49,7 @@ type Reporter struct {
 func NewReporter(r prometheus.Registerer, service string) *Reporter {
 	return &Reporter{
 		counts: metric.CounterVec(r, "smeshery_"+service+"_attacks_total",
-			"Messages that exploit a flaw of the protocol, with the first few identities of each attack.",
+			"Messages that exploit a protocol flaw, labeled with the first few identities of each attack.",
 			"attack", "smesher"),
 		named: make(map[Attack][]wire.NodeID),
 	}

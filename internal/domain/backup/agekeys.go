@@ -13,7 +13,7 @@ import (
 
 // Errors of keys. None quotes a key, because a recipient may be a private key by mistake.
 var (
-	ErrRecipient = errors.New("expected public keys of age, which begin with age1; age-keygen creates one")
+	ErrRecipient = errors.New("expected age public keys, which start with age1; generate one with age-keygen")
 	// ErrPluginKey is returned for the keys of YubiKeys, TPMs and the like.
 	ErrPluginKey = errors.New("hardware keys and other plugin keys are not supported, because Smeshery runs no age " +
 		"plugins and could not restore the backup; use a key from age-keygen")

@@ -30,7 +30,7 @@ const (
 // Errors of a destination.
 var (
 	ErrNoBackup = errors.New("no backup found")
-	ErrReadBack = errors.New("the destination returns other data than were written")
+	ErrReadBack = errors.New("the data read back from the destination differs from what was written")
 	ErrUnlisted = errors.New("the destination does not list the new backup, so a restore would not find it")
 )
 

@@ -25,7 +25,7 @@ const (
 	collectTimeout = time.Minute
 )
 
-var errIncomplete = errors.New("a process has not sent all its files within a minute")
+var errIncomplete = errors.New("a process did not send all its files within a minute")
 
 // unsafeInName matches what a name of a directory must not have.
 var unsafeInName = regexp.MustCompile(`[^\w.-]|^\.|^$`)

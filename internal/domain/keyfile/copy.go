@@ -49,7 +49,7 @@ func (r Recipient) Open(t TransferSecret, sealed []byte) (files []Identity, err 
 		content, err = aead.Open(nil, nil, content, r.Public())
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the keys were sealed with another key-transfer-secret-file: %w", err)
+		return nil, fmt.Errorf("the keys were sealed with a different key-transfer-secret-file: %w", err)
 	}
 	var byName map[string][]byte
 	if err := json.Unmarshal(content, &byName); err != nil {

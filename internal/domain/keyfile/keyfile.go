@@ -18,7 +18,7 @@ const Size = 128
 var (
 	ErrLength    = errors.New("key is not 64 bytes")
 	ErrHex       = errors.New("key is not hex")
-	ErrMismatch  = errors.New("public half does not belong to the private half")
+	ErrMismatch  = errors.New("public half does not match the private half")
 	ErrDuplicate = errors.New("identity occurs in two key files")
 	ErrExposed   = errors.New("key is open to other users")
 	ErrNoKeys    = errors.New("directory has no key files")
@@ -51,8 +51,8 @@ func ReadKey(path string) (signing.Key, error) {
 	}
 	name := NameOf(filepath.Base(path))
 	if len(content) == 0 {
-		return signing.Key{}, fmt.Errorf("%w: %s is empty, as a full disk can leave it; restore it from a backup, "+
-			"or remove it", ErrLength, name)
+		return signing.Key{}, fmt.Errorf("%w: %s is empty, possibly because the disk was full; "+
+			"restore it from a backup, or remove it", ErrLength, name)
 	}
 	text, err := textfile.Decode(content)
 	if err != nil {

@@ -71,7 +71,8 @@ func (t TransferSecret) Open(sealed []byte, s Statement) (signing.Key, error) {
 	}
 	content, err := aead.Open(nil, nil, sealed, s.bytes())
 	if err != nil {
-		return signing.Key{}, fmt.Errorf("the key was sealed with another secret, or for another statement: %w", err)
+		return signing.Key{}, fmt.Errorf("the key was sealed with a different secret, or for a different statement: %w",
+			err)
 	}
 	return Parse(content)
 }

@@ -35,7 +35,7 @@ func TestSeal_OpensOnlyWithSecretAndStatement(t *testing.T) {
 		require.Error(t, err, forged)
 	}
 	_, err = secretOf(strings.Repeat("b", minSecret)).Open(sealed, stated)
-	require.ErrorContains(t, err, "another secret")
+	require.ErrorContains(t, err, "a different secret")
 	_, err = secretOf("short").Seal(key, stated)
 	require.ErrorContains(t, err, "expected at least 32")
 }

@@ -68,7 +68,7 @@ var (
 	PostDataUnavailable = &Problem{
 		Name: "PostDataUnavailable", For: 2 * time.Minute, Severity: Critical, Partial: true,
 		CanCause: []string{"TaskFailing", "TaskWithoutWorker", "PostDataSizeDiffers"},
-		Logs:     []string{"PoST data is not available", "PoST data cannot be used", "rehearsal failed"},
+		Logs:     []string{"PoST data is not available", "PoST data cannot be used", "read benchmark failed"},
 		Summary:  "The PoST data of {count} {identity|identities} cannot be used",
 		Meaning: "Existing data is missing, cannot be read, or does not match its metadata. It is not reinitialized " +
 			"automatically. The identities cannot prove and will miss their next ATX.",

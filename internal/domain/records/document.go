@@ -86,8 +86,8 @@ const maxValues = 500_000
 
 // Reasons to reject a document.
 var (
-	ErrDocument = errors.New("invalid document of guard records")
-	ErrNetwork  = errors.New("records are of another network")
+	ErrDocument = errors.New("invalid signing records document")
+	ErrNetwork  = errors.New("the records are for a different network")
 	ErrStale    = errors.New("the records are from a backup, and lack later signatures; restore that backup instead")
 )
 
@@ -212,12 +212,12 @@ func (doc *Document) CheckContent() error {
 	}
 	for i := range doc.Signed {
 		if _, ok := kindOf(doc.Signed[i].Kind); !ok {
-			return fmt.Errorf("kind %q of slot", doc.Signed[i].Kind)
+			return fmt.Errorf("slot kind %q", doc.Signed[i].Kind)
 		}
 	}
 	for i := range doc.Closed {
 		if _, ok := kindOf(doc.Closed[i].Kind); !ok {
-			return fmt.Errorf("kind %q of closed slots", doc.Closed[i].Kind)
+			return fmt.Errorf("closed slot kind %q", doc.Closed[i].Kind)
 		}
 	}
 	if doc.Chain != nil {

@@ -17,8 +17,8 @@ type Rules struct {
 // Check fails if a network has other rules. With harder ones an old ATX is malfeasance, and with easier ones a new ATX.
 func (r Rules) Check(n *network.Params) error {
 	if configured := atx.PostRules(n); r.PostRules != "" && r.PostRules != configured {
-		return fmt.Errorf("other PoST parameters could cancel the identity: it has used %s, but the configuration "+
-			"has %s", r.PostRules, configured)
+		return fmt.Errorf("different PoST parameters could get the identity cancelled: it used %s, "+
+			"but the configuration has %s", r.PostRules, configured)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ type Challenge struct {
 func (st *State) Check() error {
 	for _, name := range []string{st.Option, st.Assigned, st.Last.Schedule} {
 		if name != "" && !ValidName(name) {
-			return fmt.Errorf("%.50q is not the name of a schedule", name)
+			return fmt.Errorf("%.50q is not a schedule name", name)
 		}
 	}
 	changeOutOfRange := st.Changed < 0 || st.Changed > maxChanged

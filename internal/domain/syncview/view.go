@@ -44,7 +44,7 @@ func (v *View) Set(status contract.GossipReply) {
 }
 
 // OffsetHelp describes the metric of Offset.
-const OffsetHelp = "By how much the clock of gossip is ahead of the clock of this process; 0 within the tolerance."
+const OffsetHelp = "Offset of the gossip service's clock from this process's clock; 0 within the tolerance."
 
 // Offset returns by how much the clock of gossip is ahead of the service's; 0 within the tolerance.
 func (v *View) Offset() time.Duration { return v.offset(v.latest.Load()) }
@@ -54,7 +54,7 @@ func (v *View) Offset() time.Duration { return v.offset(v.latest.Load()) }
 func (v *View) CheckClock() error {
 	r := v.latest.Load()
 	if offset := v.offset(r); !r.ClockDoubted && offset != 0 {
-		return fmt.Errorf("the clock of this process differs from the peers' by %s", offset.Round(time.Second))
+		return fmt.Errorf("this process's clock differs from the peers' clocks by %s", offset.Round(time.Second))
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func (p *Plan) whyNotDependable(c *Copy) string {
 	if c.On.Draining {
 		command = drainCommand(c.On)
 	}
-	return "the copy in use is " + p.Used.Dir + " on " + p.Used.Place + ", which the node has not written; " +
+	return "the active copy is " + p.Used.Dir + " on " + p.Used.Place + ", which the node did not write; " +
 		`if nothing else will remove that directory, confirm it with "` + command + `"`
 }
 

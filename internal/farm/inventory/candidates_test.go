@@ -81,7 +81,7 @@ func TestDecide_LeftoverDoesNotBlockTheRegistration(t *testing.T) {
 	h.Choice = read.Choice{Labels: h.Copies[0].Labels}
 	require.Empty(t, f.Decide(h).UnavailableReason, "a claim stops no first initialization")
 	h.Bound = h.Commitment
-	require.Equal(t, "its copy on other:a is used after a trial proof", f.Decide(h).UnavailableReason)
+	require.Equal(t, "its copy on other:a will be used after a trial proof", f.Decide(h).UnavailableReason)
 }
 
 func TestDecide_LastCopyIsTriedAgain(t *testing.T) {

@@ -112,12 +112,13 @@ func (p *Plan) whyUnavailable() string {
 	case p.Complete, awaitsInit:
 		return ""
 	case p.Home == nil || !p.Home.Mounted:
-		return "its PoST data is on a disk that is not mounted where it was: mount or restore it" + orInitialize
+		return "its PoST data is on a disk that is no longer mounted at its old path: " +
+			"mount or restore it" + orInitialize
 	case !p.Home.Available():
 		return p.Home.Status.Error
 	case p.Used == nil:
-		return fmt.Sprintf("its PoST data is missing on its disk (%s), which is mounted; its directory is gone, or "+
-			"has other data now: put the data back", p.Home.Place) + orInitialize
+		return fmt.Sprintf("its PoST data is missing from its disk (%s), which is mounted; "+
+			"its directory is gone or now has different data: put the data back", p.Home.Place) + orInitialize
 	case p.Used.Invalid && p.Used.Flaw != "": // the labels may all be there, so the class of the flaw has the advice
 		return p.Used.Flaw
 	case p.Used.Invalid, p.Finished:

@@ -91,9 +91,9 @@ func (p *Plan) awaitRival() {
 	}
 	p.AwaitsRival = true
 	p.Complete = false
-	p.Change = "it waits for its larger copy on " + rival.Place
+	p.Change = "it is waiting for its larger copy on " + rival.Place
 	p.UnavailableReason = fmt.Sprintf("%s has reported %s of its labels, which a first proof of the smaller data "+
-		"could make useless: if you have not put them there, revoke that worker; otherwise %s",
+		"could make useless: if you did not put them there, revoke that worker; otherwise %s",
 		rival.Place, humanize.IBytes(p.provableBytes(rival)), p.adviceOn(rival))
 }
 
@@ -105,7 +105,7 @@ func (p *Plan) adviceOn(rival *Copy) string {
 	case rival.Invalid:
 		return "make them readable: " + rival.Flaw
 	case rival.Complete && !rival.Unprovable && !p.hasFailedTrial(rival):
-		return "they are used after a trial proof"
+		return "they will be used after a trial proof"
 	default:
 		return `use "smeshery identity move IDENTITY PLACE"`
 	}

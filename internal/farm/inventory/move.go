@@ -51,10 +51,10 @@ func (p *Plan) explainFallback() {
 	if !hasFallenBack || p.Change != "" {
 		return
 	}
-	p.Change = "it was moved to " + movedTo.Place.String() + ", and returns when its copy there can prove; " +
-		"to stay here, run " + p.commandFor("move --cancel")
+	p.Change = "it was moved to " + movedTo.Place.String() + ", and will return when its copy there can prove; " +
+		"to keep it here, run " + p.commandFor("move --cancel")
 	if p.farm.isReachable(movedTo) && !slices.ContainsFunc(p.Copies, p.canReturnTo) {
-		p.Change += "; to restore that copy, repeat the command that has moved it"
+		p.Change += "; to restore that copy, repeat the command that moved it"
 	}
 }
 
@@ -79,9 +79,9 @@ func (p *Plan) planMove() {
 	route := p.bestRoute()
 	mustCompute := route.source == nil || !route.source.Complete
 	if mustCompute && !p.identityBelongsHere() { // it is retired, or has never worked on this node
-		p.Change = "it does not work on this node, so its labels are not computed on another disk"
+		p.Change = "it is not active on this node, so its labels are not recomputed on another disk"
 		if p.Observed.MoveTo != "" {
-			p.Change += "; end its move with " + p.commandFor("move --cancel")
+			p.Change += "; cancel its move with " + p.commandFor("move --cancel")
 		}
 		return
 	}
@@ -92,20 +92,21 @@ func (p *Plan) planMove() {
 	p.submitsNoNewTask = !p.hasCommitment()
 	switch {
 	case p.AwaitsSource:
-		p.Change = "its move waits for its labels on " + p.Home.Place.String() + ", and continues when they are " +
-			"back; if they are lost, " + p.moveCommand() + " computes them again"
+		p.Change = "its move is waiting for its labels " +
+			"on " + p.Home.Place.String() + ", and will continue when they are " +
+			"back; if they are lost, " + p.moveCommand() + " recomputes them"
 	case p.Work.Target.Disk != "":
 		p.Change = "moving to " + p.Work.Target.Place
 	case p.Observed.MoveTo != "" && !p.farm.HasWritableDiskAt(p.Observed.MoveTo):
-		p.Change = "no disk at " + p.Observed.MoveTo + " can be written now; " +
-			"add one, or run " + p.commandFor("move --cancel")
+		p.Change = "no disk at " + p.Observed.MoveTo + " is currently writable; add one, " +
+			"or run " + p.commandFor("move --cancel")
 	case len(p.failedTrials()) > 0:
-		p.Change = "its copy on " + p.failedTrials()[0].Place + " has failed to prove in time, so it waits for " +
-			"a disk of another worker; to try that copy again, repeat the command"
+		p.Change = "its copy on " + p.failedTrials()[0].Place + " failed to prove in time, " +
+			"so it is waiting for a disk on another worker; to retry that copy, repeat the command"
 	case p.Home.Draining:
-		p.Change = "its disk is drained; it waits for its turn to move"
+		p.Change = "its disk is being drained; it is queued to move"
 	default:
-		p.Change = "it waits for its turn to move to " + p.Observed.MoveTo
+		p.Change = "it is queued to move to " + p.Observed.MoveTo
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -22,7 +23,7 @@ func (p *Plan) planResize() {
 	hasATX := p.Observed.ATXUnits > 0
 	if !hasATX {
 		if requested != p.Units {
-			p.Change = fmt.Sprintf("it gets %d units after its first ATX", requested)
+			p.Change = fmt.Sprintf("it will get %s after its first ATX", english.Plural(int(requested), "unit", ""))
 		}
 		return
 	}
@@ -43,7 +44,8 @@ func (p *Plan) planResize() {
 		p.askForSize()
 	case requested < p.Units, p.Growing > 0: // a growth that is no longer requested is undone, too
 		p.Work = p.resizeTo(requested)
-		p.Change = fmt.Sprintf("shrinking from %d to %d units", max(p.Units, p.Growing), requested)
+		p.Change = fmt.Sprintf("shrinking from %d to %s",
+			max(p.Units, p.Growing), english.Plural(int(requested), "unit", ""))
 	}
 }
 
@@ -56,8 +58,8 @@ func (p *Plan) requestedUnits() uint32 {
 func (p *Plan) askForConfirmation(requested uint32, excess uint64) {
 	p.Unconfirmed = excess
 	p.Undecided = true
-	p.Change = fmt.Sprintf(`it has %s of labels beyond %d units, which are not deleted without a confirmation; `+
-		`choose its size with %s`, humanize.IBytes(excess), requested, p.commandFor("units UNITS"))
+	p.Change = fmt.Sprintf("it has %s of labels beyond %d units, which are not deleted without confirmation; "+
+		"choose its size with %s", humanize.IBytes(excess), requested, p.commandFor("units UNITS"))
 }
 
 func (p *Plan) askForSize() {
@@ -83,18 +85,18 @@ func (p *Plan) planSwitchToLargerReplica(requested uint32) (planned bool) {
 	// The size is only the worker's word. After a right sample, a trial proof must confirm it.
 	p.try(func(c *Copy) bool { return c.Units > p.Units && c.isHealthy() && c.isVerified() })
 	if c := p.largerReachableReplica(); c != nil {
-		p.Change = fmt.Sprintf("its copy with %d units on %s is used after a sample and a trial proof",
+		p.Change = fmt.Sprintf("its copy with %d units on %s will be used after a sample check and a trial proof",
 			c.Units, c.Place)
 		return true
 	}
 	if c := p.largerAbsentReplica(); c != nil && requested > p.Units {
-		p.Change = fmt.Sprintf("it does not grow while %s, which has more of its labels, is not available; "+
+		p.Change = fmt.Sprintf("it cannot grow while %s, which has more of its labels, is unavailable; "+
 			"drain that disk if it is lost", c.Place)
 		return true
 	}
 	if c := p.largerDamagedReplica(requested); c != nil {
 		p.Work = restoration(c, c.Units)
-		p.Change = fmt.Sprintf("its damaged copy with %d units on %s is restored", c.Units, c.Place)
+		p.Change = fmt.Sprintf("its damaged copy with %d units on %s is being restored", c.Units, c.Place)
 		return true
 	}
 	return false

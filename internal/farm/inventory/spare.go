@@ -15,7 +15,7 @@ import (
 const marginsPerEpoch = 28
 
 // unmountAdvice is why a copy is needed whose worker cannot rename its files.
-const unmountAdvice = "its files cannot be hidden while the copy in use is verified; unmount its disk instead"
+const unmountAdvice = "its files cannot be hidden while the active copy is verified; unmount its disk instead"
 
 // Need says whether a copy must be kept. Each value is a step from the one before towards Spare.
 type Need uint8
@@ -40,26 +40,26 @@ func (p *Plan) needOf(c *Copy) (_ Need, because string) {
 	used := p.Used
 	switch {
 	case c.Invalid:
-		return Needed, "it is not known which labels it has"
+		return Needed, "its labels are unknown"
 	case c == used:
 		return Needed, "it is the best copy of its labels"
 	case p.Work.Target.Covers(c.Location), slices.Contains(p.Trials, c.Location):
-		return Needed, "the node works on it"
+		return Needed, "the node is working on it"
 	case c.Bytes == 0:
 		return Spare, ""
 	case !p.isUsedCopyAtHand():
 		return Needed, "no complete copy is available"
 	case c.Commitment != used.Commitment:
-		return Needed, "it has another commitment than the copy in use"
+		return Needed, "its commitment differs from the active copy's"
 	case c.Extent > p.farm.bytes(used.Units):
-		return Needed, fmt.Sprintf("it has labels beyond the %d units of the copy in use; let the identity grow",
+		return Needed, fmt.Sprintf("it has labels beyond the active copy's %d units; let the identity grow",
 			used.Units)
 	case mayBeSameFiles(c, used):
-		return Needed, "it may be the same files as the copy in use on " + used.Place
+		return Needed, "it may be the same files as the active copy on " + used.Place
 	case used.On.Draining:
-		return Needed, "the copy in use is on a drained disk"
+		return Needed, "the active copy is on a drained disk"
 	case used.Leaving:
-		return Needed, "the copy in use is going to move"
+		return Needed, "the active copy is about to move"
 	default:
 		return p.needOfRedundant(c)
 	}
@@ -71,7 +71,7 @@ func (p *Plan) needOfRedundant(c *Copy) (_ Need, because string) {
 	case !p.isDependable(used):
 		return Unverifiable, p.whyNotDependable(c)
 	case !used.isVerified() || used.Due:
-		because = "the copy in use on " + used.Place + " is not verified yet"
+		because = "the active copy on " + used.Place + " is not verified yet"
 		if used.Failure != "" {
 			return Unverifiable, because
 		}
@@ -87,11 +87,11 @@ func (p *Plan) needOfRedundant(c *Copy) (_ Need, because string) {
 	case c.ComparedWith == used.ID && !c.CanBeHidden() && !p.isUnmounted(c):
 		return Unverifiable, unmountAdvice
 	case c.Reachable, p.isUnmounted(c):
-		return AwaitsVerification, "the copy in use on " + used.Place + " has not been verified without it yet"
+		return AwaitsVerification, "the active copy on " + used.Place + " has not been verified without it yet"
 	case !c.On.Available():
 		return Unverifiable, unmountAdvice
 	default:
-		return Unverifiable, "no running worker has its disk, so the copy in use cannot be verified without it; " +
+		return Unverifiable, "no running worker has its disk, so the active copy cannot be verified without it; " +
 			bringBackAdvice
 	}
 }
@@ -131,7 +131,7 @@ func (p *Plan) doubtAboutUnmounted() string {
 	if len(p.Used.Borrowed) == 0 {
 		return ""
 	}
-	return "the copy in use has files on a mount or an overlay, which may still lead to this disk; " +
+	return "the active copy has files on a mount or an overlay, which may still lead to this disk; " +
 		`move its identity to one disk with "smeshery identity move IDENTITY PLACE"`
 }
 
@@ -200,9 +200,9 @@ func (p *Plan) continueVerification(open *read.Verification) {
 	proofNeedsFiles := p.Observed.ProofOpen || !open.HasHidden && p.isNearProof()
 	switch {
 	case open.HasHidden && usedHasLostFiles:
-		p.VerificationFailure = "the copy in use has lost files while this one was hidden, so they are the same files"
+		p.VerificationFailure = "the active copy lost files while this one was hidden, so they are the same files"
 	case open.Failure != "":
-		p.VerificationFailure = "the copy in use could not be verified without it: " + open.Failure
+		p.VerificationFailure = "the active copy could not be verified without it: " + open.Failure
 	case open.TaskEnded, unused == nil, used != p.Used, !p.needsVerification(unused):
 	case open.Hides == p.isUnmounted(unused), open.Hides && proofNeedsFiles:
 	default:

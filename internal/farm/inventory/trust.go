@@ -96,7 +96,7 @@ func (p *Plan) chooseTrials() {
 
 // explainTrial says what an identity that cannot prove waits for.
 func (p *Plan) explainTrial() {
-	awaited := "its copy on " + p.Trials[0].Place + " is used after a trial proof"
+	awaited := "its copy on " + p.Trials[0].Place + " will be used after a trial proof"
 	p.Change = cmp.Or(p.Change, awaited)
 
 	// Without a reason, an identity that has proved before waits for the disks to report, and does not register.
@@ -114,7 +114,7 @@ func (p *Plan) adviseMoveToClaim() {
 	}
 	best := p.largest(func(c *Copy) bool { return c.Reachable && !c.Invalid && c.Bytes > 0 && p.hasRightCommitment(c) })
 	if best != nil && p.isClaim(best) {
-		p.UnavailableReason += "; another worker reports some of its labels: if you have put them on " + best.Place +
+		p.UnavailableReason += "; another worker reports some of its labels: if you put them on " + best.Place +
 			`, first run "smeshery identity move IDENTITY ` + shell.Quote(best.Place) + `"`
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 )
@@ -48,8 +49,8 @@ func Short(devices []*Device, match func(*Gap) bool) (out Shortage) {
 		rate = "an assumed " + rate
 	}
 	return Shortage{Devices: len(short), Advice: worst.Advice.Text(), Detail: fmt.Sprintf(
-		"%s lacks %s for its %s in the gap of schedule %s that closes %s, at %s/s and %d nonces",
-		device.Name, Duration(-worst.Margin), counted(worst.Proofs, "proof", "proofs"), worst.Schedule,
+		"%s is %s short for its %s in the gap of schedule %s that closes %s, at %s/s and %d nonces",
+		device.Name, Duration(-worst.Margin), english.Plural(worst.Proofs, "proof", ""), worst.Schedule,
 		worst.Closes.UTC().Format("Jan 2 15:04:05 MST"), rate, worst.Nonces)}
 }
 
@@ -67,7 +68,7 @@ func (a Advice) Text() string {
 	if a.Nonces > 0 {
 		ways = append(ways, fmt.Sprintf("let the storage worker choose its nonces, or set %d", a.Nonces))
 	}
-	move := "move " + counted(a.Move, "identity", "identities") + " of the disk to "
+	move := "move " + english.Plural(a.Move, "identity", "") + " of the disk to "
 	switch {
 	case a.To == "":
 		ways = append(ways, move+"another disk, or to a new PoET schedule with another phase")
@@ -76,20 +77,13 @@ func (a Advice) Text() string {
 	default:
 		ways = append(ways, move+"schedule "+a.To)
 	}
-	if cores := counted(a.Cores, "more core", "more cores"); a.Remote {
+	if cores := english.Plural(a.Cores, "more core", ""); a.Remote {
 		ways = append(ways, "give the storage worker "+cores+", of its own or in k2pow workers")
 	} else if a.Cores > 0 {
 		ways = append(ways, "give the storage worker "+cores+" of its own")
 	}
 	text := strings.Join(ways, ". Or ") + "."
 	return strings.ToUpper(text[:1]) + text[1:]
-}
-
-func counted(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprint(n, " ", many)
 }
 
 // Wear describes the bytes that a disk reads in a year.

@@ -61,5 +61,5 @@ func (d *Deadlines) Overdue(grace time.Duration) error {
 		return nil
 	}
 	late := time.Since(earliest.deadline).Round(time.Second)
-	return fmt.Errorf("%w: %s should have ended %s ago", ErrOverdue, earliest.name, late)
+	return fmt.Errorf("%w: %s should have finished %s ago", ErrOverdue, earliest.name, late)
 }

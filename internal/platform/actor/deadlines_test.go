@@ -18,7 +18,7 @@ func TestDeadlines_NameTheStepThatHangsLongest(t *testing.T) {
 
 		<-time.After(time.Hour)
 		require.ErrorIs(t, work.Overdue(time.Second), ErrOverdue)
-		require.ErrorContains(t, work.Overdue(time.Second), "first should have ended 1h0m1s ago")
+		require.ErrorContains(t, work.Overdue(time.Second), "first should have finished 1h0m1s ago")
 		endFirst()
 		require.ErrorContains(t, work.Overdue(time.Second), "second")
 		endSecond()

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrName is the error for a name that would leave the directory into which the bundle is unpacked.
-var ErrName = errors.New("invalid name of a file")
+var ErrName = errors.New("invalid file name")
 
 // Bundle is a zip file in memory. A part that fails does not fail the bundle, because it is made for broken nodes.
 type Bundle struct {

@@ -19,7 +19,7 @@ func admittedUsers(dirs []string) ([]*natsd.NkeyUser, error) {
 			return nil, err
 		}
 		if len(keys) == 0 { // a server without accounts would admit everybody
-			return nil, fmt.Errorf("%s has no keys; expected the files of `smeshery config generate nats-accounts`",
+			return nil, fmt.Errorf("%s has no keys; expected the files from `smeshery config generate nats-accounts`",
 				dir)
 		}
 		for service, pair := range keys {

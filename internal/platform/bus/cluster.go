@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
-var errNoLeader = errors.New("no server of nats leads the stream")
+var errNoLeader = errors.New("the stream has no leader among the nats servers")
 
 // Codes of JetStream for a cluster with too few servers.
 const (

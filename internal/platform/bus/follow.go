@@ -18,7 +18,7 @@ import (
 // followTimeouts is for how many timeouts of a request a follower tries to resume.
 const followTimeouts = 3
 
-var errDeliveryLost = errors.New("a message of the consumer was lost on its way")
+var errDeliveryLost = errors.New("a message for the consumer was lost in transit")
 
 // Follow calls h for the messages of a topic, in order and from a position on, until ctx ends (nil) or h fails. Each
 // follower receives all messages, except for those that do not decode. The server stores no cursor.

@@ -81,7 +81,7 @@ func readKey(path string) (nkeys.KeyPair, error) {
 	}
 	pair, err := nkeys.ParseDecoratedUserNKey(text)
 	if err != nil {
-		return nil, fmt.Errorf("nats key %s: %w; expected the seed of a user, or 64 hexadecimal digits", path, err)
+		return nil, fmt.Errorf("nats key %s: %w; expected a user seed, or 64 hexadecimal digits", path, err)
 	}
 	return pair, nil
 }

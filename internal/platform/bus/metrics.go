@@ -30,22 +30,22 @@ func newMetrics(service string, c *Conn) *metrics {
 	}
 	return &metrics{
 		conn:   c,
-		calls:  counter("calls_total", "Requests sent, by code of the reply.", "subject", "code"),
-		served: counter("requests_total", "Requests and messages handled, by code.", "subject", "code"),
+		calls:  counter("calls_total", "Requests sent, by response code.", "subject", "code"),
+		served: counter("requests_total", "Requests and messages handled, by response code.", "subject", "code"),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    prefix + "request_seconds",
-			Help:    "Time from receiving a request to its reply, including the queue.",
+			Help:    "Time from receiving a request to responding, including queue time.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9),
 		}, []string{"subject"}),
 		panics: counter("panics_total", "Handlers that panicked.", "subject"),
 		denied: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "denied_total", Help: "Publications and subscriptions that the NATS server did not permit.",
+			Name: prefix + "denied_total", Help: "Publications and subscriptions denied by the NATS server.",
 		}),
 		length:   desc("queue_length", "Messages in the queue."),
-		bytes:    desc("queue_bytes", "Size of the messages in the queue."),
-		oldest:   desc("queue_oldest_seconds", "Age of the oldest message in the queue."),
-		dropped:  desc("queue_dropped_total", "Messages dropped for newer ones."),
-		rejected: desc("queue_rejected_total", "Messages rejected on arrival, because the queue was full."),
+		bytes:    desc("queue_bytes", "Total size of the queued messages."),
+		oldest:   desc("queue_oldest_seconds", "Age of the oldest queued message."),
+		dropped:  desc("queue_dropped_total", "Messages dropped in favor of newer ones."),
+		rejected: desc("queue_rejected_total", "Messages rejected on arrival because the queue was full."),
 	}
 }
 

@@ -33,7 +33,7 @@ type Span struct {
 func (s Span) check(p Position) error {
 	switch {
 	case p.Generation != "" && p.Generation != s.Generation:
-		return fmt.Errorf("%w: the stream was created again", ErrPositionLost)
+		return fmt.Errorf("%w: the stream was recreated", ErrPositionLost)
 	case p.Next > s.Last+1:
 		return fmt.Errorf("%w: expected message %d, but the stream ends with %d", ErrPositionLost, p.Next, s.Last)
 	case p.Next != 0 && p.Next < s.First:

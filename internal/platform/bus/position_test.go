@@ -104,7 +104,7 @@ func TestFollow_EndsWithALostVolume(t *testing.T) {
 	relay("before")
 	s.restart(func() error { return os.RemoveAll(s.volume) })
 	s.publish(2, 3, 4)
-	require.Contains(t, s.next(), "the stream was created again")
+	require.Contains(t, s.next(), "the stream was recreated")
 	relay("after")
 }
 
@@ -129,7 +129,7 @@ func TestRefill_NoticesALostVolume(t *testing.T) {
 func TestFollow_EndsWithADeletedStream(t *testing.T) {
 	s := startFollowed(t, 0)
 	require.NoError(t, s.creator.JetStream().DeleteStream(t.Context(), contract.EventsStream))
-	require.Contains(t, s.next(), "the stream was created again")
+	require.Contains(t, s.next(), "the stream was recreated")
 }
 
 func TestFollow_EndsWithAnOlderVolume(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 // reloadInterval is how often a Program reads its files.
 const reloadInterval = 500 * time.Millisecond
 
-var errFeatureLost = errors.New("only a restart may turn off authentication, TLS or JetStream")
+var errFeatureLost = errors.New("turning off authentication, TLS or JetStream requires a restart")
 
 // Program is a NATS server for other processes.
 type Program struct {
@@ -79,7 +79,7 @@ func (p *Program) followFiles(ctx context.Context, ns natsServer, current revisi
 			logged = ""
 		case err.Error() != logged:
 			logged = err.Error()
-			ns.Errorf("Reloading the configuration failed; the previous configuration stays: %v", err)
+			ns.Errorf("Reloading the configuration failed; the previous configuration stays in effect: %v", err)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func protocolOf(m *nats.Msg) string { return firstHeader(m.Header, protocolHeade
 // log the error, so other and self name them.
 func ProtocolError(theirs, other, self string) *Error {
 	return &Error{Code: OtherProtocol, class: errclass.OtherProtocol, Text: fmt.Sprintf(
-		"%s has the internal protocol %.40q, but %s has %q; run the same release of Smeshery on both",
+		"%s uses internal protocol %.40q, but %s uses %q; run the same Smeshery release on both",
 		other, cmp.Or(theirs, "v0.4.0"), self, version.Protocol())}
 }
 

@@ -165,7 +165,7 @@ func TestProgram_KeepsItsAccountsWhileTheirFileIsEmpty(t *testing.T) {
 	p.Configure(t, "authorization {}")
 	await(t, "the server has read the file", func() bool {
 		log, _ := os.ReadFile(filepath.Join(filepath.Dir(p.File), "nats.log"))
-		return strings.Contains(string(log), "only a restart may turn off")
+		return strings.Contains(string(log), "JetStream requires a restart")
 	})
 	_, err := bus.Connect(bus.Config{Service: contract.StateService, URL: p.URL}, bus.Deps{})
 	require.ErrorContains(t, err, "Authorization Violation")

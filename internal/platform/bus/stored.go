@@ -93,5 +93,5 @@ func (c *Conn) storedPiece(ctx context.Context, subject string) ([]byte, error) 
 			return nil, err
 		}
 	}
-	return nil, fmt.Errorf("%w: the piece is not stored any more", ErrPoison)
+	return nil, fmt.Errorf("%w: the piece is no longer stored", ErrPoison)
 }

@@ -40,7 +40,7 @@ func NewStreamMetrics(c *Conn) prometheus.Collector {
 	return &streamMetrics{
 		conn:     c,
 		timeout:  streamsTimeout,
-		messages: desc("messages", "Messages in a stream; in GOSSIP_OUT those that are not published yet."),
+		messages: desc("messages", "Messages in a stream; for GOSSIP_OUT, messages not yet published."),
 		bytes:    desc("bytes", "Size of a stream."),
 		oldest:   desc("oldest_seconds", "Age of the oldest message in a stream."),
 		watchers: desc("consumers", "Consumers of a stream."),

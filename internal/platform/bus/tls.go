@@ -16,8 +16,8 @@ import (
 const withoutTLS = "?tls=disable"
 
 // ErrUnverified is returned for a server on another machine that has no TLS with a trusted certificate.
-var ErrUnverified = errors.New("a NATS server on another machine needs TLS with a trusted certificate; " +
-	"give --nats-tls-ca-cert for a private CA, or, for a server without TLS, end its URL with " + withoutTLS)
+var ErrUnverified = errors.New("a remote NATS server requires TLS with a trusted certificate; " +
+	"set --nats-tls-ca-cert for a private CA or, for a server without TLS, end its URL with " + withoutTLS)
 
 // connectVerified requires verified TLS if a server of the list is beyond loopback. The client has one setting for all
 // servers, so withoutTLS after any URL applies to all of them.

@@ -13,7 +13,7 @@ import (
 )
 
 // errIncomplete is the cause of the cancellation of incomplete calls.
-var errIncomplete = errors.New("request not complete in time")
+var errIncomplete = errors.New("request not completed in time")
 
 // Buffers of a connection, as in net/http.
 const readBuffer, writeBuffer = 4 << 10, 4 << 10

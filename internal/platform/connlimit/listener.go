@@ -74,7 +74,7 @@ func ListenWith(ctx context.Context, address, name string, limits Options, metri
 func Wrap(raw net.Listener, name string, limits Options, metrics *Metrics) (*Listener, error) {
 	lacksLimit := limits.Connections <= 0 || limits.PerAddress <= 0 || limits.Request <= 0
 	if lacksLimit {
-		return nil, errors.Join(errors.New("the limits of connections must be positive"), raw.Close())
+		return nil, errors.Join(errors.New("connection limits must be positive"), raw.Close())
 	}
 	proxies, err := ParseProxies(limits.TrustedProxies)
 	if err != nil {

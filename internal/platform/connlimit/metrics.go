@@ -25,9 +25,9 @@ type Metrics struct {
 // NewMetrics registers the metrics. namespace is "smeshery_<service>"; registry is optional.
 func NewMetrics(namespace string, r prometheus.Registerer) *Metrics {
 	m := &Metrics{
-		open: metric.GaugeVec(r, namespace+"_open_connections", "Open connections of clients.", "listener"),
+		open: metric.GaugeVec(r, namespace+"_open_connections", "Open client connections.", "listener"),
 		closed: metric.CounterVec(r, namespace+"_closed_connections_total",
-			"Connections of clients closed because of a limit, by reason.", "listener", "reason"),
+			"Client connections closed because of a limit, by reason.", "listener", "reason"),
 	}
 	return m
 }

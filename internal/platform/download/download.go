@@ -19,7 +19,7 @@ var (
 	// ErrScheme: the URL's scheme is not http or https.
 	ErrScheme = errors.New("expected an http or https URL")
 	// ErrPlainHTTP: OpenHTTPS was led to a URL with the scheme http.
-	ErrPlainHTTP = errors.New("anybody on the way can change a file that is sent over plain http")
+	ErrPlainHTTP = errors.New("a file sent over plain http can be modified in transit")
 	// ErrUnavailable: the server cannot be reached, or does not have the file.
 	ErrUnavailable = errors.New("file not available")
 	// ErrChanged: the server has another file than the one whose start was read.
@@ -123,7 +123,7 @@ func (r *Reader) Close() {
 
 func (r *Reader) request() error {
 	if r.offset > 0 && r.Version.Tag == "" { // files of the same size would be spliced
-		return fmt.Errorf("%w, or may have: the server states neither an ETag nor a time", ErrChanged)
+		return fmt.Errorf("%w, or may have: the server sends neither an ETag nor a modification time", ErrChanged)
 	}
 	if r.offset == 0 || cmp.Or(r.Version.Location, r.url) == r.url {
 		return r.get(r.url)
@@ -175,7 +175,7 @@ func (r *Reader) accept(resp *http.Response) error {
 		_, err := fmt.Sscanf(resp.Header.Get("Content-Range"), "bytes %d-%d/%d", &r.at, &last, &got.Size)
 		wrongStart := r.at < 0 || r.at > r.offset
 		if err != nil || wrongStart {
-			return fmt.Errorf("%w: %s sent another range than requested", ErrUnavailable, resp.Request.URL.Host)
+			return fmt.Errorf("%w: %s sent a different range than requested", ErrUnavailable, resp.Request.URL.Host)
 		}
 	case http.StatusRequestedRangeNotSatisfiable:
 		return ErrChanged

@@ -18,15 +18,15 @@ func (h *Holder) measure(r prometheus.Registerer) {
 	prefix := "smeshery_" + strings.ReplaceAll(h.tables.db.Schema(), "-", "_") + "_lease_"
 	h.metrics = metrics{
 		changes: metric.CounterVec(r, prefix+"changes_total",
-			"Times that leases were acquired, lost and resigned.", "event"),
+			"Lease acquisitions, losses and resignations.", "event"),
 		failed: metric.Counter(r, prefix+"renewals_failed_total",
-			"Renewals that failed, in whole or in part."),
+			"Lease renewals that failed, fully or partly."),
 	}
 	for _, event := range []Event{Acquired, Lost, Resigned} {
 		h.metrics.changes.WithLabelValues(string(event))
 	}
-	metric.GaugeFunc(r, prefix+"held", "Leases that are held, within their trust windows.",
+	metric.GaugeFunc(r, prefix+"held", "Leases currently held and known to be valid.",
 		func() float64 { return float64(h.Held()) })
-	metric.GaugeFunc(r, prefix+"requested", "Leases that this process requests.",
+	metric.GaugeFunc(r, prefix+"requested", "Leases that this process is requesting.",
 		func() float64 { return float64(h.countRequested()) })
 }

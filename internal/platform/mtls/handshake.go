@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
-var errPacketsLost = errclass.New(errclass.PacketsLost, "TCP connects, but packets of the TLS handshake are lost")
+var errPacketsLost = errclass.New(errclass.PacketsLost, "TCP connects, but TLS handshake packets are lost")
 
 // Handshake tells a network that loses the handshake from a process that does not reply to it: the kernel acknowledges
 // packets even for a frozen process. After an error, the caller must close the connection.

@@ -116,7 +116,7 @@ func (l *watchlist) current(name string) *x509.Certificate {
 }
 
 var remaining = prometheus.NewDesc("smeshery_process_certificate_remaining_seconds",
-	"Time until a TLS certificate expires: a file, or the first to expire among the peers with this name.",
+	"Time until a TLS certificate expires: a local file, or the earliest among the peers with this name.",
 	[]string{"certificate"}, nil)
 
 // Metrics returns a collector for all certificates that this process uses.

@@ -15,7 +15,7 @@ import (
 // ErrSuperuser is returned if a service logs in as a superuser: an injected RESET ROLE would
 // give it all permissions.
 var ErrSuperuser = errors.New("a service must not log in as a superuser or with CREATEROLE; " +
-	"leave the user out of the database URL and unset PGUSER, so that each service logs in as its own role")
+	"omit the user from the database URL and unset PGUSER, so that each service logs in as its own role")
 
 // checkPrivileges connects, and checks that the login is no superuser, and cannot create roles as the
 // one that migrates.

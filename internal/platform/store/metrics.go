@@ -25,7 +25,7 @@ const (
 func NewLoginRefused() prometheus.Gauge {
 	return prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "smeshery_process_database_login_refused",
-		Help: "1 while a password or a certificate in the files of the process is not accepted for Postgres.",
+		Help: "1 while Postgres rejects a password or certificate from the process's files.",
 	})
 }
 
@@ -72,18 +72,18 @@ func newMetrics(service string) *metrics {
 		}),
 		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "query_errors_total",
-			Help: "Queries that failed, by class of SQLSTATE. Without a reply, the class is timeout or connection.",
+			Help: "Failed queries, by SQLSTATE class. If there was no response, the class is timeout or connection.",
 		}, []string{"class"}),
-		connections:  desc("connections", "Connections of the pool, by state.", "state"),
-		limit:        desc("connections_limit", "Maximum size of the pool."),
+		connections:  desc("connections", "Pool connections, by state.", "state"),
+		limit:        desc("connections_limit", "Maximum pool size."),
 		acquires:     desc("acquires_total", "Connections acquired from the pool."),
 		waited:       desc("acquire_seconds_total", "Time spent waiting for connections."),
 		waits:        desc("acquire_waits_total", "Connections acquired after a wait."),
-		canceled:     desc("acquires_canceled_total", "Acquisitions canceled before there was a connection."),
+		canceled:     desc("acquires_canceled_total", "Acquisitions canceled before a connection was available."),
 		up:           desc("up", "1 if the server replied to the last query for these metrics."),
 		size:         desc("size_bytes", "Size of the whole database."),
 		schemaSize:   desc("schema_bytes", "Size of the service's tables and indexes."),
-		server:       desc("server_connections", "Connections to the server, of all clients."),
+		server:       desc("server_connections", "Connections to the server from all clients."),
 		serverLimit:  desc("server_connections_limit", "Maximum number of connections to the server."),
 		oldest:       desc("oldest_transaction_seconds", "Age of the oldest open transaction."),
 		asynchronous: desc("asynchronous_standbys", "Connected standbys that commits never wait for."),

@@ -43,10 +43,11 @@ var (
 	// ErrSchemaTooNew: a newer release has migrated the database.
 	ErrSchemaTooNew = errors.New("the database schema is too new for this program; use the newer release")
 	// ErrMigrationEdited: a migration file was changed after it was applied, as unpublished versions do.
-	ErrMigrationEdited = errors.New("another version of Smeshery, such as 0.3.0, has created this database from a " +
-		"different migration, so it is left unchanged; " + version.WayForward)
+	ErrMigrationEdited = errors.New("this database was created with a different migration by another Smeshery " +
+		"version, such as 0.3.0, so it is left unchanged; " + version.WayForward)
 	// ErrServicesRunning: a migration is pending, and services are connected.
-	ErrServicesRunning = errors.New("a migration cannot run beside the earlier release; stop all its services")
+	ErrServicesRunning = errors.New(
+		"a migration cannot run while the earlier release is running; stop all its services")
 )
 
 type migration struct {

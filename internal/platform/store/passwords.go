@@ -46,7 +46,7 @@ func SetPasswords(ctx context.Context, url, passfile string, schemas ...Schema) 
 func readPasswords(path string, roles []string) (map[string]string, error) {
 	raw, err := textfile.ReadRaw(path, textfile.Small)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("passwords of services: %w", err)
+		return nil, fmt.Errorf("service passwords: %w", err)
 	}
 	text, err := textfile.Decode(raw)
 	if err != nil {
@@ -98,11 +98,11 @@ func appendTo(path, text string) error {
 	}
 	f, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
-		return fmt.Errorf("passwords of services: %w", err)
+		return fmt.Errorf("service passwords: %w", err)
 	}
 	_, err = f.WriteString(text)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("passwords of services: %w", err)
+		return fmt.Errorf("service passwords: %w", err)
 	}
 	return nil
 }

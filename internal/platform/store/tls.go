@@ -14,8 +14,8 @@ import (
 )
 
 // ErrUnverified is among the errors of a connection to another machine that has no TLS with a trusted certificate.
-var ErrUnverified = errors.New("a Postgres server on another machine needs TLS with a trusted certificate; " +
-	"add sslrootcert=FILE to the URL for a private CA, or sslmode=disable to connect without protection")
+var ErrUnverified = errors.New("a remote Postgres server requires TLS with a trusted certificate; " +
+	"add sslrootcert=FILE to the URL for a private CA, or sslmode=disable to connect without encryption")
 
 // verifyRemote turns pgx's default sslmode, prefer, into verify-full if a host is beyond loopback. The attempts without
 // TLS remain, and end with ErrUnverified before they send anything: pgx's own errors would not say what to do.

@@ -27,7 +27,7 @@ func NewRegistry() *prometheus.Registry { return prometheus.NewPedanticRegistry(
 func NewProcessRegistry(version, commit string) *prometheus.Registry {
 	r := prometheus.NewRegistry()
 	info := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "smeshery_build_info", Help: "Always 1; the release and the commit are labels.",
+		Name: "smeshery_build_info", Help: "Always 1; the labels give the release and the commit.",
 		ConstLabels: prometheus.Labels{"version": version, "commit": commit},
 	})
 	info.Set(1)
@@ -39,7 +39,7 @@ func NewProcessRegistry(version, commit string) *prometheus.Registry {
 func NewUnable() *prometheus.GaugeVec {
 	return prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "smeshery_process_unable",
-		Help: "1 while a service cannot work, by the cause: nats, postgres, disk or hung.",
+		Help: "1 while a service is unable to work, by cause: nats, postgres, disk or hung.",
 	}, []string{"component", "cause"})
 }
 

@@ -28,9 +28,9 @@ func NewDisks(paths map[string]string, written ...string) prometheus.Collector {
 	}
 	return &disks{
 		paths: paths, written: written,
-		free:     desc("free_bytes", "Space available to the process on the file system of a directory."),
-		size:     desc("size_bytes", "Size of the file system of a directory."),
-		readOnly: desc("read_only", "1 if the process needs to create files in a directory, and cannot."),
+		free:     desc("free_bytes", "Space available to the process on a directory's filesystem."),
+		size:     desc("size_bytes", "Size of a directory's filesystem."),
+		readOnly: desc("read_only", "1 if a directory that the process needs to write to is not writable."),
 	}
 }
 

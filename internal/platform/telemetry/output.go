@@ -26,7 +26,7 @@ var droppedLines atomic.Uint64
 func DroppedLines() prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "smeshery_process_log_lines_dropped_total",
-		Help: "Lines of the log that were dropped, because its reader or its disk was too slow.",
+		Help: "Log lines dropped because the log reader or disk was too slow.",
 	}, func() float64 { return float64(droppedLines.Load()) })
 }
 

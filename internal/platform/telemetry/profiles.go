@@ -27,7 +27,8 @@ func overLoopback(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		local, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
 		if !ok || !loopback.Is(local.String()) {
-			http.Error(w, "Profiles are served only over loopback. --pprof-listener gives them another address.",
+			http.Error(w,
+				"Profiles are served only over loopback. Use --pprof-listener to serve them on another address.",
 				http.StatusForbidden)
 			return
 		}

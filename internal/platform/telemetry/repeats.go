@@ -118,7 +118,7 @@ func (r *Repeats) LastFailure(service string, after time.Time, matches func(mess
 }
 
 var failingDesc = prometheus.NewDesc("smeshery_process_failing_seconds",
-	"For how long an operation has failed again and again, by the message of its log.",
+	"How long an operation has been failing repeatedly, by log message.",
 	[]string{"component", "operation"}, nil)
 
 // Describe implements prometheus.Collector.

@@ -19,7 +19,7 @@ func (c *Client) Certify(
 ) (poet.SignedCertificate, error) {
 	target, err := url.JoinPath(at.URL, rest.CertifyPath)
 	if err != nil {
-		return poet.SignedCertificate{}, fmt.Errorf("%w: address of certifier: %w", rest.ErrMalformed, err)
+		return poet.SignedCertificate{}, fmt.Errorf("%w: certifier address: %w", rest.ErrMalformed, err)
 	}
 	cfg := &c.cfg.Certifier
 	r := &request{http.MethodPost, target, proof.Body(), c.certifier}

@@ -20,7 +20,7 @@ import (
 const peerCheckInterval = time.Second
 
 // ErrUnknownPeer means that the other side of a connection between two workers is not among the Peers.
-var ErrUnknownPeer = errors.New("the node does not list the other worker's key for that role")
+var ErrUnknownPeer = errors.New("the node does not know the other worker's key for that role")
 
 // Peers has the fingerprints of the keys that a worker accepts from other workers. Each value is the id of the token
 // with which that peer has joined, which a renewal does not change.

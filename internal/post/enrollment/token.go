@@ -10,7 +10,7 @@ import (
 )
 
 // ErrToken means that a text is no token.
-var ErrToken = errors.New(`expected the token that "smeshery worker invite" has printed`)
+var ErrToken = errors.New(`expected a token from "smeshery worker invite"`)
 
 // The lengths of the parts of a token. Each has at least 128 bits.
 const (

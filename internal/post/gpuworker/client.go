@@ -159,7 +159,7 @@ func (c *Client) Probe(ctx context.Context) error {
 		return nil
 	}
 	close(failures)
-	all := []error{errors.New("no GPU worker accepts a connection")}
+	all := []error{errors.New("no GPU worker accepts connections")}
 	for err := range failures {
 		all = append(all, err)
 	}

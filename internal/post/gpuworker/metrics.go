@@ -15,10 +15,10 @@ type serverMetrics struct {
 
 func newServerMetrics(r prometheus.Registerer) *serverMetrics {
 	return &serverMetrics{
-		labels: metric.CounterVec(r, namespace+"_labels_total", "Labels computed, by the id of the device.",
+		labels: metric.CounterVec(r, namespace+"_labels_total", "Labels computed, by device id.",
 			"device"),
 		failures: metric.CounterVec(r, namespace+"_device_failures_total",
-			"Failed computations, by the id of the device.", "device"),
-		waiting: metric.Gauge(r, namespace+"_waiting_requests", "Requests that wait for a device."),
+			"Failed computations, by device id.", "device"),
+		waiting: metric.Gauge(r, namespace+"_waiting_requests", "Requests waiting for a device."),
 	}
 }

@@ -16,7 +16,7 @@ import (
 const resolveInterval = 5 * time.Second
 
 // ErrStopped means that the context of a stream has ended.
-var ErrStopped = errors.New("stream of labels stopped")
+var ErrStopped = errors.New("label stream stopped")
 
 // Data describes what a stream is for.
 type Data struct {

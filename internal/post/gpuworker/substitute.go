@@ -13,7 +13,7 @@ import (
 // slowFactor is how many times as long as the fastest other device a device may need for a range of its own size.
 const slowFactor = 2.5
 
-var errSlow = errors.New("the device is so slow that the others wait for it")
+var errSlow = errors.New("the device is so slow that the others are waiting for it")
 
 // compute returns the labels of a range. If its device fails or is slow, another one computes it: the client could
 // only drop the whole server.

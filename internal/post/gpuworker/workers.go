@@ -37,7 +37,7 @@ var (
 // Errors that decide a Reason.
 var (
 	errWrong     = errors.New("wrong labels")
-	errOvertaken = errors.New("the other workers wait for its range")
+	errOvertaken = errors.New("the other workers are waiting for its range")
 )
 
 func reasonOf(err error) Reason {

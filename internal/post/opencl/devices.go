@@ -90,7 +90,7 @@ func (l *library) list() (all []Device, err error) {
 	var platforms [64]handle
 	var count uint32
 	if code := l.platforms(uint32(len(platforms)), &platforms[0], &count); code != 0 || count == 0 {
-		return nil, fmt.Errorf("%w: libOpenCL finds no driver; install the one of the device", ErrUnavailable)
+		return nil, fmt.Errorf("%w: libOpenCL found no driver; install the device's driver", ErrUnavailable)
 	}
 	hidden := blacklist(PlatformsBlacklist)
 	for _, kinds := range []Kind{GPU, CPU | Accelerator} {

@@ -53,7 +53,8 @@ type library struct {
 // load opens the library once per process.
 var load = sync.OnceValues(func() (*library, error) {
 	if static {
-		return nil, fmt.Errorf("%w: this program is static and cannot load drivers; use the image smeshery-opencl",
+		return nil, fmt.Errorf("%w: this binary is statically linked and cannot load drivers; "+
+			"use the smeshery-opencl image",
 			ErrUnavailable)
 	}
 	names := []string{"libOpenCL.so.1", "libOpenCL.so"}
@@ -68,7 +69,7 @@ var load = sync.OnceValues(func() (*library, error) {
 			return bind(opened)
 		}
 	}
-	return nil, fmt.Errorf("%w: %s is missing; install the driver of the device, and on Debian ocl-icd-libopencl1",
+	return nil, fmt.Errorf("%w: %s is missing; install the device's driver and, on Debian, ocl-icd-libopencl1",
 		ErrUnavailable, names[0])
 })
 

@@ -45,7 +45,7 @@ func (d *driver) bestVariant(c *call) (Variant, error) {
 	}
 	fastest, final, err := d.measure(c)
 	if err != nil {
-		return Variant{}, fmt.Errorf("measure variants of the kernel: %w", err)
+		return Variant{}, fmt.Errorf("measure kernel variants: %w", err)
 	}
 	if final && key == d.variantKey(c.job.N) {
 		_ = d.variants.put(key, fastest) // without the file, the next process measures again

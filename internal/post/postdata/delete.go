@@ -63,7 +63,7 @@ func (f *folder) listIfDeletionConfirmed(layout post.Layout, bytes uint64) ([]la
 
 func (f *folder) checkDeletionConfirmed(files []labelFile, layout post.Layout, bytes uint64) error {
 	if e := excess(files, layout); e.Bytes > bytes {
-		return fmt.Errorf("%w: %d bytes would be deleted in %s, from %s on, and %d are confirmed",
+		return fmt.Errorf("%w: %d bytes would be deleted in %s, starting at %s, but only %d are confirmed",
 			ErrUnconfirmed, e.Bytes, f.path, e.Files[0], bytes)
 	}
 	return nil

@@ -56,11 +56,12 @@ func (r Roots) Dir(path string) (Dir, error) {
 		}
 	}
 	if found.root == "" {
-		return Dir{}, fmt.Errorf("%w: %q is not below %s; allow another directory with --disk",
+		return Dir{}, fmt.Errorf("%w: %q is not under %s; allow another directory with --disk",
 			ErrRefused, path, strings.Join(r, " or "))
 	}
 	if len(found.steps()) > searchDepth {
-		return Dir{}, fmt.Errorf("%w: %q is more than %d directories below %s, where data is not searched",
+		return Dir{}, fmt.Errorf("%w: %q is more than %d levels under %s, which is deeper than the search for data "+
+			"goes",
 			ErrRefused, path, searchDepth, found.root)
 	}
 	return found, nil
@@ -130,7 +131,7 @@ func enter(dir *os.Root, path string, create bool) (*os.Root, error) {
 	}
 	if seen.Mode()&fs.ModeSymlink != 0 {
 		return nil, fmt.Errorf("%w: %s is a link, and links to PoST data are not followed; "+
-			"allow the directory that it leads to with --disk", ErrRefused, path)
+			"allow the directory that it points to with --disk", ErrRefused, path)
 	}
 	next, err := dir.OpenRoot(name)
 	if err != nil {
@@ -139,7 +140,7 @@ func enter(dir *os.Root, path string, create bool) (*os.Root, error) {
 	// OpenRoot follows links that stay below dir.
 	if opened, err := next.Stat("."); err != nil || !os.SameFile(seen, opened) {
 		_ = next.Close()
-		return nil, errors.Join(fmt.Errorf("%w: %s was replaced while it was opened", ErrRefused, path), err)
+		return nil, errors.Join(fmt.Errorf("%w: %s was replaced while it was being opened", ErrRefused, path), err)
 	}
 	return next, nil
 }

@@ -11,7 +11,7 @@ import (
 // Errors about a directory, a configuration or the disk.
 var (
 	ErrConfig          = errors.New("postdata: invalid option")
-	ErrRange           = errors.New("postdata: invalid range of files")
+	ErrRange           = errors.New("postdata: invalid file range")
 	ErrMetadataMissing = errors.New("postdata: metadata file is missing")
 	// ErrRefused is about a path: a link, a file of another user, or one outside of the allowed
 	// directories. The text describes what to do.
@@ -25,8 +25,8 @@ var (
 	ErrCanceled       = errors.New("postdata: canceled")
 	// ErrInvalidProof is about labels on disk: proofs are verified before they are returned.
 	ErrInvalidProof = errclass.New(errclass.LabelsWrong,
-		"postdata: the proof does not verify: labels on disk are wrong, or made with another scrypt cost")
-	ErrNoProof = errors.New("postdata: no nonce of the challenge makes a proof")
+		"postdata: the proof does not verify: labels on disk are wrong, or were computed with a different scrypt cost")
+	ErrNoProof = errors.New("postdata: no nonce yields a proof for the challenge")
 )
 
 // MismatchError reports that a directory was created with another value of a parameter

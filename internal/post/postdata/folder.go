@@ -128,12 +128,12 @@ func (f *folder) stat(name string) (fs.FileInfo, error) {
 		return nil, fmt.Errorf("%w: %s is a link to %s, and PoST data is not read through links; "+
 			"move the file there", ErrRefused, path, to)
 	case !info.Mode().IsRegular():
-		return nil, fmt.Errorf("%w: %s is no regular file", ErrRefused, path)
+		return nil, fmt.Errorf("%w: %s is not a regular file", ErrRefused, path)
 	}
 	return info, nil
 }
 
-var errReplaced = errors.New("was replaced while it was opened")
+var errReplaced = errors.New("was replaced while it was being opened")
 
 // open opens a file to read it.
 func (f *folder) open(name string) (*os.File, error) { return f.openFile(name, os.O_RDONLY) }
@@ -259,7 +259,7 @@ func checkNoHardLinks(file *os.File) error {
 		return err
 	}
 	if sys, ok := hostos.InodeOf(info); ok && sys.Links > 1 {
-		return fmt.Errorf("%w: %s has %d names (hard links), and writing would change them all; replace it by a copy",
+		return fmt.Errorf("%w: %s has %d hard links, and writing would change them all; replace it with a copy",
 			ErrRefused, file.Name(), sys.Links)
 	}
 	return nil

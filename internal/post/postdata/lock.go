@@ -39,7 +39,7 @@ func (f *folder) lockWith(lock func(*os.File) error) (unlock func(), err error) 
 
 func lockError(path string, err error) error {
 	if errors.Is(err, hostos.ErrLocked) {
-		return fmt.Errorf("%w: %s; wait until that has ended, or stop it", ErrLocked, path)
+		return fmt.Errorf("%w: %s; wait for it to finish, or stop it", ErrLocked, path)
 	}
 	return fmt.Errorf("lock %s: %w", path, err)
 }

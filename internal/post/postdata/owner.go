@@ -112,6 +112,6 @@ func owner(info fs.FileInfo) int {
 }
 
 func foreign(path string, user int) error {
-	return fmt.Errorf("%w: %s belongs to user %d, and this process runs as user %d, so it only reads the data; "+
+	return fmt.Errorf("%w: %s belongs to user %d, and this process runs as user %d, so the data is read-only; "+
 		"change it as that user", ErrForeign, path, user, os.Geteuid())
 }

@@ -26,10 +26,10 @@ const (
 )
 
 // errNoRehearsal is returned if there is nothing to measure.
-var errNoRehearsal = fmt.Errorf("%w: a rehearsal needs a directory, and a Pow with its Solver", ErrConfig)
+var errNoRehearsal = fmt.Errorf("%w: a read benchmark needs a directory, and a Pow with its Solver", ErrConfig)
 
 // errNothingRead is returned if no read has ended in the time of a rehearsal.
-var errNothingRead = errors.New("the rehearsal was too short to read anything")
+var errNothingRead = errors.New("the read benchmark was too short to read anything")
 
 // Rehearsal describes a measurement of a disk and of the cores.
 type Rehearsal struct {
@@ -68,7 +68,7 @@ func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error)
 			return err == nil, err
 		})
 		if err != nil {
-			return Rates{}, fmt.Errorf("rehearse k2pow: %w", err)
+			return Rates{}, fmt.Errorf("benchmark k2pow: %w", err)
 		}
 	}
 	rates := Rates{Read: r.reading.rate()}
@@ -105,7 +105,7 @@ func (r *rehearsal) readPlaces(ctx context.Context, dirs []Dir, duration time.Du
 		whole, fraction := math.Modf(middle * float64(len(dirs)))
 		dir := dirs[int(whole)]
 		if err := r.readAt(ctx, dir, fraction, duration/time.Duration(places)); err != nil {
-			return fmt.Errorf("rehearse %s: %w", dir, err)
+			return fmt.Errorf("read benchmark of %s: %w", dir, err)
 		}
 		if r.diskSeconds > maxOverrun*duration.Seconds() {
 			break

@@ -24,7 +24,7 @@ const (
 )
 
 // errSlow is the error of a range that is not read any more. Callers treat it like any unreadable sector.
-var errSlow = fmt.Errorf("the disk needs too long for this range: %w", syscall.EIO)
+var errSlow = fmt.Errorf("the disk takes too long to read this range: %w", syscall.EIO)
 
 // slowRanges are parts of files whose reading has stopped their disk, by path (docs/design/storage.md).
 type slowRanges struct {

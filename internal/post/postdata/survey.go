@@ -108,7 +108,7 @@ func MostlyRight(dir Dir, m *post.Metadata, cost post.Scrypt) (bool, error) {
 	defer f.close()
 	s, err := f.survey(m, cost)
 	if err == nil && s.right+s.wrong+s.blank == 0 {
-		err = fmt.Errorf("no label of a sample can be read: %w", syscall.EIO)
+		err = fmt.Errorf("no sampled label can be read: %w", syscall.EIO)
 	}
 	return s.mostlyRight(), err
 }

@@ -29,7 +29,7 @@ func (c *fileCheck) checkOverwritable(dir *folder, layout post.Layout, k, labels
 		return nil
 	}
 	return &AlteredError{
-		File: c.name, Reason: "no label of a sample is right; restore the metadata of this file, or move the file away",
+		File: c.name, Reason: "no sampled label is correct; restore this file's metadata, or move the file away",
 	}
 }
 

@@ -70,7 +70,8 @@ func Open(o Options) (*Pool, error) {
 	}
 	ids := slices.Compact(slices.Sorted(slices.Values(o.IDs)))
 	if len(ids) > 1 && slices.Contains(ids, CPU) {
-		return nil, fmt.Errorf("provider %d is the CPU, which only replaces devices that fail: select the others", CPU)
+		return nil, fmt.Errorf("provider %d is the CPU, which is only a fallback for failed devices: select the others",
+			CPU)
 	}
 	for _, id := range ids {
 		if id == CPU {

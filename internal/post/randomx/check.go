@@ -7,8 +7,9 @@ import (
 )
 
 // ErrWrong means that the library would give some proofs another verdict than the network does.
-var ErrWrong = errors.New("randomx: this librandomx computes some hashes wrongly on this processor; use the static " +
-	"program of the image smeshery, or a library with the fix for ISUB_R (see docs/operations/installing.md)")
+var ErrWrong = errors.New("randomx: this librandomx computes some hashes incorrectly on this processor; " +
+	"use the static binary from the smeshery image, or a library with the ISUB_R fix (see " +
+	"docs/operations/installing.md)")
 
 // RandomX's test vector 1f. One of its programs subtracts the constant -2^31, which happens in one hash of 2^28.
 const (

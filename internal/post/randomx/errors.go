@@ -8,12 +8,12 @@ import (
 // Errors of opening a Hasher.
 var (
 	// ErrUnavailable means that the library cannot be loaded.
-	ErrUnavailable = errors.New("randomx: librandomx is missing or damaged, and proofs of space need it; install " +
-		"the package librandomx-dev of Debian or Ubuntu, or name the library's directory in LD_LIBRARY_PATH")
+	ErrUnavailable = errors.New("randomx: librandomx is missing or damaged, and PoST proofs need it; " +
+		"install the librandomx-dev package on Debian or Ubuntu, or add the library's directory to LD_LIBRARY_PATH")
 	// ErrOtherHashes means that the library has computed a known hash wrongly.
-	ErrOtherHashes = errors.New("randomx: this librandomx computes other hashes than the network, so it is damaged " +
-		"or was configured for another coin; install the package librandomx-dev again, or build RandomX 1 with " +
-		"its default configuration")
+	ErrOtherHashes = errors.New("randomx: this librandomx computes different hashes from the network's, " +
+		"so it is damaged or was configured for another coin; reinstall the librandomx-dev package, " +
+		"or build RandomX 1 with its default configuration")
 	// ErrMemory means that the library could not allocate a cache (256 MiB), a
 	// dataset (2080 MiB) or a machine with any set of flags.
 	ErrMemory = errors.New("randomx: cannot allocate")

@@ -16,11 +16,11 @@ const (
 )
 
 const (
-	interpreterWarning = "RandomX uses its interpreter, so making and verifying proofs takes more than ten times " +
-		"as long: the process may not execute memory that it has written (%v); remove MemoryDenyWriteExecute from " +
-		"its systemd unit, or allow execmem in SELinux"
-	lightModeWarning = "RandomX uses its light mode, so proofs of work take about five times as long: %d MiB " +
-		"are available, and its fast mode needs %d; raise the memory limit, or select the light mode"
+	interpreterWarning = "RandomX is using its interpreter, so generating and verifying proofs takes more than ten " +
+		"times as long: the process may not execute memory that it has written (%v); remove MemoryDenyWriteExecute " +
+		"from its systemd unit, or allow execmem in SELinux"
+	lightModeWarning = "RandomX is using light mode, so proofs of work take about five times as long: " +
+		"%d MiB are available, and fast mode needs %d; raise the memory limit, or select light mode"
 )
 
 // Inspect is for the start of a program that will need hashes. It returns an error if they cannot be computed on this
@@ -31,8 +31,9 @@ func (c Config) Inspect() (warnings []string, err error) {
 		return nil, err
 	}
 	if allowed := hostos.AllowedMemory(os.DirFS("/")); allowed < LightMemory+heapReserve {
-		return nil, fmt.Errorf("%w a cache of %d MiB beside %d MiB for the program: the limits of the process leave "+
-			"%d MiB; raise the memory limit of its container or its systemd unit, or ulimit -v",
+		return nil, fmt.Errorf("%w a cache of %d MiB in addition to %d MiB for the program: "+
+			"the process's limits leave %d MiB; raise the memory limit of its container or its systemd unit, "+
+			"or ulimit -v",
 			ErrMemory, LightMemory>>20, heapReserve>>20, allowed>>20)
 	}
 	if err := probeExecutable(); err != nil {

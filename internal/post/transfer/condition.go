@@ -53,7 +53,7 @@ func Probe(ctx context.Context, key *Key, server *contract.LabelServer) (Conditi
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return Condition{}, fmt.Errorf("the reply has the status %d", response.StatusCode)
+		return Condition{}, fmt.Errorf("the response has status %d", response.StatusCode)
 	}
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxCondition))
 	return Condition{Error: string(text), Class: errclass.Named(response.Header.Get(errorClassHeader))}, err

@@ -29,8 +29,8 @@ import (
 const maxText = 64 << 10
 
 var (
-	errOtherProcess = errors.New("another process listens there")
-	errNoAddress    = errors.New("it does not run, or has no --copy-listener")
+	errOtherProcess = errors.New("another process is listening there")
+	errNoAddress    = errors.New("it is not running, or has no --copy-listener")
 )
 
 // Reader is a postdata.Supplier for a copy on another storage worker. It is safe for concurrent use. The caller must

@@ -22,7 +22,7 @@ import (
 
 // ErrOtherNode means that the listener at an address is not of the node that has invited the worker.
 var ErrOtherNode = errclass.New(errclass.OtherNode,
-	"its certificate is not from the node that has invited this worker")
+	"its certificate is not from the node that invited this worker")
 
 // sentPerSubject is how many requests of a subject a client has open. All subjects together stay below the 250 streams
 // of a connection. For more, the client would open further connections, for which the server closes the older ones.

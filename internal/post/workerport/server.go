@@ -207,7 +207,7 @@ func (s *Server) request(w http.ResponseWriter, r *http.Request, worker *session
 	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
 	defer cancel()
 	if err := worker.bandwidth.WaitN(ctx, len(body)); err != nil {
-		return bus.Errorf(bus.Busy, "the worker sends too much")
+		return bus.Errorf(bus.Busy, "the worker is sending too much")
 	}
 	turns := worker.turns.of(subject)
 	if err := turns.Acquire(ctx, 1); err != nil {

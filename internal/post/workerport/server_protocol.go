@@ -19,7 +19,7 @@ const (
 
 // errStrangersProtocol does not name the node's release, because unknown clients get it.
 var errStrangersProtocol = bus.Errorf(bus.OtherProtocol,
-	"the node has another internal protocol than this worker; run the same release of Smeshery on both")
+	"the node and this worker use different internal protocols; run the same Smeshery release on both")
 
 // refuseProtocol handles all paths that this protocol does not have. The code is Forbidden, because the workers of
 // release 0.4.0 log only that as a refusal.

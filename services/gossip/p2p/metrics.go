@@ -56,7 +56,7 @@ type hostMetrics struct {
 }
 
 // totalConnections has the name of go-spacemesh (spec 09 §16).
-var totalConnections = prometheus.NewDesc("spacemesh_p2p_total_connections", "Connections with peers.", nil, nil)
+var totalConnections = prometheus.NewDesc("spacemesh_p2p_total_connections", "Peer connections.", nil, nil)
 
 func newMetrics(r prometheus.Registerer, h *Host) *hostMetrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
@@ -67,24 +67,25 @@ func newMetrics(r prometheus.Registerer, h *Host) *hostMetrics {
 	}
 	m := &hostMetrics{
 		host:     h,
-		messages: counter("peer_messages_total", "Messages of peers, by topic and outcome.", "topic", "outcome"),
+		messages: counter("peer_messages_total", "Messages from peers, by topic and outcome.", "topic", "outcome"),
 		validate: metric.HistogramVec(r, metricPrefix+"validation_seconds",
-			"Time until the owner of a topic has validated a peer's message.",
+			"Time for the service that owns a topic to validate a peer's message.",
 			prometheus.ExponentialBuckets(0.0005, 2, 16), "topic"),
-		dropped: counter("dropped_requests_total", "Requests of peers above their share, or abandoned.", "protocol"),
+		dropped: counter("dropped_requests_total", "Peer requests that exceeded the peer's quota or were abandoned.",
+			"protocol"),
 		bans: metric.Counter(r, metricPrefix+"banned_peers_total",
-			"Peers that were banned for false or withheld data."),
+			"Peers banned for sending false data or withholding data."),
 		unsent: metric.Counter(r, metricPrefix+"unsent_messages_total",
-			"Messages that were not sent to a peer, because its queue was full."),
+			"Messages not sent to a peer because its queue was full."),
 		dials: counter("dials_total", "Dialled peers, by outcome.", "outcome"),
-		pings: counter("pings_total", "Pings of the peers that the settings name, by outcome.", "outcome"),
+		pings: counter("pings_total", "Pings to the configured peers, by outcome.", "outcome"),
 		scores: metric.GaugeVec(r, metricPrefix+"penalised_peers",
 			"Peers whose gossip score is below a threshold.", "threshold"),
 		clock: metric.Gauge(r, metricPrefix+"clock_offset_seconds",
-			"By how much the peers' clocks are ahead of the local one, as their median."),
+			"Median offset of the peers' clocks from the local clock; positive if they are ahead."),
 		peersOffset: metric.Gauge(r, "spacemesh_clock_peers_offset",
-			"Seconds between the peers' clocks and the local one."),
-		connections: read("connections", "Connections with peers, by direction.", "direction"),
+			"Offset between the peers' clocks and the local clock, in seconds."),
+		connections: read("connections", "Peer connections, by direction.", "direction"),
 		streams:     read("streams", "Open streams, by protocol.", "protocol"),
 		traffic: read("traffic_bytes_total", "Transferred bytes, by protocol and direction.",
 			"protocol", "direction"),

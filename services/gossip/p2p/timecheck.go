@@ -22,7 +22,7 @@ import (
 )
 
 // ErrClock is returned by Run if the local clock differs from the peers'.
-var ErrClock = errors.New("local clock differs from the peers' clocks: synchronise it, for example with NTP")
+var ErrClock = errors.New("local clock differs from the peers' clocks: synchronize it, for example with NTP")
 
 // A request for the time has an id, and its response also has a timestamp.
 const requestFields, responseFields = 1, 2

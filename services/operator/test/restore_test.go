@@ -76,7 +76,8 @@ func testRestoredLate(w *world) {
 	w.remove(w.identitySecret(saved.Name))
 	w.create(&saved)
 	w.await(i, func() bool {
-		return strings.Contains(meta.FindStatusCondition(i.Status.Conditions, api.Ready).Message, "has another key")
+		return strings.Contains(meta.FindStatusCondition(i.Status.Conditions, api.Ready).Message,
+			"differs from the one")
 	})
 	records := []byte(`{"identity": "` + old.NodeID().String() + `"}`)
 	w.create(&corev1.Secret{ObjectMeta: inKeys(i.RecordsSecret()), Data: map[string][]byte{api.RecordsEntry: records}})

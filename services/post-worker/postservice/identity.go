@@ -135,7 +135,7 @@ func (id *identity) prove(ctx context.Context, a *attempt) (*pb.GenProofResponse
 		return nil, err
 	}
 	if meta.NodeID != id.meta.NodeID {
-		return nil, fmt.Errorf("the directory now has data of %s; check which disk is mounted", meta.NodeID)
+		return nil, fmt.Errorf("the directory now has data for %s; check which disk is mounted", meta.NodeID)
 	}
 	return &pb.GenProofResponse{
 		Status:   pb.GenProofStatus_GEN_PROOF_STATUS_OK,

@@ -54,7 +54,7 @@ func New(cfg Config, log *slog.Logger) (*Service, error) {
 	validNonces := nonces > 0 && nonces <= post.NumNonces && nonces%post.NoncesPerGroup == 0
 	switch {
 	case len(cfg.Dirs) == 0:
-		return nil, errors.New("a directory of PoST data is required")
+		return nil, errors.New("a PoST data directory is required")
 	case !validNonces:
 		return nil, fmt.Errorf("%w, got %d", post.ErrNonceRange, nonces)
 	case cfg.Prove.Params.K1 == 0 || cfg.Prove.Params.K2 == 0:
@@ -130,7 +130,7 @@ func (s *Service) open(ctx context.Context, i int) (*identity, error) {
 	defer s.mu.Unlock()
 	for _, other := range s.identities {
 		if other != nil && other.meta.NodeID == id.meta.NodeID {
-			return nil, fmt.Errorf("%s has data of the same identity; use one of them", other.dir)
+			return nil, fmt.Errorf("%s has data for the same identity; use one of them", other.dir)
 		}
 	}
 	s.identities[i] = id

@@ -53,7 +53,7 @@ func TestMember_SeesWhereRewardsAndBackupsGo(t *testing.T) {
 		status, _ := cli.Try("status") // a node without peers has a problem
 		status = strings.Join(strings.Fields(status), " ")
 		assert.Contains(c, status, "coinbase "+second+" (from reward set-coinbase)")
-		assert.Contains(c, status, "wallet.json (no backup contains it)")
+		assert.Contains(c, status, "wallet.json (not in any backup)")
 		assert.Contains(c, status, "backup to "+nas+" (from "+own+")")
 	}, time.Minute, time.Second)
 	node.Interrupt()

@@ -23,7 +23,7 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	node.AwaitMatch(`identity local [0-9a-f]{8}: `)
 	require.Regexp(t, `new.key [0-9a-f]{64}`, cli.Run("identity", "create", "new.key"))
 	require.Contains(t, cli.Run("identity", "create", "--prefix", "rack"), "rack-0001.key")
-	require.Contains(t, cli.Refused("identity", "create", "new.key"), "exists already")
+	require.Contains(t, cli.Refused("identity", "create", "new.key"), "already exists")
 	require.Contains(t, cli.Refused("identity", "create", "far.key", "--placement", "rakc"), `"rakc" matches no`)
 	harness.RequireRefusal(t, []string{"identity", "list", "--data-dir", dir + "x"}, "does not exist")
 	require.Contains(t, cli.Run("identity", "export", "new", file), "new is retired")
@@ -38,7 +38,7 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 
 	require.Regexp(t, `(?m)^new.key +[0-9a-f]{64}$`, cli.Run("identity", "list"))
 	require.Contains(t, cli.Refused("identity", "initialize", "new"), "no node is running")
-	require.Contains(t, cli.Refused("identity", "import", file), "cancels the identities for ever")
+	require.Contains(t, cli.Refused("identity", "import", file), "cancel the identities permanently")
 	require.Contains(t, cli.Run("identity", "import", file, "--yes"), "imported the records")
 	require.Contains(t, cli.Refused("identity", "export", "new", file+"2"), "it is listening")
 	require.NoError(t, os.WriteFile(file+"4", []byte(`{"version":7}`), 0o600))

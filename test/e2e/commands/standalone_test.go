@@ -27,7 +27,7 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 	require.Contains(t, node.Output(), "first start, genesis")
 	require.Regexp(t, `standalone1\w+ +0 SMH +0 SMH +no`, cli.Run("wallet", "balance"))
 	require.NotEmpty(t, cli.Refused("wallet", "spawn", "--api", api))
-	require.Contains(t, cli.Refused(args...), "another smeshery uses the data directory")
+	require.Contains(t, cli.Refused(args...), "another smeshery process is using the data directory")
 	require.Less(t, node.Interrupt(), 10*time.Second)
 
 	node = launch(t, dir, args...)
@@ -124,7 +124,7 @@ func TestStandalone_ProvesWithoutExecutableMemory(t *testing.T) {
 	confinetest.Run(t, nil, func() {
 		confinetest.DenyWriteExecute(t) // the node inherits that
 		node := launch(t, newDir(t), standalone(t, withoutDeadlines...)...)
-		node.AwaitMatch("warning: RandomX uses its interpreter")
+		node.AwaitMatch("warning: RandomX is using its interpreter")
 		awaitInitialProof(t, node)
 		node.Interrupt()
 	})

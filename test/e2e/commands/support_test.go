@@ -74,7 +74,7 @@ func TestSupportBundle_HasEveryProcessAndNoSecret(t *testing.T) {
 		"--webhook-url-file", webhook, "--remote-k2pow", address)
 	kubectl := throughKubectl(t, node.Dir)
 	kubectl(exitError, "node test-webhook") // its failure is in the audit
-	require.Contains(t, kubectl(exitError, "identity backup create"), "the node has no destination for backups")
+	require.Contains(t, kubectl(exitError, "identity backup create"), "the node has no backup destination")
 
 	files := unzip(t, kubectl(exitOK, "node support-bundle -"))
 	require.Empty(t, files["missing.txt"])
@@ -110,7 +110,7 @@ func TestSupportBundle_OfAStoppedNodeHasItsLog(t *testing.T) {
 
 	line := "start failed: postgres://ada:" + planted + "@db\n"
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "smeshery.log"), []byte(line), 0o600))
-	require.Contains(t, cli.Run("node", "support-bundle", file), "warning: the state of the node is missing")
+	require.Contains(t, cli.Run("node", "support-bundle", file), "warning: the node's state is missing")
 	content, err := os.ReadFile(file)
 	require.NoError(t, err)
 	require.Equal(t, "start failed: postgres://db\n", unzip(t, string(content))["smeshery.log"])

@@ -126,7 +126,7 @@ func (o *operated) changeCoinbases() {
 // repairData finds a wrong label, and has its file made again.
 func (o *operated) repairData() {
 	o.b.open("/identities/rack-0001")
-	o.b.until(`/Proof\s+rack-0001.key\s+done/.test(tasks.innerText)`)
+	o.b.until(`/Proving\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	file := filepath.Join(o.b.eval(`document.querySelector("#data .id").innerText.split(":").pop()`).(string),
 		"postdata_0.bin")
 	o.submit("initialize", "identity", "rack-0001")
@@ -147,7 +147,7 @@ func (o *operated) repairData() {
 	o.b.shows("#problems", "cannot be used")
 	o.prints("done: ", "identity", "initialize", "rack-0001")
 	o.b.open("/identities/rack-0001")
-	o.b.until(`/Initialize\s+rack-0001.key\s+done/.test(tasks.innerText)`)
+	o.b.until(`/Initialization\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("done: ", "identity", "check-data", "rack-0001", "--percent", "100")
 	o.b.until(`/Check data\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("[CPU]", "worker", "tasks")

@@ -32,7 +32,7 @@ func TestCommands_2000DisksStayUsable(t *testing.T) {
 		"disk list --placement server62": `disks: 20 available\n`,
 
 		"disk forecast":              `(?s)server7:d2 is too slow.*Not measured yet.*server9:d4`,
-		"disk copies":                `or damaged: \d+ of \d+`,
+		"disk copies":                `damaged directories: \d+ of \d+`,
 		"worker list":                `(?s)server2 +degraded.*server10 .*storage workers: 1 degraded, 99 running\n$`,
 		"worker tasks":               `(?s)gpu1 +8 x .*open tasks: 50 of \d+; --offset`,
 		"identity list --sort state": `identities: 10000\n--state attention lists`,

@@ -150,7 +150,7 @@ func (b *barn) invite(t *testing.T) {
 
 func (b *barn) addDisks() {
 	b.enter("add-disk", "disk", "shed:first")
-	b.submit("#preview", "#failure", "no storage worker runs")
+	b.submit("#preview", "#failure", "no storage worker is running")
 	for name, dir := range b.dirs {
 		b.enter("add-disk", "disk", "barn:"+name)
 		b.preview(dir + " on the device")
@@ -162,9 +162,9 @@ func (b *barn) addDisks() {
 
 func (b *barn) fill() {
 	b.enter("fill-disk", "disk", "barn:first", "units", "1", "count", "3")
-	b.preview("3 identities of 1 units are created")
+	b.preview("3 identities of 1 unit will be created")
 	b.change("count", "2")
-	b.onlyPreviews("#confirm", "2 identities of 1 units are created")
+	b.onlyPreviews("#confirm", "2 identities of 1 unit will be created")
 	b.confirm("barn-first-0002.key")
 	b.awaitUse("first", 2)
 }
@@ -174,7 +174,7 @@ func (b *barn) move() {
 	b.submit("#preview", "#failure", "expected a size such as 100MB")
 	b.change("rate", "100MiB")
 	b.preview("Identities to copy: 1;")
-	b.confirm("at up to 100 MiB a second")
+	b.confirm("at up to 100 MiB per second")
 	b.awaitUse("memory", 1)
 	b.awaitLabels("first", 2)
 }
@@ -184,10 +184,10 @@ func (b *barn) prune() {
 	b.shows("#copies", "smeshery disk prune")
 	b.enter("prune", "disk", "barn:first")
 	b.until(`!document.getElementById("confirm")`)
-	b.preview("1 unused copies")
+	b.preview("1 unused copy")
 	b.change("disk", "barn") // a confirmation is only for what its preview has listed
-	b.onlyPreviews("#confirm", "1 unused copies")
-	b.confirm("Verify and delete 1 unused copies")
+	b.onlyPreviews("#confirm", "1 unused copy")
+	b.confirm("Verify and delete 1 unused copy")
 	b.awaitLabels("first", 1)
 }
 
@@ -212,7 +212,7 @@ func (b *barn) forget() {
 	require.NoError(b.tb, os.Rename(b.dirs["first"], b.dirs["first"]+"-pulled"))
 	b.shows("#disks", "there is no such directory")
 	b.enter("forget-disk", "disk", "barn:first")
-	b.preview("No file on it is changed")
+	b.preview("No files on it are changed")
 	b.confirm("Forget disk")
 	b.open("/machine?name=barn")
 	b.until(`!disks.innerText.includes("barn:first")`)
@@ -227,7 +227,7 @@ func (b *barn) drain() {
 	b.awaitUse("last", 2)
 
 	b.enter("drain", "disk", "barn:memory", "cancel", "yes")
-	b.preview("The drain ends")
+	b.preview("The drain will be cancelled")
 	b.confirm("Cancel the drain")
 }
 

@@ -34,7 +34,7 @@ var faults = []fault{
 	{"A file of labels is truncated", standalone, truncateLabelFile,
 		"PostDataUnavailable", "postdata_1.bin has 65536 bytes instead of 131072", "put them back", ""},
 	{"A directory of PoST data is moved away", standalone, moveDataAway,
-		"PostDataUnavailable", "is missing on its disk", "Fix the reported error", ""},
+		"PostDataUnavailable", "is missing from its disk", "Fix the reported error", ""},
 	{"A file of metadata is empty", standalone, emptyMetadata,
 		"PostDataUnavailable", "postdata_metadata.json", "rebuilds it from the labels", ""},
 	{"A disk is unmounted", standalone, unmountDisk, "DiskUnavailable", "no disk is mounted", "Mount the disk", ""},
@@ -54,7 +54,7 @@ var faults = []fault{
 	{"A storage worker is restarted with a wrong port of its node", withWorkerListener, mistypeNodeAddress,
 		"WorkerLost", "cannot reach the node", "check the address", ""},
 	{"The certificate of a storage worker is replaced at the node", withWorkerListener, replaceCertificate,
-		"WorkerCertificateRefused", "does not list this worker's key", "smeshery worker invite", "WorkerLost"},
+		"WorkerCertificateRefused", "does not know this worker's key", "smeshery worker invite", "WorkerLost"},
 	{"A firewall blocks copies between workers", withWorkerListener, blockCopies,
 		"TaskFailing", "connection refused", "firewall", ""},
 

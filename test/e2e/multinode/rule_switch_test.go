@@ -105,7 +105,7 @@ func TestRuleSwitch_NodesSayWhoIsReadyAndWhoHasMissedIt(t *testing.T) {
 
 	t.Log("the founder stops before the unknown version, and stays stopped")
 	require.Error(t, founder.Wait())
-	require.Contains(t, founder.Output(), "this release does not know the rules of the network")
+	require.Contains(t, founder.Output(), "this release does not support the network's rules")
 	founder.Launch()
 	require.Error(t, founder.Wait())
 

@@ -30,7 +30,7 @@ func TestTestnet_SixNodes(t *testing.T) {
 	require.Greater(t, after.Blocks, before.Blocks)
 
 	refusal, _ := harness.Command(t, "testnet", "--data-dir", c.Dir).CombinedOutput()
-	require.Contains(t, string(refusal), "already runs")
+	require.Contains(t, string(refusal), "already running")
 	harness.OutputOf(t, harness.Command(t, "testnet", "stop", "--data-dir", c.Dir))
 	require.NoError(t, c.Wait())
 }

@@ -22,7 +22,7 @@ func unmountSource(s *site) {
 	s.Every(glance).Await("the copy has begun", func() bool { return len(target.find(labelFiles)) > 0 })
 	source.unplug()
 	s.Await("the copy waits", func() bool {
-		return strings.Contains(s.statusOf(source).GetDrainObstacle(), "its move waits")
+		return strings.Contains(s.statusOf(source).GetDrainObstacle(), "its move is waiting")
 	})
 	s.requireRefusal("--yes", s.lastMove...)
 	source.unplug = s.bind(source.root, source.path())

@@ -185,7 +185,7 @@ func shareFileSystem(s *site) {
 	}
 	s.requireRefusal("at most 3 more identities", fill(disks[0], "4")...)
 	s.cli.Run(fill(disks[0], "2")...)
-	s.requireRefusal("at most 1 more identities", fill(disks[1], "2")...)
+	s.requireRefusal("at most 1 more identity", fill(disks[1], "2")...)
 	s.cli.Run(fill(disks[1], "1")...)
 	s.Await("all identities are complete", func() bool {
 		complete := 0

@@ -47,5 +47,5 @@ func (s *site) revoke(m *machine) {
 	s.cli.Run("worker", "revoke", m.name)
 	s.Await(m.name+" knows that it is revoked", func() bool { return strings.Contains(m.Output(), "revoked") })
 	s.requireRefusal("revoked", "worker", "invite", m.name, "--role", "gpu")
-	s.requireRefusal("no storage worker runs", "disk", "add", m.name+":d9")
+	s.requireRefusal("no storage worker is running", "disk", "add", m.name+":d9")
 }

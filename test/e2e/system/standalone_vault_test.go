@@ -52,9 +52,9 @@ func TestWallet_DrainsAVaultAndPaysAsOftenAsItSays(t *testing.T) {
 		require.EqualError(t, err, "exit status 1", "%s", out)
 		require.Contains(t, string(out), "not sent: 1 more")
 	}
-	harness.RequireRefusal(t, drain("ada", "11SMH"), "another receiver, amount")
+	harness.RequireRefusal(t, drain("ada", "11SMH"), "different recipient, amount")
 	require.Equal(t, 3, strings.Count(harness.Stdout(t, drain("ada", "10SMH")...), "executed in layer"))
-	harness.RequireRefusal(t, drain("ada", "10SMH"), "already used")
+	harness.RequireRefusal(t, drain("ada", "10SMH"), "already been used")
 	require.Contains(t, harness.Stdout(t, as("bob", "balance", "-o", "json")...), `"balance": "10000000000"`)
 
 	harness.Stdout(t, as("bob", "spawn")...)

@@ -122,8 +122,8 @@ func account(n byte) string {
 func upgradeRefusedWorker(t *testing.T, node, worker *harness.Node) {
 	require.Eventually(t, func() bool {
 		listed, _ := harness.CLI{T: t, DataDir: node.Dir}.Try("worker", "list")
-		isTold := strings.Contains(worker.Output(), "run the same release of Smeshery")
-		return isTold && strings.Contains(listed, "it runs another release")
+		isTold := strings.Contains(worker.Output(), "run the same Smeshery release")
+		return isTold && strings.Contains(listed, "its release differs")
 	}, time.Minute, 500*time.Millisecond)
 	worker.Interrupt()
 	worker.Program = harness.Program(t)

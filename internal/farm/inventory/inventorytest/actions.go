@@ -208,7 +208,7 @@ func (s *sequence) followAdvice() {
 
 // followAdviceFor does what the plan of one identity suggests or allows.
 func (s *sequence) followAdviceFor(p *inventory.Plan, before []Folder) {
-	if strings.Contains(p.Change, "computes them again") && s.IntN(2) == 0 {
+	if strings.Contains(p.Change, "recomputes them") && s.IntN(2) == 0 {
 		s.confirmComputing(p)
 	} else if strings.Contains(p.UnavailableReason+p.Change, "identity initialize") && !mustRename(p) {
 		s.note("initialize", p.Observed.Node)

@@ -15,10 +15,10 @@ import (
 // Reasons why a loader and a node exclude each other.
 var (
 	// ErrInUse: services are connected to the database.
-	ErrInUse = errors.New("services use the database; stop all processes of this node, then try again")
+	ErrInUse = errors.New("services are using the database; stop all of this node's processes, then try again")
 	// ErrIncomplete: the database has a part of a snapshot.
-	ErrIncomplete = errors.New("the import of a snapshot has not finished; " +
-		"repeat `smeshery node snapshot import` to resume it, or run `smeshery node snapshot discard`")
+	ErrIncomplete = errors.New("a snapshot import has not finished; repeat `smeshery node snapshot import` to resume " +
+		"it, or run `smeshery node snapshot discard`")
 )
 
 // CheckComplete returns ErrIncomplete while the schema exists in which an import records its progress. Every role

@@ -116,7 +116,7 @@ func TestRelay_CountsPendingRows(t *testing.T) {
 	go func() { ended <- r.Run(ctx) }()
 	require.Eventually(t, func() bool {
 		return testutil.GatherAndCompare(registry, strings.NewReader(`
-# HELP smeshery_activation_outbox_pending_rows Rows that are not published yet.
+# HELP smeshery_activation_outbox_pending_rows Unpublished outbox rows.
 # TYPE smeshery_activation_outbox_pending_rows gauge
 smeshery_activation_outbox_pending_rows 3
 `), "smeshery_activation_outbox_pending_rows") == nil

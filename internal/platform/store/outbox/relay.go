@@ -60,12 +60,12 @@ func New(
 
 func (r *Relay) register(registry prometheus.Registerer) {
 	prefix := "smeshery_" + strings.ReplaceAll(r.db.Schema(), "-", "_") + "_outbox_"
-	r.published = metric.Counter(registry, prefix+"published_total", "Messages that a stream has stored.")
-	r.failed = metric.Counter(registry, prefix+"failed_total", "Attempts to publish that failed.")
-	metric.GaugeFunc(registry, prefix+"pending_rows", "Rows that are not published yet.", func() float64 {
+	r.published = metric.Counter(registry, prefix+"published_total", "Messages stored in a stream.")
+	r.failed = metric.Counter(registry, prefix+"failed_total", "Failed publish attempts.")
+	metric.GaugeFunc(registry, prefix+"pending_rows", "Unpublished outbox rows.", func() float64 {
 		return float64(r.pending.rows.Load())
 	})
-	metric.GaugeFunc(registry, prefix+"oldest_seconds", "Age of the oldest row that is not published yet.",
+	metric.GaugeFunc(registry, prefix+"oldest_seconds", "Age of the oldest unpublished outbox row.",
 		r.pending.age)
 }
 

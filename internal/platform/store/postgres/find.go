@@ -13,7 +13,7 @@ import (
 )
 
 // ErrNotInstalled is returned if the PostgreSQL server programs are not found.
-var ErrNotInstalled = errors.New("no PostgreSQL server programs found; install the Debian package postgresql " +
+var ErrNotInstalled = errors.New("no PostgreSQL server binaries found; install the Debian package postgresql " +
 	"(apt-get install postgresql), or add their directory to PATH")
 
 // programs are required in a directory of server programs.
@@ -53,9 +53,10 @@ func FindBinDir(ctx context.Context, major int) (string, error) {
 			return d, nil
 		}
 	}
-	return "", fmt.Errorf("the data requires PostgreSQL %[1]d, which is not installed (found only %[2]s); install "+
-		"postgresql-%[1]d from your distribution or from apt.postgresql.org, or add a directory with its programs to "+
-		"PATH. Then `smeshery node migrate --data-dir DIR --upgrade-postgres` can convert the data to a newer version",
+	return "", fmt.Errorf("the data requires PostgreSQL %[1]d, which is not installed (found only %[2]s); "+
+		"install postgresql-%[1]d from your distribution or from apt.postgresql.org, "+
+		"or add a directory with its binaries to PATH. Then `smeshery node migrate --data-dir DIR "+
+		"--upgrade-postgres` can upgrade the data to a newer version",
 		major, strings.Join(dirs, ", "))
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
-func prepare(cmd *exec.Cmd, _ runner, _ bool) { cmd.Err = hostos.RequireLinux("a private Postgres") }
+func prepare(cmd *exec.Cmd, _ runner, _ bool) { cmd.Err = hostos.RequireLinux("an embedded Postgres") }
 
 func serverProcesses(string) []int { return nil }
 

@@ -25,7 +25,7 @@ func (l layout) dataMajor() (int, error) {
 		if absent(l.old) {
 			return 0, nil
 		}
-		advice := "it is outdated, so bring data back, or move data.old away to sync again"
+		advice := "it is outdated, so restore the data directory, or move data.old away to sync again"
 		if !absent(l.fresh) {
 			advice = "an upgrade was interrupted, so rename it to data"
 		}

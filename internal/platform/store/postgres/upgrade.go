@@ -37,7 +37,7 @@ func Upgrade(ctx context.Context, dir, before string) (major int, old string, er
 	if err := s.convert(ctx, from, to, before); err != nil {
 		ctx := context.WithoutCancel(ctx)
 		err = errors.Join(err, stopOld(ctx, s.layout.data, s.log), s.removeFresh(ctx))
-		return 0, "", fmt.Errorf("the database remains at its version: %w", err)
+		return 0, "", fmt.Errorf("the database version is unchanged: %w", err)
 	}
 	if err = rename(s.layout.data, s.layout.old); err == nil {
 		err = rename(s.layout.fresh, s.layout.data)
@@ -64,7 +64,7 @@ func (s *Server) upgradePrograms(ctx context.Context) (from, to string, err erro
 	case major == 0:
 		return "", "", fmt.Errorf("%s: %w", s.layout.data, os.ErrNotExist)
 	case newer < 0:
-		return "", "", fmt.Errorf("the data is of PostgreSQL %d, and no newer version is installed", major)
+		return "", "", fmt.Errorf("the data is from PostgreSQL %d, and no newer version is installed", major)
 	case !absent(s.layout.old):
 		return "", "", fmt.Errorf("%s has the database from before the last upgrade; move it away", s.layout.old)
 	}

@@ -50,9 +50,9 @@ func newFileWatch(dir string, registry prometheus.Registerer) *fileWatch {
 	return &fileWatch{
 		scanner: keyfile.Scanner{Dir: dir},
 		lost: fileReport{gauge: metric.Gauge(registry, "smeshery_activation_key_files_lost",
-			"Keys that this process has in memory, but no valid file has. Retired identities do not count.")},
+			"Keys that this process has in memory but that are in no valid key file, excluding retired identities.")},
 		invalid: fileReport{gauge: metric.Gauge(registry, "smeshery_activation_key_files_invalid",
-			"Faults in the directory of the keys with which this process would not start.")},
+			"Faults in the key directory that would prevent this process from starting.")},
 	}
 }
 
@@ -130,7 +130,7 @@ func (h *Holder) saveKeys(ctx context.Context, _ contract.None) (none contract.N
 	for id, name := range h.checkFiles(ctx) {
 		saved, err := keyfile.Rescue(h.cfg.Identities, keyfile.Identity{Name: name, Key: h.guard.Key(id)}, time.Now())
 		if err != nil {
-			failure = bus.Errorf(bus.Conflict, "%v; correct that without a restart, and try again", err)
+			failure = bus.Errorf(bus.Conflict, "%v; fix that without restarting, and try again", err)
 			continue
 		}
 		h.deps.Log.Info("key saved from memory", "smesher", id.String(), "file", saved)

@@ -53,7 +53,7 @@ func (h *Holder) addIdentity(ctx context.Context, r contract.AddIdentityRequest)
 func (h *Holder) checkKeyName(name string) error {
 	switch {
 	case h.cfg.Identities == "":
-		return bus.Errorf(bus.BadRequest, "no directory of identities configured")
+		return bus.Errorf(bus.BadRequest, "no identities directory configured")
 	case !keyfile.IsName(name):
 		return bus.Errorf(bus.BadRequest, "key file name is %q, expected NAME.key without a directory", name)
 	}
@@ -67,7 +67,7 @@ func (h *Holder) createKey(ctx context.Context, name string) error {
 		return err
 	}
 	if slices.ContainsFunc(found, func(f keyfile.Identity) bool { return f.Name == name }) {
-		return errors.New("that key file exists already") // the guard must not record a key that is never stored
+		return errors.New("that key file already exists") // the guard must not record a key that is never stored
 	}
 	if h.hasName(name) {
 		return errors.New(`that name belongs to a key whose file was removed; use another name, ` +

@@ -171,7 +171,7 @@ func (h *Holder) applyStatement(
 		return bus.Errorf(bus.BadRequest, "%v", err)
 	}
 	if doc.Identity != id {
-		return bus.Errorf(bus.BadRequest, "the records are of %s, expected %s", doc.Identity, id)
+		return bus.Errorf(bus.BadRequest, "the records are for %s, expected %s", doc.Identity, id)
 	}
 	// The worker of a halted identity restarts with the imported progress.
 	defer h.scheduler.StopWorkers(ctx, []wire.NodeID{id})

@@ -30,9 +30,9 @@ func (s *Scheduler) CheckOptions(o *contract.IdentityOptions) error {
 	case o.Units > 0 && s.smesher == nil:
 		return bus.Errorf(bus.BadRequest, "no PoST provider configured: post-init-keys must not be empty")
 	case o.Coinbase != nil && address.IsEmpty(*o.Coinbase):
-		return bus.Errorf(bus.BadRequest, "the coinbase is the empty address, whose rewards are lost")
+		return bus.Errorf(bus.BadRequest, "the coinbase is the zero address, so rewards would be lost")
 	case o.Schedule != "" && !schedule.ValidName(o.Schedule): // one that was removed must not block other options
-		return bus.Errorf(bus.BadRequest, "%.50q is not the name of a schedule", o.Schedule)
+		return bus.Errorf(bus.BadRequest, "%.50q is not a schedule name", o.Schedule)
 	case !contract.ValidPlacement(o.Placement):
 		return bus.Errorf(bus.BadRequest, "placement %.80q, expected WORKER, DISK or WORKER:DISK", o.Placement)
 	}

@@ -117,7 +117,7 @@ func (s *Server) runAudited(
 	s.Log.Info("action ended", "actor", action.Actor, "action", description, "code", failure.Code().String())
 	if _, err := request(ctx, s.Node, contract.Audit(),
 		contract.AuditRequest{ID: action.Id, Error: action.Error}); err != nil {
-		s.Log.Error("result of action not stored in the audit", "action", description, telemetry.KeyErr, err)
+		s.Log.Error("result of action not stored in the audit log", "action", description, telemetry.KeyErr, err)
 	}
 	return action, failure.Err()
 }

@@ -18,7 +18,7 @@ func DepartureEffects(silent *pb.SilentWeight, final uint32) []string {
 	return []string{
 		silent.Text() + ".",
 		fmt.Sprintf("This node will report the layers after %d as final without that weight.", final),
-		"Confirm only if its owners have told you that they have stopped. If the network is partitioned instead, " +
+		"Confirm only if its owners have told you that they have shut down. If the network is partitioned instead, " +
 			"payments that this node calls final can be reverted.",
 	}
 }

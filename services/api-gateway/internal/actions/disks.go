@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
@@ -38,7 +39,7 @@ func (s *Server) AddDisk(ctx context.Context, r *pb.AddDiskRequest) (*pb.Change,
 	change := &pb.Change{Effects: []string{
 		fmt.Sprintf("%s on the device %s has %s free of %s.", disk.Path, disk.Device, humanize.IBytes(disk.Free),
 			humanize.IBytes(disk.Size)),
-		"PoST data that is there is found, and new data may be placed there.",
+		"Existing PoST data on it will be found, and new data may be placed there.",
 	}}
 	addDoubt(change, &preview)
 	addition.DryRun = false
@@ -52,7 +53,7 @@ func addDoubt(change *pb.Change, preview *contract.DiskResult) {
 		return
 	}
 	change.NeedsConfirmation = true
-	change.Effects = append(change.Effects, fmt.Sprintf("PoST data may take all free space of %s, although %s. "+
+	change.Effects = append(change.Effects, fmt.Sprintf("PoST data may take all free space on %s, although %s. "+
 		"No other file is changed.", preview.Status.Path, preview.Doubt))
 }
 
@@ -68,14 +69,15 @@ func placeForDisk(snapshot *monitor.Snapshot, r *pb.AddDiskRequest) (contract.Pl
 	case place.Worker == contract.SoleProcess:
 		return place, invalid(`disk is %.80q, expected WORKER:NAME; see "smeshery worker list"`, r.Disk)
 	default:
-		return place, refused(`no storage worker runs with the name %.80q; see "smeshery worker list"`, place.Worker)
+		return place, refused(`no storage worker is running with the name %.80q; see "smeshery worker list"`,
+			place.Worker)
 	}
 }
 
 // FillDisk implements ActionService.
 func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Change, error) {
 	if r.Units == 0 {
-		return nil, invalid("units is missing: the size of each identity")
+		return nil, invalid("units is missing: specify the size of each identity")
 	}
 	coinbase, err := s.parseCoinbase(r.Coinbase)
 	if err != nil {
@@ -113,15 +115,17 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 		return nil, err
 	}
 	change := &pb.Change{NeedsConfirmation: true, Effects: []string{
-		fmt.Sprintf("%d identities of %d units are created, %s to %s.",
-			count, r.Units, names[0], names[len(names)-1]),
-		fmt.Sprintf("%s are computed, and space for %d more such identities stays free.",
-			humanize.IBytes(filled*unitBytes), capacity.BySpace-count),
+		fmt.Sprintf("%s of %s will be created, %s to %s.",
+			english.Plural(int(count), "identity", ""), english.Plural(int(r.Units), "unit", ""), names[0],
+			names[len(names)-1]),
+		fmt.Sprintf("%s will be computed, leaving space for %s.",
+			humanize.IBytes(filled*unitBytes), english.Plural(int(capacity.BySpace-count), "more such identity", "")),
 		duration,
 	}}
 	if capacity.Identities < capacity.BySpace {
-		change.Effects = append(change.Effects, fmt.Sprintf("By the forecast, the disk can prove %d new identities "+
-			"in time. With more than that, some may earn only in every second epoch.", capacity.Identities))
+		change.Effects = append(change.Effects, fmt.Sprintf("According to the forecast, "+
+			"the disk can prove %s in time. With more than that, some may earn only every other epoch.",
+			english.Plural(int(capacity.Identities), "new identity", "")))
 	}
 	return s.apply(ctx, change, r.DryRun, describeAddition(addition, names), s.addAll(addition, names, coinbase))
 }
@@ -138,7 +142,7 @@ func capacityOf(snapshot *monitor.Snapshot, disk *activation.Disk, r *pb.FillDis
 			return offered, nil
 		}
 	}
-	return nil, refused("%.512s is not available, is read-only, or is being drained", r.Disk)
+	return nil, refused("%.512s is unavailable, is read-only, or is being drained", r.Disk)
 }
 
 // countToFill lets an explicit count exceed the forecast, as the replicas of an IdentitySet without fill may.
@@ -146,14 +150,15 @@ func countToFill(r *pb.FillDiskRequest, capacity *pb.DiskCapacity) (uint32, erro
 	count := cmp.Or(r.Count, capacity.Identities)
 	switch {
 	case capacity.BySpace == 0:
-		return 0, refused("%.512s has no free space for an identity of %d units, or has PoST data whose key is missing",
-			r.Disk, r.Units)
+		return 0, refused("%.512s has no free space for an identity of %s, or has PoST data whose key is missing",
+			r.Disk, english.Plural(int(r.Units), "unit", ""))
 	case count > capacity.BySpace:
-		return 0, refused("%.512s can take at most %d more identities of %d units now",
-			r.Disk, capacity.BySpace, r.Units)
+		return 0, refused("%.512s can take at most %s of %s now",
+			r.Disk, english.Plural(int(capacity.BySpace), "more identity", ""),
+			english.Plural(int(r.Units), "unit", ""))
 	case count == 0:
 		return 0, refused("%.512s has free space, but could not prove another identity within the cycle gap; "+
-			"choose another PoET schedule, or accept late proofs with a count", r.Disk)
+			"choose another PoET schedule, or accept late proofs by specifying a count", r.Disk)
 	}
 	return count, nil
 }
@@ -172,8 +177,8 @@ func confirmLossOfRivals(change *pb.Change, bytes uint64) {
 		return
 	}
 	change.NeedsConfirmation = true
-	change.Effects = append(change.Effects, fmt.Sprintf("%s of labels there can become useless for good, because "+
-		"their identities then make their first proofs with smaller data.", humanize.IBytes(bytes)))
+	change.Effects = append(change.Effects, fmt.Sprintf("%s of labels there may become permanently useless, "+
+		"because their identities would then make their first proofs with smaller data.", humanize.IBytes(bytes)))
 }
 
 // ForgetDisk implements ActionService.
@@ -187,19 +192,20 @@ func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.C
 		return nil, err
 	}
 	if snapshot.IsInUse(disk) {
-		return nil, refused(`%d identities have their data on %.512s; move them first with "smeshery disk drain %s"`,
-			disk.Identities, r.Disk, shell.Quote(disk.Place.String()))
+		return nil, refused(`%s data on %.512s; move them first with "smeshery disk drain %s"`,
+			english.Plural(int(disk.Identities), "identity has its", "identities have their"), r.Disk,
+			shell.Quote(disk.Place.String()))
 	}
 	if snapshot.IsServed(disk) {
 		return nil, refused("%.512s is still mounted, so its worker would announce it again; unmount it first, "+
-			"or take it out of the worker's --disk", r.Disk)
+			"or remove it from the worker's --disk", r.Disk)
 	}
 	datasets, err := s.Monitor.Datasets(ctx, []*activation.Disk{disk})
 	if err != nil {
 		return nil, err
 	}
 	change := &pb.Change{Effects: []string{
-		"The node no longer lists the disk, unless its worker announces it again. No file on it is changed.",
+		"The node will no longer list the disk, unless its worker announces it again. No files on it are changed.",
 	}}
 	if snapshot.MayHaveOnlyCopies(disk, datasets) {
 		change.NeedsConfirmation = true

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -20,11 +21,11 @@ const minRate = 256 << 10
 
 const keepsOldCopies = `Nothing is deleted. Add --delete for that, or run "smeshery disk prune DISK" afterwards.`
 
-const stayWhereTheyAre = "The identities stay on the disks that they use by now, and no further copy is deleted."
+const stayWhereTheyAre = "The identities stay on their current disks, and no more copies are deleted."
 
 func checkRate(rate uint64) error {
 	if rate != 0 && rate < minRate {
-		return invalid("rate is %s a second, expected at least %s", humanize.IBytes(rate), humanize.IBytes(minRate))
+		return invalid("rate is %s per second, expected at least %s", humanize.IBytes(rate), humanize.IBytes(minRate))
 	}
 	return nil
 }
@@ -35,7 +36,7 @@ func describeRoute(destination string, rate uint64) (text string) {
 		text += fmt.Sprintf(" to %.512q", destination)
 	}
 	if rate > 0 {
-		text += fmt.Sprintf(", at up to %s a second", humanize.IBytes(rate))
+		text += fmt.Sprintf(", at up to %s per second", humanize.IBytes(rate))
 	}
 	return text
 }
@@ -49,8 +50,9 @@ type computation interface {
 // checkComputationConfirmed refuses to compute more than the dry run has shown. A source may have vanished since.
 func checkComputationConfirmed(r computation, moves *monitor.Moves) error {
 	if !r.GetDryRun() && moves.Initialized() > r.GetInitializable() {
-		return refused("no disk can now supply the labels of %d identities, and computing them was not confirmed; "+
-			"repeat the command, or confirm it with that number as initializable", moves.Initialized())
+		return refused("no disk can now supply the labels of %s, and computing them was not confirmed; "+
+			"repeat the command, or confirm it with that number as initializable",
+			english.Plural(int(moves.Initialized()), "identity", ""))
 	}
 	return nil
 }
@@ -68,7 +70,7 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 	options := contract.DrainRequest{
 		Cancel: r.Cancel, Destination: r.Destination, Rate: r.Rate, KeepDevice: r.KeepDevice,
 	}
-	out := &pb.DrainDiskResponse{Effects: []string{"The drain ends. " + stayWhereTheyAre}}
+	out := &pb.DrainDiskResponse{Effects: []string{"The drain will be cancelled. " + stayWhereTheyAre}}
 	description := "Cancel the drain of " + subject
 	if !r.Cancel {
 		moves, deleted, err := s.previewDrain(ctx, r, snapshot, disks, options)
@@ -159,7 +161,7 @@ func checkAllFit(moves *monitor.Moves, destination string) error {
 		return nil
 	}
 	if moves.FitsOnlyOnOwnDevice {
-		return refused("%.512q has free space only on the same physical device; name a disk on another one",
+		return refused("%.512q has free space only on the same physical device; choose a disk on another one",
 			destination)
 	}
 	hint := ""
@@ -206,7 +208,8 @@ func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest
 	}
 	if staying > 0 {
 		change.Effects = append(change.Effects,
-			fmt.Sprintf("%d identities are there already, or get their first data there.", staying))
+			fmt.Sprintf("%s already there, or will be initialized there.",
+				english.Plural(staying, "identity is", "identities are")))
 	}
 	move.MayCompute = moves.Computed
 	change.Effects = append(change.Effects, deleted.effects...)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
@@ -55,9 +56,9 @@ func describeDeletions(found []monitor.Prunable, kept []string, adjective string
 		d.bytes += c.Bytes
 		deleted = append(deleted, fmt.Sprintf("Deletes %s in %s.", humanize.IBytes(c.Bytes), c.Text))
 	}
-	d.summary = fmt.Sprintf("%d %s copies with %s", len(found), adjective, humanize.IBytes(d.bytes))
+	d.summary = english.Plural(len(found), adjective+" copy", "") + " with " + humanize.IBytes(d.bytes)
 	d.effects = slices.Concat(monitor.Listed(kept), monitor.Listed(deleted), []string{
-		d.summary + " are deleted, each after the copy in use was verified without it.",
+		d.summary + " will be deleted, each after the active copy has been verified without it.",
 	})
 	return d
 }
@@ -115,8 +116,9 @@ func describeKeeping(datasets []activation.Dataset) string {
 	if confirmed == 0 {
 		return keepsOldCopies
 	}
-	return fmt.Sprintf("%d unused copies of these identities are still deleted, as was confirmed earlier. "+
-		`To keep them, run "smeshery disk prune DISK --cancel". No other copy is deleted.`, confirmed)
+	return fmt.Sprintf("%s of these identities will still be deleted, as confirmed earlier. To keep them, "+
+		`run "smeshery disk prune DISK --cancel". No other copy is deleted.`,
+		english.Plural(confirmed, "unused copy", ""))
 }
 
 func (s *Server) planPrune(
@@ -162,7 +164,8 @@ func (s *Server) cancelPrune(
 			prune.Deletions = append(prune.Deletions, contract.Deletion{Node: c.Node, Copy: c.Copy})
 		}
 	}
-	effect := fmt.Sprintf("%d copies that were to be deleted are kept.", len(prune.Deletions))
+	effect := fmt.Sprintf("%s to be deleted will be kept.",
+		english.Plural(len(prune.Deletions), "copy that was", "copies that were"))
 	change := &pb.Change{Effects: []string{effect}}
 	description := fmt.Sprintf("Cancel the deletions on %.512q", r.Disk)
 	return s.apply(ctx, change, r.DryRun, description, send(s, contract.PruneData(), prune))

@@ -27,7 +27,7 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 	isInPlace := r.Destination == ""
 	if isInPlace && old.Mounted {
 		return nil, refused(
-			"%.512s is still mounted; mount the new disk in its place, or name another disk with --with", old.Place)
+			"%.512s is still mounted; mount the new disk in its place, or specify another disk with --with", old.Place)
 	}
 	var added []activation.Disk
 	if isInPlace && snapshot.SuccessorOf(old) == nil {

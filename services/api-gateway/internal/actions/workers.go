@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/fvbommel/sortorder"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -30,12 +31,14 @@ func (s *Server) InviteWorker(ctx context.Context, r *pb.InviteWorkerRequest) (*
 		}
 		change.Token = invitation.Token
 		change.Command = shell.Command("smeshery", "run", role+"-worker", invitation.Address, "--token", change.Token)
-		change.Effects = []string{fmt.Sprintf("The token works once, until %s. Run this command on the new machine.",
+		change.Effects = []string{fmt.Sprintf("The token is single-use and valid until %s. "+
+			"Run this command on the new machine.",
 			invitation.Expires.UTC().Format(time.RFC3339))}
 		return nil
 	})
 	if role == contract.StorageRole && snapshot.IsWorkerRunning(r.Name) {
-		change.Effects = append([]string{"A worker with this name runs. It is locked out when the new machine joins."},
+		change.Effects = append([]string{"A worker with this name is running. It will be locked out when the new " +
+			"machine joins."},
 			change.Effects...)
 	}
 	return change, err
@@ -48,13 +51,14 @@ func (s *Server) RevokeWorker(ctx context.Context, r *pb.RevokeWorkerRequest) (*
 		return nil, err
 	}
 	change := &pb.Change{Effects: []string{
-		`All workers of this server are disconnected. It cannot be invited until you run "smeshery worker admit ` +
+		`All workers on this server will be disconnected. It cannot be invited until you run "smeshery worker admit ` +
 			shell.Quote(r.Name) + `".`,
 	}}
 	if identities := snapshot.IdentitiesOn(snapshot.DisksOf(r.Name)); len(identities) > 0 {
 		change.NeedsConfirmation = true
-		change.Effects = append(change.Effects, fmt.Sprintf(`%d identities have their data there, and can no longer `+
-			`prove. "smeshery worker drain" copies their labels only before the revocation.`, len(identities)))
+		change.Effects = append(change.Effects, fmt.Sprintf("%s data there, and will no longer be able to prove. "+
+			`"smeshery worker drain" copies their labels only before the revocation.`,
+			english.Plural(len(identities), "identity has its", "identities have their")))
 	}
 	confirmLossOfRivals(change, snapshot.RivalBytesOn(snapshot.DisksOf(r.Name)...))
 	enrolled, err := request(ctx, s.Node, contract.ListEnrollments(), contract.None{})
@@ -74,7 +78,7 @@ func (s *Server) RevokeWorker(ctx context.Context, r *pb.RevokeWorkerRequest) (*
 // AdmitWorker implements ActionService.
 func (s *Server) AdmitWorker(ctx context.Context, r *pb.AdmitWorkerRequest) (*pb.Change, error) {
 	change := &pb.Change{Effects: []string{
-		"The server can be invited again, which the Kubernetes operator does by itself. Its old keys stay invalid.",
+		"The server can be invited again, which the Kubernetes operator does automatically. Its old keys stay invalid.",
 	}}
 	admit := send(s, contract.AdmitWorker(), contract.WorkerName{Name: r.Name})
 	return s.apply(ctx, change, r.DryRun, fmt.Sprintf("Admit server %.80q", r.Name), admit)

@@ -29,7 +29,7 @@ const (
 var texts = map[string]string{
 	reasonRequests: "too many calls, try again later",
 	reasonWait:     "the node is busy, try again later",
-	reasonAnswers:  "too many answers that were not read, try again later",
+	reasonAnswers:  "too many unread responses, try again later",
 	reasonStreams:  "too many streams, try again later",
 	reasonIDs:      "too many ids in streams, try again later",
 }

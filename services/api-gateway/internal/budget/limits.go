@@ -13,7 +13,7 @@ type Limits settings.Budget
 func (l Limits) Validate() error {
 	allPositive := l.Requests > 0 && l.Answers > 0 && l.Streams > 0 && l.IDs > 0
 	if l.Cores < 0 || !allPositive {
-		return errors.New("limits of calls must be positive")
+		return errors.New("call limits must be positive")
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"encoding/hex"
 	"fmt"
 	"html/template"
@@ -55,7 +54,7 @@ func (c *Console) functions() template.FuncMap {
 		"conditionOf": conditionOf,
 		"isHot":       isHot,
 		"lossCauses":  lossCauses,
-		"plural":      func(n int, noun string) string { return english.Plural(n, noun, "") },
+		"plural":      func(n any, noun string) string { return english.Plural(int(unsigned(n)), noun, "") },
 		"list":        func(all ...any) []any { return all },
 		"spans":       func(text string) []string { return strings.Split(text, "`") },
 		"odd":         func(i int) bool { return i%2 == 1 },
@@ -140,19 +139,15 @@ func lossCauses(incomes []*pb.Income) string {
 	return strings.Join(causes, ", ")
 }
 
-var wording = map[string]string{
-	monitor.Attention: "needs attention",
-	"PostInit":        "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work",
-	"PostDelete": "Delete data", "PostCheck": "Check data", "PostRepair": "Repair data", "PostRehearse": "Rehearsal",
-	"PostHide": "Hide unused copy", "PostChecksum": "Verify copy",
-}
-
 // words spells out a name for people: the kind or the state of a task or a transaction, or a filter by state.
 func words(name string) string {
 	if identityState := pb.IdentityStateOf(name); identityState != pb.IdentityState_identity_state_unspecified {
 		return identityState.Text()
 	}
-	return cmp.Or(wording[name], strings.ReplaceAll(name, "_", " "))
+	if name == monitor.Attention {
+		return "needs attention"
+	}
+	return strings.ReplaceAll(contract.TaskTitle(name), "_", " ")
 }
 
 // tone returns the class that colours the state of a task or a transaction.

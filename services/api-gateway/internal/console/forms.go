@@ -226,7 +226,7 @@ func (c *Console) scheduleForm() form {
 		changesResources: true,
 		Effects: []string{
 			"Each identity finishes its pending ATX first. Changing to an earlier phase usually costs an epoch.",
-			"With `auto`, the node divides each disk among the schedules so that every gap fits.",
+			"With `auto`, the node spreads each disk across the schedules so that its proofs fit in every gap.",
 		},
 		Fields: []field{
 			{Name: "identity", Label: "Identities", Help: "Names, ids or patterns such as rack7-*."},

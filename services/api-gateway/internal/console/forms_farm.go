@@ -79,7 +79,7 @@ func (c *Console) diskForms() []form {
 			in.DryRun = r.dryRun
 		}),
 	}, {
-		Name: "prune", Title: "Prune a disk", Summary: "Delete the copies that no identity uses.",
+		Name: "prune", Title: "Prune a disk", Summary: "Delete unused copies of PoST data.",
 		Risky: true, HasPreview: true,
 		Effects: []string{
 			"For each unused copy, the node hides its files and verifies the active copy without them.",
@@ -96,7 +96,7 @@ func (c *Console) diskForms() []form {
 		}),
 	}, {
 		Name: "forget-disk", Title: "Forget a disk", Summary: "Stop listing a disk that is gone.", HasPreview: true,
-		Effects: []string{"The node no longer lists the disk. No file on it is changed."},
+		Effects: []string{"The node will no longer list the disk. No files on it are changed."},
 		Fields:  []field{diskField},
 		do: submitChange(c.Actions.ForgetDisk, func(r *request, in *pb.ForgetDiskRequest) {
 			in.Disk = r.text("disk")
@@ -135,7 +135,7 @@ func (c *Console) moveForms() []form {
 		Effects: effects, HasPreview: true,
 		Fields: []field{
 			{Name: "disk", Label: "Disk", Help: diskField.Help, Optional: true},
-			{Name: "worker", Label: "Or a storage worker", Help: "All its disks are drained.", Optional: true},
+			{Name: "worker", Label: "Or a storage worker", Help: "All its disks will be drained.", Optional: true},
 			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Leave empty for any disk.",
 				Optional: true},
 			rateField, deleteField, deletableField, initializableField,
@@ -207,8 +207,9 @@ func (c *Console) workerForms() []form {
 		}),
 	}, {
 		Name: "revoke-worker", Title: "Revoke a worker", Summary: "Lock out a machine.", Risky: true, HasPreview: true,
-		Effects: []string{"The worker is disconnected at once. Identities whose data is there can no longer prove."},
-		Fields:  []field{name},
+		Effects: []string{"The worker will be disconnected immediately. Identities whose data is there will no " +
+			"longer be able to prove."},
+		Fields: []field{name},
 		do: submitChange(c.Actions.RevokeWorker, func(r *request, in *pb.RevokeWorkerRequest) {
 			in.Name = r.text("worker")
 			in.DryRun = r.dryRun

@@ -80,7 +80,7 @@ func (r *request) id(name string, size int) []byte {
 func (r *request) address(name string, n *node.Node) *wire.Address {
 	a, err := n.Address(r.text(name))
 	if err != nil {
-		r.reject(name, fmt.Sprintf("an address of this network, which starts with %s1 and has a valid checksum",
+		r.reject(name, fmt.Sprintf("an address on this network, which starts with %s1 and has a valid checksum",
 			n.Network.HRP))
 	}
 	return &a

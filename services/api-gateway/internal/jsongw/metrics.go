@@ -26,7 +26,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	m := &Metrics{
 		seconds: metric.HistogramVec(r, namespace+"_http_request_seconds", "Duration of HTTP requests.",
 			[]float64{.001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10}, labels...),
-		bytes: metric.HistogramVec(r, namespace+"_http_response_bytes", "Sizes of HTTP responses.",
+		bytes: metric.HistogramVec(r, namespace+"_http_response_bytes", "HTTP response sizes.",
 			prometheus.ExponentialBuckets(100, 10, 6), labels...),
 		inflight: metric.Gauge(r, namespace+"_http_requests_inflight", "HTTP requests in progress."),
 	}

@@ -88,7 +88,7 @@ func TestChanges_Growth(t *testing.T) {
 	t.Run("fewer units wait for a confirmation", func(t *testing.T) {
 		f := withData()
 		f.datasets[0].Options.Units = 2
-		require.Contains(t, newFarmView(f).identities[0].Storage.Change, "without a confirmation")
+		require.Contains(t, newFarmView(f).identities[0].Storage.Change, "without confirmation")
 	})
 }
 

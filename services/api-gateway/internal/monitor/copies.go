@@ -176,16 +176,16 @@ func noteOn(plan *inventory.Plan, dataCopy *inventory.Copy) string {
 	case dataCopy.Bytes == 0:
 		return "it has no labels"
 	case dataCopy == plan.Verifying && isConfirmed:
-		return "the node verifies the copy in use without it, and then deletes it"
+		return "the node is verifying the active copy without it, and will then delete it"
 	case dataCopy == plan.Verifying:
-		return "the node verifies the copy in use without it"
+		return "the node is verifying the active copy without it"
 	case isConfirmed && plan.AwaitsAdoption():
 		return "keep it: " + dataCopy.NeededBecause
 	case isConfirmed:
-		return "the node deletes it after a verification of the copy in use, which waits for a sample or a proof"
+		return "the node will delete it after verifying the active copy, which is waiting for a sample check or a proof"
 	default:
 		return `"smeshery disk prune ` + shell.Quote(dataCopy.Place) +
-			`" verifies the copy in use without it, and then deletes it`
+			`" verifies the active copy without it, and then deletes it`
 	}
 }
 
@@ -193,5 +193,5 @@ func whyNotHidden(dataCopy *inventory.Copy) string {
 	if !dataCopy.Reachable {
 		return "no running worker has its disk"
 	}
-	return "its disk cannot be written"
+	return "its disk is not writable"
 }

@@ -59,7 +59,7 @@ func TestForecast_WarnsDaysAheadUntilItsAdviceIsFollowed(t *testing.T) {
 	v := newFarmView(f)
 	require.Len(t, v.problems, 1)
 	p, gap := v.found(problems.DiskTooSlow), v.work.Disks[0].Gaps[0]
-	require.Regexp(t, `^rack1:a lacks \d+\.\d h for its 16 proofs in the gap of schedule default`, p.detail)
+	require.Regexp(t, `^rack1:a is \d+\.\d h short for its 16 proofs in the gap of schedule default`, p.detail)
 	require.Equal(t, "Move 8 identities of the disk to schedule late.", p.advice)
 	require.Equal(t, p.advice, gap.Advice)
 	require.WithinDuration(t, mainnet.RoundStart(31), gap.Gap.Closes.AsTime(), 0)

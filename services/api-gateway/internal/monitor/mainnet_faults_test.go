@@ -122,7 +122,7 @@ var mainnetFaults = []struct {
 	{problems.GuardRefusal, midRound, oneLayer, incident(activation.IncidentRefused)},
 	{problems.IdentityWithoutLease, midRound, oneLayer, incident(activation.IncidentLease)},
 	{problems.ChainBroken, midRound, oneLayer, func(f *farm) {
-		f.steps[0].Step, f.steps[0].Message = activation.StepHalted, "the last ATX of the identity has not arrived"
+		f.steps[0].Step, f.steps[0].Message = activation.StepHalted, "the identity's last ATX has not arrived"
 	}},
 	{problems.SigningHalted, midRound, oneLayer, stoppedFor(signing.Copied)},
 	{problems.EvidenceMissing, midRound, oneLayer, func(f *farm) {

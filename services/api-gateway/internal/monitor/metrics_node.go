@@ -21,7 +21,7 @@ const (
 )
 
 var nodeInfoDesc = prometheus.NewDesc("smeshery_api_gateway_node_info",
-	"Always 1; the label is derived from the database, so it is the same in all gateways of a node.",
+	"Always 1; the label is derived from the database, so it is the same on all of a node's gateways.",
 	[]string{"node_id"}, nil)
 
 // nodeInfo exports an id of the node, by which an alert detects that Prometheus has the same label for several nodes.

@@ -9,7 +9,8 @@ import (
 
 var (
 	statusEntryDesc = prometheus.NewDesc("smeshery_api_gateway_status_entry",
-		"1 for each problem and notice of the status, without a delay. The severity is critical, warning or notice.",
+		"1 for each problem and notice in the status, with no alert delay. The severity is critical, "+
+			"warning or notice.",
 		[]string{"problem", "severity", "cause"}, nil)
 	nextDeadlineDesc = prometheus.NewDesc("smeshery_api_gateway_next_deadline_seconds",
 		"Time until the next deadline that costs an identity an epoch if missed.",

@@ -96,7 +96,7 @@ func systemDiskHint(units uint32, farm *inventory.Farm) string {
 	for i := range farm.Disks {
 		disk := &farm.Disks[i]
 		if !isAllowed(disk) && disk.FreeForData(farm.Unit) >= uint64(units)*farm.Unit {
-			return fmt.Sprintf(`; the system disk %s is used only if you name it, as with "smeshery identity move"`,
+			return fmt.Sprintf(`; the system disk %s is used only if you specify it, as with "smeshery identity move"`,
 				placeOf(disk))
 		}
 	}

@@ -236,7 +236,7 @@ func TestProblems_NameTheEvidenceThatListeningIdentitiesWaitFor(t *testing.T) {
 func TestProblems_NoneBecauseAnIdentityListens(t *testing.T) {
 	f := healthy()
 	f.tasks, f.steps, f.now = nil, f.steps[:1], mainnet.RoundStart(31).Add(-time.Hour)
-	f.steps[0].Step, f.steps[0].Message = activation.StepPublish, "the identity does not sign now"
+	f.steps[0].Step, f.steps[0].Message = activation.StepPublish, "the identity is not currently signing"
 	f.earnings.recentLosses = map[wire.NodeID]loss{{}: {mainnet.Clock.LayerAt(f.now) - 5, notSigned}}
 	require.Len(t, newFarmView(f).problems, 3)
 	d := &f.details[0]

@@ -117,7 +117,7 @@ func describeProbe(condition transfer.Condition, err error) probeResult {
 		text := fmt.Sprintf("the node's probe failed: %.500v", err) // it has the addresses that the worker has chosen
 		return probeResult{text: text, class: classesOfProbes[errclass.Of(err)]}
 	case condition.Error != "":
-		text := "a process with its name replies that it cannot reach the node: " + condition.Error
+		text := "a process with its name reports that it cannot reach the node: " + condition.Error
 		return probeResult{text: text, class: condition.Class}
 	default:
 		return probeResult{text: "a process with its name responds and reports no error"}

@@ -46,7 +46,7 @@ func adoptUsedCopies(farm *inventory.Farm, datasets []activation.Dataset) (effec
 		}
 		plan.Used.Adopted = true
 		if len(plan.Copies) > 1 {
-			effects = append(effects, fmt.Sprintf("An identity stays on %s, %s.", pathOf(plan.Used), notWritten))
+			effects = append(effects, fmt.Sprintf("An identity will stay on %s, %s.", pathOf(plan.Used), notWritten))
 		}
 	}
 	return effects
@@ -55,7 +55,7 @@ func adoptUsedCopies(farm *inventory.Farm, datasets []activation.Dataset) (effec
 // nameExistingCopy says what a move does with a copy that another disk has already.
 func (m *Moves) nameExistingCopy(plan *inventory.Plan) {
 	if arrived := plan.Arrived(); arrived != nil {
-		m.Arrived = append(m.Arrived, fmt.Sprintf("An identity moves to its copy in %s.", pathOf(arrived)))
+		m.Arrived = append(m.Arrived, fmt.Sprintf("An identity will move to its copy in %s.", pathOf(arrived)))
 	} else if found := plan.PassedOver(); found != nil {
 		m.PassedOver = append(m.PassedOver, fmt.Sprintf("%s is not used, because the node did not write it. To use "+
 			"it, first rename it to %s/%s.", pathOf(found), found.On.Status.Path, plan.Observed.Node))

@@ -39,5 +39,5 @@ func TestPlans_NameTheCopyThatTheyRelyOn(t *testing.T) {
 	moves, err := newFarmView(f).PlanDrain(unused, contract.DrainRequest{}, f.datasets[:1])
 	require.NoError(t, err)
 	require.True(t, moves.NeedsConfirmation())
-	require.Regexp(t, "stays on .*/data, which the node did not write", moves.Adopted[0])
+	require.Regexp(t, "will stay on .*/data, which the node did not write", moves.Adopted[0])
 }

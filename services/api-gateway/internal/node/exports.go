@@ -38,7 +38,7 @@ func (n *Node) ExportFinal(
 	}
 	after, err := n.Finality(ctx, n.DB)
 	if err == nil && after.Final < layers.To {
-		return incomplete("the layers after %d were reverted meanwhile", after.Final)
+		return incomplete("the layers after %d were reverted in the meantime", after.Final)
 	}
 	return err
 }
@@ -61,7 +61,8 @@ func (n *Node) whyNotFinal(now *Status) string {
 	case now.SilentSince > 0:
 		return "a third or more of the network's weight is silent"
 	case n.isFinalRecent(now):
-		return fmt.Sprintf("the current layer is %d, and later layers have to confirm a layer", now.Current)
+		return fmt.Sprintf("the current layer is %d, and a layer is final only after later layers confirm it",
+			now.Current)
 	default:
 		return fmt.Sprintf("the network has not confirmed the %d layers since", now.Current-now.Final)
 	}
@@ -76,8 +77,8 @@ func (n *Node) checkHistory(ctx context.Context, layers state.Range) error {
 	beginsBefore := layers.From > 0 && layers.From <= start
 	endsBefore := layers.To > 0 && layers.To < start
 	if beginsBefore || endsBefore {
-		return incomplete("the node began with a checkpoint, and has none before layer %d. Begin the export there "+
-			"(smeshery reward export --from layer:%[1]d)", start+1)
+		return incomplete("the node started from a checkpoint, and has none before layer %d. "+
+			"Start the export there (smeshery reward export --from layer:%[1]d)", start+1)
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrNoActivation means that there are no identities.
-var ErrNoActivation = errors.New("no activation runs")
+var ErrNoActivation = errors.New("no activation process is running")
 
 // Smeshing sends a request to every replica of the activation service. It succeeds if one
 // replies.

@@ -158,7 +158,7 @@ func (n *Node) refusalReason(id wire.TransactionID, raw []byte, result validatio
 	case mempool.RuleNonce:
 		return "bad nonce"
 	case mempool.RuleNonceTaken:
-		return "nonce is taken by a pending transaction, which only a higher gas price replaces"
+		return "nonce is taken by a pending transaction, which can only be replaced with a higher gas price"
 	case mempool.RuleQueueFull:
 		return "account has too many nonce pending"
 	case mempool.RuleGas:

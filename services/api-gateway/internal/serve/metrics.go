@@ -23,12 +23,12 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		calls: metric.CounterVec(r, namespace+"_calls_total", "Finished gRPC calls.",
 			"listener", "method", "code"),
 		seconds: metric.HistogramVec(r, namespace+"_call_seconds",
-			"Duration of gRPC calls; streams until they end.",
+			"Duration of gRPC calls; streams count until they end.",
 			[]float64{.001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10}, "method"),
 		streams: metric.Gauge(r, namespace+"_open_streams", "Open streams."),
 		panics:  metric.Counter(r, namespace+"_panics_total", "Handlers that panicked."),
 		rejected: metric.CounterVec(r, namespace+"_rejected_calls_total",
-			"Calls rejected by the budget, by the exhausted resource.", "reason"),
+			"Calls rejected by API limits, by exhausted resource.", "reason"),
 	}
 	return m
 }

@@ -35,7 +35,7 @@ func confineOperator(o Options) tap.ServerInHandle {
 		}
 		o.Metrics.calls.WithLabelValues(o.Name, "", codes.PermissionDenied.String()).Inc()
 		return ctx, status.Error(codes.PermissionDenied,
-			"the certificate of the Kubernetes operator does not permit this method; use another certificate")
+			"the Kubernetes operator's certificate does not permit this method; use another certificate")
 	}
 }
 

@@ -69,7 +69,7 @@ const recoverDelay = time.Second
 func (s *adminService) Recover(ctx context.Context, _ *pb.RecoverRequest) (*emptypb.Empty, error) {
 	if s.Stop == nil {
 		return nil, status.Error(codes.FailedPrecondition,
-			"this process does not stop by request: start the node again with the recovery configured")
+			"this process cannot be stopped through the API: restart the node with recovery configured")
 	}
 	return &emptypb.Empty{}, s.auditedChange(ctx, "Stop the process for a recovery", func(context.Context) error {
 		time.AfterFunc(recoverDelay, s.Stop)

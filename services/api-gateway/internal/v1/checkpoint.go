@@ -20,7 +20,7 @@ import (
 
 // errExists means that the operator has the checkpoint already, and may have published
 // it.
-var errExists = errors.New("there is one of this layer already; remove it to create it again")
+var errExists = errors.New("a checkpoint for this layer already exists; remove it to create it again")
 
 // checkpoint writes the checkpoint of a layer to a file, from one snapshot of the database, and passes the file to
 // send while it grows. A slow client therefore does not prolong the transaction. An existing checkpoint is never

@@ -52,9 +52,9 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	}
 	return &Metrics{
 		published: counter("messages_published_total",
-			"Beacon messages of this node's identities that were published."),
+			"Beacon messages published by this node's identities."),
 		unsigned: counter("requests_unsigned_total",
-			"Beacon messages that were not signed: refused, or without a reply from activation."),
+			"Beacon messages not signed because activation refused or did not respond."),
 	}
 }
 

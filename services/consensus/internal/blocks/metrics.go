@@ -26,11 +26,11 @@ const (
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	m := &Metrics{
 		layers: metric.CounterVec(r, metricsName+"hare_outputs_total",
-			"Outputs of hare by the kind of block that was made; none if that failed.", "made"),
+			"Hare outputs, by the kind of block generated; none if generation failed.", "made"),
 		refused: metric.Gauge(r, metricsName+"proposals_refused_layers",
-			"Consecutive layers with proposals of this node in which hare agreed only on other proposals."),
+			"Consecutive layers in which this node proposed but hare agreed only on other proposals."),
 		certified: metric.Counter(r, metricsName+"certify_published_total",
-			"Certify messages of this node's identities that were published."),
+			"Certify messages published by this node's identities."),
 	}
 	for _, how := range []string{asEmpty, asBlock, asExecuted, asNoOutput} {
 		m.layers.WithLabelValues(how)

@@ -18,7 +18,7 @@ import (
 )
 
 // ErrRefuted means that the history of the servers does not lead to the trusted layer of the settings.
-var ErrRefuted = errors.New("no server confirms the setting trusted-layer")
+var ErrRefuted = errors.New("no server confirms the trusted-layer setting")
 
 var (
 	errOtherHistory = errors.New("its history does not lead to the trusted layer")

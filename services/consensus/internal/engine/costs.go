@@ -61,10 +61,10 @@ func NewCosts(r prometheus.Registerer) *Costs {
 		return metric.Counter(r, "smeshery_consensus_"+name, help)
 	}
 	bootstrap := metric.Histogram(r, "smeshery_consensus_bootstrap_seconds",
-		"Time from the request for a bootstrap document until it is stored.",
+		"Time from requesting a bootstrap document until it is stored.",
 		prometheus.ExponentialBuckets(0.25, 4, 6))
 	work := metric.HistogramVec(r, "smeshery_consensus_work_seconds",
-		"How long work took that grows with the number of ATXs.", prometheus.ExponentialBuckets(0.01, 4, 8),
+		"Duration of work that grows with the number of ATXs.", prometheus.ExponentialBuckets(0.01, 4, 8),
 		"work")
 	for _, name := range []string{workRecover, workLoadATXs, workWeighSet, workPrepareSet, workBuildOracle} {
 		work.WithLabelValues(name)
@@ -72,13 +72,13 @@ func NewCosts(r prometheus.Registerer) *Costs {
 	return &Costs{
 		Bootstrap: bootstrap, work: work, attacks: attacks.NewReporter(r, "consensus"),
 		FailedPolls: metric.Gauge(r, "smeshery_consensus_bootstrap_failed_polls",
-			"Polls of the bootstrap server that have failed in a row."),
+			"Consecutive failed polls of the bootstrap server."),
 		VRF: &Cost{
-			count:   counter("vrf_verifications_total", "VRF proofs of ballots and certificates that were verified."),
-			seconds: counter("vrf_verification_seconds_total", "Time spent on verifying VRF proofs."),
+			count:   counter("vrf_verifications_total", "Ballot and certificate VRF proofs verified."),
+			seconds: counter("vrf_verification_seconds_total", "Time spent verifying VRF proofs."),
 		},
-		Ballots:    counter("ballots_total", "Ballots that were validated."),
-		Layers:     counter("layers_processed_total", "Layers that were processed."),
-		LayersLost: counter("layers_lost_total", "Layers that state had lost and applied again."),
+		Ballots:    counter("ballots_total", "Ballots validated."),
+		Layers:     counter("layers_processed_total", "Layers processed."),
+		LayersLost: counter("layers_lost_total", "Layers that the state service lost and reapplied."),
 	}
 }

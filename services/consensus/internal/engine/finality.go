@@ -136,7 +136,7 @@ func (e *Engine) ConfirmDeparture(ctx context.Context, r contract.DepartureReque
 	since, _ := e.silence.watch.Waiting()
 	if since == 0 || since != r.Since {
 		return contract.None{}, bus.Errorf(bus.Conflict,
-			"finality does not wait for weight that fell silent in layer %d; read the status again", r.Since)
+			"finality is not waiting for weight that fell silent in layer %d; check the status again", r.Since)
 	}
 	watch := e.newWatch(e.silence.watch.Observed())
 	return contract.None{}, e.commitFinal(ctx, watch, func(db.Queries) error { return nil })

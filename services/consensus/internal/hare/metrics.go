@@ -26,20 +26,20 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	const prefix = "smeshery_consensus_hare_"
 	m := &Metrics{
 		messages: metric.CounterVec(r, prefix+"messages_total",
-			"Hare messages from peers by the action of their validation.", "result"),
+			"Hare messages from peers, by validation result.", "result"),
 		layers: metric.CounterVec(r, prefix+"layers_total",
-			"Sessions of hare that ended, with an agreement or without.", "outcome"),
+			"Hare sessions that ended, with or without agreement.", "outcome"),
 		published: metric.Counter(r, prefix+"published_total",
-			"Hare messages of this node's identities that were published."),
+			"Hare messages published by this node's identities."),
 		unsigned: metric.Counter(r, prefix+"unsigned_total",
-			"Hare messages of this node's identities that were not signed."),
+			"Hare messages from this node's identities that were not signed."),
 		late: metric.Counter(r, prefix+"late_total",
-			"Hare messages of this node's identities that were dropped, since their session was over."),
+			"Hare messages from this node's identities that were dropped because their session had ended."),
 		publishDelay: metric.Histogram(r, prefix+"publish_delay_seconds",
-			"From the start of a round until the messages of this node's identities are published.",
+			"Time from the start of a round until this node's messages are published.",
 			prometheus.ExponentialBuckets(0.002, 2, 14)),
 		sessions: metric.CounterVec(r, "spacemesh_hare_session",
-			"Sessions of hare 3 and hare 4 that reached a stage: started, weakcoin, result, terminated.", "stage"),
+			"Hare 3 and hare 4 sessions that reached a stage: started, weakcoin, result, terminated.", "stage"),
 	}
 	for _, stage := range []string{stageStarted, stageCoin, stageResult, stageTerminated} {
 		m.sessions.WithLabelValues(stage)

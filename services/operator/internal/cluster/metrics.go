@@ -16,7 +16,7 @@ import (
 
 var (
 	resources = prometheus.NewDesc("smeshery_operator_resources",
-		"Identities and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
+		"Identities and pools, by the reason of their Ready condition.", []string{"kind", "reason"}, nil)
 	gpuWorkers = prometheus.NewDesc("smeshery_operator_gpu_workers",
 		"GPU workers that are ready, or pending without a Kubernetes node.", []string{"state"}, nil)
 )

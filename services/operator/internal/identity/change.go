@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/protobuf/proto"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -45,8 +46,8 @@ func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) cha
 		complete.Shrink = true
 		complete.Deletable = row.Unconfirmed
 		values = append(values, fmt.Sprintf("units=%d,bytes=%d", complete.Units, complete.Deletable))
-		costs = append(costs, fmt.Sprintf("%d units delete the %.1f GiB of labels beyond them",
-			complete.Units, float64(complete.Deletable)/(1<<30)))
+		costs = append(costs, fmt.Sprintf("shrinking to %s deletes %.1f GiB of labels",
+			english.Plural(int(complete.Units), "unit", ""), float64(complete.Deletable)/(1<<30)))
 	}
 	if complete.Schedule != row.Options.GetSchedule() && mayCostEpoch(i, row, schedules) {
 		harmless.Schedule = row.Options.GetSchedule()
@@ -97,7 +98,6 @@ func (c *change) problem(i *api.Identity) error {
 		return nil
 	}
 	return cluster.Problem("ConfirmationRequired",
-		"%s. The identity continues as it was. Undo the change, or: "+
-			"kubectl -n %s annotate --overwrite identity %s %s=%s",
+		"%s. The identity is unchanged. Undo the change, or: kubectl -n %s annotate --overwrite identity %s %s=%s",
 		strings.Join(c.costs, "; "), i.Namespace, i.Name, api.Confirm, c.value)
 }

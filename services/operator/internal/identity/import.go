@@ -123,7 +123,7 @@ func (k *keyImport) transferExistingKey(ctx context.Context, reply *pb.ImportKey
 	if annotations[api.MovedTo] != ticket {
 		i.Status.Ticket = ticket
 		return cluster.Problem("KeyTransferRequired",
-			"another node may sign with this key, and the network would then cancel the identity for ever. "+
+			"another node may sign with this key, and the network would then cancel the identity permanently. "+
 				"Make sure that none does, or ever will. Then: kubectl -n %s annotate --overwrite secret %s %s=%s",
 			k.KeyNamespace, i.KeySecret(), api.MovedTo, ticket)
 	}

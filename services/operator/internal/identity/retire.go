@@ -70,14 +70,16 @@ func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapsh
 	}
 	if len(reply.Records) == 0 {
 		r.Events.Eventf(i, nil, corev1.EventTypeWarning, "Retired", "Retire",
-			"signing ended; no key or data was deleted. It was not active, so the node has no complete records of it")
+			"signing stopped; no key or data was deleted. The identity was not active, "+
+				"so the node has no complete records for it")
 		return nil
 	}
 	if err := r.storeRecords(ctx, i, reply); err != nil {
 		return fmt.Errorf("store records: %w", err)
 	}
 	r.Events.Eventf(i, nil, corev1.EventTypeNormal, "Retired", "Retire",
-		"signing ended; no key or data was deleted, and the Secret %s has the records", r.SecretKey(i.RecordsSecret()))
+		"signing stopped; no key or data was deleted, and the records are in the Secret %s",
+		r.SecretKey(i.RecordsSecret()))
 	return nil
 }
 

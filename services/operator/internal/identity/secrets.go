@@ -80,8 +80,8 @@ func (r *reconciler) labelKeySecret(ctx context.Context, i *api.Identity) error 
 	}
 	if key, err := keyOf(&secret); err != nil || key.NodeID().String() != i.Status.ID {
 		return cluster.Problem("KeyMissing",
-			"the Secret %s has another key than the one with which the node signs. "+
-				"To use the Secret's key, copy it to a Secret and an Identity with another name",
+			"the key in the Secret %s differs from the one that the node signs with. To use the Secret's key, "+
+				"copy it to a Secret and an Identity with a different name",
 			r.SecretKey(i.KeySecret()))
 	}
 	if secret.Labels[api.LabelIdentity] != i.Name {

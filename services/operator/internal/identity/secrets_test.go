@@ -33,6 +33,6 @@ func TestLabelKeySecret_ReadsOnlyAChangedSecret(t *testing.T) {
 	secret.Data[api.KeyEntry] = keyfile.Format(signing.NewKey([32]byte{2}))
 	require.NoError(t, c.Update(t.Context(), secret))
 	for range 2 {
-		require.ErrorContains(t, r.labelKeySecret(t.Context(), i), "another key")
+		require.ErrorContains(t, r.labelKeySecret(t.Context(), i), "differs from the one")
 	}
 }

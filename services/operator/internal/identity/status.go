@@ -63,12 +63,12 @@ func nodeProblem(row *node.Identity) error {
 	case row.DataError != "":
 		return cluster.Problem("DataUnavailable", "%s", row.DataError)
 	case row.TaskError != "":
-		return cluster.Problem("TaskFailed", "%s; it is retried: see the log of its storage worker", row.TaskError)
+		return cluster.Problem("TaskFailed", "%s; retrying: see its storage worker's log", row.TaskError)
 	case row.Unplaced != "":
 		return cluster.Problem("NotPlaced", "%s; compare spec.placement with kubectl smeshery disk list", row.Unplaced)
 	case row.State == pb.IdentityState_stopped:
 		return cluster.Problem("Stopped",
-			"smeshing is stopped on this node; start it with StartSmeshing of the private API")
+			"smeshing is stopped on this node; start it with the private API's StartSmeshing call")
 	case row.Failure != "":
 		return cluster.Problem("AttemptFailed", "%s", row.Failure)
 	}

@@ -137,7 +137,7 @@ func owners(set *api.IdentitySet) []metav1.OwnerReference {
 
 func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name string, spec api.IdentitySpec) error {
 	if other := new(api.Identity); r.Get(ctx, r.Key(name), other) == nil && !metav1.IsControlledBy(other, set) {
-		return cluster.Problem("NameInUse", "the Identity %s is not of this set; give it the label %s=%s, "+
+		return cluster.Problem("NameInUse", "the Identity %s does not belong to this set; give it the label %s=%s, "+
 			"or use another name for the set", name, api.LabelSet, set.Name)
 	}
 	i := &api.Identity{

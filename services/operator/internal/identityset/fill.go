@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -51,8 +52,8 @@ func checkNotEmpty(set *api.IdentitySet) error {
 		return nil
 	}
 	return cluster.Progress("NoFreeSpace",
-		"no disk can take an identity of %d units yet; see kubectl smeshery -n %s disk list",
-		set.Spec.Units, set.Namespace)
+		"no disk can take an identity of %s yet; see kubectl smeshery -n %s disk list",
+		english.Plural(int(set.Spec.Units), "unit", ""), set.Namespace)
 }
 
 // isCounted reports whether the node knows how much space an identity needs, and where.

@@ -26,7 +26,7 @@ func certificateProblem(path string, now time.Time) error {
 	name := entry + " in the Secret " + filepath.Base(filepath.Dir(path))
 	c, err := mtls.Limiting(path, entry != corev1.TLSCertKey)
 	if err != nil { // there is no file if the Secret lacks the entry
-		return cluster.Problem("InvalidCertificate", "%s is missing, or has no certificate; add it", name)
+		return cluster.Problem("InvalidCertificate", "%s is missing, or contains no certificate; add it", name)
 	}
 	if now.After(c.NotAfter) {
 		return cluster.Problem("CertificateExpired",

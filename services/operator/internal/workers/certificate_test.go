@@ -33,7 +33,7 @@ func TestCertificateProblem(t *testing.T) {
 	require.ErrorContains(t, certificateProblem(filepath.Join(dir, "ca.crt"), time.Now()), "is missing")
 	require.NoError(t, check("tls.crt", cert))
 	require.NoError(t, check("ca.crt", old, cert, old))
-	require.ErrorContains(t, check("ca.crt", key), "has no certificate")
+	require.ErrorContains(t, check("ca.crt", key), "contains no certificate")
 	require.ErrorContains(t, check("tls.crt", old, cert), "of tls.crt in the Secret tls is valid only")
 	require.ErrorContains(t, check("ca.crt", old), "of ca.crt in the Secret tls is valid only")
 }

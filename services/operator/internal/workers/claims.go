@@ -102,8 +102,8 @@ func (s *server) readClaims(ctx context.Context) error {
 			// The running pod is all that still protects the volume.
 			c.deleted = true
 			c.claimed = s.mounts(&c) && s.pod.Spec.NodeName != ""
-			c.problem = cluster.Problem("VolumeLost", "the claim %s is deleted as soon as the pod ends; "+
-				"to keep its data, give its volume the reclaim policy Retain now, and claim it again", c.Name)
+			c.problem = cluster.Problem("VolumeLost", "the claim %s will be deleted as soon as the pod stops; "+
+				"to keep its data, set its volume's reclaim policy to Retain now, and claim it again", c.Name)
 		default:
 			c.claimed = true
 		}

@@ -177,7 +177,7 @@ func (p *pass) nodeProblem() error {
 	}
 	if why := p.snapshot.NATSError(); why != "" {
 		return cluster.Problem("NATSDegraded",
-			"%v; restore the NATS servers: the node publishes only while more than half of them run", why)
+			"%v; restore the NATS servers: the node publishes only while more than half of them are running", why)
 	}
 	return nil
 }

@@ -128,7 +128,8 @@ func (p *pass) needsNewToken(pod *corev1.Pod, secret *corev1.Secret) bool {
 func (p *pass) invite(ctx context.Context, pod *corev1.Pod, secret *corev1.Secret) error {
 	reply, err := p.snapshot.Actions.InviteWorker(ctx, invitationOf(pod))
 	if err != nil {
-		return cluster.Problem("EnrollmentFailed", "pod %s gets no token: %s", pod.Name, status.Convert(err).Message())
+		return cluster.Problem("EnrollmentFailed", "pod %s cannot get a token: %s",
+			pod.Name, status.Convert(err).Message())
 	}
 	metav1.SetMetaDataAnnotation(&secret.ObjectMeta, issued, p.now.UTC().Format(time.RFC3339))
 	secret.Data = map[string][]byte{tokenName: []byte(reply.Token)}

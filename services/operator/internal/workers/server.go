@@ -82,7 +82,8 @@ func (s *server) createPod(ctx context.Context, next *corev1.Pod) error {
 	var other corev1.Pod
 	err := s.Get(ctx, s.WorkerKey(next.Name), &other, client.UnsafeDisableDeepCopy)
 	if pool := other.Labels[api.LabelStoragePool]; err == nil && pool != s.name {
-		return cluster.Problem("NameInUse", "the StoragePool %s has this server too; select it in only one pool", pool)
+		return cluster.Problem("NameInUse", "the StoragePool %s also selects this server; select it in only one pool",
+			pool)
 	}
 	s.create(ctx, next)
 	return nil

@@ -119,9 +119,9 @@ func (s *server) checkDisks() error {
 	}
 	switch {
 	case len(disks) < len(s.claims):
-		return cluster.Progress("Starting", "the node has no report of some disks")
+		return cluster.Progress("Starting", "some disks have not been reported to the node")
 	case len(disks) == 0: // no event, because this is also so for a moment after the first start
-		return cluster.Progress("NoDisk", "the worker has reported no disk; mount its file systems below %s",
+		return cluster.Progress("NoDisk", "the worker has reported no disks; mount its filesystems under %s",
 			s.pool.Spec.Directory)
 	}
 	return nil
@@ -142,7 +142,7 @@ func (s *server) checkKubernetesNode(ctx context.Context) error {
 			"the Kubernetes node %s is not ready; repair it before the next cycle gap", kubeNode.Name)
 	}
 	if end := s.pod.DeletionTimestamp; end != nil && s.now.Sub(end.Time) > lostAfter {
-		return cluster.Problem("WorkerFailed", "pod %s does not end; look for a disk that hangs on %s",
+		return cluster.Problem("WorkerFailed", "pod %s is not terminating; look for a hung disk on %s",
 			s.pod.Name, s.pod.Spec.NodeName)
 	}
 	return client.IgnoreNotFound(err)

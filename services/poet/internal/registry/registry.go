@@ -190,7 +190,7 @@ func (r *Registry) register(ctx context.Context, round uint32, reg poet.Registra
 	select {
 	case r.in <- e:
 	default:
-		return &rest.Status{Code: rest.CodeResourceExhausted, Message: "too many registrations wait"}
+		return &rest.Status{Code: rest.CodeResourceExhausted, Message: "too many registrations are pending"}
 	}
 	select {
 	case err := <-e.done:

@@ -18,8 +18,8 @@ const (
 // Create handles contract.CreateBackup. It writes the same backup as the schedule does.
 func (w *Writer) Create(ctx context.Context, _ contract.None) (none contract.WrittenBackup, _ error) {
 	if w.cfg.Destination == "" {
-		return none, bus.Errorf(bus.Conflict, "the node has no destination for backups; set --backup-destination and "+
-			"--backup-recipients, or the chart's value backup (docs/operations/backups.md)")
+		return none, bus.Errorf(bus.Conflict, "the node has no backup destination; set --backup-destination and "+
+			"--backup-recipients, or the chart's backup value (docs/operations/backups.md)")
 	}
 	if !w.requests.Allow() {
 		return none, bus.Errorf(bus.Conflict, "too many backups were requested; try again in %v", pollInterval)

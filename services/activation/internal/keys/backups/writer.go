@@ -40,8 +40,8 @@ const (
 // Reasons why keys are not backed up, or not accepted.
 var (
 	ErrKeysLost       = errors.New("the newest backup has keys that this node lacks")
-	ErrSameFileSystem = errors.New("the backups are on the file system of the keys, and would be lost with them")
-	ErrUnread         = errors.New("the node accepts no new key until it has read its backups")
+	ErrSameFileSystem = errors.New("the backups are on the same filesystem as the keys, and would be lost with them")
+	ErrUnread         = errors.New("the node does not accept new keys until it has read its backups")
 )
 
 // Config is what a Writer needs.
@@ -141,7 +141,7 @@ func (w *Writer) backUpIf(ctx context.Context, isNeeded func(revision) bool) (_ 
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
 	if err := w.turn.Acquire(ctx, 1); err != nil {
-		return result{}, fmt.Errorf("an earlier backup still waits for the destination: %w", err)
+		return result{}, fmt.Errorf("an earlier backup is still waiting for the destination: %w", err)
 	}
 	defer w.turn.Release(1)
 	began := time.Now()

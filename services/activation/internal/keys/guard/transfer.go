@@ -15,7 +15,7 @@ import (
 
 // Reasons for which an identity does not move.
 var (
-	ErrIncomplete = errors.New("this node may lack a part of the identity's signing history")
+	ErrIncomplete = errors.New("this node may lack part of the identity's signing history")
 	ErrOutdated   = errors.New("the records are outdated")
 	ErrMalicious  = errors.New("the identity is proven malicious")
 )
@@ -100,8 +100,9 @@ func (g *Guard) Import(
 		for id, imported := range records {
 			local := c.record(id)
 			if slot, found := local.Unexplained(imported); found {
-				return fmt.Errorf("identity %s: %w: they lack its signature %v, which this node knows. Export it "+
-					"again on the node that signed last. If that node is lost for ever, resume without records",
+				return fmt.Errorf("identity %s: %w: they lack its signature %v, which this node knows. "+
+					"Export it again on the node that signed last. If that node is lost for good, "+
+					"resume without records",
 					id, ErrOutdated, slot)
 			}
 			mergeMarks(local, *imported)

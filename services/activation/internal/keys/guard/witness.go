@@ -24,7 +24,7 @@ type Sighting struct {
 }
 
 // errCloneSuspected ends an operation that has found another signer, but has not locked all identities.
-var errCloneSuspected = errors.New("another node signs for an active identity")
+var errCloneSuspected = errors.New("another node is signing for an active identity")
 
 // Witness adds signatures to the records that do not explain them. If such a signature is recent, another node may
 // still be signing, and the identity halts. If that identity was active, the other node may be a clone with all keys,

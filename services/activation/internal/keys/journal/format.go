@@ -18,7 +18,7 @@ import (
 const formatVersion = 3
 
 // ErrVersion means that the file has the format of another release. It is not replaced.
-var ErrVersion = errors.New("unknown format of signing records")
+var ErrVersion = errors.New("unknown signing record format")
 
 // header is the first frame, as JSON.
 type header struct {
@@ -128,7 +128,7 @@ func cutHeader(b []byte) (h header, rest []byte, err error) {
 		return header{}, nil, fmt.Errorf("%w: %w; use the newer release", ErrVersion, err)
 	}
 	if h.Version < formatVersion {
-		return header{}, nil, fmt.Errorf("%w: an older version of Smeshery, such as 0.3.0, has written them, "+
+		return header{}, nil, fmt.Errorf("%w: they were written by an older Smeshery version, such as 0.3.0, "+
 			"so they are left unchanged; %s", ErrVersion, version.WayForward)
 	}
 	if h.Version > formatVersion {

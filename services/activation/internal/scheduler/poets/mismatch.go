@@ -14,14 +14,14 @@ import (
 // Differences between a PoET's description and its schedule.
 var (
 	// ErrPhaseShift prevents registrations, because they would be for another epoch (spec 03 §14.5).
-	ErrPhaseShift = errors.New("PoET has another phase shift than its schedule")
+	ErrPhaseShift = errors.New("PoET's phase shift differs from its schedule")
 	// ErrCycleGap does not: the proof only comes earlier or later than identities expect.
-	ErrCycleGap = errors.New("PoET has another cycle gap than its schedule")
+	ErrCycleGap = errors.New("PoET's cycle gap differs from its schedule")
 )
 
 // compareWithSchedule notes and returns how a description differs from the server's schedule.
 func (s *Server) compareWithSchedule(info *rest.Info) (mismatch error) {
-	const format = "%w: %s states %v, but schedule %s has %v"
+	const format = "%w: %s reports %v, but schedule %s has %v"
 	switch own := &s.schedule; {
 	case info.PhaseShift != own.PhaseShift:
 		mismatch = fmt.Errorf(format, ErrPhaseShift, s.name, info.PhaseShift, own.Name, own.PhaseShift)

@@ -7,7 +7,7 @@ import (
 )
 
 // errTooManyUnknown closes the oldest connection in favour of a newer one.
-var errTooManyUnknown = errors.New("too many post services are connected that the node does not know")
+var errTooManyUnknown = errors.New("too many unknown post services are connected")
 
 // connectionLimit bounds connections that anybody may open. At the limit the oldest is closed, so
 // that old connections cannot block new ones.

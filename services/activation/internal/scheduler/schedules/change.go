@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -76,7 +77,8 @@ func (d *divider) divideDevices(all []identity, devices map[string]bool) (warnin
 	for s, disks := range tooSlow {
 		if disks > 0 {
 			warnings = append(warnings, fmt.Sprintf(
-				"the gap of schedule %s may be too short for the proofs of %d disks", d.usable[s].Name, disks))
+				"the gap of schedule %s may be too short for the proofs of %s",
+				d.usable[s].Name, english.Plural(disks, "disk", "")))
 		}
 	}
 	return warnings
@@ -126,6 +128,6 @@ func checkCost(changes []contract.ScheduleChange) error {
 	if schedule.Cost(c.Cost) == schedule.Tight {
 		lose = "may lose"
 	}
-	return bus.Errorf(bus.Conflict, "%d identities %s an epoch by the change from %s to %s; nothing was changed: "+
+	return bus.Errorf(bus.Conflict, "%d identities %s an epoch by changing from %s to %s; nothing was changed: "+
 		"accept the loss, or choose a later phase", len(c.Nodes), lose, c.From, c.To)
 }

@@ -155,7 +155,7 @@ func TestChange_StatesItsCostBeforehand(t *testing.T) {
 	f.register("late", late)
 	reply, err := f.Change(t.Context(), &contract.SetScheduleRequest{Nodes: late, Schedule: "late"})
 	require.NoError(t, err)
-	require.Equal(t, []string{"the gap of schedule late may be too short for the proofs of 1 disks"}, reply.Warnings)
+	require.Equal(t, []string{"the gap of schedule late may be too short for the proofs of 1 disk"}, reply.Warnings)
 
 	r := &contract.SetScheduleRequest{Nodes: append(early, late...), Schedule: schedule.Auto, DryRun: true}
 	dryRun, err := f.Change(t.Context(), r)

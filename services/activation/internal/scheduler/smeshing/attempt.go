@@ -111,7 +111,7 @@ func (w *worker) checkResumable(ctx context.Context, progress *progress, hasCurr
 	cannotGetPoetProof := !challenge.hasPoetProof() && len(w.poets(progress.registrations)) == 0
 	hasOtherSchedules := len(w.cfg.Schedules.Usable()) > 0
 	if cannotGetPoetProof && hasOtherSchedules {
-		return fmt.Errorf("%w: schedule %s is not configured any more", atx.ErrChallengeExpired, w.schedule().Name)
+		return fmt.Errorf("%w: schedule %s is no longer configured", atx.ErrChallengeExpired, w.schedule().Name)
 	}
 	if !hasCurrentATXs {
 		return nil // the caller checks the previous ATX after the sync

@@ -28,7 +28,7 @@ func (s *progressStore) previousATX(ctx context.Context) (*atx.Row, error) {
 		return lastStored, nil
 	}
 	if !record.EndsWith(s.genesisID[:], linkOf(lastStored)) {
-		return nil, fmt.Errorf("%w: it is of epoch %d, and an ATX on an older one would cancel the identity",
+		return nil, fmt.Errorf("%w: it is from epoch %d, and an ATX built on an older one would cancel the identity",
 			errLastATXMissing, signedEpoch)
 	}
 	return lastStored, nil

@@ -41,7 +41,7 @@ func TestChain_WithoutItsLastATXTheIdentityHalts(t *testing.T) {
 	steps, err := read.Steps(t.Context(), db)
 	require.NoError(t, err)
 	require.Equal(t, read.StepHalted, steps[0].Step)
-	require.Contains(t, steps[0].Message, "it is of epoch 2")
+	require.Contains(t, steps[0].Message, "it is from epoch 2")
 	require.Zero(t, w.count(t, "challenges"))
 
 	mustExec(t, db, `UPDATE atxs SET node_id = (SELECT node_id FROM steps)`) // a peer has brought it

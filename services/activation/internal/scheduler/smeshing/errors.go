@@ -13,9 +13,9 @@ var (
 	// errInvalidInitialPost means that the initial PoST proof does not match the data, and must be made again.
 	errInvalidInitialPost = errors.New("initial PoST proof is not valid")
 	// errSigningInactive means that the guard refuses to sign now, but may sign later.
-	errSigningInactive = errors.New("the identity does not sign now")
+	errSigningInactive = errors.New("the identity is not currently signing")
 	// errLastATXMissing means that the identity has signed an ATX which the database lacks.
-	errLastATXMissing = errors.New("the last ATX of the identity has not arrived")
+	errLastATXMissing = errors.New("the identity's last ATX has not arrived")
 	// errPermanent means that retries with this challenge are useless.
 	errPermanent = errors.New("no ATX can be published for this epoch")
 	// errSimulatedCrash comes only from the failpoints of tests.

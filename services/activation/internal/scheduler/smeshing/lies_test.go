@@ -52,7 +52,7 @@ type exchange struct {
 // lies has each fault of HTTP at each step, and the false contents of each step.
 func lies() []lie {
 	all := []lie{
-		{atInfo, "other phase shift", "PoET has another phase shift than its schedule",
+		{atInfo, "other phase shift", "PoET's phase shift differs from its schedule",
 			info(func(_ *exchange, i *rest.Info) { i.PhaseShift++ })},
 		{atInfo, "key of the honest PoET", harmless,
 			info(func(x *exchange, i *rest.Info) { i.ServicePubkey = x.honest.Rest.Info.ServicePubkey })},

@@ -44,26 +44,26 @@ func newMetrics(r prometheus.Registerer, s *Smesher) *metrics {
 	m := &metrics{
 		smesher: s,
 		published: metric.Counter(r, prefix+"atxs_published_total",
-			"ATXs of local identities that were submitted to gossip."),
+			"Local identities' ATXs submitted to gossip."),
 		requests: metric.CounterVec(r, prefix+"poet_requests_total",
-			"Tries of identities to register at PoETs and to get their proofs.", "operation", "outcome"),
+			"Attempts to register with PoETs and fetch their proofs.", "operation", "outcome"),
 		failures: metric.CounterVec(r, prefix+"rounds_failed_total",
 			"Failed attempts to publish an ATX, by reason: poet, expired, refused, initial_post, awaited, other.",
 			"reason"),
 		restarts: metric.Counter(r, prefix+"worker_restarts_total",
 			"Identity workers that panicked and were restarted."),
 		searches: metric.Histogram(r, prefix+"positioning_seconds",
-			"Time of a search for a positioning or commitment ATX, which all identities share.",
+			"Duration of the search for a positioning or commitment ATX, which all identities share.",
 			prometheus.ExponentialBuckets(0.01, 4, 8)),
-		steps: desc("identity_steps", "Identities by step towards their next ATX.", "step"),
+		steps: desc("identity_steps", "Identities by step toward their next ATX.", "step"),
 		failing: desc("poet_failing_identities",
-			"Identities whose last registration or request for a proof failed at a PoET.", "poet", "reason"),
-		mismatch: desc("poet_mismatch", "1 for a PoET that states another value of a setting than its schedule has.",
+			"Identities whose last PoET registration or proof request failed.", "poet", "reason"),
+		mismatch: desc("poet_mismatch", "1 for a PoET that reports a setting that differs from its schedule.",
 			"poet", "setting"),
 		registrationCloses: desc("registration_closes_seconds",
-			"Time until the next PoET round of any schedule begins, which ends registration for it."),
+			"Time until the next PoET round of any schedule starts, which closes its registration."),
 		publishEnds: desc("publish_ends_seconds",
-			"Least time that an identity has left to publish its pending ATX; absent without pending ATXs."),
+			"Shortest time that any identity has left to publish its pending ATX; absent if there are none."),
 	}
 	m.addSpacemesh(r)
 	metric.Register(r, m)
@@ -86,15 +86,15 @@ const onTime, tooLate = "ontime", "late"
 func (m *metrics) addSpacemesh(r prometheus.Registerer) {
 	const prefix = "spacemesh_activation_"
 	m.window = metric.HistogramVec(r, prefix+"publish_window_seconds",
-		"When an identity is ready for its next registration: the time until registration closes (ontime), "+
-			"and the time by which the identity has missed the round of this epoch (late).",
+		"Measured when an identity is ready to register: the time until registration closes (ontime), "+
+			"or by how much it missed this epoch's round (late).",
 		prometheus.ExponentialBuckets(1, 2, 10), "condition")
 	m.window.WithLabelValues(onTime)
 	m.window.WithLabelValues(tooLate)
 	m.post = metric.Gauge(r, prefix+"post_duration",
-		"Nanoseconds from the request for the last PoST proof of any identity until its result.")
+		"Duration of the last PoST proof of any identity, from request to result, in nanoseconds.")
 	metric.GaugeFunc(r, prefix+"poet_pow_duration",
-		"Nanoseconds of the last proof of work for a registration at a PoET.",
+		"Duration of the last proof of work for a PoET registration, in nanoseconds.",
 		func() float64 { return float64(m.smesher.deps.PoETs.LastPow()) })
 }
 

@@ -13,13 +13,13 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
-const noDataHere = "it had PoST data, but no disk of this node has it so far; after a start, the disks report " +
-	"within a minute. If this lasts, bring the data here, connect its post-service, " +
+const noDataHere = "it had PoST data, but none of this node's disks has reported it yet; " +
+	"disks report within a minute of a start. If this persists, bring the data here, connect its post-service, " +
 	`or run "smeshery identity initialize IDENTITY"`
 
-const notRequested = "this node did not generate its key, or was restored since, so it may have PoST data " +
-	"elsewhere, which new data would make useless for ever. Add the disk with that data, or connect its " +
-	`post-service. If it has no data anywhere, run "smeshery identity initialize %s"`
+const notRequested = "this node did not generate its key, or was restored since, so it may have PoST data elsewhere, " +
+	"which new data would make permanently useless. Add the disk with that data, or connect its post-service. " +
+	`If it has no data anywhere, run "smeshery identity initialize %s"`
 
 // dataHistory is what the database knows about PoST data that is not available.
 type dataHistory struct {

@@ -35,7 +35,7 @@ func TestLostData_IsWaitedFor(t *testing.T) {
 			steps, err := read.Steps(t.Context(), db)
 			require.NoError(t, err)
 			require.Equal(t, read.StepWaitData, steps[0].Step)
-			require.Contains(t, steps[0].Message, "no disk of this node has it")
+			require.Contains(t, steps[0].Message, "none of this node's disks has reported it")
 			require.NoDirExists(t, dir)
 			mend(t, w, dir)
 			w.drive(t, func() bool { return w.published(t) >= 2 })

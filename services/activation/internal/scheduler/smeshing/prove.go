@@ -137,7 +137,7 @@ func (w *worker) validateProof(ctx context.Context, challenge wire.Hash32, proof
 	made := post.Proof{Indices: proof.Post.Indices, Pow: proof.Post.Pow}
 	switch {
 	case data.Node != w.id:
-		return fmt.Errorf("%w: it is of identity %v", errUnusableProof, data.Node)
+		return fmt.Errorf("%w: it is for identity %v", errUnusableProof, data.Node)
 	case data.Nonce == nil:
 		return fmt.Errorf("%w: the data has no VRF nonce", errUnusableProof)
 	case data.LabelsPerUnit != w.cfg.Network.Post.LabelsPerUnit:

@@ -38,7 +38,7 @@ func (s *Smesher) checkNotInFuture(last *atx.Row) error {
 		return nil
 	}
 	begins := s.calendar.EpochStart(epoch).UTC().Format(time.RFC3339)
-	return fmt.Errorf("%w: the identity cannot go on before epoch %d, at %s", errATXInFuture, epoch, begins)
+	return fmt.Errorf("%w: the identity cannot continue before epoch %d, at %s", errATXInFuture, epoch, begins)
 }
 
 // wasBuiltByWrongClock reports whether the challenge for a publish epoch is ahead of a clock that is known to be right.

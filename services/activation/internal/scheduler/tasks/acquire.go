@@ -64,7 +64,7 @@ func (r *requester) has(disk *read.Disk) bool {
 // A worker whose engine is busy still gets copies, and a more urgent initialization can preempt a running one.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
 	if slices.ContainsFunc(r.Kinds, func(kind contract.TaskKind) bool { return !kind.Known() }) {
-		return nil, bus.Errorf(bus.BadRequest, "the request has an unknown kind of task")
+		return nil, bus.Errorf(bus.BadRequest, "the request has an unknown task kind")
 	}
 	worker := newRequester(&r)
 	if worker.asksFor(contract.PostInit) || worker.asksFor(contract.PostDelete) {

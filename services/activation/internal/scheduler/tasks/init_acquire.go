@@ -24,7 +24,7 @@ const (
 )
 
 // errRaceLost means that another worker took a task first, or that its plan changed after it was chosen.
-var errRaceLost = errors.New("the initialization is no longer free for this disk")
+var errRaceLost = errors.New("the initialization is no longer available to this disk")
 
 // acquireInits assigns initializations to a worker one by one, because each takes space that the next cannot have.
 func (q *Queue) acquireInits(ctx context.Context, worker *requester, limit int) ([]contract.Task, error) {

@@ -21,7 +21,7 @@ func hashOfInput(s *submission) []byte {
 
 func (*Queue) verifyChecksums(_ *task, input *contract.PostChecksumInput, result *contract.Checksums) error {
 	if !slices.EqualFunc(input.Ranges, result.Ranges, sameRange) {
-		return fmt.Errorf("%w: it has other ranges of labels than were requested", errMismatch)
+		return fmt.Errorf("%w: its label ranges differ from those requested", errMismatch)
 	}
 	return nil
 }
@@ -53,7 +53,7 @@ func (r *reconciliation) compareChecksums(ctx context.Context, v *verification, 
 	}
 	if haveCommonFile(hidden, &used) {
 		return r.abandonVerification(ctx, v.NodeID,
-			"the copy in use has some of the very same files, through a mount or a link")
+			"the active copy shares some of the same files, through a mount or a link")
 	}
 	counterparts, found := findRanges(hidden.Ranges, used.Ranges)
 	if !found { // bad sectors have split a hidden file into other ranges than were listed

@@ -73,7 +73,7 @@ func (q *Queue) verifyProof(t *task, input *contract.PostProveInput, result *con
 	data := &result.Data
 	isAnnouncedData := data.Node == t.node && data.Commitment == t.commitment && data.Units == t.units
 	if !isAnnouncedData {
-		return fmt.Errorf("%w: the proof is of other data than was announced", errMismatch)
+		return fmt.Errorf("%w: the proof is for different data than was announced", errMismatch)
 	}
 	if err := q.verifyData(data); err != nil {
 		return err
@@ -165,7 +165,7 @@ func (c *completion) storeFailedProof(ctx context.Context) error {
 	}
 	c.replan = true
 	args := c.task.copyArgs()
-	args["failure"] = sanitize("its proof has failed: " + c.report.reason())
+	args["failure"] = sanitize("its proof failed: " + c.report.reason())
 	if err := store.Exec(ctx, c.tx, statement("copy_failed_proof"), args); err != nil {
 		return err
 	}

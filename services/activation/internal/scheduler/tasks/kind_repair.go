@@ -24,7 +24,7 @@ func (*reconciliation) fillRepair(_ context.Context, plan *inventory.Plan, s *su
 
 func (*Queue) verifyRepair(_ *task, input *contract.PostRepairInput, result *contract.PostRepairResult) error {
 	if len(result.WrongInSource) > len(input.Suspects) {
-		return fmt.Errorf("%w: it names more files of the source than it had to compare", errMismatch)
+		return fmt.Errorf("%w: it lists more source files than it had to compare", errMismatch)
 	}
 	return nil
 }
@@ -79,9 +79,9 @@ func (c comparedCopy) obstacleAfter(result *contract.PostRepairResult) string {
 	const maxQuickComparisons = 2
 	switch {
 	case result.Repaired == 0 && len(result.WrongInSource) == 0:
-		return "its checksums differed from the copy in use, but a second read found no wrong label"
+		return "its checksums differed from the active copy, but a second read found no wrong label"
 	case c.Comparisons > maxQuickComparisons:
-		return fmt.Sprintf("its checksums have differed from the copy in use %d times; check both disks", c.Comparisons)
+		return fmt.Sprintf("its checksums have differed from the active copy %d times; check both disks", c.Comparisons)
 	default:
 		return ""
 	}

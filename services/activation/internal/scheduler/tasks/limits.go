@@ -58,9 +58,10 @@ func (q *Queue) admit(ctx context.Context, r *contract.AnnounceRequest) (isCutSh
 	case err != nil:
 		return false, fmt.Errorf("count the rows of a worker: %w", err)
 	case !used.HasDisk && used.NameInUse:
-		return false, bus.Errorf(bus.Conflict, "another storage worker runs with the name %q; give each its own", name)
+		return false, bus.Errorf(bus.Conflict,
+			"another storage worker is running with the name %q; give each a unique name", name)
 	case !used.HasDisk && (used.Disks >= maxDisksPerWorker || used.AllDisks >= maxDisks):
-		return false, bus.Errorf(bus.Conflict, `the worker has %d disks already, and the node %d; `+
+		return false, bus.Errorf(bus.Conflict, "the worker already has %d disks, and the node has %d; "+
 			`remove old ones with "smeshery disk forget"`, used.Disks, used.AllDisks)
 	}
 
@@ -74,7 +75,7 @@ func (q *Queue) admit(ctx context.Context, r *contract.AnnounceRequest) (isCutSh
 	if len(r.Copies) == announced {
 		return false, nil
 	}
-	r.Status.Warning = fmt.Sprintf("%d directories are left out: a worker may have %d, and %d of them without a key",
+	r.Status.Warning = fmt.Sprintf("%d directories are ignored: a worker may have %d, and %d of them without a key",
 		announced-len(r.Copies), maxCopiesPerWorker, maxKeylessPerWorker)
 	return true, nil
 }

@@ -37,20 +37,21 @@ type metrics struct {
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		events: metric.CounterVec(r, "smeshery_activation_tasks_total",
-			"Events of tasks: taken, done, failed, retry, invalid (its result), lost (its worker), late.",
+			"Task events: taken, done, failed, retry, invalid (bad result), lost (worker lost), late.",
 			"kind", "event"),
-		open: metric.GaugeVec(r, "smeshery_activation_tasks_open", "Tasks that are waiting or running.",
+		open: metric.GaugeVec(r, "smeshery_activation_tasks_open", "Tasks that are queued or running.",
 			"kind", "state"),
 		age: metric.GaugeVec(r, "smeshery_activation_tasks_oldest_seconds",
-			"Age of the oldest task that is waiting or running.", "kind", "state"),
+			"Age of the oldest queued or running task.", "kind", "state"),
 		done: metric.GaugeVec(r, "smeshery_activation_tasks_done_units",
-			"Progress of open tasks, in labels or in bytes to read for proofs.", "kind"),
+			"Progress of unfinished tasks, in labels, or in bytes to read for proofs.", "kind"),
 		total: metric.GaugeVec(r, "smeshery_activation_tasks_total_units",
-			"Size of open tasks that have started, in the same units.", "kind"),
+			"Total size of unfinished tasks that have started, in the same units.", "kind"),
 		unavailable: metric.Gauge(r, "smeshery_activation_post_data_unavailable",
 			"Identities whose PoST data is missing or damaged."),
 		otherSize: metric.Gauge(r, "smeshery_activation_post_data_other_size",
-			"Identities whose PoST data is larger than requested or smaller than before, and waits for a choice."),
+			"Identities whose PoST data is larger than requested or smaller than before, "+
+				"and that need a size to be chosen."),
 	}
 	// Each series starts at 0, so that an alert sees its first event.
 	all := []event{eventTaken, eventDone, eventFailed, eventRetry, eventInvalid, eventLost, eventLate}

@@ -19,7 +19,7 @@ var ErrComplete = errors.New(
 	"no PoST data to reinitialize: it is complete, or the identity's post-service has it (--post-init-keys)")
 
 // ErrCommitment means that completing PoST data would be useless.
-var ErrCommitment = errors.New("the PoST data on its disk contradicts the identity's first ATX; remove it first")
+var ErrCommitment = errors.New("the PoST data on its disk does not match the identity's first ATX; remove it first")
 
 // Reinitialize requests that an identity's missing PoST data is initialized again. Labels that still exist are kept.
 func (q *Queue) Reinitialize(ctx context.Context, id wire.NodeID) error {

@@ -47,7 +47,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			contract.AnnounceRequest{Disk: "other", Place: place, Copies: copiesOf(data(9))}, "not mounted", 2,
 		},
 		"directory missing": {
-			contract.AnnounceRequest{Disk: "disk", Place: place, Copies: copiesOf(data(2))}, "missing on its disk", 0,
+			contract.AnnounceRequest{Disk: "disk", Place: place, Copies: copiesOf(data(2))}, "missing from its disk", 0,
 		},
 		"metadata damaged": {damaged, "postdata_metadata.json", 0},
 		"file missing":     {partial, "postdata_1.bin is missing", 0},
@@ -136,7 +136,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskRetry, "input/output error")))
 	require.EqualValues(t, 1, announce(contract.AnnounceRequest{Place: "a:/post"}).Lost)
-	require.Contains(t, q.unavailableReason(t, 1), "not mounted")
+	require.Contains(t, q.unavailableReason(t, 1), "no longer mounted")
 	require.Nil(t, q.takeOne(t, "w", "new", contract.PostInit))
 	begun := data(1)
 	begun.Complete, begun.Nonce = false, nil
@@ -174,7 +174,7 @@ func TestAnnounce_PendingDataIsNotMissing(t *testing.T) {
 		require.NoError(t, err)
 	}
 	require.Empty(t, q.unavailableReason(t, 1))
-	require.Contains(t, q.unavailableReason(t, 2), "missing on its disk (a:/post)")
+	require.Contains(t, q.unavailableReason(t, 2), "missing from its disk (a:/post)")
 }
 
 // Data with another commitment than the identity's ATXs is neither completed nor made again.
@@ -199,7 +199,7 @@ func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 	var reason string
 	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT error FROM tasks WHERE id = $1 AND state = 'failed'",
 		running.ID).Scan(&reason))
-	require.Contains(t, reason, "contradicts")
+	require.Contains(t, reason, "does not match")
 
 	r.Copies = nil // its operator has removed it
 	_, err = q.Announce(t.Context(), r)

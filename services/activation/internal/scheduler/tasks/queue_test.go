@@ -265,7 +265,7 @@ func TestReap_EndsLateTasks(t *testing.T) {
 	ended, err := q.Await(t.Context(), r.ID)
 	require.NoError(t, err)
 	require.Equal(t, contract.TaskStateFailed, ended.State)
-	require.Equal(t, "not done in time", ended.Text)
+	require.Equal(t, "not finished in time", ended.Text)
 
 	// A late proof is stored, and a repeated request returns it.
 	result := &contract.PostProveResult{Data: data(1)}

@@ -65,7 +65,7 @@ func (q *Queue) Reap(ctx context.Context) error {
 
 func (q *Queue) failLateTasks(ctx context.Context) error {
 	late, err := store.Query[contract.TaskKind](ctx, q.db, statement("select_late")+statement("fail"),
-		pgx.StrictNamedArgs{"error": "not done in time", "error_class": errclass.TaskDeadline}).All()
+		pgx.StrictNamedArgs{"error": "not finished in time", "error_class": errclass.TaskDeadline}).All()
 	if err != nil || len(late) == 0 {
 		return err
 	}
@@ -80,7 +80,7 @@ func (q *Queue) failLateTasks(ctx context.Context) error {
 func (q *Queue) failInitsWithWrongCommitment(ctx context.Context) error {
 	failed, err := q.db.Exec(ctx, statement("select_inits_with_wrong_commitment")+statement("fail"),
 		pgx.StrictNamedArgs{
-			"error":       "the commitment of the data contradicts the identity's first ATX",
+			"error":       "the data's commitment does not match the identity's first ATX",
 			"error_class": errclass.Unknown,
 		})
 	if failed.RowsAffected() > 0 {

@@ -210,6 +210,6 @@ func (q *Queue) ConfigureDisk(ctx context.Context, r contract.DiskRequest) (cont
 		}
 	}
 	return contract.DiskResult{}, bus.Errorf(bus.Conflict,
-		`the storage worker has not answered in %v; see "smeshery disk list" for whether it has done it`,
+		`the storage worker did not respond within %v; check the result with "smeshery disk list"`,
 		diskRequestTimeout)
 }

@@ -94,7 +94,8 @@ func (s *submission) store(ctx context.Context, tx pgx.Tx) (Status, error) {
 	hasResult := row.State == contract.TaskStateCompleted && row.SameInput && !s.repeatCompleted
 	switch {
 	case running && !row.SameInput:
-		return row.Status, bus.Errorf(bus.Conflict, "%s of identity %s is running with other settings", s.kind, s.node)
+		return row.Status, bus.Errorf(bus.Conflict, "%s of identity %s is running with different settings",
+			s.kind, s.node)
 	case running, hasResult:
 		return row.Status, nil
 	case row.State == contract.TaskStateWaiting:

@@ -58,7 +58,7 @@ func (*Queue) verifyIdentity(t *task, result []byte) error {
 func (q *Queue) verifyData(data *contract.PostData) error {
 	complete := data.Complete && data.Nonce != nil && data.Units > 0
 	if !complete || data.LabelsPerUnit != q.labelsPerUnit() {
-		return fmt.Errorf("%w: the data is incomplete, or of another network", errMismatch)
+		return fmt.Errorf("%w: the data is incomplete, or is for another network", errMismatch)
 	}
 	return q.verifier.VerifyNonce(&post.NonceClaim{
 		NodeID: data.Node, CommitmentATX: data.Commitment, NumUnits: data.Units, LabelsPerUnit: data.LabelsPerUnit,

@@ -26,7 +26,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 )
 
-const offText = "the node has no --worker-listener; each replica of activation needs one"
+const offText = "the node has no --worker-listener; each activation replica needs one"
 
 var errOff = bus.Errorf(bus.Conflict, offText)
 
@@ -58,7 +58,7 @@ func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger, met
 		cfg: cfg.WorkerListener, scryptN: uint64(cfg.Network.Post.ScryptN), secret: cfg.TransferSecret,
 		db: db, bus: conn, log: log,
 		refusals: metric.CounterVec(metrics, "smeshery_activation_worker_refusals_total",
-			"Refusals of workers that have joined, because of their certificate or their release.", "worker"),
+			"Joined workers that were rejected because of their certificate or release.", "worker"),
 	}
 }
 

@@ -80,7 +80,7 @@ func (l *Listener) merge(ctx context.Context) error {
 	return err
 }
 
-var errListOutdated = errors.New("this replica cannot read the list of workers from Postgres")
+var errListOutdated = errors.New("this replica cannot read the worker list from Postgres")
 
 // ready returns an error while this replica cannot pass on requests, or could have missed a revocation.
 func (l *Listener) ready() error {
