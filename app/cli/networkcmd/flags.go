@@ -159,12 +159,17 @@ func (f *launchFlags) setName(text string) error {
 func (f *launchFlags) setStart(text string) error {
 	if d, err := time.ParseDuration(text); err == nil && d >= time.Second {
 		f.Start = launch.When{Delay: d}
-	} else if t, err := time.Parse(time.RFC3339, text); err == nil && !t.IsZero() {
-		f.Start = launch.When{At: t}
-	} else {
-		return errors.New("expected a time such as 2030-01-02T15:00:00Z, or a delay such as 10m")
+		return nil
 	}
-	return nil
+	switch t, err := literal.Time(text); {
+	case errors.Is(err, literal.ErrAmbiguous):
+		return err
+	case err != nil || t.IsZero():
+		return errors.New("expected a time such as 2030-01-02T15:00:00Z, or a delay such as 10m")
+	default:
+		f.Start = launch.When{At: t}
+		return nil
+	}
 }
 
 func (f *launchFlags) setUnitSize(text string) error {
