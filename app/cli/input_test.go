@@ -22,6 +22,8 @@ func TestWallet_HasTheVisiblePassword(t *testing.T) {
 		smeshery(exitOK, "wallet", "create", "--file", file, "--password-file", textfiletest.Write(t, "password", raw))
 		_, err := datadir.OpenWallet(file, password)
 		require.NoError(t, err, encoding)
+		other := textfiletest.Write(t, "password", []byte(password+" "))
+		require.Contains(t, smeshery(exitError, "wallet", "address", "--file", file, "--password-file", other), "blank")
 	}
 	for raw, reason := range map[string]string{"k\xe9ttle": "save the file as UTF-8", "\nkettle": "line 1 is empty"} {
 		file := filepath.Join(t.TempDir(), "wallet.json")

@@ -37,13 +37,17 @@ func openWithPasswordFile(file *wallet.File, path string) (wallet.Secrets, error
 	text, notText := textfile.Decode(raw)
 	if notText == nil {
 		secrets, err := wallet.Open(file, firstLine(text))
-		if !errors.Is(err, wallet.ErrPassword) || bytes.Equal(text, raw) {
+		if !errors.Is(err, wallet.ErrPassword) {
 			return secrets, err
 		}
 	}
 	secrets, err := wallet.Open(file, firstLine(raw))
-	if errors.Is(err, wallet.ErrPassword) && notText != nil {
-		return secrets, fmt.Errorf("--password-file %s: %w", path, notText)
+	switch password := firstLine(text); {
+	case !errors.Is(err, wallet.ErrPassword):
+	case notText != nil:
+		err = fmt.Errorf("--password-file %s: %w", path, notText)
+	case password != strings.TrimSpace(password):
+		err = fmt.Errorf("wrong password; line 1 of %s begins or ends with a blank, which is part of it", path)
 	}
 	return secrets, err
 }

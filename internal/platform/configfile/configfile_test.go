@@ -107,6 +107,7 @@ func TestParse_NamesTheLines(t *testing.T) {
 		{"a.yaml", "secret", "line 1: expected settings"},
 		{"a.toml", "[a]\nb = 1\n[a]", `line 3: "a" is repeated from line 1`},
 		{"a.toml", "[a]\n[A.b]", `line 2: "a" is repeated from line 1`},
+		{"a.toml", "a =\u00a01", "line 1: invalid character U+00A0"},
 		{"a.toml", "a = 1\nb = x\n", "line 2: "},
 	} {
 		_, err := configfile.Parse(c[0], []byte(c[1]))

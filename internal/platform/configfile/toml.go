@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/pelletier/go-toml/v2"
 	"github.com/pelletier/go-toml/v2/unstable"
@@ -33,7 +34,12 @@ func parseTOML(root *node, text []byte) (err error) {
 	}
 	if syntax, ok := errors.AsType[*unstable.ParserError](p.Error()); ok {
 		offset := cap(text) - cap(syntax.Highlight) // the highlight is a part of the text
-		return fmt.Errorf("line %d: %w", textfile.LineAt(text, int64(offset)), syntax)
+		line := textfile.LineAt(text, int64(offset))
+		// The library prints only the first byte of a character.
+		if r, size := utf8.DecodeRune(text[max(0, min(offset, len(text))):]); size > 1 {
+			return fmt.Errorf("line %d: invalid character %#U; TOML needs plain quotes and blanks", line, r)
+		}
+		return fmt.Errorf("line %d: %w", line, syntax)
 	}
 	return errors.Join(err, p.Error())
 }
