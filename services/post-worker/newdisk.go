@@ -119,13 +119,14 @@ func withCommand(advice, command string) string {
 }
 
 func (d *disk) notWritableError() error {
+	selinux := selinuxAdvice(os.DirFS("/"))
 	if !d.isDiscovered() {
 		return fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
-			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid())
+			"the disk is not mounted, or lacks permissions%s", d.Path, os.Geteuid(), selinux)
 	}
 	chown := fmt.Sprintf("chown %d:%d %s", os.Geteuid(), os.Getegid(), shell.Path(d.Path))
-	return errors.New(withCommand(fmt.Sprintf("user %d cannot write to %s; unless it is mounted read-only, "+
-		"log in to its machine and, as root", os.Geteuid(), d.Path), chown))
+	return errors.New(withCommand(fmt.Sprintf("user %d cannot write to %s%s; unless it is mounted read-only, "+
+		"log in to its machine and, as root", os.Geteuid(), d.Path, selinux), chown))
 }
 
 // wouldFillSystemDisk reports whether an empty directory is on the disk of the system, and nobody has allowed that.

@@ -18,7 +18,17 @@ func withUser(err error) error {
 	if !errors.Is(err, fs.ErrPermission) {
 		return err
 	}
-	return fmt.Errorf("%w; this worker runs as user %d", err, os.Geteuid())
+	return fmt.Errorf("%w; this worker runs as user %d%s", err, os.Geteuid(), selinuxAdvice(os.DirFS("/")))
+}
+
+// selinuxAdvice continues a text about permissions. It is empty unless SELinux confines the process to the files of
+// containers, because Kubernetes does not relabel hostPath volumes.
+func selinuxAdvice(root fs.FS) string {
+	context, _ := fs.ReadFile(root, "proc/self/attr/current") // only Linux with a security module has it
+	if !strings.Contains(string(context), ":container_t:") {
+		return ""
+	}
+	return "; under SELinux, the disk needs the mount option context=system_u:object_r:container_file_t:s0"
 }
 
 // withOwner is withUser for an error within a directory. It also adds the owner and the mode of the file, or of the

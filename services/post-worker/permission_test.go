@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 
@@ -30,4 +31,14 @@ func TestFlaw_OfAnUnreadableLabelFileNamesOwnerAndUser(t *testing.T) {
 	require.EqualValues(t, errclass.Permission, announced.FlawClass)
 	require.Contains(t, announced.Flaw, "postdata_1.bin belongs to user 0 and has mode 600")
 	require.Contains(t, announced.Flaw, "runs as user 65532")
+}
+
+func TestPermission_NamesTheMountOptionOnlyInAContainerUnderSELinux(t *testing.T) {
+	adviceFor := func(context string) string {
+		return selinuxAdvice(fstest.MapFS{"proc/self/attr/current": {Data: []byte(context)}})
+	}
+	require.Contains(t, adviceFor("system_u:system_r:container_t:s0:c12,c345\x00"), "container_file_t")
+	require.Empty(t, adviceFor("system_u:system_r:unconfined_service_t:s0\x00"))
+	require.Empty(t, adviceFor("cri-containerd.apparmor.d (enforce)\n"))
+	require.Empty(t, selinuxAdvice(fstest.MapFS{}))
 }
