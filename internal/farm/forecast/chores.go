@@ -22,8 +22,8 @@ const (
 	payloadShare = 0.95
 	// readBackShare is the part of a new copy that is read back at once.
 	readBackShare = 1.0 / 16
-	// copyStallsPerByte is the seconds in which a hard disk seeks and flushes for a byte that is copied to it: 12 ms for
-	// each part that is read back, and 40 ms for each sync.
+	// copyStallsPerByte is the seconds in which a hard disk seeks and flushes for a byte that is copied to it: 12 ms
+	// for each part that is read back, and 40 ms for each sync.
 	copyStallsPerByte = 0.012/(64<<20) + 0.04/(256<<20)
 	// fastestHardDisk tells the read rate of a disk that seeks from that of an SSD.
 	fastestHardDisk = 400e6
