@@ -412,6 +412,8 @@ type DiskStatus struct {
 	Drives []Drive `json:"drives,omitzero"`
 	// System is set if it shares its free space with the operating system, or with the data directory of its process.
 	System bool `json:"system,omitzero"`
+	// LastRead is the Unix time at which the drive has last answered a read; 0 if the worker has not read it yet.
+	LastRead uint64 `json:"last_read,omitzero"`
 }
 
 // MaxDrives limits DiskStatus.Drives.
@@ -433,6 +435,7 @@ func (m *DiskStatus) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 12, Name: "drives", MaxCount: 16}, &m.Drives, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "error_class", MaxLen: 32}, &m.ErrorClass, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 16, Name: "system"}, &m.System, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 20, Name: "last_read"}, &m.LastRead, protobuf.Uint)
 }
 
 // Drive describes a hard disk or an SSD, so that a person can find it.
@@ -880,12 +883,16 @@ type ReportReply struct {
 	// Occupied are the paths at which the queue believes that the storage worker has something mounted. A worker stores
 	// no list of its disks, so this is how it learns of one that was unmounted while it did not run.
 	Occupied []string `json:"occupied,omitzero"`
+	// Guarded are the names of the disks that the worker must probe also while they are idle, because a copy elsewhere is
+	// given up for their data.
+	Guarded []string `json:"guarded,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *ReportReply) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "requests", MaxCount: 64}, &m.Requests, protobuf.Nested)
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "occupied", MaxCount: 512}, &m.Occupied, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "guarded", MaxCount: 512}, &m.Guarded, protobuf.String)
 }
 
 // DiskRequest confirms that what is mounted at a place is a disk for PoST data. A dry run only has it scanned.

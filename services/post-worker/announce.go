@@ -217,8 +217,12 @@ func (w *watcher) announce(ctx context.Context, justScanned bool) (*contract.Ann
 	return &reply, nil
 }
 
-// similar reports whether announcements differ at most by a thousandth of the disk in its free space.
+// similar reports whether announcements differ at most by a thousandth of the disk in its free space, and by less
+// than announceInterval in its last read.
 func similar(a, b contract.AnnounceRequest) bool {
+	if a.Status.LastRead < b.Status.LastRead+uint64(announceInterval.Seconds()) {
+		a.Status.LastRead = b.Status.LastRead
+	}
 	near := func(x, y uint64) bool { return max(x, y)-min(x, y) <= a.Status.Size/1000 }
 	if near(a.Status.Free, b.Status.Free) && near(a.Status.FreeForData, b.Status.FreeForData) {
 		a.Status.Size = b.Status.Size

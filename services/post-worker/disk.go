@@ -60,6 +60,7 @@ type disk struct {
 	// secretWriteErr is why the secret could not be created. Only the watcher uses it.
 	secretWriteErr error
 	suspects       suspects
+	usage          usage
 
 	mu sync.Mutex
 	// secret is the secret in the last announcement; empty while the disk cannot be used.

@@ -46,7 +46,7 @@ func (s *diskSet) remove(d *disk) {
 // waits for them, and gets their panic.
 func (s *Service) startWatching(ctx context.Context, work *actor.Group, d *disk, lanes []*lane) {
 	d.watching, ctx = actor.NewGroup(ctx)
-	d.watching.Spawn(func() { d.monitor(ctx, s.cfg.Scan) })
+	d.watching.Spawn(func() { (&prober{disk: d, jobs: s.running}).run(ctx, s.cfg.Scan) })
 	d.watching.Spawn(func() { s.watch(ctx, d, lanes) })
 	work.Spawn(d.watching.Join)
 }

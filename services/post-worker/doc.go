@@ -15,7 +15,7 @@
 // A disk is a path from the settings, or a mount point below the disk root,
 // at which anything or nothing may be mounted. Its watcher scans it, and announces the
 // scan to the queue. A scan has a finding for each directory; a flaw is why its data cannot be proved. Between scans,
-// cheap probes notice that the disk has died or was replaced. A disk that cannot be written gets a surrogate secret,
+// probes notice that the disk has died or was replaced. A disk that cannot be written gets a surrogate secret,
 // which follows from its place. A rehearsal measures the speed of a disk and of the cores.
 //
 // Further terms:
@@ -41,6 +41,8 @@
 //   - Labels are served only to a worker that has a task for them.
 //   - Checks, repairs, copies and scans yield to the proofs of their disk.
 //   - A job that waits for an engine, a source or a verdict has no turn on its disk.
+//   - A probe reads the drive only if that has work, may have failed, or is guarded because a copy elsewhere is given
+//     up for its data.
 //   - A rehearsal ends when any proof arrives.
 //   - Data is deleted only by a task that names the identity.
 //   - A proof is verified before it is returned.

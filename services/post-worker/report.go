@@ -49,6 +49,7 @@ func (s *Service) report(ctx context.Context, lanes []*lane, server func() contr
 		} else {
 			requests.setOpen(reply.Requests)
 			requests.mounts.occupied.Store(&reply.Occupied)
+			s.guardDisks(reply.Guarded)
 		}
 		cancel()
 		_ = requests.reportNow.Sleep(ctx, actor.OnBeat(time.Now(), contract.WorkerReportInterval))

@@ -151,6 +151,18 @@ func (r *running) isProving(d *disk) bool {
 	})
 }
 
+// progressOn returns a number that changes when a job on a disk advances.
+func (r *running) progressOn(d *disk) (sum uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, j := range r.tasks {
+		if j.disk == d {
+			sum += j.done.Load()
+		}
+	}
+	return sum
+}
+
 // disksProvingFor returns the names of the disks with a proof that has been open for some time.
 func (r *running) disksProvingFor(age time.Duration) (names []string) {
 	r.mu.Lock()

@@ -217,6 +217,7 @@ func (d *disk) announcementOf(s *scan) contract.AnnounceRequest {
 		Disk: s.secret, Place: d.at.String(), Status: s.status, Partial: s.partial,
 		Pending: slices.SortedFunc(maps.Keys(pending), wire.Compare),
 	}
+	r.Status.LastRead = d.usage.lastRead.Load()
 	byIdentityBestFirst := func(a, b *finding) int {
 		if order := cmp.Or(wire.Compare(a.node, b.node), b.quality()-a.quality()); order != 0 {
 			return order

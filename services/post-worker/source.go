@@ -89,6 +89,7 @@ func (c *ownCopy) ReadLabels(ctx context.Context, k, offset uint64, part []byte)
 	if err := c.disk.awaitCopyRate(ctx, len(part)); err != nil {
 		return unreachable(err)
 	}
+	c.disk.usage.hasWorked.Store(true)
 	_, err := diskwatch.Run(ctx, c.dir.String(), c.disk.timeout, func(ctx context.Context) (contract.None, error) {
 		return contract.None{}, postdata.Local{Dir: c.dir}.ReadLabels(ctx, k, offset, part)
 	})

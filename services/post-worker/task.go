@@ -94,6 +94,10 @@ func (s *Service) runAndLog(ctx context.Context, j *job) *contract.FinishRequest
 	span.EndWith(err)
 	took := time.Since(began)
 	j.ended.Store(true)
+	// A task that is retried every minute, as on a full disk, must not keep waking the drive.
+	if _, isRetry := errors.AsType[*retryError](err); j.disk != nil && (!isRetry || errclass.Of(err) == errclass.IO) {
+		j.disk.usage.hasWorked.Store(true)
+	}
 	s.metrics.running.WithLabelValues(kind).Dec()
 	s.metrics.seconds.WithLabelValues(kind).Observe(took.Seconds())
 

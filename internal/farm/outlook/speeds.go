@@ -24,8 +24,14 @@ const (
 	innerSlowness = 2 * minSlowness
 )
 
-// RehearsalInterval returns the time between two rehearsals of a disk: 12 hours on mainnet.
-func RehearsalInterval(epoch time.Duration) time.Duration { return max(epoch/28, 30*time.Second) }
+// RehearsalInterval returns the time between two rehearsals of a disk. Each wakes an idle drive, so it is shorter than
+// 12 hours only in test networks.
+func RehearsalInterval(epoch time.Duration) time.Duration {
+	if epoch >= 24*time.Hour {
+		return 12 * time.Hour
+	}
+	return max(epoch/28, 30*time.Second)
+}
 
 // server is a storage worker.
 type server struct {

@@ -60,6 +60,11 @@ func MarkDetached(dir string) {
 	}
 }
 
+// HasCallOlderThan reports whether a call on a directory, or below it, has been running for some time.
+func HasCallOlderThan(dir string, age time.Duration) bool {
+	return slices.ContainsFunc(olderThan(age), func(c *call) bool { return !c.detached.Load() && within(c.dir, dir) })
+}
+
 func begin(dir string, read bool) *call {
 	c := &call{dir: filepath.Clean(dir), read: read}
 	c.mounts = sync.OnceValue(func() string { return mountsOf(c.dir) })

@@ -33,6 +33,20 @@ func (k kernel) drives(device string) (drives []Drive) {
 	return drives
 }
 
+// DeviceState returns a text that changes when a drive behind a name of Device vanishes, goes offline or is replaced.
+// It sends no command to the drives.
+func DeviceState(device string) string { return kernel("/").deviceState(device) }
+
+func (k kernel) deviceState(device string) string {
+	var state []string
+	for name := range strings.SplitSeq(device, "+") {
+		for _, file := range []string{"diskseq", "size", "device/state"} {
+			state = append(state, attribute(k.path("sys/block", name), file))
+		}
+	}
+	return strings.Join(state, " ")
+}
+
 // serialOf looks where NVMe, virtio and SCSI have the serial number. SATA disks appear as SCSI.
 func serialOf(dir string) string {
 	const vpdHeader = 4

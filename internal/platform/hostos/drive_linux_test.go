@@ -38,6 +38,19 @@ func TestDrives_DescribeTheHardware(t *testing.T) {
 	}
 }
 
+func TestDeviceState_ChangesWhenADriveIsLost(t *testing.T) {
+	k := kernelWith(t, map[string]string{
+		"sys/block/sda/size": "100\n", "sys/block/sdb/size": "100\n", "sys/block/sdb/device/state": "running\n",
+	})
+	running := k.deviceState("sda+sdb")
+	require.Equal(t, running, k.deviceState("sda+sdb"))
+	require.NoError(t, os.WriteFile(k.path("sys/block/sdb/device/state"), []byte("offline\n"), 0o600))
+	offline := k.deviceState("sda+sdb")
+	require.NotEqual(t, running, offline)
+	require.NoError(t, os.RemoveAll(k.path("sys/block/sda")))
+	require.NotEqual(t, offline, k.deviceState("sda+sdb"))
+}
+
 func TestOnSystemDisk_UnlessSomethingIsMountedThere(t *testing.T) {
 	k := kernelWith(t, map[string]string{"proc/self/mountinfo": `1 0 8:1 / / rw - ext4 /dev/sda1 rw
 2 1 8:16 / /mnt/d1 rw - ext4 /dev/sdb rw

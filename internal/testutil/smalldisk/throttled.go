@@ -108,10 +108,10 @@ func (d *Throttled) spend(cost time.Duration) {
 	time.Sleep(time.Until(d.busyUntil))
 }
 
-// Vanish takes the drive away from its mounted file system. As for one that was unplugged, its size becomes 0.
+// Vanish takes the drive away from its mounted file system. The kernel knows that, because its size changes.
 func (d *Throttled) Vanish(tb testing.TB) {
-	const beyondTheEnd = 1 << 40
 	needs.Programs(tb, "findmnt")
+	runScript(tb, `sync --file-system "$0"`, d.Dir) // ext4 would retry its dirty pages for minutes
 	name, err := exec.Command("findmnt", "--noheadings", "--output", "SOURCE", d.Dir).Output()
 	require.NoError(tb, err)
 	device, err := os.Open(strings.TrimSpace(string(name)))
@@ -119,6 +119,6 @@ func (d *Throttled) Vanish(tb testing.TB) {
 	defer device.Close()
 	loop, err := unix.IoctlLoopGetStatus64(int(device.Fd()))
 	require.NoError(tb, err)
-	loop.Offset = beyondTheEnd
+	loop.Sizelimit = 4096 // 0 is no limit
 	require.NoError(tb, unix.IoctlLoopSetStatus64(int(device.Fd()), loop))
 }

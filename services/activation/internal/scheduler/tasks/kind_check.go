@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -82,6 +83,7 @@ func (q *Queue) submitSample(ctx context.Context, worker *requester) (submitted 
 		"disks":        worker.disks,
 		"place_prefix": worker.placePrefix,
 		"interval_ms":  max(q.cfg.CheckInterval, 0).Milliseconds(),
+		"rehearsal_ms": outlook.RehearsalInterval(q.cfg.Epoch).Milliseconds(),
 	}).Find()
 	if err != nil || !found {
 		return false, err

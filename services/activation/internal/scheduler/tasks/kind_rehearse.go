@@ -16,6 +16,9 @@ import (
 // rehearsalTimeout ends a rehearsal whose worker does not return.
 const rehearsalTimeout = 24 * time.Hour
 
+// rehearsalLead is how long before its cycle gap a disk is rehearsed.
+const rehearsalLead = 2 * time.Hour
+
 // submitRehearsals submits a rehearsal for each disk of a worker, if they are due. A worker does not ask for rehearsals
 // during a cycle gap.
 func (q *Queue) submitRehearsals(ctx context.Context, worker *requester) (submitted bool, _ error) {
@@ -23,6 +26,7 @@ func (q *Queue) submitRehearsals(ctx context.Context, worker *requester) (submit
 		"worker":      worker.name,
 		"disks":       worker.disks,
 		"interval_ms": outlook.RehearsalInterval(q.cfg.Epoch).Milliseconds(),
+		"lead_ms":     rehearsalLead.Milliseconds(),
 	}).All()
 	if err != nil {
 		return false, err

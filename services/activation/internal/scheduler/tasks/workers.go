@@ -63,7 +63,11 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (rep
 		reply.Requests = append(reply.Requests, *request)
 	}
 	occupied := store.Query[string](ctx, q.db, statement("occupied_paths"), report.Place+":", maxDisksPerWorker)
-	reply.Occupied, err = occupied.All()
+	if reply.Occupied, err = occupied.All(); err != nil {
+		return reply, err
+	}
+	guarded := store.Query[string](ctx, q.db, statement("guarded_disks"), report.Place+":", maxDisksPerWorker)
+	reply.Guarded, err = guarded.All()
 	return reply, err
 }
 

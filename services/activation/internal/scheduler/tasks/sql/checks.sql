@@ -4,23 +4,35 @@ WITH proving AS MATERIALIZED (
 	SELECT DISTINCT coalesce(t.target_disk, data.disk) AS disk
 	FROM tasks AS t
 	JOIN post_data AS data USING (node_id)
-	WHERE t.kind = 'PostProve'
+	WHERE t.kind IN ('PostProve', 'PostRehearse')
 		AND t.state IN ('waiting', 'running')
 		AND data.complete
+), available AS (
+	-- Regular samples follow the nearest rehearsal, so that the identities of a disk do not wake it one by one.
+	SELECT name AS disk, place,
+		CASE
+			WHEN @interval_ms::bigint >= @rehearsal_ms::bigint
+				AND rehearsed_at > clock.now() - 2 * @rehearsal_ms * interval '1 millisecond'
+			THEN rehearsed_at + @rehearsal_ms / 2 * interval '1 millisecond'
+			ELSE clock.now()
+		END AS horizon
+	FROM disks
+	WHERE present
+		AND coalesce(status->>'error', '') = ''
 )
 SELECT node_id, used, disk, place, dir
 FROM copies AS c
+JOIN available USING (disk, place)
 WHERE disk = ANY (@disks::text[])
 	AND starts_with(place, @place_prefix)
 	AND complete
-	AND sampled_at < clock.now() - @interval_ms::bigint * interval '1 millisecond'
+	AND sampled_at < horizon - @interval_ms::bigint * interval '1 millisecond'
 	-- A regular sample could miss known wrong labels, and would then make us forget them.
 	AND (sampled_at = '-infinity' OR @interval_ms > 0 AND wrong = '{}')
 	-- Without regular samples, a copy is sampled only in order to choose among several.
 	AND (@interval_ms > 0 OR EXISTS (SELECT FROM copies WHERE node_id = c.node_id AND NOT used))
-	-- The disk is available, and no proof needs it.
+	-- No proof or rehearsal needs the disk.
 	AND disk NOT IN (SELECT disk FROM proving WHERE disk IS NOT NULL)
-	AND (disk, place) IN (SELECT name, place FROM disks WHERE present AND coalesce(status->>'error', '') = '')
 	-- The copy has no open check or repair.
 	AND NOT EXISTS (
 		SELECT FROM tasks

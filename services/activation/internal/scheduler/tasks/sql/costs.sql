@@ -1,10 +1,18 @@
 -- name: due_rehearsals
 -- If any disk of a worker is due, all its disks are marked as rehearsed, and one identity of each is returned. A worker
--- has a new name after each start, when its settings may have changed, so its disks are due then, too.
+-- has a new name after each start, when its settings may have changed, so its disks are due then, too. A disk
+-- is also due shortly before a cycle gap, while there is still time to reseat a cable.
 WITH candidates AS (
 	SELECT d.name, d.place, first.node_id,
 		d.rehearsed_by <> @worker
-			OR d.rehearsed_at < clock.now() - @interval_ms::bigint * interval '1 millisecond' AS due
+			OR d.rehearsed_at < clock.now() - @interval_ms::bigint * interval '1 millisecond'
+			OR EXISTS (
+				SELECT FROM post_data AS data
+				JOIN steps USING (node_id)
+				WHERE data.disk = d.name
+					AND step = 'waiting_for_poet'
+					AND to_timestamp(until / 1e9) - @lead_ms::bigint * interval '1 millisecond'
+						BETWEEN d.rehearsed_at AND clock.now()) AS due
 	FROM disks AS d
 	CROSS JOIN LATERAL (
 		SELECT node_id

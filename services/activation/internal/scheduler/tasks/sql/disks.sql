@@ -14,13 +14,14 @@ UNION
 SELECT node_id FROM disks AS d JOIN copies AS c ON (c.disk, c.place) = (d.name, d.place) WHERE d.place = $1
 
 -- name: lock_unchanged_disk
--- Returns a row if the disk is the only one of its place, and differs from its last scan at most in its free space.
+-- Returns a row if the disk is the only one of its place, and differs from its last scan at most in its free space and
+-- its last read.
 SELECT true
 FROM disks
 WHERE (name, place, worker) = (@disk, @place, @worker)
 	AND present
-	AND status - '{size,free,free_for_data}'::text[]
-		= (@status::jsonb - '{size,free,free_for_data}'::text[]) || '{"listed": true}'
+	AND status - '{size,free,free_for_data,last_read}'::text[]
+		= (@status::jsonb - '{size,free,free_for_data,last_read}'::text[]) || '{"listed": true}'
 	AND NOT EXISTS (SELECT FROM disks WHERE place = @place AND name <> @disk)
 FOR NO KEY UPDATE
 
@@ -74,12 +75,14 @@ WHERE (spare_for IS NOT NULL OR compared_with IS NOT NULL)
 		OR compared_with IN (SELECT id FROM returned))
 
 -- name: store_disk
--- The new status keeps the mark of store_scan. It also keeps the description of a drive that no longer gives one.
+-- The new status keeps the mark of store_scan. It also keeps the description and the last read of a drive that no
+-- longer answers.
 INSERT INTO disks AS d (name, place, worker, present, status)
 VALUES (@disk, @place, @worker, @disk <> '', @status::jsonb)
 ON CONFLICT (name, place) DO UPDATE
 SET present = excluded.present, worker = excluded.worker, seen = clock.clock_timestamp(),
-	status = jsonb_strip_nulls(jsonb_build_object('listed', d.status->'listed', 'drives', d.status->'drives'))
+	status = jsonb_strip_nulls(jsonb_build_object(
+			'listed', d.status->'listed', 'drives', d.status->'drives', 'last_read', d.status->'last_read'))
 		|| excluded.status
 
 -- name: store_scan
@@ -256,6 +259,18 @@ SELECT coalesce(status->>'path', '')
 FROM disks
 WHERE starts_with(place, $1)
 	AND (present OR name = '')
+LIMIT $2
+
+-- name: guarded_disks
+-- The disks of the places with the prefix $1 whose data replaces a copy that is about to be deleted, or whose drained
+-- disk may be removed. Their failure must be noticed at once, also while they are idle.
+SELECT DISTINCT disk
+FROM copies
+WHERE starts_with(place, $1)
+	AND id IN (
+		SELECT used_copy FROM verifications
+		UNION ALL
+		SELECT spare_for FROM copies WHERE spare_for IS NOT NULL AND disk IN (SELECT disk FROM drains))
 LIMIT $2
 
 -- name: unneeded_disks_of_worker
