@@ -4433,6 +4433,9 @@ type Disk struct {
 	Replaced bool `protobuf:"varint,25,opt,name=replaced,proto3" json:"replaced,omitempty"`
 	// How many of its identities cannot use their data.
 	Unusable uint32 `protobuf:"varint,26,opt,name=unusable,proto3" json:"unusable,omitempty"`
+	// When the drive has last answered a read. An idle disk is left alone, so a failure since then may be unknown. For a
+	// busy disk it is up to five minutes behind.
+	LastRead *timestamppb.Timestamp `protobuf:"bytes,36,opt,name=last_read,json=lastRead,proto3" json:"last_read,omitempty"`
 	// The time of its last rehearsal or proof.
 	Measured *timestamppb.Timestamp `protobuf:"bytes,30,opt,name=measured,proto3" json:"measured,omitempty"`
 	// The cores with which its storage worker proves, the RandomX hashes of one in a second, and those that k2pow workers
@@ -4645,6 +4648,13 @@ func (x *Disk) GetUnusable() uint32 {
 		return x.Unusable
 	}
 	return 0
+}
+
+func (x *Disk) GetLastRead() *timestamppb.Timestamp {
+	if x != nil {
+		return x.LastRead
+	}
+	return nil
 }
 
 func (x *Disk) GetMeasured() *timestamppb.Timestamp {
@@ -6067,7 +6077,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x82\b\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xbb\b\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -6095,7 +6105,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\afilling\x18\x17 \x01(\v2\x15.smeshery.v1.ProgressR\afilling\x12+\n" +
 	"\x06income\x18\x18 \x01(\v2\x13.smeshery.v1.IncomeR\x06income\x12\x1a\n" +
 	"\breplaced\x18\x19 \x01(\bR\breplaced\x12\x1a\n" +
-	"\bunusable\x18\x1a \x01(\rR\bunusable\x126\n" +
+	"\bunusable\x18\x1a \x01(\rR\bunusable\x127\n" +
+	"\tlast_read\x18$ \x01(\v2\x1a.google.protobuf.TimestampR\blastRead\x126\n" +
 	"\bmeasured\x18\x1e \x01(\v2\x1a.google.protobuf.TimestampR\bmeasured\x12\x14\n" +
 	"\x05cores\x18\x1f \x01(\rR\x05cores\x12*\n" +
 	"\x11hashes_per_second\x18  \x01(\x01R\x0fhashesPerSecond\x127\n" +
@@ -6415,44 +6426,45 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	52,  // 93: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
 	37,  // 94: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
 	21,  // 95: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	69,  // 96: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	53,  // 97: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	35,  // 98: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	69,  // 99: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	70,  // 100: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	56,  // 101: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
-	59,  // 102: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	62,  // 103: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	69,  // 104: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
-	65,  // 105: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	67,  // 106: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
-	70,  // 107: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	68,  // 108: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
-	2,   // 109: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 110: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	26,  // 111: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	28,  // 112: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	38,  // 113: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	44,  // 114: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	54,  // 115: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
-	57,  // 116: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	60,  // 117: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	63,  // 118: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 119: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 120: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	27,  // 121: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	29,  // 122: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	39,  // 123: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	45,  // 124: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	55,  // 125: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
-	58,  // 126: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	61,  // 127: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	64,  // 128: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	119, // [119:129] is the sub-list for method output_type
-	109, // [109:119] is the sub-list for method input_type
-	109, // [109:109] is the sub-list for extension type_name
-	109, // [109:109] is the sub-list for extension extendee
-	0,   // [0:109] is the sub-list for field type_name
+	69,  // 96: smeshery.v1.Disk.last_read:type_name -> google.protobuf.Timestamp
+	69,  // 97: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	53,  // 98: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	35,  // 99: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	69,  // 100: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	70,  // 101: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	56,  // 102: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
+	59,  // 103: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	62,  // 104: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	69,  // 105: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	65,  // 106: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	67,  // 107: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	70,  // 108: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	68,  // 109: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
+	2,   // 110: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 111: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	26,  // 112: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	28,  // 113: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	38,  // 114: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	44,  // 115: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	54,  // 116: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	57,  // 117: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	60,  // 118: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	63,  // 119: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 120: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 121: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	27,  // 122: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	29,  // 123: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	39,  // 124: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	45,  // 125: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	55,  // 126: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	58,  // 127: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	61,  // 128: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	64,  // 129: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	120, // [120:130] is the sub-list for method output_type
+	110, // [110:120] is the sub-list for method input_type
+	110, // [110:110] is the sub-list for extension type_name
+	110, // [110:110] is the sub-list for extension extendee
+	0,   // [0:110] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }

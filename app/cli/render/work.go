@@ -72,7 +72,7 @@ func devicesText(devices []string) string {
 // Disks writes a row for each disk.
 func Disks(t *terminal.Table, r *pb.Work) {
 	list := t.List("disk", wide("device"), "size", wide("free now"), "free", "identities", wide("data"), "state",
-		wide("drive"))
+		wide("drive"), wide("last read"))
 	counts := make(map[string]int)
 	for _, d := range r.Disks {
 		cell := diskState(d)
@@ -82,7 +82,7 @@ func Disks(t *terminal.Table, r *pb.Work) {
 			cell += "; " + notes
 		}
 		list.Row(d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.FreeForData),
-			d.Identities, humanize.IBytes(d.Bytes), cell, d.DrivesText())
+			d.Identities, humanize.IBytes(d.Bytes), cell, d.DrivesText(), Time(d.LastRead))
 		list.Remark(notes)
 	}
 	showCounts(t, "disks", counts)

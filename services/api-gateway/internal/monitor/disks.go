@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -70,6 +72,9 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 		Bytes:         row.Units * r.unitBytes(),
 		UnusedBytes:   row.UnusedBytes,
 		Drives:        slicesx.Map(reported.Drives, describeDrive),
+	}
+	if reported.LastRead > 0 { // the worker's clock may be ahead
+		disk.LastRead = &timestamppb.Timestamp{Seconds: int64(min(reported.LastRead, uint64(r.now.Unix())))}
 	}
 	switch {
 	case !row.Mounted && reported.Error == "":

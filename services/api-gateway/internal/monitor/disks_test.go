@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -47,6 +48,16 @@ func TestDisks_UnavailableOneIsAProblem(t *testing.T) {
 	f := onDisks()
 	f.disks[1].Seen, f.steps[1].Connected = time.Time{}, true
 	require.Empty(t, newFarmView(f).problems, "its identity has moved to a post-service")
+}
+
+func TestDisks_ShowTheirLastRead(t *testing.T) {
+	f := onDisks()
+	require.Nil(t, newFarmView(f).work.Disks[0].LastRead)
+	f.disks[0].Status.LastRead = uint64(f.now.Unix() - 60)
+	f.disks[1].Status.LastRead = math.MaxUint64
+	disks := newFarmView(f).work.Disks
+	require.Equal(t, f.now.Unix()-60, disks[0].LastRead.Seconds)
+	require.Equal(t, f.now.Unix(), disks[1].LastRead.Seconds, "no read lies in the future")
 }
 
 func TestDisks_ListTheirIdentities(t *testing.T) {
