@@ -56,7 +56,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		"--name a --poet name=b,phase=1h":                  `"phase" is unknown`,
 		"--name a --layers-per-epoch 6":                    "proofs do not fit in the cycle gap",
 		"--name a --preset standalone":                     "no other members",
-		"--name a --from-checkpoint x --layer-duration 1m": "--layer-duration: a restarted network keeps this",
+		"--name a --from-checkpoint x --layer-duration 1m": "--layer-duration: this cannot change in a restart",
 	} {
 		dir, out, code := create(flags)
 		require.Equal(t, exitError, code, flags)

@@ -23,8 +23,8 @@ const maxDoubt = contract.MaxReason / 2
 // maxCommand leaves room for the advice before a command.
 const maxCommand = contract.MaxReason * 3 / 4
 
-var errSystemDisk = errors.New(`no disk is mounted there, so the data would fill the disk of the system; ` +
-	`mount the disk, or start the worker with --allow-system-disk`)
+var errSystemDisk = errors.New("no disk is mounted there, so the data would fill the system disk; mount the disk, " +
+	"or start the worker with --allow-system-disk")
 
 // classifyWithoutSecret completes the scan of a directory without a secret. If it has data and cannot be written, it is
 // used read-only under a surrogate secret. Otherwise it is not available, but it is blank if it may get a secret.
@@ -55,7 +55,7 @@ func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool)
 	case wouldFillSystemDisk:
 		s.setError(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
 	case d.isDiscovered(): // this lasts only while identities wait for another disk there
-		s.setError(errors.New(withCommand(d.Path+" has an empty file system; if findmnt shows the disk beneath it, "+
+		s.setError(errors.New(withCommand(d.Path+" has an empty filesystem; if findmnt shows the disk beneath it, "+
 			"unmount it; to use it as a new disk for the identities that were there", d.command("replace"))))
 	default:
 		s.setError(errclass.New(errclass.NotMounted,
@@ -80,11 +80,11 @@ func (d *disk) doubtAbout(found *postdata.Candidates) string {
 	case !d.isDiscovered(): // the settings are its confirmation
 		return ""
 	case found.OtherFile != "":
-		return "it has other files than PoST data, such as " + found.OtherFile
+		return "it contains files other than PoST data, such as " + found.OtherFile
 	case found.Missed != nil:
-		return "it may have other files than PoST data: " + found.Missed.Error()
+		return "it may contain files other than PoST data: " + found.Missed.Error()
 	case d.mounted.IsPartial() && !d.mayBeOnSystemDisk:
-		return fmt.Sprintf("it is only the directory %s of %s, which may be the disk of the system",
+		return fmt.Sprintf("it is only the directory %s of %s, which may be the system disk",
 			d.mounted.Root, d.mounted.Source)
 	default:
 		return ""

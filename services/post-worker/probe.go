@@ -171,7 +171,7 @@ func (s *Service) guardDisks(names []string) {
 }
 
 var diskSlow = prometheus.NewDesc(prefix+"disk_slow_seconds",
-	"For how long each probe of one sector has taken more than a second, by disk.", []string{"disk"}, nil)
+	"How long every single-sector probe has been taking more than a second, by disk.", []string{"disk"}, nil)
 
 // slowDisks has series only for the disks that are slow at present. Their announcements could not tell that, because
 // those wait for a scan.

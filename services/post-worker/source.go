@@ -18,7 +18,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var errOtherData = errors.New("it has other data than the node knows")
+var errOtherData = errors.New("its data differs from what the node expects")
 
 // openSource returns the copy from which a task may read labels, on this worker or on another one; nil if the task
 // names none.

@@ -43,34 +43,37 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs := c.Flags()
 	f := &launchFlags{set: fs, pinned: []string{"genesis-time", "unit-size", "min-units", "hrp"}}
 	fs.SortFlags = false
-	fs.Func("name", "`NAME` of the network: lower-case letters, digits and -", f.setName)
+	fs.Func("name", "network `NAME`: lower-case letters, digits and -", f.setName)
 	f.asJSON = command.JSONFlag(fs)
-	fs.StringVar(&f.out, "out", "", "new `DIRECTORY` for the files (default the name)")
-	fs.Func("genesis-time", "`TIME` of the first layer: such as 2030-01-02T15:00:00Z, or 10m from now (default 1h)",
+	fs.StringVar(&f.out, "out", "", "new output `DIRECTORY` (default the network name)")
+	fs.Func("genesis-time",
+		"`TIME` of the first layer, such as 2030-01-02T15:00:00Z, or a delay such as 10m (default 1h)",
 		f.setStart)
-	fs.StringVar(&f.preset, "preset", "", "`NAME` of the base parameters: mainnet (default), testnet or fastnet")
-	fs.StringVarP(&f.config, "config", "c", "", "`FILE` with more settings; for a restart, those of an old node")
+	fs.StringVar(&f.preset, "preset", "", "`NAME` of the base preset: mainnet (default), testnet or fastnet")
+	fs.StringVarP(&f.config, "config", "c", "", "`FILE` with additional settings; for a restart, an old node's config")
 	fs.StringVar(&f.network, "network", "", "`FILE` or https URL of the network to restart")
 	fs.Func("disk-size", "`SIZE` of the members' largest hard disk, which decides the epoch and the gap (default 20TB)",
 		f.setDiskSize)
 	f.declareSettings()
-	fs.Func("unit-size", "`SIZE` of a unit of PoST data, such as 64GiB", f.setUnitSize)
-	fs.Func("min-units", "`NUMBER` of units of the smallest identity", f.setting("post-min-numunits"))
-	fs.StringVar(&f.hrp, "hrp", "", "`PREFIX` of addresses (default the prefix of the preset: sm or stest)")
+	fs.Func("unit-size", "`SIZE` of a PoST data unit, such as 64GiB", f.setUnitSize)
+	fs.Func("min-units", "minimum `NUMBER` of units per identity", f.setting("post-min-numunits"))
+	fs.StringVar(&f.hrp, "hrp", "", "address `PREFIX` (default from the preset: sm or stest)")
 	fs.Func("account", "a funded account as `ADDRESS=AMOUNT`, with a unit, such as 100SMH; repeatable", f.addAccount)
 	fs.Func("vault", "a funded vault, with the `FIELDS`\n"+
 		"keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER; repeatable", f.addVault)
 	f.declareServices()
 	fs.BoolVar(&f.GoSpacemesh, "allow-go-spacemesh", false,
-		"let go-spacemesh join; one participant can then stop the network, or take its rewards")
-	fs.BoolVar(&f.Test, "test", false, "keep the epochs short, and accept weak PoST parameters at a public address")
+		"allow go-spacemesh nodes to join; a single participant can then stop the network or take its rewards")
+	fs.BoolVar(&f.Test, "test", false, "keep epochs short, and accept weak PoST parameters even with a public address")
 	fs.StringVar(&f.Checkpoint, "from-checkpoint", "",
-		"restart the network of this checkpoint, snapshot or state.sql `FILE`")
-	fs.BoolVar(&f.TrustPost, "trust-post-parameters", false, "restart also if the file lacks the proofs to verify them")
-	fs.Func("restart-time", "`TIME` by which the services and the nodes of a restart run (default 1h)", f.setStart)
+		"restart the network from this checkpoint, snapshot or state.sql `FILE`")
+	fs.BoolVar(&f.TrustPost, "trust-post-parameters", false,
+		"restart even if the file lacks the proofs needed to verify the PoST parameters")
+	fs.Func("restart-time", "`TIME` by which a restarted network's services and nodes will be running (default 1h)",
+		f.setStart)
 	fs.StringVar(&f.Services.CheckpointURL, "checkpoint-url", "",
-		"`URL` to which you upload the checkpoint (default the URL of the bootstrap server)")
-	fs.BoolVarP(&f.yes, "yes", "y", false, "ask no questions, and use the defaults")
+		"`URL` where you will upload the checkpoint (default the bootstrap server's URL)")
+	fs.BoolVarP(&f.yes, "yes", "y", false, "use the defaults instead of prompting")
 	command.Complete(c, "preset", []string{network.MainnetName, network.TestnetName, network.FastnetName})
 	return f
 }
@@ -78,10 +81,10 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 // declareSettings accepts the flags of a node that are rules of a network, and shows the most important ones.
 func (f *launchFlags) declareSettings() {
 	shown := map[string]string{
-		"layer-duration": "`DURATION` of a layer", "layers-per-epoch": "`NUMBER` of layers in an epoch",
+		"layer-duration": "`DURATION` of a layer", "layers-per-epoch": "`NUMBER` of layers per epoch",
 		"phase-shift":  "`DURATION` from the start of an epoch to the start of a PoET round",
-		"cycle-gap":    "`DURATION` between two PoET rounds, in which identities prove their data",
-		"grace-period": "`DURATION` before a PoET round in which identities register",
+		"cycle-gap":    "`DURATION` between two PoET rounds, during which identities prove their data",
+		"grace-period": "`DURATION` of the registration window before a PoET round",
 	}
 	// These settings have no flag, or this command sets them in its own way.
 	replaced := []string{
@@ -105,15 +108,15 @@ func (f *launchFlags) declareServices() {
 	fs := f.set
 	s := &f.Services
 	fs.StringVar(&s.Host, "host", "", "`HOST` at which members reach the services (default "+launch.DefaultHost+")")
-	fs.StringVar(&s.SecondHost, "second-host", "", "`HOST` of a second machine with all services; either can be lost")
-	fs.StringVar(&s.Release, "release", "", "use the addresses of the Services of this Helm release `NAME` instead")
+	fs.StringVar(&s.SecondHost, "second-host", "", "`HOST` of a second machine that runs all services, for redundancy")
+	fs.StringVar(&s.Release, "release", "", "use the Service addresses of the Helm release with this `NAME` instead")
 	fs.StringArrayVar(&s.Bootnodes, "bootnode", nil, "a bootnode at `HOST:PORT`; repeatable")
 	fs.IntVar(&f.bootnodes, "bootnodes", 1, "`NUMBER` of bootnodes")
-	fs.Func("poet", "one more PoET, with the `FIELDS` name=NAME and optionally\n"+
+	fs.Func("poet", "an additional PoET, with the `FIELDS` name=NAME and optionally\n"+
 		"phase-shift=DURATION,cycle-gap=DURATION,url=URL; repeatable", f.addPoET)
-	fs.StringVar(&s.BootstrapURL, "bootstrap-url", "", "`URL` of the bootstrap server")
-	fs.BoolVar(&s.Certifier, "certifier", false, "run a certifier, whose certificates the PoETs accept")
-	fs.StringVar(&s.CertifierURL, "certifier-url", "", "`URL` of the certifier")
+	fs.StringVar(&s.BootstrapURL, "bootstrap-url", "", "bootstrap server `URL`")
+	fs.BoolVar(&s.Certifier, "certifier", false, "run a certifier whose certificates the PoETs accept")
+	fs.StringVar(&s.CertifierURL, "certifier-url", "", "certifier `URL`")
 	fs.BoolVar(&s.Private, "private", false, "let nodes use private addresses; implied if a bootnode has one")
 }
 
@@ -126,13 +129,13 @@ func (f *launchFlags) validate() error {
 	case !restart && f.set.Changed("from-checkpoint"):
 		return command.Usagef("--from-checkpoint is empty, expected a checkpoint or a state.sql")
 	case !restart && f.set.Changed("network"):
-		return command.Usagef("--network requires --from-checkpoint; give the settings of a new network to --config")
+		return command.Usagef("--network requires --from-checkpoint; pass a new network's settings with --config")
 	case !restart && f.set.Changed("restart-time"):
 		return command.Usagef("--restart-time requires --from-checkpoint")
 	case restart && slices.ContainsFunc(f.pinned, f.set.Changed):
 		return command.Usagef(
-			"--%s: a restarted network keeps this, because its history and its PoST data depend on it; "+
-				"name its file with --network", f.pinned[slices.IndexFunc(f.pinned, f.set.Changed)])
+			"--%s: this cannot change in a restart, because the history and PoST data depend on it; "+
+				"pass the network config with --network", f.pinned[slices.IndexFunc(f.pinned, f.set.Changed)])
 	}
 	return nil
 }
@@ -217,7 +220,7 @@ func (f *launchFlags) addVault(text string) error {
 			for key := range strings.SplitSeq(text, "+") {
 				raw, err := hex.DecodeString(strings.TrimPrefix(key, "0x"))
 				if err != nil || len(raw) != len(wire.NodeID{}) {
-					return errors.New("expected public keys of 64 hex digits, with + between them")
+					return errors.New("expected public keys of 64 hex digits, separated by +")
 				}
 				v.Keys = append(v.Keys, wire.NodeID(raw))
 			}

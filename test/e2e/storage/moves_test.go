@@ -207,7 +207,7 @@ func addUnmountedDisk(s *site) {
 	m.Args = append(m.Args, "--disk", d.bay+"="+d.path())
 	s.killAndStart(m.Node)
 	s.Await("the bay is listed", func() bool { return s.statusOf(d).GetError() != "" })
-	require.Contains(s, s.statusOf(d).GetError(), "disk of the system")
+	require.Contains(s, s.statusOf(d).GetError(), "system disk")
 	s.requireRefusal("--allow-system-disk", "disk", "add", d.place(), "--yes")
 	s.cli.Run("identity", "create", s.name+"-1.key", "--units", "1", "--placement", d.place())
 	s.Await("the identity exists", func() bool { return len(s.identities()) == 1 })

@@ -66,7 +66,7 @@ func (q *Queue) mayReplaceCheck(ctx context.Context, id wire.NodeID, input *cont
 	}
 	var failed contract.PostCheckInput
 	if protobuf.Unmarshal(encoded, &failed) == nil && failed.PerMillion > input.PerMillion {
-		return bus.Errorf(bus.Conflict, "a check of %v%% has failed; repair the data, and check at least as much",
+		return bus.Errorf(bus.Conflict, "a %v%% check failed; repair the data, then check at least that much",
 			float64(failed.PerMillion)/1e4)
 	}
 	return nil
@@ -128,7 +128,7 @@ func (c *completion) storeDamage(ctx context.Context) error {
 		return bus.Errorf(bus.BadRequest, "result of %s: %v", c.task.kind, err)
 	}
 	args := c.task.copyArgs()
-	args["failure"] = cmp.Or(sanitize(c.report.Text), "its sample has failed")
+	args["failure"] = cmp.Or(sanitize(c.report.Text), "its sample check failed")
 	args["wrong"] = slicesx.Map(damage.Wrong, func(index *uint64) int64 { return boundedCount(*index) })
 	return store.Exec(ctx, c.tx, statement("copy_failed_check"), args)
 }

@@ -96,7 +96,7 @@ func TestCheckData_SmallSampleClearsNoFailure(t *testing.T) {
 	_, e2 := q.db.Exec(t.Context(), "UPDATE tasks SET state = 'failed', error = 'altered', ended_at = clock.now()")
 	require.NoError(t, errors.Join(e1, e2))
 	require.ErrorContains(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}),
-		"50% has failed")
+		"50% check failed")
 	require.NoError(t, q.mayReplaceCheck(t.Context(), node(1), half))
 }
 
