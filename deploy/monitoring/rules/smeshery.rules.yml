@@ -13,98 +13,98 @@ groups:
         annotations:
           summary: '{{ $labels.problem }}{{ with $labels.component }} in {{ . }}{{ end }}{{ with $labels.subject }}: {{ . }}{{ end }}'
           description: |-
-            {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run meanwhile.
-            {{- else if eq $labels.problem "ServiceDown" }}No process holds the lease of the service, or gossip does not reply. Without activation nothing is signed, without state no layer is applied, without consensus there are no votes, and without gossip nothing is published. Each layer costs all rewards.
-            {{- else if eq $labels.problem "PoetStopped" }}No process runs the PoET that this node ran recently, or its round does not advance. Each lost minute costs ticks of all members. Without its proof, those that have no other PoET lose an epoch.
+            {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run in the meantime.
+            {{- else if eq $labels.problem "ServiceDown" }}No process holds the service's lease, or gossip is not responding. Without activation nothing is signed, without state no layer is applied, without consensus there are no votes, and without gossip nothing is published. All rewards are lost in every layer.
+            {{- else if eq $labels.problem "PoetStopped" }}The PoET that this node recently ran is not running in any process, or its round is not advancing. Every lost minute costs all its members ticks. Without its proof, members with no other PoET lose an epoch.
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
-            {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus, state or gossip retries a part of its work without success. Layers may be lost.
-            {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
-            {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `postgres`: that server refuses the signing records. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
-            {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
-            {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node continues, because logging never waits.
-            {{- else if eq $labels.problem "RequestsFailing" }}Requests between the services, to Postgres, or of clients end with errors. The few seconds of a failover do not count.
-            {{- else if eq $labels.problem "NodeIsolated" }}The node has no peers, or less than a quarter of the weight of the other identities has voted in the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on signing, but makes no blocks alone.
-            {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and does not gain on it, so it neither proposes nor votes.
-            {{- else if eq $labels.problem "CatchingUp" }}It fetches and processes what it has missed. Until it is synced, its identities neither propose nor vote.
-            {{- else if eq $labels.problem "LayersBehind" }}Votes are not tallied, layers are not applied, or they have no blocks. Clients see old balances, and no rewards are credited.
-            {{- else if eq $labels.problem "ConsensusFailing" }}Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity is rewarded for an empty layer.
-            {{- else if eq $labels.problem "UpgradeNeeded" }}The network switches to a version of the rules that this release does not know, or peers claim a switch that this node's file lacks. A node that misses a switch leaves the network, and its balances and rewards are then not those of the network.
-            {{- else if eq $labels.problem "FinalityDelayed" }}The state follows hare, or two thirds of the votes that were cast. But a layer is verified only when enough of the whole weight has voted on it. That takes longer after a pause, after a sudden growth, and while weight is offline. Until then its block can be reverted.
-            {{- else if eq $labels.problem "WeightSilent" }}A third or more of the weight that recently voted has stopped. It may have left, or it may be on the other side of a partition, where it confirms other payments. This node cannot tell which, so it reports no further layer as final. It still votes, applies blocks and earns.
-            {{- else if eq $labels.problem "VotesRefused" }}This node and the network disagree on which ballots or proposals are valid. Its state may differ from the network's, and refused proposals earn nothing.
-            {{- else if eq $labels.problem "StateReverted" }}The network decided differently about applied blocks than this node. A single time is normal after a partition; repeatedly it is an ongoing partition, or a difference in a rule.
-            {{- else if eq $labels.problem "NetworkPaused" }}This node works and is synced, but the network that it sees makes no blocks: an epoch has no ATXs or no beacon, or too little of its weight votes. Payments wait, and these layers have no rewards.
-            {{- else if eq $labels.problem "NetworkStopped" }}The network makes no blocks, and waiting will not change that. Either no identity publishes ATXs any more, or the pause has more layers than a ballot can vote on.
-            {{- else if eq $labels.problem "NodeForked" }}A bootstrap server has signed another history, or the setting `trusted-layer` names one. That happens after a partition that was longer than the tortoise's window. The two sides reject each other's ballots for ever, and a payment on one side may not exist on the other.
-            {{- else if eq $labels.problem "PeersForked" }}At least a third of the compared peers name another history for a layer that this node can no longer revert. Either the network has forked in a long partition, or these peers lie, which costs them nothing. The sides of a fork reject each other's ballots for ever.
-            {{- else if eq $labels.problem "TrustedLayerMissing" }}Old votes can be forged. So a node that joins, or was away for longer than the tortoise's window, takes the old history from a bootstrap server. It counts no votes until it has that history.
-            {{- else if eq $labels.problem "DutyFailed" }}A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, `lease` is a layer that was skipped because the lease was outside its trust window.
-            {{- else if eq $labels.problem "EligibilitiesLost" }}The identities could propose in a layer, and got no reward for it.
-            {{- else if eq $labels.problem "NetworkAttacked" }}The identity exploits a flaw of the protocol, to empty layers, to earn more than its share, or to fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.
-            {{- else if eq $labels.problem "BeaconAtRisk" }}The beacon of an epoch comes from the beacon protocol or from the bootstrap server, and one of them has failed. Mainnet and networks with the strict rules have only the server. An epoch without a beacon has no rewards.
+            {{- else if eq $labels.problem "LayerWorkFailing" }}An operation in consensus, state or gossip keeps failing despite retries. Layers may be lost.
+            {{- else if eq $labels.problem "WorkFailing" }}An operation in a service keeps failing despite retries, and no more specific problem covers it.
+            {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records next to its keys, or the PoET cannot write its rounds. `postgres`: Postgres rejects the signing records. `nats`: the process cannot reach any NATS server. `hung`: an operation has been stuck for three layers. Another replica takes over if there is one. Otherwise all rewards are lost in every layer.
+            {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process can handle it, so it is queued, late or dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
+            {{- else if eq $labels.problem "LogLinesDropped" }}The log consumer, or the disk with the log file, is too slow. The node keeps running because logging never blocks.
+            {{- else if eq $labels.problem "RequestsFailing" }}Requests between services, to Postgres or from clients are failing. The few seconds of a failover do not count.
+            {{- else if eq $labels.problem "NodeIsolated" }}The node has no peers, or less than a quarter of the other identities' weight voted in the last two layers. Either the node and its peers are cut off, or the network has stopped. The node keeps signing, but does not make blocks on its own.
+            {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and is not catching up, so it neither proposes nor votes.
+            {{- else if eq $labels.problem "CatchingUp" }}The node is fetching and processing what it missed. Until it is synced, its identities neither propose nor vote.
+            {{- else if eq $labels.problem "LayersBehind" }}Votes are not tallied, layers are not applied, or they have no blocks. Clients see stale balances, and no rewards are credited.
+            {{- else if eq $labels.problem "ConsensusFailing" }}Hare or the tortoise is not deciding recent layers on this node, or they stay empty. No identity is rewarded for an empty layer.
+            {{- else if eq $labels.problem "UpgradeNeeded" }}The network is switching to a rule version that this release does not support, or peers announce a switch that is missing from this node's network config. A node that misses a switch forks off the network, and its balances and rewards then differ from the network's.
+            {{- else if eq $labels.problem "FinalityDelayed" }}The state follows hare, or two thirds of the votes that were cast, but a layer is verified only when enough of the total weight has voted on it. That takes longer after a pause, after sudden network growth, and while weight is offline. Until then, its block can be reverted.
+            {{- else if eq $labels.problem "WeightSilent" }}A third or more of the weight that recently voted has stopped voting. It may have left, or it may be on the other side of a partition, confirming different payments. This node cannot tell which, so it stops reporting layers as final. It still votes, applies blocks and earns rewards.
+            {{- else if eq $labels.problem "VotesRefused" }}This node and the network disagree on which ballots or proposals are valid. Its state may differ from the network's, and rejected proposals earn nothing.
+            {{- else if eq $labels.problem "StateReverted" }}The network rejected blocks that this node had applied. One revert is normal after a partition. Repeated reverts mean an ongoing partition or a difference in protocol rules.
+            {{- else if eq $labels.problem "NetworkPaused" }}This node is healthy and synced, but the network it sees is not producing blocks: an epoch has no ATXs or no beacon, or too little of its weight is voting. Payments are delayed, and these layers have no rewards.
+            {{- else if eq $labels.problem "NetworkStopped" }}The network is not producing blocks, and waiting will not change that. Either no identity publishes ATXs any more, or the pause spans more layers than a ballot can vote on.
+            {{- else if eq $labels.problem "NodeForked" }}A bootstrap server has signed a different history, or the `trusted-layer` setting names one. This happens after a partition that outlasted the tortoise window. The two sides permanently reject each other's ballots, and a payment on one side may not exist on the other.
+            {{- else if eq $labels.problem "PeersForked" }}At least a third of the compared peers report a different history for a layer that this node can no longer revert. Either the network has forked in a long partition, or these peers are lying, which costs them nothing. The sides of a fork permanently reject each other's ballots.
+            {{- else if eq $labels.problem "TrustedLayerMissing" }}Old votes can be forged, so a node that is new, or was offline for longer than the tortoise window, gets the old history from a bootstrap server. It counts no votes until it has that history.
+            {{- else if eq $labels.problem "DutyFailed" }}A layer duty failed. `proposals` and `hare` cost rewards, and `beacon` may cost an epoch. `lease` means that a layer was skipped because the lease was outside its trust window.
+            {{- else if eq $labels.problem "EligibilitiesLost" }}The identities were eligible to propose in a layer but received no reward for it.
+            {{- else if eq $labels.problem "NetworkAttacked" }}The identity exploits a protocol flaw to empty layers, earn more than its share, or fill other nodes' disks. go-spacemesh's rules allow this, so the node can only report it.
+            {{- else if eq $labels.problem "BeaconAtRisk" }}An epoch's beacon comes from the beacon protocol or from the bootstrap server, and one of them has failed. Mainnet and networks with the strict rules use only the server. An epoch without a beacon has no rewards.
             {{- else if eq $labels.problem "BeaconMissing" }}Without the beacon no identity can propose or vote, so the rest of the epoch is lost.
-            {{- else if eq $labels.problem "GuardRefusal" }}A second, different signature was requested for a slot. Signing it would have been equivocation, for which the network cancels the identity. The cause is a bug or a restored database.
-            {{- else if eq $labels.problem "SigningHalted" }}`other_signer`: the network has a signature that this node has no record of. `copied`: keys and database were both copied, moved or restored. `suspected_clone`: another node signs for some identity of this node, and may have all its keys. Two nodes with one key cancel the identity for ever.
-            {{- else if eq $labels.problem "EvidenceMissing" }}The records of these identities may lack an ATX, and a second one would cancel them. Only a peer with recent ballots of other nodes can show that the network has no such ATX. No peer of this node has any, or all such peers have pruned an epoch that the node has synced without them.
-            {{- else if eq $labels.problem "ChainBroken" }}The identity has signed an ATX that neither this node nor its peers have, usually because a checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the identity, so it publishes none. `smeshery identity resume` does not change that.
-            {{- else if eq $labels.problem "IdentityMalicious" }}The network has a proof that the identity signed twice, and ignores it for ever.
-            {{- else if eq $labels.problem "RecordsRepaired" }}Postgres or the file beside the keys had lost records, as after a restore, a failover that lost commits, or a crash while signing. The node had another copy, so nothing was signed twice.
-            {{- else if eq $labels.problem "KeyFileLost" }}The file was deleted, replaced or damaged, or the node can no longer read it. The node still has the key in memory, and signs with it.
-            {{- else if eq $labels.problem "KeyFileInvalid" }}A file NAME.key is no key, cannot be read, is open to other users, or has the same key as another file. The node goes on working, but it starts only if all key files are valid.
+            {{- else if eq $labels.problem "GuardRefusal" }}A second, different signature was requested for a slot. Signing it would have been double signing (equivocation), for which the network cancels the identity. The cause is a bug or a restored database.
+            {{- else if eq $labels.problem "SigningHalted" }}`other_signer`: the network has a signature that this node has no record of. `copied`: the keys and the database were both copied, moved or restored. `suspected_clone`: another node is signing for one of this node's identities and may have all its keys. Running one key on two nodes gets the identity cancelled permanently.
+            {{- else if eq $labels.problem "EvidenceMissing" }}These identities' signing records may be missing an ATX, and signing a second one would cancel them. Only a peer with recent ballots from other nodes can show that the network has no such ATX. Either none of this node's peers has such ballots, or all that do have pruned an epoch that the node synced without them.
+            {{- else if eq $labels.problem "ChainBroken" }}The identity has signed an ATX that neither this node nor its peers have, usually because a checkpoint omits it. Building on an older ATX would let anyone who has the lost ATX cancel the identity, so it publishes no more ATXs. `smeshery identity resume` does not change that.
+            {{- else if eq $labels.problem "IdentityMalicious" }}The network has proof that the identity double-signed, and ignores it permanently.
+            {{- else if eq $labels.problem "RecordsRepaired" }}Postgres or the signing journal next to the keys had lost records, for example after a restore, a failover that lost commits, or a crash while signing. The node had a second copy, so nothing was signed twice.
+            {{- else if eq $labels.problem "KeyFileLost" }}The file was deleted, replaced or damaged, or the node can no longer read it. The node still has the key in memory and signs with it.
+            {{- else if eq $labels.problem "KeyFileInvalid" }}A NAME.key file is not a key, is unreadable, is accessible to other users, or holds the same key as another file. The node keeps working, but it only starts if all key files are valid.
             {{- else if eq $labels.problem "KeyMissing" }}These identities have weight in this epoch, but they sign nothing and earn nothing.
             {{- else if eq $labels.problem "IdleKeyMissing" }}These identities build no ATXs, so they earn nothing in the coming epochs.
-            {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and cannot back them up.
-            {{- else if eq $labels.problem "KeyNotBackedUp" }}PoST data is worthless without its key. A backup counts for three intervals after the node has written it and read it back. Without a destination for backups, only standalone nodes, the public test network and networks of the preset `fastnet` with short epochs do not have this problem.
+            {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities or back them up.
+            {{- else if eq $labels.problem "KeyNotBackedUp" }}PoST data is worthless without its key. A backup counts as recent for three backup intervals after the node has written it and read it back. Every node without a backup destination has this problem, except on standalone networks, the public testnet, and `fastnet` networks with short epochs.
             {{- else if eq $labels.problem "SmeshingStopped" }}The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the coming epochs.
-            {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX fails and is retried, or has lasted for a whole epoch.
-            {{- else if eq $labels.problem "ATXAtRisk" }}An identity is not registered shortly before its round, or does not advance in its cycle gap. A missed round, or an ATX after the gap, costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.
+            {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX keeps failing, or has taken a whole epoch.
+            {{- else if eq $labels.problem "ATXAtRisk" }}An identity is still not registered shortly before its round, or is making no progress in its cycle gap. Missing a round, or publishing the ATX after the gap, costs one epoch of rewards. If the epoch ends without the ATX, two epochs are lost.
             {{- else if eq $labels.problem "ATXMissed" }}These identities have no ATX for the epoch, so they do not participate in it. They retry for the next one.
-            {{- else if eq $labels.problem "PoetFailing" }}The PoET has not accepted their registrations, or has not returned a valid proof for them. Another PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.
-            {{- else if eq $labels.problem "PoetMismatch" }}With another phase shift, no identity registers with this PoET. With another cycle gap they do, but its proof comes at another time than the node expects, so that its forecasts are wrong.
-            {{- else if eq $labels.problem "ScheduleUnknown" }}Their schedule was renamed or removed. They finish their pending ATXs, and the node chooses a schedule for them as for `auto`.
-            {{- else if eq $labels.problem "WrongCommitment" }}An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs of data with another commitment, so it is useless to complete or to keep such data.
-            {{- else if eq $labels.problem "PostDataSizeDiffers" }}Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, or than an unfinished growth has written. No setting deletes labels, so the identities smesh with the data that they have. Or their data is missing or damaged, and they use a smaller copy.
-            {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that waits for its turn is no problem.
-            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, and an identity that is moved keeps proving with its old data.
-            {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. The identities on that disk can neither initialize nor prove. Those on other disks continue.
+            {{- else if eq $labels.problem "PoetFailing" }}The PoET has not accepted their registrations, or has not returned a valid proof for them. One working PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.
+            {{- else if eq $labels.problem "PoetMismatch" }}If the phase shift differs, no identity registers with this PoET. If the cycle gap differs, they register, but the proof arrives at an unexpected time, so the node's forecasts are wrong.
+            {{- else if eq $labels.problem "ScheduleUnknown" }}Their schedule was renamed or removed. They finish their pending ATXs, and the node then chooses a schedule for them as it does for `auto`.
+            {{- else if eq $labels.problem "WrongCommitment" }}An identity is permanently bound to the commitment of its first ATX. The network rejects all proofs from data with a different commitment, so there is no point in completing or keeping such data.
+            {{- else if eq $labels.problem "PostDataSizeDiffers" }}The identity's options, `smeshing-opts-numunits` or `StartSmeshing` ask for fewer units than its data has, or than an unfinished resize has written. No setting deletes labels, so the identity smeshes with the data it has. Alternatively, its data is missing or damaged, and it is using a smaller copy.
+            {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind of task is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that is only waiting for its turn does not raise this problem.
+            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and retries after a delay. Labels already written are kept, and an identity that is being moved keeps proving from its old data.
+            {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or is not responding, or its storage worker has stopped reporting. The identities on that disk can neither initialize nor prove. Other disks are not affected.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
-            {{- else if eq $labels.problem "WorkerCertificateRefused" }}The node does not accept the worker's certificate or its release, or has no listener for it. So it gets no work.
-            {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
+            {{- else if eq $labels.problem "WorkerCertificateRefused" }}The node does not accept the worker's certificate or release, or has no worker endpoint, so the worker gets no work.
+            {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not reinitialized automatically. The identities cannot prove and will miss their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
-            {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
-            {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
-            {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
-            {{- else if eq $labels.problem "DiskCrawling" }}At that speed its proofs cannot end in time. The forecast may still have the speed that was measured before.
+            {{- else if eq $labels.problem "NoSpaceForData" }}These identities cannot be initialized, grown, or moved off a drained disk. A disk's free space excludes data already assigned to it and data queued ahead of these identities.
+            {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected to finish after their cycle gap ends. Their identities publish late and miss the next round, so they lose an epoch of rewards.
+            {{- else if eq $labels.problem "DiskTooSlow" }}At the measured disk and CPU speeds, a conservative estimate has proving finish after the gap. An identity that proves after the gap misses the next round, so it earns only in every other epoch.
+            {{- else if eq $labels.problem "DiskCrawling" }}At that speed its proofs cannot finish in time. The forecast may still use the previously measured speed.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but reports neither progress nor an error.
-            {{- else if eq $labels.problem "WorkerLost" }}The worker was stopped or killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
-            {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data waits, because cores would need months.
-            {{- else if eq $labels.problem "GPUUnavailable" }}The worker does not initialize data on its cores instead, because they would need months. Existing data still proves, and is still copied and repaired.
-            {{- else if eq $labels.problem "TaskFailed" }}A task has ended without a result: no attempt can succeed, its worker was lost, or its deadline has passed.
-            {{- else if eq $labels.problem "WorkerResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the work. Samples limit the earlier wrong labels of a GPU worker to about 8 MiB, which proofs skip.
-            {{- else if eq $labels.problem "PostServiceFailing" }}A post-service has disconnected while it was proving, is too slow, or has returned an invalid proof. Any client of the plain post listener can connect for an identity.
-            {{- else if eq $labels.problem "CertifierRejectsAll" }}Either the certifier has the PoST parameters of another network, so that no identity gets a certificate, or a client sends invalid proofs.
-            {{- else if eq $labels.problem "PoetFlooded" }}Very many keys without an ATX have registered for the open round. Each bit doubles the work for the next such key. Identities with an ATX or a certificate register as usual.
-            {{- else if eq $labels.problem "BootstrapDocumentOverdue" }}The network may need this document for its next or its current epoch. Without a beacon the epoch has no ballots and no rewards.
-            {{- else if eq $labels.problem "NATSDown" }}Services cannot call each other: nothing is signed, applied or published. The status lacks the problems that other processes find.
-            {{- else if eq $labels.problem "NATSDeniesAccess" }}The accounts of the NATS server lack a permission that this release needs. The services then cannot call each other, and the identities may earn nothing.
-            {{- else if eq $labels.problem "HandlerPanicked" }}A bug. The request failed with `internal`; the process keeps running.
-            {{- else if eq $labels.problem "ClockWrong" }}Proposals and votes are too early or too late for other nodes. With more than 10 s, the node is not synced: it processes no layer and deletes nothing. If three or more peers answer, it stops after four and a half hours of that.
-            {{- else if eq $labels.problem "MessagesStuck" }}Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, and all others are delayed.
-            {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored and, after the trust window of the leases, nothing is signed.
-            {{- else if eq $labels.problem "DatabaseLocked" }}Postgres runs, but the services that need this table or row wait until the lock is released.
-            {{- else if eq $labels.problem "CommitsWaiting" }}Postgres replies to queries, but no change ends. So leases expire, and nothing is signed.
-            {{- else if eq $labels.problem "StatusIncomplete" }}The status has older values of this part, or none, so it may lack problems.
-            {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
-            {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
-            {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
-            {{- else if eq $labels.problem "DatabaseErrors" }}Postgres runs, but statements fail because of the server: it is read-only, lacks a resource, a table or a privilege, cancels them, or cannot use its files.
-            {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
+            {{- else if eq $labels.problem "WorkerLost" }}The worker was stopped or killed, is hung, or has lost its connection. Identities on its disks can neither initialize nor prove.
+            {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the remaining GPU workers compute its labels. If none is left, new data waits, because CPUs would take months.
+            {{- else if eq $labels.problem "GPUUnavailable" }}The worker does not fall back to the CPU for initialization, because that would take months. Existing data is still proved, copied and repaired.
+            {{- else if eq $labels.problem "TaskFailed" }}A task ended without a result: no attempt can succeed, its worker was lost, or its deadline has passed.
+            {{- else if eq $labels.problem "WorkerResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the work. Sampling limits the wrong labels that a GPU worker delivered earlier to about 8 MiB, which proofs skip.
+            {{- else if eq $labels.problem "PostServiceFailing" }}A post-service disconnected while proving, is too slow, or returned an invalid proof. Any client of the plaintext post-service endpoint can connect as any identity.
+            {{- else if eq $labels.problem "CertifierRejectsAll" }}Either the certifier has the PoST parameters of another network, so no identity gets a certificate, or a client is sending invalid proofs.
+            {{- else if eq $labels.problem "PoetFlooded" }}A very large number of keys without an ATX have registered for the open round. Each bit doubles the work for the next such key. Identities with an ATX or a certificate register as usual.
+            {{- else if eq $labels.problem "BootstrapDocumentOverdue" }}The network may need this document for its current or next epoch. Without a beacon the epoch has no ballots and no rewards.
+            {{- else if eq $labels.problem "NATSDown" }}Services cannot call each other, so nothing is signed, applied or published. Problems found by other processes are missing from the status.
+            {{- else if eq $labels.problem "NATSDeniesAccess" }}The NATS server's accounts lack a permission that this release needs. The services cannot call each other, and the identities may earn nothing.
+            {{- else if eq $labels.problem "HandlerPanicked" }}This is a bug. The request failed with `internal`, and the process keeps running.
+            {{- else if eq $labels.problem "ClockWrong" }}Proposals and votes reach other nodes too early or too late. At an offset above 10 s, the node is not synced: it processes no layers and deletes nothing. If three or more peers answer, it stops after four and a half hours in that state.
+            {{- else if eq $labels.problem "MessagesStuck" }}This node's messages are not being published to NATS or to the network. Proposals and votes are lost, and all other messages are delayed.
+            {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored, and once the leases' trust window has passed, nothing is signed.
+            {{- else if eq $labels.problem "DatabaseLocked" }}Postgres is running, but services that need this table or row wait until the lock is released.
+            {{- else if eq $labels.problem "CommitsWaiting" }}Postgres answers queries, but no write completes. Leases expire, and nothing is signed.
+            {{- else if eq $labels.problem "StatusIncomplete" }}This part of the status is stale or empty, so some problems may be missing.
+            {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its credential files, so it would fail to restart. Unless its previous password still works, it stops storing and signing when its open connections close, within an hour.
+            {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Services that restart or scale out will be unable to connect.
+            {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and it blocks vacuum.
+            {{- else if eq $labels.problem "DatabaseErrors" }}Postgres is running, but statements fail on the server side: it is read-only, lacks a resource, table or privilege, cancels statements, or cannot access its files.
+            {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the latest commits, which may include signing records or the identities' progress towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
-            {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
-            {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB: writes will fail within the hour.
-            {{- else if eq $labels.problem "WebhookFailing" }}Problems or heartbeats do not reach you. The gateway retries until they do.
-            {{- else if eq $labels.problem "CertificateExpiring" }}From its expiry on, new connections that need this certificate are refused. Existing connections continue.
-            {{- else }}These rules are from another release than the node. Its status explains the problem.{{ end }}
+            {{- else if eq $labels.problem "DiskReadOnly" }}Its filesystem is read-only, or the node's user lacks write permission. Linux remounts a filesystem read-only after disk errors. Nothing is signed unless it can be recorded in the data directory.
+            {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB is free, so writes will fail within the hour.
+            {{- else if eq $labels.problem "WebhookFailing" }}Problem notifications or heartbeats are not reaching you. The gateway keeps retrying.
+            {{- else if eq $labels.problem "CertificateExpiring" }}Once it expires, new connections that need this certificate are refused. Existing connections continue.
+            {{- else }}These rules are from a different release than the node. Its status explains the problem.{{ end }}
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#{{ $labels.problem | toLower }}
       - alert: ProcessProblem
         expr: |-
@@ -116,98 +116,98 @@ groups:
         annotations:
           summary: '{{ $labels.problem }}{{ with $labels.component }} in {{ . }}{{ end }}{{ with $labels.subject }}: {{ . }}{{ end }}'
           description: |-
-            {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run meanwhile.
-            {{- else if eq $labels.problem "ServiceDown" }}No process holds the lease of the service, or gossip does not reply. Without activation nothing is signed, without state no layer is applied, without consensus there are no votes, and without gossip nothing is published. Each layer costs all rewards.
-            {{- else if eq $labels.problem "PoetStopped" }}No process runs the PoET that this node ran recently, or its round does not advance. Each lost minute costs ticks of all members. Without its proof, those that have no other PoET lose an epoch.
+            {{- if eq $labels.problem "ServiceStarting" }}A service in the gateway's process has not been ready since the process started. The other services run in the meantime.
+            {{- else if eq $labels.problem "ServiceDown" }}No process holds the service's lease, or gossip is not responding. Without activation nothing is signed, without state no layer is applied, without consensus there are no votes, and without gossip nothing is published. All rewards are lost in every layer.
+            {{- else if eq $labels.problem "PoetStopped" }}The PoET that this node recently ran is not running in any process, or its round is not advancing. Every lost minute costs all its members ticks. Without its proof, members with no other PoET lose an epoch.
             {{- else if eq $labels.problem "IdentityWithoutLease" }}These identities sign nothing: no ATX, ballot, hare or beacon message.
-            {{- else if eq $labels.problem "LayerWorkFailing" }}Consensus, state or gossip retries a part of its work without success. Layers may be lost.
-            {{- else if eq $labels.problem "WorkFailing" }}A service retries a part of its work without success, and no other problem describes that.
-            {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. `postgres`: that server refuses the signing records. `nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another replica does the work if there is one. Otherwise each layer costs all rewards.
-            {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process does it, so it waits, is late or is dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
-            {{- else if eq $labels.problem "LogLinesDropped" }}The reader of the log, or the disk with the log file, is too slow. The node continues, because logging never waits.
-            {{- else if eq $labels.problem "RequestsFailing" }}Requests between the services, to Postgres, or of clients end with errors. The few seconds of a failover do not count.
-            {{- else if eq $labels.problem "NodeIsolated" }}The node has no peers, or less than a quarter of the weight of the other identities has voted in the last two layers. Either it is cut off, with its peers, or the network has stopped. It goes on signing, but makes no blocks alone.
-            {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and does not gain on it, so it neither proposes nor votes.
-            {{- else if eq $labels.problem "CatchingUp" }}It fetches and processes what it has missed. Until it is synced, its identities neither propose nor vote.
-            {{- else if eq $labels.problem "LayersBehind" }}Votes are not tallied, layers are not applied, or they have no blocks. Clients see old balances, and no rewards are credited.
-            {{- else if eq $labels.problem "ConsensusFailing" }}Hare or the tortoise does not decide recent layers on this node, or they stay empty. No identity is rewarded for an empty layer.
-            {{- else if eq $labels.problem "UpgradeNeeded" }}The network switches to a version of the rules that this release does not know, or peers claim a switch that this node's file lacks. A node that misses a switch leaves the network, and its balances and rewards are then not those of the network.
-            {{- else if eq $labels.problem "FinalityDelayed" }}The state follows hare, or two thirds of the votes that were cast. But a layer is verified only when enough of the whole weight has voted on it. That takes longer after a pause, after a sudden growth, and while weight is offline. Until then its block can be reverted.
-            {{- else if eq $labels.problem "WeightSilent" }}A third or more of the weight that recently voted has stopped. It may have left, or it may be on the other side of a partition, where it confirms other payments. This node cannot tell which, so it reports no further layer as final. It still votes, applies blocks and earns.
-            {{- else if eq $labels.problem "VotesRefused" }}This node and the network disagree on which ballots or proposals are valid. Its state may differ from the network's, and refused proposals earn nothing.
-            {{- else if eq $labels.problem "StateReverted" }}The network decided differently about applied blocks than this node. A single time is normal after a partition; repeatedly it is an ongoing partition, or a difference in a rule.
-            {{- else if eq $labels.problem "NetworkPaused" }}This node works and is synced, but the network that it sees makes no blocks: an epoch has no ATXs or no beacon, or too little of its weight votes. Payments wait, and these layers have no rewards.
-            {{- else if eq $labels.problem "NetworkStopped" }}The network makes no blocks, and waiting will not change that. Either no identity publishes ATXs any more, or the pause has more layers than a ballot can vote on.
-            {{- else if eq $labels.problem "NodeForked" }}A bootstrap server has signed another history, or the setting `trusted-layer` names one. That happens after a partition that was longer than the tortoise's window. The two sides reject each other's ballots for ever, and a payment on one side may not exist on the other.
-            {{- else if eq $labels.problem "PeersForked" }}At least a third of the compared peers name another history for a layer that this node can no longer revert. Either the network has forked in a long partition, or these peers lie, which costs them nothing. The sides of a fork reject each other's ballots for ever.
-            {{- else if eq $labels.problem "TrustedLayerMissing" }}Old votes can be forged. So a node that joins, or was away for longer than the tortoise's window, takes the old history from a bootstrap server. It counts no votes until it has that history.
-            {{- else if eq $labels.problem "DutyFailed" }}A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, `lease` is a layer that was skipped because the lease was outside its trust window.
-            {{- else if eq $labels.problem "EligibilitiesLost" }}The identities could propose in a layer, and got no reward for it.
-            {{- else if eq $labels.problem "NetworkAttacked" }}The identity exploits a flaw of the protocol, to empty layers, to earn more than its share, or to fill the disks of nodes. The rules of go-spacemesh allow that, so the node can only report it.
-            {{- else if eq $labels.problem "BeaconAtRisk" }}The beacon of an epoch comes from the beacon protocol or from the bootstrap server, and one of them has failed. Mainnet and networks with the strict rules have only the server. An epoch without a beacon has no rewards.
+            {{- else if eq $labels.problem "LayerWorkFailing" }}An operation in consensus, state or gossip keeps failing despite retries. Layers may be lost.
+            {{- else if eq $labels.problem "WorkFailing" }}An operation in a service keeps failing despite retries, and no more specific problem covers it.
+            {{- else if eq $labels.problem "ProcessUnable" }}`disk`: activation cannot write the signing records next to its keys, or the PoET cannot write its rounds. `postgres`: Postgres rejects the signing records. `nats`: the process cannot reach any NATS server. `hung`: an operation has been stuck for three layers. Another replica takes over if there is one. Otherwise all rewards are lost in every layer.
+            {{- else if eq $labels.problem "Overloaded" }}Work arrives faster than a process can handle it, so it is queued, late or dropped. Late proposals, skipped layers and lost leases cost rewards. Dropped gossip is fetched later.
+            {{- else if eq $labels.problem "LogLinesDropped" }}The log consumer, or the disk with the log file, is too slow. The node keeps running because logging never blocks.
+            {{- else if eq $labels.problem "RequestsFailing" }}Requests between services, to Postgres or from clients are failing. The few seconds of a failover do not count.
+            {{- else if eq $labels.problem "NodeIsolated" }}The node has no peers, or less than a quarter of the other identities' weight voted in the last two layers. Either the node and its peers are cut off, or the network has stopped. The node keeps signing, but does not make blocks on its own.
+            {{- else if eq $labels.problem "NotSynced" }}The node is behind the network and is not catching up, so it neither proposes nor votes.
+            {{- else if eq $labels.problem "CatchingUp" }}The node is fetching and processing what it missed. Until it is synced, its identities neither propose nor vote.
+            {{- else if eq $labels.problem "LayersBehind" }}Votes are not tallied, layers are not applied, or they have no blocks. Clients see stale balances, and no rewards are credited.
+            {{- else if eq $labels.problem "ConsensusFailing" }}Hare or the tortoise is not deciding recent layers on this node, or they stay empty. No identity is rewarded for an empty layer.
+            {{- else if eq $labels.problem "UpgradeNeeded" }}The network is switching to a rule version that this release does not support, or peers announce a switch that is missing from this node's network config. A node that misses a switch forks off the network, and its balances and rewards then differ from the network's.
+            {{- else if eq $labels.problem "FinalityDelayed" }}The state follows hare, or two thirds of the votes that were cast, but a layer is verified only when enough of the total weight has voted on it. That takes longer after a pause, after sudden network growth, and while weight is offline. Until then, its block can be reverted.
+            {{- else if eq $labels.problem "WeightSilent" }}A third or more of the weight that recently voted has stopped voting. It may have left, or it may be on the other side of a partition, confirming different payments. This node cannot tell which, so it stops reporting layers as final. It still votes, applies blocks and earns rewards.
+            {{- else if eq $labels.problem "VotesRefused" }}This node and the network disagree on which ballots or proposals are valid. Its state may differ from the network's, and rejected proposals earn nothing.
+            {{- else if eq $labels.problem "StateReverted" }}The network rejected blocks that this node had applied. One revert is normal after a partition. Repeated reverts mean an ongoing partition or a difference in protocol rules.
+            {{- else if eq $labels.problem "NetworkPaused" }}This node is healthy and synced, but the network it sees is not producing blocks: an epoch has no ATXs or no beacon, or too little of its weight is voting. Payments are delayed, and these layers have no rewards.
+            {{- else if eq $labels.problem "NetworkStopped" }}The network is not producing blocks, and waiting will not change that. Either no identity publishes ATXs any more, or the pause spans more layers than a ballot can vote on.
+            {{- else if eq $labels.problem "NodeForked" }}A bootstrap server has signed a different history, or the `trusted-layer` setting names one. This happens after a partition that outlasted the tortoise window. The two sides permanently reject each other's ballots, and a payment on one side may not exist on the other.
+            {{- else if eq $labels.problem "PeersForked" }}At least a third of the compared peers report a different history for a layer that this node can no longer revert. Either the network has forked in a long partition, or these peers are lying, which costs them nothing. The sides of a fork permanently reject each other's ballots.
+            {{- else if eq $labels.problem "TrustedLayerMissing" }}Old votes can be forged, so a node that is new, or was offline for longer than the tortoise window, gets the old history from a bootstrap server. It counts no votes until it has that history.
+            {{- else if eq $labels.problem "DutyFailed" }}A layer duty failed. `proposals` and `hare` cost rewards, and `beacon` may cost an epoch. `lease` means that a layer was skipped because the lease was outside its trust window.
+            {{- else if eq $labels.problem "EligibilitiesLost" }}The identities were eligible to propose in a layer but received no reward for it.
+            {{- else if eq $labels.problem "NetworkAttacked" }}The identity exploits a protocol flaw to empty layers, earn more than its share, or fill other nodes' disks. go-spacemesh's rules allow this, so the node can only report it.
+            {{- else if eq $labels.problem "BeaconAtRisk" }}An epoch's beacon comes from the beacon protocol or from the bootstrap server, and one of them has failed. Mainnet and networks with the strict rules use only the server. An epoch without a beacon has no rewards.
             {{- else if eq $labels.problem "BeaconMissing" }}Without the beacon no identity can propose or vote, so the rest of the epoch is lost.
-            {{- else if eq $labels.problem "GuardRefusal" }}A second, different signature was requested for a slot. Signing it would have been equivocation, for which the network cancels the identity. The cause is a bug or a restored database.
-            {{- else if eq $labels.problem "SigningHalted" }}`other_signer`: the network has a signature that this node has no record of. `copied`: keys and database were both copied, moved or restored. `suspected_clone`: another node signs for some identity of this node, and may have all its keys. Two nodes with one key cancel the identity for ever.
-            {{- else if eq $labels.problem "EvidenceMissing" }}The records of these identities may lack an ATX, and a second one would cancel them. Only a peer with recent ballots of other nodes can show that the network has no such ATX. No peer of this node has any, or all such peers have pruned an epoch that the node has synced without them.
-            {{- else if eq $labels.problem "ChainBroken" }}The identity has signed an ATX that neither this node nor its peers have, usually because a checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the identity, so it publishes none. `smeshery identity resume` does not change that.
-            {{- else if eq $labels.problem "IdentityMalicious" }}The network has a proof that the identity signed twice, and ignores it for ever.
-            {{- else if eq $labels.problem "RecordsRepaired" }}Postgres or the file beside the keys had lost records, as after a restore, a failover that lost commits, or a crash while signing. The node had another copy, so nothing was signed twice.
-            {{- else if eq $labels.problem "KeyFileLost" }}The file was deleted, replaced or damaged, or the node can no longer read it. The node still has the key in memory, and signs with it.
-            {{- else if eq $labels.problem "KeyFileInvalid" }}A file NAME.key is no key, cannot be read, is open to other users, or has the same key as another file. The node goes on working, but it starts only if all key files are valid.
+            {{- else if eq $labels.problem "GuardRefusal" }}A second, different signature was requested for a slot. Signing it would have been double signing (equivocation), for which the network cancels the identity. The cause is a bug or a restored database.
+            {{- else if eq $labels.problem "SigningHalted" }}`other_signer`: the network has a signature that this node has no record of. `copied`: the keys and the database were both copied, moved or restored. `suspected_clone`: another node is signing for one of this node's identities and may have all its keys. Running one key on two nodes gets the identity cancelled permanently.
+            {{- else if eq $labels.problem "EvidenceMissing" }}These identities' signing records may be missing an ATX, and signing a second one would cancel them. Only a peer with recent ballots from other nodes can show that the network has no such ATX. Either none of this node's peers has such ballots, or all that do have pruned an epoch that the node synced without them.
+            {{- else if eq $labels.problem "ChainBroken" }}The identity has signed an ATX that neither this node nor its peers have, usually because a checkpoint omits it. Building on an older ATX would let anyone who has the lost ATX cancel the identity, so it publishes no more ATXs. `smeshery identity resume` does not change that.
+            {{- else if eq $labels.problem "IdentityMalicious" }}The network has proof that the identity double-signed, and ignores it permanently.
+            {{- else if eq $labels.problem "RecordsRepaired" }}Postgres or the signing journal next to the keys had lost records, for example after a restore, a failover that lost commits, or a crash while signing. The node had a second copy, so nothing was signed twice.
+            {{- else if eq $labels.problem "KeyFileLost" }}The file was deleted, replaced or damaged, or the node can no longer read it. The node still has the key in memory and signs with it.
+            {{- else if eq $labels.problem "KeyFileInvalid" }}A NAME.key file is not a key, is unreadable, is accessible to other users, or holds the same key as another file. The node keeps working, but it only starts if all key files are valid.
             {{- else if eq $labels.problem "KeyMissing" }}These identities have weight in this epoch, but they sign nothing and earn nothing.
             {{- else if eq $labels.problem "IdleKeyMissing" }}These identities build no ATXs, so they earn nothing in the coming epochs.
-            {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities, and cannot back them up.
-            {{- else if eq $labels.problem "KeyNotBackedUp" }}PoST data is worthless without its key. A backup counts for three intervals after the node has written it and read it back. Without a destination for backups, only standalone nodes, the public test network and networks of the preset `fastnet` with short epochs do not have this problem.
+            {{- else if eq $labels.problem "KeyNotCopied" }}That replica cannot take over these identities or back them up.
+            {{- else if eq $labels.problem "KeyNotBackedUp" }}PoST data is worthless without its key. A backup counts as recent for three backup intervals after the node has written it and read it back. Every node without a backup destination has this problem, except on standalone networks, the public testnet, and `fastnet` networks with short epochs.
             {{- else if eq $labels.problem "SmeshingStopped" }}The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the coming epochs.
-            {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX fails and is retried, or has lasted for a whole epoch.
-            {{- else if eq $labels.problem "ATXAtRisk" }}An identity is not registered shortly before its round, or does not advance in its cycle gap. A missed round, or an ATX after the gap, costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.
+            {{- else if eq $labels.problem "StepFailing" }}A step towards the next ATX keeps failing, or has taken a whole epoch.
+            {{- else if eq $labels.problem "ATXAtRisk" }}An identity is still not registered shortly before its round, or is making no progress in its cycle gap. Missing a round, or publishing the ATX after the gap, costs one epoch of rewards. If the epoch ends without the ATX, two epochs are lost.
             {{- else if eq $labels.problem "ATXMissed" }}These identities have no ATX for the epoch, so they do not participate in it. They retry for the next one.
-            {{- else if eq $labels.problem "PoetFailing" }}The PoET has not accepted their registrations, or has not returned a valid proof for them. Another PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.
-            {{- else if eq $labels.problem "PoetMismatch" }}With another phase shift, no identity registers with this PoET. With another cycle gap they do, but its proof comes at another time than the node expects, so that its forecasts are wrong.
-            {{- else if eq $labels.problem "ScheduleUnknown" }}Their schedule was renamed or removed. They finish their pending ATXs, and the node chooses a schedule for them as for `auto`.
-            {{- else if eq $labels.problem "WrongCommitment" }}An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs of data with another commitment, so it is useless to complete or to keep such data.
-            {{- else if eq $labels.problem "PostDataSizeDiffers" }}Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, or than an unfinished growth has written. No setting deletes labels, so the identities smesh with the data that they have. Or their data is missing or damaged, and they use a smaller copy.
-            {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that waits for its turn is no problem.
-            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and tries again after a pause. Labels that were written are kept, and an identity that is moved keeps proving with its old data.
-            {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or does not respond, or its storage worker is silent. The identities on that disk can neither initialize nor prove. Those on other disks continue.
+            {{- else if eq $labels.problem "PoetFailing" }}The PoET has not accepted their registrations, or has not returned a valid proof for them. One working PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.
+            {{- else if eq $labels.problem "PoetMismatch" }}If the phase shift differs, no identity registers with this PoET. If the cycle gap differs, they register, but the proof arrives at an unexpected time, so the node's forecasts are wrong.
+            {{- else if eq $labels.problem "ScheduleUnknown" }}Their schedule was renamed or removed. They finish their pending ATXs, and the node then chooses a schedule for them as it does for `auto`.
+            {{- else if eq $labels.problem "WrongCommitment" }}An identity is permanently bound to the commitment of its first ATX. The network rejects all proofs from data with a different commitment, so there is no point in completing or keeping such data.
+            {{- else if eq $labels.problem "PostDataSizeDiffers" }}The identity's options, `smeshing-opts-numunits` or `StartSmeshing` ask for fewer units than its data has, or than an unfinished resize has written. No setting deletes labels, so the identity smeshes with the data it has. Alternatively, its data is missing or damaged, and it is using a smaller copy.
+            {{- else if eq $labels.problem "TaskWithoutWorker" }}No worker for this kind of task is running, or none has the disk with the data. Proofs for ATXs have a hard deadline. A task that is only waiting for its turn does not raise this problem.
+            {{- else if eq $labels.problem "TaskFailing" }}A worker takes the task, fails, and retries after a delay. Labels already written are kept, and an identity that is being moved keeps proving from its old data.
+            {{- else if eq $labels.problem "DiskUnavailable" }}The disk is not mounted, cannot be read or is not responding, or its storage worker has stopped reporting. The identities on that disk can neither initialize nor prove. Other disks are not affected.
             {{- else if eq $labels.problem "WorkerRefused" }}Two machines have the same name, or one has too many disks. Identities on the refused disks cannot prove, and no new data is placed there.
-            {{- else if eq $labels.problem "WorkerCertificateRefused" }}The node does not accept the worker's certificate or its release, or has no listener for it. So it gets no work.
-            {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.
+            {{- else if eq $labels.problem "WorkerCertificateRefused" }}The node does not accept the worker's certificate or release, or has no worker endpoint, so the worker gets no work.
+            {{- else if eq $labels.problem "PostDataUnavailable" }}Existing data is missing, cannot be read, or does not match its metadata. It is not reinitialized automatically. The identities cannot prove and will miss their next ATX.
             {{- else if eq $labels.problem "PostDataWithoutKey" }}That data earns nothing on this node. Its key may be in a backup, or on another node.
-            {{- else if eq $labels.problem "NoSpaceForData" }}These identities will not be initialized, grow, or leave a drained disk. The free space of a disk allows for the data that is placed on it and for the data that waits before them.
-            {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected after the end of their cycle gap. Their identities publish late and miss the next round, so they lose the rewards of an epoch.
-            {{- else if eq $labels.problem "DiskTooSlow" }}At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An identity that proves after the gap misses the next round, so it earns in every second epoch.
-            {{- else if eq $labels.problem "DiskCrawling" }}At that speed its proofs cannot end in time. The forecast may still have the speed that was measured before.
+            {{- else if eq $labels.problem "NoSpaceForData" }}These identities cannot be initialized, grown, or moved off a drained disk. A disk's free space excludes data already assigned to it and data queued ahead of these identities.
+            {{- else if eq $labels.problem "ProofsLate" }}Proofs are expected to finish after their cycle gap ends. Their identities publish late and miss the next round, so they lose an epoch of rewards.
+            {{- else if eq $labels.problem "DiskTooSlow" }}At the measured disk and CPU speeds, a conservative estimate has proving finish after the gap. An identity that proves after the gap misses the next round, so it earns only in every other epoch.
+            {{- else if eq $labels.problem "DiskCrawling" }}At that speed its proofs cannot finish in time. The forecast may still use the previously measured speed.
             {{- else if eq $labels.problem "TaskStalled" }}The worker sends heartbeats, but reports neither progress nor an error.
-            {{- else if eq $labels.problem "WorkerLost" }}The worker was stopped or killed, hangs, or has lost its connection. Identities on its disks can neither initialize nor prove.
-            {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the others compute its labels. Without any, new data waits, because cores would need months.
-            {{- else if eq $labels.problem "GPUUnavailable" }}The worker does not initialize data on its cores instead, because they would need months. Existing data still proves, and is still copied and repaired.
-            {{- else if eq $labels.problem "TaskFailed" }}A task has ended without a result: no attempt can succeed, its worker was lost, or its deadline has passed.
-            {{- else if eq $labels.problem "WorkerResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the work. Samples limit the earlier wrong labels of a GPU worker to about 8 MiB, which proofs skip.
-            {{- else if eq $labels.problem "PostServiceFailing" }}A post-service has disconnected while it was proving, is too slow, or has returned an invalid proof. Any client of the plain post listener can connect for an identity.
-            {{- else if eq $labels.problem "CertifierRejectsAll" }}Either the certifier has the PoST parameters of another network, so that no identity gets a certificate, or a client sends invalid proofs.
-            {{- else if eq $labels.problem "PoetFlooded" }}Very many keys without an ATX have registered for the open round. Each bit doubles the work for the next such key. Identities with an ATX or a certificate register as usual.
-            {{- else if eq $labels.problem "BootstrapDocumentOverdue" }}The network may need this document for its next or its current epoch. Without a beacon the epoch has no ballots and no rewards.
-            {{- else if eq $labels.problem "NATSDown" }}Services cannot call each other: nothing is signed, applied or published. The status lacks the problems that other processes find.
-            {{- else if eq $labels.problem "NATSDeniesAccess" }}The accounts of the NATS server lack a permission that this release needs. The services then cannot call each other, and the identities may earn nothing.
-            {{- else if eq $labels.problem "HandlerPanicked" }}A bug. The request failed with `internal`; the process keeps running.
-            {{- else if eq $labels.problem "ClockWrong" }}Proposals and votes are too early or too late for other nodes. With more than 10 s, the node is not synced: it processes no layer and deletes nothing. If three or more peers answer, it stops after four and a half hours of that.
-            {{- else if eq $labels.problem "MessagesStuck" }}Messages of this node are not published, to NATS or to the network. Proposals and votes are lost, and all others are delayed.
-            {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored and, after the trust window of the leases, nothing is signed.
-            {{- else if eq $labels.problem "DatabaseLocked" }}Postgres runs, but the services that need this table or row wait until the lock is released.
-            {{- else if eq $labels.problem "CommitsWaiting" }}Postgres replies to queries, but no change ends. So leases expire, and nothing is signed.
-            {{- else if eq $labels.problem "StatusIncomplete" }}The status has older values of this part, or none, so it may lack problems.
-            {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its files, so it could not start again. Unless its former password still works, it stores and signs nothing once its connections have ended, within an hour.
-            {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Connections of services that restart or scale out will be refused.
-            {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and prevents vacuum.
-            {{- else if eq $labels.problem "DatabaseErrors" }}Postgres runs, but statements fail because of the server: it is read-only, lacks a resource, a table or a privilege, cancels them, or cannot use its files.
-            {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the last commits. They may have the records of signatures, or the progress of identities towards their next ATXs.
+            {{- else if eq $labels.problem "WorkerLost" }}The worker was stopped or killed, is hung, or has lost its connection. Identities on its disks can neither initialize nor prove.
+            {{- else if eq $labels.problem "GPUWorkerUnavailable" }}A storage worker cannot use a GPU worker, so the remaining GPU workers compute its labels. If none is left, new data waits, because CPUs would take months.
+            {{- else if eq $labels.problem "GPUUnavailable" }}The worker does not fall back to the CPU for initialization, because that would take months. Existing data is still proved, copied and repaired.
+            {{- else if eq $labels.problem "TaskFailed" }}A task ended without a result: no attempt can succeed, its worker was lost, or its deadline has passed.
+            {{- else if eq $labels.problem "WorkerResultInvalid" }}The worker is faulty or compromised. The result was not stored, and other workers get the work. Sampling limits the wrong labels that a GPU worker delivered earlier to about 8 MiB, which proofs skip.
+            {{- else if eq $labels.problem "PostServiceFailing" }}A post-service disconnected while proving, is too slow, or returned an invalid proof. Any client of the plaintext post-service endpoint can connect as any identity.
+            {{- else if eq $labels.problem "CertifierRejectsAll" }}Either the certifier has the PoST parameters of another network, so no identity gets a certificate, or a client is sending invalid proofs.
+            {{- else if eq $labels.problem "PoetFlooded" }}A very large number of keys without an ATX have registered for the open round. Each bit doubles the work for the next such key. Identities with an ATX or a certificate register as usual.
+            {{- else if eq $labels.problem "BootstrapDocumentOverdue" }}The network may need this document for its current or next epoch. Without a beacon the epoch has no ballots and no rewards.
+            {{- else if eq $labels.problem "NATSDown" }}Services cannot call each other, so nothing is signed, applied or published. Problems found by other processes are missing from the status.
+            {{- else if eq $labels.problem "NATSDeniesAccess" }}The NATS server's accounts lack a permission that this release needs. The services cannot call each other, and the identities may earn nothing.
+            {{- else if eq $labels.problem "HandlerPanicked" }}This is a bug. The request failed with `internal`, and the process keeps running.
+            {{- else if eq $labels.problem "ClockWrong" }}Proposals and votes reach other nodes too early or too late. At an offset above 10 s, the node is not synced: it processes no layers and deletes nothing. If three or more peers answer, it stops after four and a half hours in that state.
+            {{- else if eq $labels.problem "MessagesStuck" }}This node's messages are not being published to NATS or to the network. Proposals and votes are lost, and all other messages are delayed.
+            {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored, and once the leases' trust window has passed, nothing is signed.
+            {{- else if eq $labels.problem "DatabaseLocked" }}Postgres is running, but services that need this table or row wait until the lock is released.
+            {{- else if eq $labels.problem "CommitsWaiting" }}Postgres answers queries, but no write completes. Leases expire, and nothing is signed.
+            {{- else if eq $labels.problem "StatusIncomplete" }}This part of the status is stale or empty, so some problems may be missing.
+            {{- else if eq $labels.problem "DatabaseLoginRefused" }}A process cannot log in with its credential files, so it would fail to restart. Unless its previous password still works, it stops storing and signing when its open connections close, within an hour.
+            {{- else if eq $labels.problem "DatabaseConnectionsExhausted" }}Services that restart or scale out will be unable to connect.
+            {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and it blocks vacuum.
+            {{- else if eq $labels.problem "DatabaseErrors" }}Postgres is running, but statements fail on the server side: it is read-only, lacks a resource, table or privilege, cancels statements, or cannot access its files.
+            {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the latest commits, which may include signing records or the identities' progress towards their next ATXs.
             {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
-            {{- else if eq $labels.problem "DiskReadOnly" }}Its file system is read-only, or the node's user lacks the permission. Linux makes a file system read-only after errors of its disk. Nothing is signed without a record in the data directory.
-            {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB: writes will fail within the hour.
-            {{- else if eq $labels.problem "WebhookFailing" }}Problems or heartbeats do not reach you. The gateway retries until they do.
-            {{- else if eq $labels.problem "CertificateExpiring" }}From its expiry on, new connections that need this certificate are refused. Existing connections continue.
-            {{- else }}These rules are from another release than the node. Its status explains the problem.{{ end }}
+            {{- else if eq $labels.problem "DiskReadOnly" }}Its filesystem is read-only, or the node's user lacks write permission. Linux remounts a filesystem read-only after disk errors. Nothing is signed unless it can be recorded in the data directory.
+            {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB is free, so writes will fail within the hour.
+            {{- else if eq $labels.problem "WebhookFailing" }}Problem notifications or heartbeats are not reaching you. The gateway keeps retrying.
+            {{- else if eq $labels.problem "CertificateExpiring" }}Once it expires, new connections that need this certificate are refused. Existing connections continue.
+            {{- else }}These rules are from a different release than the node. Its status explains the problem.{{ end }}
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#{{ $labels.problem | toLower }}
       - alert: NothingScraped
         expr: absent(smeshery_build_info)
@@ -218,7 +218,7 @@ groups:
           severity: critical
         annotations:
           summary: No Smeshery process is scraped
-          description: Either no process is running, or Prometheus does not scrape it. No problem is noticed.
+          description: Either no process is running, or Prometheus does not scrape it. Problems go unnoticed.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#nothingscraped
       - alert: NodeMissing
         expr: |-
@@ -231,7 +231,7 @@ groups:
           problem: NodeMissing
           severity: critical
         annotations:
-          summary: No process of the node{{ with $labels.network }} {{ . }}{{ end }} is scraped
+          summary: No process of the node{{ with $labels.network }} {{ . }}{{ end }} is being scraped
           description: The node was scraped earlier, and is not scraped now. If it is not running, each layer costs all rewards.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#nodemissing
       - alert: GatewayMissing
@@ -245,8 +245,8 @@ groups:
           problem: GatewayMissing
           severity: critical
         annotations:
-          summary: No gateway checks the node
-          description: No process of api-gateway is scraped, or none has computed the status for two minutes. The alert NodeProblem cannot fire, so problems of identities, layers and leases go unnoticed.
+          summary: No gateway is checking the node
+          description: No api-gateway process is scraped, or none has computed the status for two minutes. The NodeProblem alert cannot fire, so problems with identities, layers and leases go unnoticed.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#gatewaymissing
       - alert: NetworkServiceMissing
         expr: |-
@@ -259,7 +259,7 @@ groups:
           severity: critical
         annotations:
           summary: The network's service {{ $labels.network_service }} is not running
-          description: A bootnode, a PoET, the certifier or the bootstrap server was scraped earlier, and is not scraped now, so it cannot report its own problems. The chart sets the label `network_service`. Identities that have no other PoET can lose an epoch, and new nodes need a bootnode.
+          description: A bootnode, a PoET, the certifier or the bootstrap server was scraped earlier, and is not scraped now, so it cannot report its own problems. The chart sets the `network_service` label. Identities that have no other PoET can lose an epoch, and new nodes need a bootnode.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#networkservicemissing
       - alert: ProcessDown
         expr: |-
@@ -272,8 +272,8 @@ groups:
           problem: ProcessDown
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} does not reply to Prometheus'
-          description: A process of Smeshery is still a target of Prometheus, but cannot be scraped. It does not run, or its problems go unnoticed.
+          summary: '{{ $labels.instance }} is not responding to Prometheus'
+          description: A Smeshery process is still a Prometheus target, but cannot be scraped. Either it is not running, or its problems go unnoticed.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#processdown
       - alert: ProcessRestarting
         expr: |-
@@ -286,7 +286,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} was started {{ $value | humanize }} times in half an hour'
-          description: It crashes or is killed, for example because it is out of memory.
+          description: It is crashing or being killed, for example because it is out of memory.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#processrestarting
       - alert: DatabaseVolumeLow
         expr: |-
@@ -299,7 +299,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value | humanizePercentage }} of a volume of the Postgres {{ $labels.postgres }} is free'
-          description: Less than a tenth is free on a volume of the chart's Postgres, or of the node's cluster of CloudNativePG. When that volume is full, Postgres stops, and the node signs nothing.
+          description: Less than a tenth is free on a volume of the chart's Postgres, or of the node's CloudNativePG cluster. When that volume is full, Postgres stops, and the node signs nothing.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#databasevolumelow
       - alert: DatabaseNotBackedUp
         expr: |-
@@ -313,7 +313,7 @@ groups:
           severity: warning
         annotations:
           summary: The Postgres {{ $labels.postgres }} reports no recent backup
-          description: The node's cluster of CloudNativePG reports no full backup of the last eight days, or does not archive its WAL. After a loss of the database, the node would have to sync what the backup lacks. WAL that is not archived also fills the volumes.
+          description: The node's CloudNativePG cluster reports no full backup in the last eight days, or is not archiving its WAL. If the database is lost, the node will have to sync whatever the backup lacks. Unarchived WAL also fills the volumes.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#databasenotbackedup
       - alert: NodesShareLabel
         expr: count by (network) (group by (network, node_id) (smeshery_api_gateway_node_info)) > 1
@@ -323,8 +323,8 @@ groups:
           problem: NodesShareLabel
           severity: warning
         annotations:
-          summary: Prometheus takes {{ $value | humanize }} nodes for one
-          description: Gateways with different databases have the same label `network`, or have none. The dashboards mix these nodes, alerts do not say which node they mean, and a problem of one node can inhibit the alerts of another.
+          summary: Prometheus treats {{ $value | humanize }} nodes as one
+          description: Gateways with different databases have the same `network` label, or have none. The dashboards mix these nodes, alerts do not say which node they mean, and a problem on one node can inhibit the alerts of another.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#nodessharelabel
       - alert: SeveralLeaders
         expr: |-
@@ -336,7 +336,7 @@ groups:
           problem: SeveralLeaders
           severity: critical
         annotations:
-          summary: '{{ $value | humanize }} processes act as leader of consensus'
+          summary: '{{ $value | humanize }} processes are acting as consensus leader'
           description: More than one process performs duties. The lease's term fences their writes, and the guard their signatures, so only one succeeds, but unguarded messages may conflict.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#severalleaders
       - alert: OperatorMissing
@@ -349,7 +349,7 @@ groups:
           problem: OperatorMissing
           severity: critical
         annotations:
-          summary: No operator leads
+          summary: The operator has no leader
           description: No workers start, and a storage worker whose pod is lost is not replaced.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#operatormissing
       - alert: ResourcesNotReady
@@ -360,6 +360,6 @@ groups:
           problem: ResourcesNotReady
           severity: critical
         annotations:
-          summary: '{{ $value | humanize }} resources of kind {{ $labels.kind }} report {{ $labels.reason }}'
+          summary: '{{ $value | humanize }} {{ $labels.kind }} resources report {{ $labels.reason }}'
           description: Identities are not initialized, or may miss their next proof.
           runbook_url: https://smeshery.github.io/smeshery/reference/problems/#resourcesnotready

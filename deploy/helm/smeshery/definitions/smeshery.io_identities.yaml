@@ -70,8 +70,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StoragePool.
-          Deleting it retires it, leaves both, and adds the Secret NAME-records.
+          Identity is one smesher: a key in the Secret NAME-key, and PoST data on a StoragePool disk.
+          Deleting the resource retires the identity, keeps the key and the data, and adds the Secret NAME-records.
         properties:
           apiVersion:
             description: |-
@@ -91,11 +91,11 @@ spec:
           metadata:
             type: object
           spec:
-            description: IdentitySpec is what an identity should be.
+            description: IdentitySpec is the desired state of an identity.
             properties:
               coinbase:
-                description: The address for rewards, from the next proof on. The
-                  default is the node's.
+                description: The reward address, starting with the next proof. The
+                  default is the node's coinbase.
                 type: string
               existingKey:
                 description: Wait for the key's Secret, instead of generating a key
@@ -103,8 +103,8 @@ spec:
                 type: boolean
               placement:
                 description: |-
-                  Where new data may be placed: the name of a storage worker or of a disk, or WORKER:DISK. The default
-                  is any disk with free space. Existing data is used wherever it is.
+                  Where new data may be placed: a storage worker name, a disk name, or WORKER:DISK. The default is any disk with
+                  free space. Existing data is used wherever it is.
                 maxLength: 512
                 type: string
               release:
@@ -124,8 +124,8 @@ spec:
                 type: string
               units:
                 description: |-
-                  The size of the PoST data; on mainnet a unit has 64 GiB. A higher number grows existing data, and a lower one
-                  requires a confirmation. An existing key without units waits for its data, and gets no new data.
+                  The size of the PoST data; on mainnet a unit is 64 GiB. Raising it grows existing data, and lowering it
+                  requires confirmation. An existing key without units waits for its data, and gets no new data.
                 format: int32
                 minimum: 1
                 type: integer
@@ -136,14 +136,14 @@ spec:
             - message: units is required unless existingKey is set
               rule: has(self.units) || has(self.existingKey) && self.existingKey
           status:
-            description: IdentityStatus is what the node and the cluster report of
-              an identity.
+            description: IdentityStatus is the observed state of an identity.
             properties:
               change:
-                description: How its data is being resized or moved, or why that waits.
+                description: The progress of a resize or move, or why it is waiting.
                 type: string
               checkedSecret:
-                description: The UID and version of the Secret that had the key.
+                description: The UID and version of the Secret from which the key
+                  was imported.
                 type: string
               conditions:
                 description: KeyImported and Ready.
@@ -217,17 +217,17 @@ spec:
                 format: int64
                 type: integer
               eta:
-                description: How long the initialization still takes at that speed.
+                description: The remaining initialization time at that speed.
                 type: string
               id:
                 description: The public key in hex, once the node has imported the
                   key.
                 type: string
               initialized:
-                description: The share of the labels that are written.
+                description: The share of the labels that have been written.
                 type: string
               labelsPerSecond:
-                description: The current speed of the initialization.
+                description: The current initialization speed.
                 format: int64
                 type: integer
               lastReward:
@@ -248,20 +248,20 @@ spec:
                 - time
                 type: object
               phase:
-                description: 'For scripts: the name that the node''s API has for the
-                  state, such as waiting_for_poet.'
+                description: The state's name in the node's API, such as waiting_for_poet.
+                  Use this in scripts.
                 type: string
               schedule:
                 description: The PoET schedule of its pending ATX, or else of its
                   next one.
                 type: string
               signing:
-                description: 'The signing state: active, or listening, halted or retired
-                  with the code of the reason.'
+                description: 'The signing state: active, or else listening, halted
+                  or retired with a reason code.'
                 type: string
               state:
-                description: The state in the words of the console and the commands,
-                  such as "waiting for PoET".
+                description: The state as shown by the console and the CLI, such as
+                  "waiting for PoET".
                 type: string
               ticket:
                 description: The value for the annotation that confirms a key transfer,

@@ -41,8 +41,8 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: IdentitySet is the identities NAME-0, NAME-1 and so on. A change
-          of its spec applies to all of them.
+        description: IdentitySet manages the identities NAME-0, NAME-1 and so on.
+          A change to its spec applies to all of them.
         properties:
           apiVersion:
             description: |-
@@ -65,8 +65,8 @@ spec:
             description: IdentitySetSpec is the spec of each identity, and their number.
             properties:
               coinbase:
-                description: The address for rewards, from the next proof on. The
-                  default is the node's.
+                description: The reward address, starting with the next proof. The
+                  default is the node's coinbase.
                 type: string
               existingKey:
                 description: Wait for the key's Secret, instead of generating a key
@@ -79,8 +79,8 @@ spec:
                 type: boolean
               placement:
                 description: |-
-                  Where new data may be placed: the name of a storage worker or of a disk, or WORKER:DISK. The default
-                  is any disk with free space. Existing data is used wherever it is.
+                  Where new data may be placed: a storage worker name, a disk name, or WORKER:DISK. The default is any disk with
+                  free space. Existing data is used wherever it is.
                 maxLength: 512
                 type: string
               release:
@@ -93,8 +93,8 @@ spec:
                 - message: the release cannot be changed
                   rule: self == oldSelf
               replicas:
-                description: The number of identities; a lower number retires the
-                  last ones. With fill it is a limit, and retires none.
+                description: The number of identities; lowering it retires the last
+                  ones. With fill, it is only a limit and retires none.
                 format: int32
                 maximum: 100000
                 minimum: 0
@@ -107,8 +107,8 @@ spec:
                 type: string
               units:
                 description: |-
-                  The size of the PoST data; on mainnet a unit has 64 GiB. A higher number grows existing data, and a lower one
-                  requires a confirmation. An existing key without units waits for its data, and gets no new data.
+                  The size of the PoST data; on mainnet a unit is 64 GiB. Raising it grows existing data, and lowering it
+                  requires confirmation. An existing key without units waits for its data, and gets no new data.
                 format: int32
                 minimum: 1
                 type: integer
@@ -122,7 +122,7 @@ spec:
             - message: units is required unless existingKey is set
               rule: has(self.units) || has(self.existingKey) && self.existingKey
           status:
-            description: IdentitySetStatus sums up the identities.
+            description: IdentitySetStatus summarizes the identities.
             properties:
               conditions:
                 items:

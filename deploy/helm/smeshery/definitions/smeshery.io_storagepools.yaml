@@ -45,8 +45,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          StoragePool runs a storage worker on each selected Kubernetes node. The worker has the name of its Kubernetes node,
-          and initializes and proves the PoST data on its disks. Deleting the pool stops the workers, and leaves the data.
+          StoragePool runs a storage worker on each selected Kubernetes node. The worker is named after its Kubernetes node,
+          and initializes and proves the PoST data on its disks. Deleting the pool stops the workers and keeps the data.
         properties:
           apiVersion:
             description: |-
@@ -96,14 +96,14 @@ spec:
                 x-kubernetes-list-type: map
               directory:
                 description: |-
-                  Each file system that is mounted below this directory of a selected Kubernetes node is a disk. The directory
-                  must be in the chart's value operator.hostDirectories.
+                  Every filesystem mounted under this directory on a selected Kubernetes node is used as a disk. The directory must
+                  be listed in the chart's operator.hostDirectories value.
                 maxLength: 200
                 pattern: ^(/[A-Za-z0-9_][A-Za-z0-9_.-]*)+$
                 type: string
               group:
                 default: 65532
-                description: The group of the workers.
+                description: The group that the workers run as.
                 format: int64
                 maximum: 2147483647
                 minimum: 0
@@ -123,8 +123,8 @@ spec:
                   rule: self == oldSelf
               resources:
                 description: |-
-                  The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
-                  for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here. Claims are not supported.
+                  The chart's default requests half a core and 3 GiB, which leaves room for the RandomX dataset, or 1 GiB for a
+                  GPU worker. The chart's limits still apply to resources that have no limit here. Claims are not supported.
                 properties:
                   claims:
                     description: |-
@@ -258,8 +258,8 @@ spec:
               user:
                 default: 65532
                 description: |-
-                  The user of the workers, who must be able to read existing data, and to write disks for new data. Owners and
-                  modes of files are never changed.
+                  The user that the workers run as. It must be able to read existing data, and to write to disks for new data. File
+                  owners and modes are never changed.
                 format: int64
                 maximum: 2147483647
                 minimum: 1
@@ -274,7 +274,7 @@ spec:
               rule: '!has(self.directory) || has(self.nodeSelector) && size(self.nodeSelector)
                 > 0'
           status:
-            description: StoragePoolStatus sums up the servers. `kubectl smeshery
+            description: StoragePoolStatus summarizes the servers. `kubectl smeshery
               disk list` shows each disk.
             properties:
               conditions:
@@ -343,17 +343,17 @@ spec:
                 anyOf:
                 - type: integer
                 - type: string
-                description: What is left for new identities when the data of these
-                  is complete.
+                description: The space left for new identities once the existing ones
+                  are fully initialized.
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                 x-kubernetes-int-or-string: true
               identities:
-                description: The identities whose data is there.
+                description: The number of identities with data on the disks.
                 format: int32
                 type: integer
               proving:
-                description: How many workers have proofs due, so that a drain of
-                  their Kubernetes nodes waits.
+                description: How many workers have proofs due, which delays a drain
+                  of their Kubernetes nodes.
                 format: int32
                 type: integer
               servers:
@@ -367,22 +367,22 @@ spec:
                       anyOf:
                       - type: integer
                       - type: string
-                      description: What is left for new identities when the data of
-                        these is complete.
+                      description: The space left for new identities once the existing
+                        ones are fully initialized.
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
                     identities:
-                      description: The identities whose data is there.
+                      description: The number of identities with data on the disks.
                       format: int32
                       type: integer
                     message:
-                      description: Only the first 20 servers with a problem have it.
+                      description: Set only for the first 20 servers with a problem.
                       type: string
                     name:
                       type: string
                     proofsDueFrom:
-                      description: The start of the current or the next period in
-                        which the server should not be rebooted.
+                      description: The start of the current or next period in which
+                        the server should not be rebooted.
                       format: date-time
                       type: string
                     proofsDueUntil:
@@ -391,13 +391,13 @@ spec:
                       format: date-time
                       type: string
                     reason:
-                      description: Why it is not ready, as in the condition Ready.
+                      description: Why it is not ready, as in the Ready condition.
                       type: string
                     size:
                       anyOf:
                       - type: integer
                       - type: string
-                      description: The size of the file systems that can be used.
+                      description: The total size of the usable filesystems.
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
                   required:
@@ -414,7 +414,7 @@ spec:
                 anyOf:
                 - type: integer
                 - type: string
-                description: The size of the file systems that can be used.
+                description: The total size of the usable filesystems.
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                 x-kubernetes-int-or-string: true
               workers:

@@ -66,8 +66,8 @@ spec:
             description: WorkerPoolSpec has one kind of workers, or both.
             properties:
               gpu:
-                description: GPU workers, for all storage workers of the release.
-                  Unless a pool has them, new data waits.
+                description: GPU workers, shared by all storage workers in the release.
+                  New data is not initialized until a pool has them.
                 properties:
                   image:
                     description: A build of smeshery-opencl with the driver. The default
@@ -91,7 +91,7 @@ spec:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: The least memory that each device must have.
+                    description: The minimum memory that each device must have.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
                   nodeSelector:
@@ -100,8 +100,8 @@ spec:
                     type: object
                   resources:
                     description: |-
-                      The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
-                      for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here. Claims are not supported.
+                      The chart's default requests half a core and 3 GiB, which leaves room for the RandomX dataset, or 1 GiB for a
+                      GPU worker. The chart's limits still apply to resources that have no limit here. Claims are not supported.
                     properties:
                       claims:
                         description: |-
@@ -242,8 +242,8 @@ spec:
                     type: object
                   resources:
                     description: |-
-                      The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
-                      for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here. Claims are not supported.
+                      The chart's default requests half a core and 3 GiB, which leaves room for the RandomX dataset, or 1 GiB for a
+                      GPU worker. The chart's limits still apply to resources that have no limit here. Claims are not supported.
                     properties:
                       claims:
                         description: |-
@@ -376,12 +376,12 @@ spec:
                     type: array
                   warmUpSeconds:
                     default: 600
-                    description: How long before the gap they start.
+                    description: How long before the cycle gap the workers start.
                     format: int32
                     minimum: 1
                     type: integer
                   workers:
-                    description: How many run in a gap.
+                    description: The number of workers that run during a cycle gap.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -476,7 +476,7 @@ spec:
                 format: int32
                 type: integer
               k2powWorkers:
-                description: k2pow workers that run.
+                description: The number of running k2pow workers.
                 format: int32
                 type: integer
               kubernetesNodes:
