@@ -31,21 +31,24 @@ func watch(t *testing.T, args ...string) *watched {
 
 const relaxedPerEpoch = 4
 
-// relaxed leaves a proposal half of a layer, so that the load of the browser does not make it late.
+// relaxed gives proposals and hare more time than harness.Quick, because the browser shares the cores.
 var relaxed = map[string]any{
-	"main":   map[string]any{"layer-duration": "8s", "layers-per-epoch": relaxedPerEpoch, "atx-grade-delay": "3s"},
+	"main": map[string]any{
+		"layer-duration": "8s", "layers-per-epoch": relaxedPerEpoch, "atx-grade-delay": "3s",
+		"tick-size": 1, // hare needs more weight than it has seats
+	},
 	"poet":   harness.Crowded["poet"],
-	"hare3":  map[string]any{"preround-delay": "4s", "round-duration": "200ms"},
+	"hare3":  map[string]any{"preround-delay": "3s", "round-duration": "500ms"},
 	"beacon": harness.Quick["beacon"],
 }
 
-// One file of labels is deleted. For the pictures, the node first earns for two epochs, and then misses an ATX.
+// One file of labels is deleted. For the pictures, the node first earns for an epoch, and then misses an ATX.
 func TestConsole_ShowsADeletedFile(t *testing.T) {
 	needs.Suite(t)
 	w := watch(t, "--config", harness.ConfigFile(t, relaxed), "--identities", "3")
 	w.open("/")
 	w.shows(".states", "waiting for PoET")
-	w.awaitEpochForPicture(4)
+	w.awaitEpochForPicture(3)
 	w.shows("h1", "All is well")
 
 	all, err := w.api.ListIdentities(t.Context(), new(pb.ListIdentitiesRequest))
@@ -54,7 +57,7 @@ func TestConsole_ShowsADeletedFile(t *testing.T) {
 	w.photographHealthyNode(victim.Id)
 	require.NoError(t, os.Remove(filepath.Join(victim.Storage.Directory, "postdata_0.bin")))
 	w.until(`document.querySelector("#problems a[href='/runbook#postdataunavailable']")`)
-	w.awaitEpochForPicture(6)
+	w.awaitEpochForPicture(5)
 	w.shows("#problems", victim.Name)
 	w.eval(`document.querySelector("#problems details").open = true`)
 	w.photograph("fault", firstScreen)
