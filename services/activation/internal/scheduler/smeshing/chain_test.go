@@ -89,7 +89,7 @@ func TestChain_NothingIsSignedWithOtherPostParameters(t *testing.T) {
 	db := p.startUntil(t, "after publish", 1)
 	p.network.Post.K1 *= 2
 	w := p.start(t, db, nil, nil)
-	w.drive(t, func() bool { return len(w.atxs(t)) > 1 || w.count(t, "steps WHERE message LIKE '%other PoST%'") > 0 })
+	w.drive(t, func() bool { return len(w.atxs(t)) > 1 || w.count(t, "steps WHERE message LIKE '%different PoST parameters%'") > 0 })
 	require.Len(t, w.atxs(t), 1)
 }
 
@@ -102,7 +102,7 @@ func TestHalted_RegistersOnItsUnsignedATX(t *testing.T) {
 	const enter = "UPDATE signing_records SET reason = '%s', state = '%s', since = since + 1"
 	mustExec(t, db, fmt.Sprintf(enter, "copied", "halted"))
 	w := p.start(t, db, nil, nil)
-	w.awaitRows(t, "steps WHERE message LIKE '%does not sign now%'")
+	w.awaitRows(t, "steps WHERE message LIKE '%is not currently signing%'")
 	require.Equal(t, 1, w.count(t, "niposts"), "another node with the key may register first")
 	w.stop()
 	p.clock.Set(w.calendar.RoundStart(3).Add(-p.network.Poet.GracePeriod / 2))

@@ -32,7 +32,7 @@ func TestCommitment_IsChosenAfterTheSync(t *testing.T) {
 	sync()
 	await(t, "it waits for the old data", func() bool {
 		p.clock.Set(p.clock.Now().Add(pollInterval))
-		return w.count(t, "steps WHERE message LIKE '%no disk of this node has it%'") == 1
+		return w.count(t, "steps WHERE message LIKE '%disks has reported it yet%'") == 1
 	})
 	id := p.keys[0].NodeID()
 	_, err := os.Stat(p.disk.of(id))

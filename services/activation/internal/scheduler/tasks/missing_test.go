@@ -42,9 +42,9 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 		says string
 		lost uint32
 	}{
-		"disk not mounted": {contract.AnnounceRequest{Place: place}, "not mounted", 2},
+		"disk not mounted": {contract.AnnounceRequest{Place: place}, "no longer mounted", 2},
 		"another disk mounted": {
-			contract.AnnounceRequest{Disk: "other", Place: place, Copies: copiesOf(data(9))}, "not mounted", 2,
+			contract.AnnounceRequest{Disk: "other", Place: place, Copies: copiesOf(data(9))}, "no longer mounted", 2,
 		},
 		"directory missing": {
 			contract.AnnounceRequest{Disk: "disk", Place: place, Copies: copiesOf(data(2))}, "missing from its disk", 0,
