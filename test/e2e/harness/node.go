@@ -46,13 +46,19 @@ func NewNode(t *testing.T, dir string, args ...string) *Node {
 	return s
 }
 
+// withConfig adds a --config to flags that have none.
+func withConfig(flags []string, file string) []string {
+	if slices.Contains(flags, "--config") {
+		return flags
+	}
+	return append([]string{"--config", file}, flags...)
+}
+
 // NewStandalone returns a standalone network with the parameters Quick, which is not started yet. args are flags,
 // and a --config among them replaces Quick.
 func NewStandalone(t *testing.T, args ...string) *Node {
 	t.Helper()
-	if !slices.Contains(args, "--config") {
-		args = append([]string{"--config", ConfigFile(t, Quick)}, args...)
-	}
+	args = withConfig(args, ConfigFile(t, Quick))
 	return NewNode(t, filepath.Join(DataDir(t), "net"), append([]string{
 		"standalone", "--poet-listener", porttest.Reserve(t),
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",

@@ -161,7 +161,7 @@ func (r *Redundant) startReplicas(flagsOf func(replica string) []string) {
 			}
 			flags := []string{
 				"--nats", strings.Join(r.natsURLs(p.client, 0), ","),
-				"--nats-credentials", r.NATS[0].Credentials, "--nats-replicas", "3", "--config", config,
+				"--nats-credentials", r.NATS[0].Credentials, "--nats-replicas", "3",
 				"--data-dir", r.dirOf(name), "--smeshing-opts-datadir", r.dirOf("post"),
 				"--genesis-time", r.Genesis.UTC().Format(time.RFC3339), "--poet-listener", poet,
 				"--grpc-json-listener", p.json, "--grpc-private-listener", p.private, "--metrics-listener", p.metrics,
@@ -171,7 +171,7 @@ func (r *Redundant) startReplicas(flagsOf func(replica string) []string) {
 					"--key-transfer-secret-file", r.secretFile(name))
 			}
 			database := r.databaseURL(p.client, r.DatabaseParameters)
-			r.runReplica(name, service, database, append(flags, flagsOf(name)...)...)
+			r.runReplica(name, service, database, append(flags, withConfig(flagsOf(name), config)...)...)
 		}
 		// Only the first replica knows that the keys are new.
 		require.Eventually(r.t, func() bool { return r.Probe("activation"+suffix, "readyz") == nil }, time.Minute,
