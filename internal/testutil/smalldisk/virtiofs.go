@@ -1,13 +1,12 @@
 package smalldisk
 
 import (
-	"path/filepath"
+	"os"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
@@ -16,8 +15,10 @@ import (
 func LikeVirtiofs(tb testing.TB, size, free uint32) string {
 	needs.Root(tb)
 	const blockSize, transferSize, maxName = 4096, 1 << 20, 255
-	path := filepath.Join(tb.TempDir(), "file")
-	require.NoError(tb, atomicfile.Create(path, nil, 0o600))
+	mountPoint, err := os.CreateTemp(tb.TempDir(), "file")
+	require.NoError(tb, err)
+	require.NoError(tb, mountPoint.Close())
+	path := mountPoint.Name()
 	// struct fuse_kstatfs has five counts of 64 bits, three sizes, and padding.
 	counts := words(size/blockSize, 0, free/blockSize, 0, free/blockSize, 0, 0, 0, 0, 0)
 	file := &fuseFile{statfs: slices.Concat(counts, words(transferSize, maxName, blockSize), make([]byte, 28))}
