@@ -134,12 +134,12 @@ func (c *checker) checkSmallestIdentity() bool {
 	return false
 }
 
-// smallestProof returns the time that the smallest member needs for the proof of the smallest identity.
+// smallestProof returns the time within which the smallest member almost always proves the smallest identity.
 func smallestProof(p *network.PostParams) time.Duration {
 	return forecast.New(*p).Best(forecast.Server{
 		CPU:   forecast.CPU{Cores: memberCores, HashRate: forecast.AssumedHashRate, ScanRate: forecast.AssumedScanRate},
 		Disks: []forecast.Disk{{Rate: forecast.AssumedReadRate, Units: []uint32{p.MinNumUnits}}},
-	}).Expected
+	}).Safe
 }
 
 // schedule checks that the smallest identity proves within the gap, that its ATX is early enough to count, and that a

@@ -115,6 +115,10 @@ func (n *Network) Guide(dir string) string {
 	g.secondMachine()
 	g.step("A member joins with the public file and one command:",
 		"smeshery run --network "+ConfigFile+" --data-dir "+n.Name+"-node"+smeshingFlags)
+	if n.Tradeoffs.Disk != nil {
+		g.step("Initializing on a CPU is very slow. Each node that farms needs a GPU worker "+
+			"(docs/operations/gpu-workers.md), and adds:", "--worker-listener :9097 --gpu-workers HOST")
+	}
 	g.step("In Kubernetes, a member needs only that file too:",
 		"helm install node deploy/helm/smeshery --set-file networkFile="+ConfigFile+" --set coinbase=ADDRESS")
 	if len(n.services.schedules()) > 0 {

@@ -143,6 +143,7 @@ func TestCreate_ExplainsWhatDoesNotWorkTogether(t *testing.T) {
 		"--layer-duration 1s": "messages need at least 100ms",
 		`{"hare3":{"round-duration":"2s","iterations-limit":1}} ` + fast: "a block takes 19s, but a layer is only 15s",
 		"--layers-per-epoch 6":                                "proofs do not fit in the cycle gap",
+		"--post-labels-per-unit 4294967296 " + fast:           "2 units of 64 GiB", // fits only on average
 		"--post-labels-per-unit 1099511627776":                "4 units of 16 TiB",
 		"--layers-per-epoch 4000000":                          "more than a year",
 		"--layers-per-epoch 0":                                "0 layers",

@@ -98,10 +98,10 @@ func (n *Network) describeTradeoffs(w io.Writer) {
 		fmt.Fprintf(w, "usable share\t%.0f%% of a hard disk of %s earns; see --disk-size\n", 100*d.Share,
 			decimalBytes(float64(d.Size)))
 		fmt.Fprintf(w, "yearly reads\t%s\n", outlook.Wear(d.YearlyReads))
-		fmt.Fprintf(w, "recomputing\tin a gap, one GPU computes %s of labels that it then need not store\n",
+		fmt.Fprintf(w, "recomputing\ta cheater with one GPU can recompute %s of labels per gap, instead of storing them\n",
 			decimalBytes(t.Recomputed))
 	}
-	fmt.Fprintf(w, "long outage\tone that spans the whole gap of %s can pause the network for up to %s\n",
+	fmt.Fprintf(w, "long outage\tan outage that spans the whole gap of %s can pause the network for up to %s\n",
 		outlook.Duration(p.Poet.CycleGap), outlook.Duration(t.LongestPause))
 	fmt.Fprintf(w, "issuance\t%s SMH in the first year with rewards\n", humanize.Comma(int64(t.Issuance/rewards.SMH)))
 	when := t.FirstRewards.UTC().Format(time.RFC3339)
