@@ -59,6 +59,20 @@ func TestDecide_CarriedDiskNeedsNoTrial(t *testing.T) {
 	require.Empty(t, f.Decide(h).Trials)
 }
 
+// The request to initialize again has released the lost disk, so the farm lists only its clone.
+func TestDecide_CloneDoesNotReviveTheCopyOfALostDisk(t *testing.T) {
+	f, h := claimed()
+	f.Disks = f.Disks[1:]
+	f.Disks[0].Name = "home"
+	h.Copies = h.Copies[:1]
+	h.Disk = ""
+	h.Complete = false
+	h.Reinitialize = true
+	p := f.Decide(h)
+	require.False(t, p.Complete)
+	require.True(t, p.Reinitialize)
+}
+
 // This is the advice of the problem DiskUnavailable.
 func TestDecide_DrainFreesTheInitializationOfARevokedWorker(t *testing.T) {
 	f, h := claimed()

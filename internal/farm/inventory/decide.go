@@ -107,7 +107,9 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 
 func (f *Farm) withDisk(row *read.Copy) *Copy {
 	disk := read.DiskAt(f.Disks, row.Location)
-	if disk == nil { // it was announced after the disks were read, and counts as unavailable
+	// The disk was announced after the disks were read, or is known only at another place, where it may be a clone that
+	// lacks this copy. Both count as unavailable.
+	if disk == nil || disk.Place != contract.ParsePlace(row.Place) {
 		disk = new(read.Disk)
 	}
 	return &Copy{Copy: row, On: disk, Reachable: f.isReachable(disk)}
