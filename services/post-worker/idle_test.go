@@ -47,12 +47,14 @@ func startIdle(t *testing.T) idleWorker {
 // awaitRest waits until the drive gets no request for 50 probes and at least one scan.
 func (w idleWorker) awaitRest(t *testing.T) {
 	w.drive.WritesAreFree.Store(false)
+	busy, since := w.drive.Busy.Load(), time.Now()
 	require.Eventually(t, func() bool {
-		before := w.drive.Busy.Load()
-		time.Sleep(50 * probeInterval)
 		w.disks.list()[0].rescan(t.Context())
-		return w.drive.Busy.Load() == before
-	}, 30*time.Second, time.Millisecond, "the drive is never left alone")
+		if now := w.drive.Busy.Load(); now != busy {
+			busy, since = now, time.Now()
+		}
+		return time.Since(since) > 50*probeInterval
+	}, 30*time.Second, 10*probeInterval, "the drive is never left alone")
 }
 
 func isUnreadable(r *contract.AnnounceRequest) bool {

@@ -89,7 +89,8 @@ func TestChain_NothingIsSignedWithOtherPostParameters(t *testing.T) {
 	db := p.startUntil(t, "after publish", 1)
 	p.network.Post.K1 *= 2
 	w := p.start(t, db, nil, nil)
-	w.drive(t, func() bool { return len(w.atxs(t)) > 1 || w.count(t, "steps WHERE message LIKE '%different PoST parameters%'") > 0 })
+	const refused = "steps WHERE message LIKE '%different PoST parameters%'"
+	w.drive(t, func() bool { return len(w.atxs(t)) > 1 || w.count(t, refused) > 0 })
 	require.Len(t, w.atxs(t), 1)
 }
 
