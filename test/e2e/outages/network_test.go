@@ -166,9 +166,18 @@ func (n *launched) requireOneLedger(epoch wire.EpochID, nodes ...*harness.Node) 
 	n.t.Helper()
 	first := uint32(n.params.EffectiveGenesis() + 1)
 	last := uint32(n.params.FirstLayer(epoch)) + n.params.LayersPerEpoch/2
+	// Each node finds a layer final in its own time, so the status is no part of the ledger.
+	ledger := func(node *harness.Node) []harness.Layer {
+		layers := node.Layers(first, last)
+		for i := range layers {
+			require.Contains(n.t, []string{"LAYER_STATUS_APPLIED", "LAYER_STATUS_VERIFIED"}, layers[i].Status)
+			layers[i].Status = ""
+		}
+		return layers
+	}
 	for _, node := range nodes {
 		node.Reach(last + 1)
-		require.Equal(n.t, nodes[0].Layers(first, last), node.Layers(first, last))
+		require.Equal(n.t, ledger(nodes[0]), ledger(node))
 		node.RequireNoneMalicious()
 	}
 }
