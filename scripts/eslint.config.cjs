@@ -5,6 +5,6 @@ const globals = require("globals");
 module.exports = [
   js.configs.recommended,
   // The scripts of the console run in a browser, beside the libraries in static/lib.
-  { files: ["**/*.js"], languageOptions: { globals: { ...globals.browser, htmx: "readonly", uPlot: "readonly" } } },
+  { files: ["**/*.js"], languageOptions: { globals: { ...globals.browser, Idiomorph: "readonly", uPlot: "readonly" } } },
   { files: ["**/*.cjs", "**/*.mjs", "**/!(*.*)"], languageOptions: { globals: globals.node } },
 ];

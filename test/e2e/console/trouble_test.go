@@ -204,6 +204,6 @@ func (b *browser) checkFoldsStayOpen() {
 	b.open("/")
 	b.press("#problems summary", kb.Enter)
 	b.until(`document.querySelector("#problems details").open`)
-	b.eval(`new Promise(updated => (addEventListener("htmx:sseMessage", () => updated(true)), connect()))`)
+	b.eval(`new Promise(updated => (addEventListener("live:updated", () => updated(true)), connect()))`)
 	require.Equal(b.tb, true, b.eval(`document.querySelector("#problems details").open`))
 }

@@ -45,11 +45,11 @@
 
   // An update keeps the first visible row where it is, although the rows above it change their height.
   let anchor;
-  addEventListener("htmx:sseBeforeMessage", () => {
+  addEventListener("live:updating", () => {
     const row = firstVisibleRow();
     anchor = row && {index: row.ariaRowIndex, top: top(row)};
   });
-  addEventListener("htmx:sseMessage", () => {
+  addEventListener("live:updated", () => {
     const row = anchor && rows.querySelector(`[aria-rowindex="${anchor.index}"]`);
     if (row && top(row) !== anchor.top) rows.scrollTop += top(row) - anchor.top;
   });
