@@ -8,7 +8,7 @@
 
 # Both must be Debian 12, because the programs are linked with the libraries of one, and run with the other's.
 ARG BASE_IMAGE=docker.io/library/debian:12-slim
-ARG GO_IMAGE=docker.io/library/golang:1.26-bookworm
+ARG GO_IMAGE=docker.io/library/golang:1.27-bookworm
 # The prefix of the three stages that have the programs in /out. make kind names images with prebuilt programs instead.
 ARG PROGRAMS=compiled
 

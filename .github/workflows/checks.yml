@@ -21,7 +21,7 @@ jobs:
         targets: ${{ fromJSON(inputs.targets) }}
     # The suites that need Docker or create a system run on the machine itself, and all others in Debian.
     container:
-      image: ${{ !contains(matrix.targets, 'kind') && !contains(matrix.targets, 'packages') && !contains(matrix.targets, 'docker') && !contains(matrix.targets, 'bare') && 'golang:1.26-bookworm' || '' }}
+      image: ${{ !contains(matrix.targets, 'kind') && !contains(matrix.targets, 'packages') && !contains(matrix.targets, 'docker') && !contains(matrix.targets, 'bare') && 'golang:1.27-bookworm' || '' }}
       options: --privileged # some tests mount disks and create network namespaces
     env:
       RANDOMX_URL: https://deb.debian.org/debian/pool/main/libr/librandomx/librandomx_1.1.10.orig.tar.gz
@@ -32,8 +32,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$PWD"
       - shell: bash

@@ -13,12 +13,15 @@ concurrency:
 jobs:
   build:
     runs-on: ubuntu-24.04
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - run: make docs
       - uses: actions/upload-pages-artifact@v4
         with:

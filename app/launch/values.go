@@ -9,7 +9,7 @@ import (
 	"maps"
 	"strconv"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/smeshery/smeshery/pkg/network"
 )

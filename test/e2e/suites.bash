@@ -153,7 +153,7 @@ suite_extended() { ## the tests that need root, further programs or much memory,
 
 # An empty list of tags leaves out the tests of the largest objects. The property tests are as long as under -short.
 go_test_race() {
-	RAPID_CHECKS=20 RAPID_STEPS=15 go_test_packages -tags '' -race -exec "$PWD/scripts/race" -p "$(($(nproc) + 4))" "$@"
+	RAPID_CHECKS=20 RAPID_STEPS=15 go_test_packages -tags '' -race -p "$(($(nproc) + 4))" "$@"
 }
 
 suite_race-services() { ## the services under the race detector
