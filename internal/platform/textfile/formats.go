@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"unicode/utf8"
 )
 
 // WithLine adds the line to an error of package json, if the text has more than one. It returns other errors unchanged.
@@ -14,10 +13,6 @@ func WithLine(text []byte, err error) error {
 	var offset int64
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		offset = syntax.Offset
-		// Package json prints only the first byte of a character, such as a typographic quote from a web page.
-		if r, size := utf8.DecodeRune(text[max(0, min(offset, int64(len(text)))-1):]); size > 1 {
-			err = fmt.Errorf("invalid character %#U; JSON needs plain quotes and blanks", r)
-		}
 	} else if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		offset = mismatch.Offset
 	}

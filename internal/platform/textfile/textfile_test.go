@@ -95,7 +95,9 @@ func FuzzDecode(f *testing.F) {
 func TestWithLine(t *testing.T) {
 	for text, want := range map[string]string{
 		"{\n\"a\": 1\n\"b\": 2}": "line 3: invalid character",
-		"{\n“a”: 1}":             "line 2: invalid character U+201C",
+		"{\n“a”: 1}":             "line 2: invalid character '“'",
+		"{\n\"a\":\u00a01}":      `line 2: invalid character '\u00a0'`,
+		"{\n\"é":                 "line 2: unexpected end",
 		"{\n\n\"a\": \"x\"}":     "line 3: json: cannot unmarshal",
 		"{\n\"a\":":              "line 2: unexpected end",
 		"":                       "unexpected end",
