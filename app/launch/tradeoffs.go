@@ -98,7 +98,8 @@ func (n *Network) describeTradeoffs(w io.Writer) {
 		fmt.Fprintf(w, "usable share\t%.0f%% of a hard disk of %s earns; see --disk-size\n", 100*d.Share,
 			decimalBytes(float64(d.Size)))
 		fmt.Fprintf(w, "yearly reads\t%s\n", outlook.Wear(d.YearlyReads))
-		fmt.Fprintf(w, "recomputing\ta cheater with one GPU can recompute %s of labels per gap, instead of storing them\n",
+		fmt.Fprintf(w,
+			"recomputing\ta cheater with one GPU can recompute %s of labels per gap, instead of storing them\n",
 			decimalBytes(t.Recomputed))
 	}
 	fmt.Fprintf(w, "long outage\tan outage that spans the whole gap of %s can pause the network for up to %s\n",
