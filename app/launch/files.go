@@ -3,7 +3,6 @@ package launch
 import (
 	"encoding/json"
 	"path/filepath"
-	"strings"
 
 	"go.yaml.in/yaml/v4"
 
@@ -52,12 +51,8 @@ func (w *writer) json(name string, value any) {
 }
 
 func (w *writer) yaml(name, comment string, value any) {
-	var b strings.Builder
-	b.WriteString("# " + comment + "\n")
-	encoder := yaml.NewEncoder(&b)
-	encoder.SetIndent(2)
-	err := encoder.Encode(value)
-	w.file(name, []byte(b.String()), err)
+	text, err := yaml.Dump(value, yaml.WithV3Defaults(), yaml.WithIndent(2), yaml.WithLineWidth(-1))
+	w.file(name, append([]byte("# "+comment+"\n"), text...), err)
 }
 
 // write writes the public file last, so that a directory with that file is complete.
