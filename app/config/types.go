@@ -120,13 +120,16 @@ type reader interface{ read(raw any) error }
 // Ratio is a number such as 1/3.
 type Ratio struct{ *big.Rat }
 
-// MarshalText encodes it as a fraction, also a whole number: 3/1. A missing one is 0.
-func (r Ratio) MarshalText() ([]byte, error) {
+// AppendText encodes it as a fraction, also a whole number: 3/1. A missing one is 0.
+func (r Ratio) AppendText(text []byte) ([]byte, error) {
 	if r.Rat == nil {
-		return []byte("0"), nil
+		return append(text, '0'), nil
 	}
-	return []byte(r.String()), nil
+	return append(text, r.String()...), nil
 }
+
+// MarshalText is like AppendText. Encoders choose either, so both hide the methods of big.Rat.
+func (r Ratio) MarshalText() ([]byte, error) { return r.AppendText(nil) }
 
 var errRatio = errors.New("malformed string representing big.Rat was provided")
 
