@@ -266,7 +266,7 @@ func TestEpochs_SlowDiskIsReportedThreeDaysAhead(t *testing.T) {
 		s.setRate(s.RoundEnds(2).Add(-4*day), hardDisk/2)
 		s.run(t, 3)
 		require.Equal(t, 1, s.warned.Devices)
-		require.Regexp(t, "^disk1 lacks .* schedule default .* 100 MB/s", s.warned.Detail)
+		require.Regexp(t, "^disk1 is .* short for .* schedule default .* 100 MB/s", s.warned.Detail)
 		require.Contains(t, s.warned.Advice, "Move 4 identities of the disk to another disk")
 		require.GreaterOrEqual(t, s.RoundEnds(2).Sub(s.warnedAt), 3*day)
 		require.True(t, slices.ContainsFunc(s.published[:perDisk], func(e []wire.EpochID) bool { return len(e) < 3 }),

@@ -85,7 +85,7 @@ func TestMoved_WaitsForItsLastATX(t *testing.T) {
 	w.drive(t, func() bool { return p.clock.Now().After(until) })
 	require.Zero(t, w.count(t, "challenges"))
 	require.Zero(t, w.count(t, "initial_posts"))
-	require.Equal(t, 1, w.count(t, "steps WHERE message LIKE '%has not arrived%of epoch 2,%'"))
+	require.Equal(t, 1, w.count(t, "steps WHERE message LIKE '%has not arrived%from epoch 2,%'"))
 	w.sync(t, old)
 	w.drive(t, func() bool { return w.published(t) >= 1 })
 	list := w.atxs(t)
