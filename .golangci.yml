@@ -116,6 +116,9 @@ linters:
       - path: deploy/monitoring/
         linters: [staticcheck]
         text: "SA1019.*dashboardv2"
+      # Users have X25519 keys, and Debian's age-keygen generates no others.
+      - linters: [staticcheck]
+        text: "SA1019.*age.*X25519"
       # What cgo makes of calls.
       - path: _cgo\.go
         linters: [gocritic]

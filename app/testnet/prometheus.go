@@ -41,7 +41,7 @@ func readUsage(ctx context.Context, prometheus string) (map[string]stat, error) 
 		}
 	}
 	if err := json.NewDecoder(io.LimitReader(reply.Body, maxUsageReply)).Decode(&body); err != nil {
-		return nil, fmt.Errorf("Prometheus response: %w", err)
+		return nil, fmt.Errorf("invalid response from Prometheus: %w", err)
 	}
 	all := make(map[string]stat)
 	for _, series := range body.Data.Result {

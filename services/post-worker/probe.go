@@ -66,15 +66,7 @@ func (p *prober) run(ctx context.Context, interval time.Duration) {
 		wasFailing := p.probeErr != nil
 		p.mu.Unlock()
 
-		isBusy := p.hasBeenBusy()
-		isGuarded := p.usage.isGuarded.Load()
-		isSuspect := wasSlow || wasFailing || hadOutage
-		p.mustRead = p.mustRead || isBusy || isGuarded || isSuspect
-		pause = interval
-		if isGuarded && !isBusy {
-			pause = min(interval, keepAwake)
-		}
-
+		pause = p.plan(interval, wasSlow || wasFailing || hadOutage)
 		changed, err := p.probe(ctx, lastScan)
 		isFailing := err != nil
 		if hadOutage {
@@ -93,6 +85,17 @@ func (p *prober) run(ctx context.Context, interval time.Duration) {
 			p.rescan(ctx)
 		}
 	}
+}
+
+// plan decides whether the next probe reads the drive, and returns the pause after it.
+func (p *prober) plan(interval time.Duration, isSuspect bool) time.Duration {
+	isBusy := p.hasBeenBusy()
+	isGuarded := p.usage.isGuarded.Load()
+	p.mustRead = p.mustRead || isBusy || isGuarded || isSuspect
+	if isGuarded && !isBusy {
+		return min(interval, keepAwake)
+	}
+	return interval
 }
 
 // hasBeenBusy reports whether the disk has had work since the last call. An open task is not enough, because it may

@@ -15,7 +15,7 @@ import (
 
 func TestSize(t *testing.T) {
 	for text, want := range map[string]uint64{
-		"0": 0, "4096": 4096, "1.5GiB": 3 << 29, " 100 MB ": 100e6, "100mb": 100e6, "2\u00a0TiB": 2 << 40,
+		"0": 0, "4096": 4096, "1.5GiB": 3 << 29, "  100 MB  ": 100e6, "100mb": 100e6, "2\u00a0TiB": 2 << 40,
 		"1,000,000": 1e6, "64Gi": 64 << 30, "010MB": 10e6, "7B": 7,
 	} {
 		got, err := literal.Size(text)

@@ -112,7 +112,7 @@ func (d *Throttled) spend(cost time.Duration) {
 func (d *Throttled) Vanish(tb testing.TB) {
 	needs.Programs(tb, "findmnt")
 	runScript(tb, `sync --file-system "$0"`, d.Dir) // ext4 would retry its dirty pages for minutes
-	name, err := exec.Command("findmnt", "--noheadings", "--output", "SOURCE", d.Dir).Output()
+	name, err := exec.CommandContext(tb.Context(), "findmnt", "--noheadings", "--output", "SOURCE", d.Dir).Output()
 	require.NoError(tb, err)
 	device, err := os.Open(strings.TrimSpace(string(name)))
 	require.NoError(tb, err)
