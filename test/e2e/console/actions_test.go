@@ -149,7 +149,7 @@ func (o *operated) repairData() {
 	o.b.open("/identities/rack-0001")
 	o.b.until(`/Initialization\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("done: ", "identity", "check-data", "rack-0001", "--percent", "100")
-	o.b.until(`/Check data\s+rack-0001.key\s+done/.test(tasks.innerText)`)
+	o.b.until(`/Data check\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("[CPU]", "worker", "tasks")
 }
 

@@ -38,7 +38,7 @@ var relaxed = map[string]any{
 		"tick-size": 1, // hare needs more weight than it has seats
 	},
 	"poet":   harness.Crowded["poet"],
-	"hare3":  map[string]any{"preround-delay": "3s", "round-duration": "500ms"},
+	"hare3":  map[string]any{"preround-delay": "3s", "round-duration": "450ms"},
 	"beacon": harness.Quick["beacon"],
 }
 
