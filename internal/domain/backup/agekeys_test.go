@@ -1,10 +1,13 @@
 package backup
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
+	"filippo.io/age"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/textfile/textfiletest"
@@ -58,4 +61,19 @@ func FuzzRecipients(f *testing.F) {
 		require.Equal(t, keys, keys.keys())
 		require.Equal(t, Recipients{text}.Check(), keys.Check())
 	})
+}
+
+func TestKeys_MayBePostQuantum(t *testing.T) {
+	key, err := age.GenerateHybridIdentity()
+	require.NoError(t, err)
+	encrypted, err := Recipients{key.Recipient().String()}.encrypt([]byte("secret"))
+	require.NoError(t, err)
+
+	keys, err := ReadKeys(textfiletest.Write(t, "age.txt", []byte(key.String()+"\n")))
+	require.NoError(t, err)
+	reader, err := age.Decrypt(bytes.NewReader(encrypted), keys...)
+	require.NoError(t, err)
+	plain, err := io.ReadAll(reader)
+	require.NoError(t, err)
+	require.Equal(t, "secret", string(plain))
 }
