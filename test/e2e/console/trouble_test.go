@@ -3,10 +3,15 @@ package console
 import (
 	"flag"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -54,6 +59,7 @@ func TestConsole_InTrouble(t *testing.T) {
 	b.run(t, "identities", (*browser).checkTroubledIdentities)
 	b.run(t, "high_rows", (*browser).checkHighRowsStayInPlace)
 	b.run(t, "folds", (*browser).checkFoldsStayOpen)
+	b.run(t, "proxy", (*browser).checkStreamResumesAfterProxyError)
 	paths := []string{
 		"/identities/rack1-0007", "/identities/rack1-0010", "/login", "/actions/start", "/search?q=x" + longName,
 		"/machine?name=rack2", "/machine?name=" + longName, "/disk?place=rack2:/srv/" + longName,
@@ -206,4 +212,27 @@ func (b *browser) checkFoldsStayOpen() {
 	b.until(`document.querySelector("#problems details").open`)
 	b.eval(`new Promise(updated => (addEventListener("live:updated", () => updated(true)), connect()))`)
 	require.Equal(b.tb, true, b.eval(`document.querySelector("#problems details").open`))
+}
+
+// A browser does not reconnect a stream that has got an error status.
+func (b *browser) checkStreamResumesAfterProxyError() {
+	console, err := url.Parse(b.base)
+	require.NoError(b.tb, err)
+	var isDown atomic.Bool
+	isDown.Store(true)
+	forward := httputil.NewSingleHostReverseProxy(console)
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if isDown.Load() && r.Header.Get("Accept") == "text/event-stream" {
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	defer proxy.Close()
+	defer proxy.CloseClientConnections()
+
+	b.do(chromedp.Navigate(proxy.URL))
+	b.until(`!offline.hidden`)
+	isDown.Store(false)
+	b.until(`offline.hidden`)
 }
