@@ -104,6 +104,8 @@ func TestParse_NamesTheLines(t *testing.T) {
 		{"a.yaml", "a: {b: 1}\nc: 1\na: {d: 1}", `line 3: "a" is repeated from line 1`},
 		{"a.yaml", "a: 1\n---\nb: 2", "line 3: a second document"},
 		{"a.yaml", "a: 1\nb: 2031-01-01 12:00:00", "line 2: 2031-01-01 12:00:00 is ambiguous"},
+		{"a.yaml", "a:\n\tb: 1", "line 2: YAML must be indented with spaces"},
+		{"a.yaml", "a:\r\n  b: 1\r\n  \tc: 1", "line 3: YAML must be indented with spaces"},
 		{"a.yaml", "secret", "line 1: expected settings"},
 		{"a.toml", "[a]\nb = 1\n[a]", `line 3: "a" is repeated from line 1`},
 		{"a.toml", "[a]\n[A.b]", `line 2: "a" is repeated from line 1`},

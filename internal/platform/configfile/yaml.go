@@ -20,7 +20,7 @@ func parseYAML(root *node, text []byte) error {
 		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
-			return err
+			return explainTab(err, text)
 		}
 		var err error
 		switch top := document.Content[0]; {
@@ -37,6 +37,21 @@ func parseYAML(root *node, text []byte) error {
 			return err
 		}
 	}
+}
+
+// explainTab replaces the library's error for a line that is indented with a tab, because it does not name the tab.
+func explainTab(err error, text []byte) error {
+	syntax, ok := errors.AsType[*yaml.LoadError](err)
+	if !ok {
+		return err
+	}
+	number := 0
+	for line := range bytes.Lines(text) {
+		if number++; number == syntax.Mark.Line && bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")) {
+			return fmt.Errorf("line %d: YAML must be indented with spaces, not with tabs", number)
+		}
+	}
+	return err
 }
 
 func yamlValue(to *node, from *yaml.Node) error {
