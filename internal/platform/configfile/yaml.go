@@ -47,7 +47,8 @@ func explainTab(err error, text []byte) error {
 	}
 	number := 0
 	for line := range bytes.Lines(text) {
-		if number++; number == syntax.Mark.Line && bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")) {
+		number++
+		if number == syntax.Mark.Line && bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")) {
 			return fmt.Errorf("line %d: YAML must be indented with spaces, not with tabs", number)
 		}
 	}
