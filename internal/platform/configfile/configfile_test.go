@@ -106,6 +106,7 @@ func TestParse_NamesTheLines(t *testing.T) {
 		{"a.yaml", "a: 1\nb: 2031-01-01 12:00:00", "line 2: 2031-01-01 12:00:00 is ambiguous"},
 		{"a.yaml", "a:\n\tb: 1", "line 2: YAML must be indented with spaces"},
 		{"a.yaml", "a:\r\n  b: 1\r\n  \tc: 1", "line 3: YAML must be indented with spaces"},
+		{"a.yaml", "{\n\t\"a\": \"\\q\"\n}", "line 2: found unknown escape"}, // between braces, tabs are allowed
 		{"a.yaml", "secret", "line 1: expected settings"},
 		{"a.toml", "[a]\nb = 1\n[a]", `line 3: "a" is repeated from line 1`},
 		{"a.toml", "[a]\n[A.b]", `line 2: "a" is repeated from line 1`},

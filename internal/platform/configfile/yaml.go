@@ -39,7 +39,7 @@ func parseYAML(root *node, text []byte) error {
 	}
 }
 
-// explainTab replaces the library's error for a line that is indented with a tab, because it does not name the tab.
+// explainTab replaces the library's error if it points to a tab in the indentation, which it does not name.
 func explainTab(err error, text []byte) error {
 	syntax, ok := errors.AsType[*yaml.LoadError](err)
 	if !ok {
@@ -48,7 +48,9 @@ func explainTab(err error, text []byte) error {
 	number := 0
 	for line := range bytes.Lines(text) {
 		number++
-		if number == syntax.Mark.Line && bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")) {
+		rest := bytes.TrimLeft(line, " ")
+		column := len(line) - len(rest) + 1
+		if number == syntax.Mark.Line && column == syntax.Mark.Column && bytes.HasPrefix(rest, []byte("\t")) {
 			return fmt.Errorf("line %d: YAML must be indented with spaces, not with tabs", number)
 		}
 	}
