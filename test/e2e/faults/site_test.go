@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
 	"github.com/stretchr/testify/require"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -171,7 +172,10 @@ func withPeer(s *site) {
 	s.peer.Start()
 
 	s.node = harness.NewNode(s.T, filepath.Join(dir, "node"))
-	s.node.Args = append(harness.MemberArgs(config, s.node.Dir, porttest.Reserve(s.T)), "--smeshing-opts-numunits", "1")
+	key, err := age.GenerateX25519Identity() // in a launched network, a node without backups has a problem
+	require.NoError(s, err)
+	s.node.Args = append(harness.MemberArgs(config, s.node.Dir, porttest.Reserve(s.T)), "--smeshing-opts-numunits", "1",
+		"--backup-destination", smalldisk.New(s.T, diskMiB).Dir, "--backup-recipients", key.Recipient().String())
 	s.clock = harness.NewClock(s.T)
 	s.node.Env = []string{s.clock.Env}
 }
