@@ -2,10 +2,15 @@ package cli
 
 import (
 	"bytes"
+	"crypto/ed25519"
+	"os"
+	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/internal/testutil/confinetest"
 )
@@ -37,8 +42,11 @@ func TestWorker_RefusesTheRandomXOfAnotherCoin(t *testing.T) {
 	library := confinetest.ReadLibrary(t, "librandomx")
 	otherSalt := bytes.ReplaceAll(library, []byte("RandomX\x03"), []byte("RandomY\x03"))
 	confinetest.Run(t, withRandomX(t, otherSalt), func() {
-		text := commandsOf(t)(exitError, "run", "--target=post-worker", "--nats=node://127.0.0.1:1",
-			"-d", t.TempDir(), "--metrics-listener=")
+		dir := t.TempDir() // it gets the credentials and the settings of a worker that has joined
+		_, err := enrollment.Open(dir, make([]byte, ed25519.SeedSize), time.Now)
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "network.json"), []byte("{}"), 0o600))
+		text := commandsOf(t)(exitError, "run", "storage-worker", "127.0.0.1:1", "-d", dir, "--metrics-listener=")
 		require.Contains(t, text, randomx.ErrOtherHashes.Error())
 	})
 }

@@ -55,7 +55,8 @@ func (c *Config) disabled(s Setting) bool {
 	case s.Path == "main.metrics", s.Path == "main.metrics-port":
 		return !c.Main.Metrics || c.Smeshery.MetricsListener != c.publicMetrics()
 	case strings.HasPrefix(s.Path, "smeshery.copy-"): // no other worker could read from this one
-		return c.Smeshery.NATS == "" && c.Smeshery.WorkerListener == ""
+		isOneProcess := c.Smeshery.NATS == "" && len(c.Smeshery.Targets) == 0
+		return isOneProcess && c.Smeshery.WorkerListener == ""
 	case s.Path == "main.pprof-listener":
 		return !c.Main.PprofServer
 	case s.Path == "p2p.autoscale-peers":

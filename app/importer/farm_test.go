@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -79,13 +80,14 @@ func (f *farm) start(poet string, disks []settings.Disk) {
 	require.NoError(t, err)
 	t.Cleanup(f.server.Stop)
 	f.api = f.connect(contract.APIService)
+	queue := workqueue.NewLocal()
 	node, err := activation.New(activation.Config{
 		Network: f.params, Identities: f.keys, Seed: []byte("seed"), Schedules: schedule.Only(&f.params, poet),
 		Activation: settings.Activation{InitKeys: keyfile.Patterns{keyfile.LocalName}}, Units: 2,
 		Process: lease.Process{Replica: "one", LeaseTTL: time.Minute},
 	}, activation.Deps{
 		DB: f.db, Bus: f.connect(contract.ActivationService), Log: log, Now: f.clock.Now, Timer: f.clock.Timer,
-		Pow: easyPow{},
+		Pow: easyPow{}, Queue: queue,
 	})
 	require.NoError(t, err)
 	f.run(node.Run, node.Ready)
@@ -93,7 +95,7 @@ func (f *farm) start(poet string, disks []settings.Disk) {
 		Network: f.params, Place: "rack", Disks: disks, Proving: settings.Proving{Threads: 1, Nonces: 32},
 		MaxFileSize: 4 << 30, Normal: true, Storage: settings.Storage{AllowSystemDisk: true},
 		Scan: 50 * time.Millisecond, Retry: 50 * time.Millisecond,
-	}, postworker.Deps{Bus: f.connect(contract.PostWorkerService), Log: log, Pow: easyPow{}})
+	}, postworker.Deps{Queue: queue, Log: log, Pow: easyPow{}})
 	require.NoError(t, err)
 	f.run(worker.Run, worker.Ready)
 }

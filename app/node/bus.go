@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/post/workerport"
 )
 
 // bus returns the NATS configuration of a service or the supervisor.
@@ -25,21 +23,10 @@ func (c *Config) bus(service string, embedded *bus.Server) bus.Config {
 	return cfg
 }
 
-// nodeAddress returns the worker listeners to which a worker connects in place of NATS.
-func (c *Config) nodeAddress() (_ string, isStorageWorker bool) {
-	return strings.ReplaceAll(c.NATS.URL, workerport.Scheme, ""), strings.HasPrefix(c.NATS.URL, workerport.Scheme)
-}
-
-// connect returns the connection of a service.
-func (n *Node) connect(service string, deps bus.Deps) (*bus.Conn, error) {
-	cfg := n.cfg.bus(service, n.server)
-	if address, isStorageWorker := n.cfg.nodeAddress(); isStorageWorker {
-		cfg.Proxy = workerport.NewClient(address, n.cfg.DataDir)
-	}
-	return bus.Connect(cfg, deps)
-}
-
 func (n *Node) openBus(ctx context.Context) (err error) {
+	if n.cfg.Joined != nil {
+		return nil
+	}
 	if n.cfg.NATS.URL == "" {
 		if err := n.startServer(); err != nil {
 			return err

@@ -34,11 +34,10 @@ func (c *Config) sharedSettings() ([]byte, error) {
 	return shared.Export()
 }
 
-// serveDiagnostics lets a service reply for this process. The node's own post-worker leaves that to the other
-// services, because the whole process would be listed as a worker.
+// serveDiagnostics lets a service reply for this process. The post-worker leaves that to the other services,
+// because the whole process would be listed as a worker.
 func (n *Node) serveDiagnostics(ctx context.Context, conn *bus.Conn) error {
-	isOwnWorker := conn.Service() == contract.PostWorkerService && len(n.modules) > 1
-	if n.diagnostics == nil || isOwnWorker {
+	if n.diagnostics == nil || conn.Service() == contract.PostWorkerService {
 		return nil
 	}
 	return n.diagnostics.Serve(ctx, conn)

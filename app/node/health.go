@@ -48,6 +48,9 @@ func (n *Node) writable(r running) error {
 // hung returns which work of a service has hung for so long that it will probably never end. At mainnet's size, honest
 // work can take minutes. Work that waits for a server does not count.
 func (n *Node) hung(r running) error {
+	if r.bus == nil { // a worker watches its disks itself
+		return nil
+	}
 	isReconnecting := r.bus.Ready() != nil && r.bus.Err() == nil
 	if n.cutOff.Load() || isReconnecting {
 		return nil
@@ -86,9 +89,17 @@ func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
 	}
 }
 
+// busErr returns why a service that uses NATS is not connected to it.
+func (r running) busErr() error {
+	if r.bus == nil {
+		return nil
+	}
+	return r.bus.Ready()
+}
+
 // obstaclesOf has an entry for each cause that can keep a service from working, with its error or nil.
 func (n *Node) obstaclesOf(r running) map[string]error {
-	disconnected := r.bus.Ready()
+	disconnected := r.busErr()
 	// With an embedded server the service only restarts. A service that is ready without NATS does not need it.
 	isHarmless := disconnected != nil && (n.server != nil || r.service.Ready() == nil)
 	failsOtherwise := r.failure != nil && !bus.Unreachable(r.failure)

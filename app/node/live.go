@@ -61,13 +61,13 @@ func live() []module {
 			build: func(cfg Config, w wiring) (service, error) {
 				return activation.New(cfg.activation(), activation.Deps{
 					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
-					Pow: w.pow, Proving: w.proofs.Proving,
+					Pow: w.pow, Proving: w.proofs.Proving, Queue: w.localQueue, IsCutOff: w.isCutOff,
 				})
 			}},
 		{name: contract.PostWorkerService, noDatabase: true, optional: true,
 			build: func(cfg Config, w wiring) (service, error) {
 				return postworker.New(cfg.worker(), postworker.Deps{
-					Bus: w.bus, Log: w.log, Registry: w.registry, Pow: w.pow, Scheduler: w.proofs,
+					Queue: w.queue, Log: w.log, Registry: w.registry, Pow: w.pow, Scheduler: w.proofs,
 				})
 			}},
 		{name: contract.StateService, schema: state.Schema(), stage: 2,

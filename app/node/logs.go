@@ -136,14 +136,15 @@ func (n *Node) api() *apigateway.Service {
 
 // followLogLevels applies the log levels that operators set at any gateway, until ctx ends.
 func followLogLevels(ctx context.Context, w wiring) error {
-	queue := bus.Queue{Length: 16}
-	_, err := bus.Subscribe(ctx, w.bus, contract.LogLevels(), queue,
-		func(_ context.Context, l contract.LogLevel) {
-			if err := w.levels.Set(l.Module, l.Level); err != nil {
-				w.log.Warn("log level ignored", telemetry.KeyErr, err)
-				return
-			}
-			w.log.Info("log level changed", "module", l.Module, "to", l.Level)
-		})
+	_, err := bus.Subscribe(ctx, w.bus, contract.LogLevels(), bus.Queue{Length: 16},
+		func(_ context.Context, l contract.LogLevel) { w.setLogLevel(l) })
 	return err
+}
+
+func (w *wiring) setLogLevel(l contract.LogLevel) {
+	if err := w.levels.Set(l.Module, l.Level); err != nil {
+		w.log.Warn("log level ignored", telemetry.KeyErr, err)
+		return
+	}
+	w.log.Info("log level changed", "module", l.Module, "to", l.Level)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/services/activation"
 	"github.com/smeshery/smeshery/services/consensus"
 	"github.com/smeshery/smeshery/services/state"
@@ -38,7 +39,12 @@ type wiring struct {
 	// pow is shared by the services of the process: RandomX needs 256 MiB, or 2080.
 	pow    *randomx.Lazy
 	proofs *postdata.Scheduler
-	log    *slog.Logger
+	// Activation serves localQueue. The post-worker calls queue, which differs only if it has joined a node.
+	localQueue *workqueue.Local
+	queue      workqueue.Queue
+	// isCutOff reports whether Postgres does not reply.
+	isCutOff func() bool
+	log      *slog.Logger
 	// levels are the log levels of the process; nil if its logger has none.
 	levels   *telemetry.Levels
 	registry prometheus.Registerer

@@ -29,6 +29,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -49,6 +50,8 @@ type Config struct {
 	NATS bus.Config
 	// WorkerListener is the address at which activation admits workers; optional.
 	WorkerListener string
+	// Joined is set for a storage or k2pow worker, whose only target is post-worker.
+	Joined *Joined
 	// Targets are the services to run, by name; empty is all.
 	Targets []string
 	// Settings make the node participate in its network; see Configure. Without them it only
@@ -88,6 +91,7 @@ type Node struct {
 	modules  []module
 	pow      *randomx.Lazy
 	proofs   *postdata.Scheduler
+	queue    *workqueue.Local
 	database *postgres.Supervised // nil with a DatabaseURL
 	server   *bus.Server
 	reader   *store.DB
@@ -119,9 +123,11 @@ type Node struct {
 
 // running is a service with its connections.
 type running struct {
-	service  service
-	db       *store.DB // nil if the service does not use Postgres
+	service service
+	db      *store.DB // nil if the service does not use Postgres
+	// A worker that has joined a node has node, and all other services have bus.
 	bus      *bus.Conn
+	node     *joinedNode
 	registry *prometheus.Registry
 	// failure is set while the service waits for its restart. Its connections are closed then.
 	failure error
@@ -151,7 +157,7 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	n := &Node{
-		cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules,
+		cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules, queue: workqueue.NewLocal(),
 		running: make(map[string]running), starting: make(map[string]error), failed: make(chan struct{}),
 	}
 	if err := n.checkRulesAreKnown(); err != nil {

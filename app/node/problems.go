@@ -69,12 +69,12 @@ func (c *Config) needsWriting() []string {
 
 func (c *selfCheck) run(ctx context.Context) error {
 	for actor.Sleep(ctx, actor.OnBeat(time.Now(), contract.ProblemsInterval)) == nil {
-		c.check(time.Now())
+		c.check(ctx, time.Now())
 	}
 	return nil
 }
 
-func (c *selfCheck) check(now time.Time) {
+func (c *selfCheck) check(ctx context.Context, now time.Time) {
 	c.node.measureHealth(c.unable)
 	families, err := c.process.Gather()
 	for _, r := range c.node.services() { // the checks do not need the costly merge of prometheus.Gatherers
@@ -87,15 +87,15 @@ func (c *selfCheck) check(now time.Time) {
 	}
 	found := c.sampler.Find(now, families)
 	c.tracker.ExportDue(now, found)
-	c.report(found)
+	c.report(ctx, found)
 }
 
 // report sends each service's problems with that service's credentials.
-func (c *selfCheck) report(found []problems.Finding) {
+func (c *selfCheck) report(ctx context.Context, found []problems.Finding) {
 	services := c.node.services()
 	names := slices.Sorted(maps.Keys(services))
 	// A service that keeps failing has no connection, and another one must report that.
-	firstConnected := slices.IndexFunc(names, func(name string) bool { return services[name].bus.Ready() == nil })
+	firstConnected := slices.IndexFunc(names, func(name string) bool { return services[name].busErr() == nil })
 	for i, name := range names {
 		r := contract.ProblemReport{Replica: c.replica}
 		for _, f := range found {
@@ -111,10 +111,17 @@ func (c *selfCheck) report(found []problems.Finding) {
 		r.Pending = r.Pending[:min(len(r.Pending), contract.MaxProblemFindings)]
 		hasProblems := len(r.Findings)+len(r.Pending) > 0
 		if hasProblems || c.reported[name] {
-			_ = bus.Notify(services[name].bus, contract.Problems(name), r) // the next check repeats it, or it expires
+			_ = services[name].sendProblems(ctx, r) // the next check repeats it, or it expires
 		}
 		c.reported[name] = hasProblems
 	}
+}
+
+func (r running) sendProblems(ctx context.Context, report contract.ProblemReport) error {
+	if r.node != nil {
+		return r.node.reportProblems(ctx, report)
+	}
+	return bus.Notify(r.bus, contract.Problems(r.bus.Service()), report)
 }
 
 // isReportedBy reports whether a service sends a finding. All services send a denial by NATS, because NATS may also

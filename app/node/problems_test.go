@@ -60,7 +60,7 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	exported := func(seconds float64) (series []*dto.Metric) {
 		age.Set(seconds)
 		now = now.Add(time.Minute)
-		c.check(now)
+		c.check(t.Context(), now)
 		families, err := c.process.Gather()
 		require.NoError(t, err)
 		for _, f := range families {

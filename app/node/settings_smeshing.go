@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
@@ -42,6 +43,7 @@ func (c *Config) activation() activation.Config {
 	out.WorkerListener = activation.WorkerListener{
 		Address: c.WorkerListener, Advertised: s.Smeshery.WorkerAddresses, Dir: filepath.Join(c.DataDir, workersDir),
 		Settings: c.workerSettings, OwnWorker: c.workerName(),
+		OwnWorkerCopies: s.Runs(contract.PostWorkerService) && !c.hasOnlyWorker(),
 	}
 	if c.DatabaseURL == "" {
 		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
@@ -62,18 +64,21 @@ func (c *Config) worker() postworker.Config {
 	own := &c.Settings.Smeshery
 	data := &c.Settings.Smeshing.Opts
 	out := postworker.Config{
-		Network: c.Network, Name: own.Name, Proving: c.Settings.Smeshing.ProvingOpts, RemoteWork: own.RemoteWork,
-		Place: c.workerName(), Storage: own.Storage, GPUCerts: c.workerCredentials(),
+		Network: c.Network, Proving: c.Settings.Smeshing.ProvingOpts, RemoteWork: own.RemoteWork,
+		Place: c.workerName(), Storage: own.Storage, CertDir: c.workerCredentials(),
 		Disks: c.Settings.Disks(), StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
 	}
 	if c.Settings.HasNoDisks() {
 		out.DiskRoot = ""
 	}
-	if _, isStorageWorker := c.nodeAddress(); isStorageWorker && len(own.Disks) == 0 {
+	if c.Joined != nil {
+		out.Role = c.Joined.Role
+	}
+	if c.Joined != nil && len(own.Disks) == 0 {
 		out.Disks = nil // the default directory would fill the disk of the system
 		out.DiskRoot = cmp.Or(out.DiskRoot, settings.WorkerDiskRoot)
 	}
-	if isOnlyWorker := c.NATS.URL == "" && c.WorkerListener == ""; isOnlyWorker {
+	if c.hasOnlyWorker() {
 		out.CopyListener = ""
 	}
 	if id, ok := data.Provider.ID(); ok && id != provider.CPU {
@@ -86,13 +91,18 @@ func (c *Config) worker() postworker.Config {
 	return out
 }
 
+// hasOnlyWorker reports whether the node can have no other worker than the one in this process.
+func (c *Config) hasOnlyWorker() bool {
+	return c.Joined == nil && c.NATS.URL == "" && c.WorkerListener == ""
+}
+
 // workerName returns the name of this process's storage worker; empty is the name of the host. That of a node in one
 // process survives a change of the host name.
 func (c *Config) workerName() string { return cmp.Or(c.Settings.Smeshery.Name, c.exclusiveID()) }
 
 // workerCredentials returns the directory with the certificate of this process's storage worker.
 func (c *Config) workerCredentials() string {
-	if _, hasJoined := c.nodeAddress(); hasJoined {
+	if c.Joined != nil {
 		return c.DataDir
 	}
 	return filepath.Join(c.DataDir, workersDir)

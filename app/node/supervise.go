@@ -64,10 +64,13 @@ func (n *Node) run(ctx context.Context, m module) error {
 	deps := wiring{
 		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: registry,
 		pow: n.pow, proofs: n.proofs, starting: n.startingReasons, diagnostics: n.diagnostics,
-		databaseStartErr: n.database.StartErr,
+		databaseStartErr: n.database.StartErr, localQueue: n.queue, queue: n.queue, isCutOff: n.cutOff.Load,
 	}
 	if n.cfg.Observe != nil {
 		deps.registry = n.cfg.Observe(registry)
+	}
+	if n.cfg.Joined != nil {
+		return n.runJoined(ctx, m, deps, registry)
 	}
 	serving, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -89,7 +92,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 			defer stopWatching()
 		}
 	}
-	deps.bus, err = n.connect(m.name, bus.Deps{Log: deps.log, Registry: deps.registry})
+	deps.bus, err = bus.Connect(n.cfg.bus(m.name, n.server), bus.Deps{Log: deps.log, Registry: deps.registry})
 	if err != nil {
 		return err
 	}

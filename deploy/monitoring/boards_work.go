@@ -131,7 +131,11 @@ func addTasks(b *dashboard.DashboardBuilder) {
 			named("{{kind}} done", highest("smeshery_activation_tasks_done_units", "kind")),
 			named("{{kind}} total", highest("smeshery_activation_tasks_total_units", "kind"))).
 			shows("The progress of the tasks that have started, in labels or in bytes.").
-			noLimit(`A "done" line that stays flat below its total indicates a stalled task.`))
+			noLimit(`A "done" line that stays flat below its total indicates a stalled task.`)).
+		WithPanel(graph("Calls from workers", units.Short,
+			query(increase("smeshery_activation_queue_calls_total", "method", "code"))).
+			shows("Calls to the task queue, by method and response code.").
+			noLimit("Codes other than ok and conflict should be rare."))
 }
 
 func addWorkers(b *dashboard.DashboardBuilder) {

@@ -51,8 +51,8 @@ func contracts() map[string]contract {
 			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*"), GossipChanged()},
 		},
 		ActivationService: {
-			// Its worker listener passes on the requests and the problems of workers.
-			calls: append(workerCalls(), GossipStatus()),
+			// Its worker listener passes on the problems and the diagnostics of workers.
+			calls: []subject{GossipStatus()},
 			publishes: append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"),
 				Events(ActivationService, "*"), Problems(PostWorkerService), Diagnostics(PostWorkerService)),
 			subscribes: []subject{NewRows(ActivationService, "*"), Work("*"), GossipChanged()},
@@ -94,14 +94,6 @@ func contracts() map[string]contract {
 			subscribes: []subject{LayerTick()},
 			consumes:   []subject{AllEvents()},
 		},
-	}
-}
-
-// workerCalls returns the endpoints that post-workers call.
-func workerCalls() []subject {
-	return []subject{
-		AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), RequestK2Pow(), ReportWorker(),
-		ReportHidden(), PermitCopy(),
 	}
 }
 

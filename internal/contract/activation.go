@@ -41,7 +41,7 @@ func ProveVRF(replica string) Endpoint[VRFRequest, VRFReply] {
 	}
 }
 
-// Work notifies workers of tasks of a kind, best-effort: workers poll as well.
+// Work notifies the replicas of activation of tasks of a kind, best-effort. Each wakes the workers that wait at it.
 func Work(kind string) Topic[None] {
 	return Topic[None]{subject: "work." + kind, owner: ActivationService, Form: message[None]()}
 }

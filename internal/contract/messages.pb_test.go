@@ -130,7 +130,6 @@ var messages = map[string]protobuf.Message{
 	"ProjectedRequest":         new(contract.ProjectedRequest),
 	"Projection":               new(contract.Projection),
 	"ProjectedReply":           new(contract.ProjectedReply),
-	"Worker":                   new(contract.Worker),
 	"AcquireRequest":           new(contract.AcquireRequest),
 	"Task":                     new(contract.Task),
 	"LabelServer":              new(contract.LabelServer),
@@ -172,4 +171,7 @@ var messages = map[string]protobuf.Message{
 	"ReportReply":              new(contract.ReportReply),
 	"DiskRequest":              new(contract.DiskRequest),
 	"DiskResult":               new(contract.DiskResult),
+	"WorkerNotice":             new(contract.WorkerNotice),
+	"WorkerProblems":           new(contract.WorkerProblems),
+	"WorkerFile":               new(contract.WorkerFile),
 }

@@ -64,31 +64,13 @@ const (
 	SendChecksums HiddenStep = 4
 )
 
-// Worker identifies the process that sends a request. Only activation receives it. For a worker on another machine,
-// the worker listener replaces the label with the name in that worker's certificate.
-type Worker struct {
-	// Label is for operators. It proves nothing.
-	Label string `json:"label,omitzero"`
-	// Secret is random, and new for each start.
-	Secret string `json:"secret,omitzero"`
-}
-
-// Fields implements protobuf.Message.
-func (m *Worker) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "label", MaxLen: 128}, &m.Label, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "secret", MaxLen: 128}, &m.Secret, protobuf.String)
-}
-
 // AcquireRequest requests tasks.
 type AcquireRequest struct {
-	Worker Worker `json:"worker,omitzero"`
 	// Disks are the secrets of the worker's available disks; workers that share a disk share its secret. Without
 	// disks it gets only K2Pow.
 	Disks []string   `json:"disks,omitzero"`
 	Kinds []TaskKind `json:"kinds,omitzero"`
 	Max   uint32     `json:"max,omitzero"`
-	// Place is the name of the storage worker. Without it, the worker gets the tasks of its disks at all places.
-	Place string `json:"place,omitzero"`
 	// WithoutEngine is set if the worker cannot compute the labels of one more PostInit.
 	WithoutEngine bool `json:"without_engine,omitzero"`
 	// Copying are the public names of the disks, of any worker, that its copies occupy.
@@ -104,11 +86,9 @@ const MaxDisks = 256
 
 // Fields implements protobuf.Message.
 func (m *AcquireRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "disks", MaxCount: 256}, &m.Disks, protobuf.String)
 	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "kinds", MaxCount: 64}, &m.Kinds)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max"}, &m.Max, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "without_engine"}, &m.WithoutEngine, protobuf.Bool)
 	protobuf.Repeated(c, protobuf.Field{Number: 7, Name: "copying", MaxCount: 1024}, &m.Copying, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 8, Name: "proving", MaxCount: 256}, &m.Proving, protobuf.String)
@@ -175,7 +155,7 @@ type LabelServer struct {
 	Worker string `json:"worker,omitzero"`
 	// Addresses are HOST:PORT. There are none if it does not run, or does not listen.
 	Addresses []string `json:"addresses,omitzero"`
-	// Key is the fingerprint of the TLS key with which its process serves and fetches labels.
+	// Key is the fingerprint of the key in its certificate, with which it serves and fetches labels.
 	Key string `json:"key,omitzero"`
 }
 
@@ -254,13 +234,11 @@ func (m *Heartbeat) Fields(c *protobuf.Coder) {
 // HeartbeatRequest has the heartbeats of all tasks of a worker.
 type HeartbeatRequest struct {
 	Heartbeats []Heartbeat `json:"heartbeats,omitzero"`
-	Worker     Worker      `json:"worker,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *HeartbeatRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "heartbeats", MaxCount: 8192}, &m.Heartbeats, protobuf.Nested)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "worker"}, &m.Worker, protobuf.Nested)
 }
 
 // HeartbeatReply has the tasks that the worker must stop: they were cancelled, are late, or have
@@ -285,9 +263,8 @@ type FinishRequest struct {
 	Delay uint64 `json:"delay,omitzero"`
 	// Release, with TaskRetry of a PostInit that wrote nothing, allows workers with other disks.
 	Release bool `json:"release,omitzero"`
-	// Worker is the same as in the AcquireRequest. Disk is the secret of the task's disk.
-	Worker Worker `json:"worker,omitzero"`
-	Disk   string `json:"disk,omitzero"`
+	// Disk is the secret of the task's disk.
+	Disk string `json:"disk,omitzero"`
 	// ErrorClass is the class of the error in Text, as package errclass names it.
 	ErrorClass string `json:"error_class,omitzero"`
 }
@@ -301,7 +278,6 @@ func (m *FinishRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "text", MaxLen: 1024}, &m.Text, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "delay"}, &m.Delay, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "release"}, &m.Release, protobuf.Bool)
-	protobuf.Single(c, protobuf.Field{Number: 8, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "error_class", MaxLen: 32}, &m.ErrorClass, protobuf.String)
 }
@@ -467,14 +443,13 @@ type AnnounceRequest struct {
 	// Disk is the disk's secret; empty if the directory has none: it is new, or its disk is not
 	// mounted.
 	Disk string `json:"disk,omitzero"`
-	// Place is WORKER:DISK, the names of the storage worker and of the disk. A disk without a name has its path.
-	Place  string `json:"place,omitzero"`
-	Worker Worker `json:"worker,omitzero"`
+	// Name is the DISK of its place WORKER:DISK. A disk without a name has its path.
+	Name string `json:"name,omitzero"`
 	// Pending are identities whose data a task has changed while the disk was read. What is known of them stays.
 	Pending []wire.NodeID `json:"pending,omitzero"`
 	Status  DiskStatus    `json:"status,omitzero"`
 	Copies  []Copy        `json:"copies,omitzero"`
-	// Vacant: nothing is mounted at the place, and the worker expects nothing there. Only Place and Worker count.
+	// Vacant: nothing is mounted at the place, and the worker expects nothing there. Only Name counts.
 	Vacant bool `json:"vacant,omitzero"`
 	// Partial: the search has missed directories, and the worker has not yet looked for the known copies. Copies that
 	// are not announced stay, and the reply has Known.
@@ -484,8 +459,7 @@ type AnnounceRequest struct {
 // Fields implements protobuf.Message.
 func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "worker"}, &m.Worker, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "name", MaxLen: 4096}, &m.Name, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "pending", MaxCount: 65536}, &m.Pending, protobuf.IDs)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "status"}, &m.Status, protobuf.Nested)
 	protobuf.Repeated(c, protobuf.Field{Number: 8, Name: "copies", MaxCount: 65536}, &m.Copies, protobuf.Nested)
@@ -530,15 +504,13 @@ func (m *AnnounceReply) Fields(c *protobuf.Coder) {
 // K2PowRequest has all proofs of work that a PostProve, which is assigned to the worker, waits
 // for. The queue derives identity, challenge and difficulty from that task.
 type K2PowRequest struct {
-	Worker Worker `json:"worker,omitzero"`
-	Task   uint64 `json:"task,omitzero"`
+	Task uint64 `json:"task,omitzero"`
 	// Groups has a byte for each nonce group.
 	Groups []byte `json:"groups,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *K2PowRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "task"}, &m.Task, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "groups", MaxLen: 256}, &m.Groups, protobuf.Bytes)
 }
@@ -771,7 +743,6 @@ func (m *Checksums) Fields(c *protobuf.Coder) {
 // HiddenRequest asks what a PostHide shall do next. It is sent before the files are hidden, and regularly while they
 // are.
 type HiddenRequest struct {
-	Worker  Worker `json:"worker,omitzero"`
 	Task    uint64 `json:"task,omitzero"`
 	Attempt uint32 `json:"attempt,omitzero"`
 	// Checksums is sent once the files are read, if the last reply was SendChecksums.
@@ -783,7 +754,6 @@ type HiddenRequest struct {
 
 // Fields implements protobuf.Message.
 func (m *HiddenRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "task"}, &m.Task, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "attempt"}, &m.Attempt, protobuf.Uint)
 	protobuf.Optional(c, protobuf.Field{Number: 4, Name: "checksums"}, &m.Checksums, protobuf.Nested)
@@ -827,9 +797,9 @@ func (m *K2PowResult) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "pow"}, &m.Pow, protobuf.Uint)
 }
 
-// WorkerReport describes a post-worker to operators.
+// WorkerReport describes a post-worker to operators. The queue makes it from a ReportRequest and its sender.
 type WorkerReport struct {
-	// Name is set by the queue. Place is the name of the storage worker, which a restart does not change.
+	// Name is that of the process. Place is the name of the worker, which a restart does not change.
 	Name    string   `json:"name,omitzero"`
 	Place   string   `json:"place,omitzero"`
 	Devices []string `json:"devices,omitzero"`
@@ -862,19 +832,32 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "link_rate"}, &m.LinkRate, protobuf.Uint)
 }
 
-// ReportRequest shows that a worker is running.
+// ReportRequest shows that a worker is running. Most fields are as in WorkerReport.
 type ReportRequest struct {
-	Worker Worker       `json:"worker,omitzero"`
-	Report WorkerReport `json:"report,omitzero"`
+	Devices      []string           `json:"devices,omitzero"`
+	Temperatures map[string]float64 `json:"temperatures,omitzero"`
+	Stopped      bool               `json:"stopped,omitzero"`
+	Delegates    bool               `json:"delegates,omitzero"`
+	Idle         []TaskKind         `json:"idle,omitzero"`
+	// CopyAddresses are the addresses of its LabelServer.
+	CopyAddresses []string `json:"copy_addresses,omitzero"`
+	Refusal       string   `json:"refusal,omitzero"`
+	LinkRate      uint64   `json:"link_rate,omitzero"`
 	// Results are for the requests of the last reply.
 	Results []DiskResult `json:"results,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *ReportRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "report"}, &m.Report, protobuf.Nested)
 	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "results", MaxCount: 64}, &m.Results, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "devices", MaxCount: 1024}, &m.Devices, protobuf.String)
+	protobuf.Map(c, protobuf.Field{Number: 5, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "stopped"}, &m.Stopped, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "delegates"}, &m.Delegates, protobuf.Bool)
+	protobuf.Packed(c, protobuf.Field{Number: 8, Name: "idle", MaxCount: 64}, &m.Idle)
+	protobuf.Repeated(c, protobuf.Field{Number: 9, Name: "copy_addresses", MaxCount: 16}, &m.CopyAddresses, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 10, Name: "refusal", MaxLen: 512}, &m.Refusal, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 11, Name: "link_rate"}, &m.LinkRate, protobuf.Uint)
 }
 
 // ReportReply has what operators request of the worker.

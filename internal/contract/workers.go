@@ -14,26 +14,58 @@ const (
 	K2PowRole   = "k2pow"
 )
 
-// WorkerRoles returns all roles.
+// OwnRole is the role of the worker in a node's process. No certificate has it.
+const OwnRole = "own"
+
+// WorkerRoles returns the roles of certificates.
 func WorkerRoles() []string { return []string{StorageRole, GPURole, K2PowRole} }
 
-// WorkerReportInterval is how often a post-worker sends its WorkerReport.
+// WorkerReportInterval is how often a post-worker reports to the queue.
 const WorkerReportInterval = 5 * time.Second
 
 // WorkerTimeout is the time without a report or a heartbeat after which a post-worker or a post-service is lost: for
 // its tasks, for decisions about its disks, and in the status. It allows for one lost report.
 const WorkerTimeout = 2*WorkerReportInterval + 2*time.Second
 
-// ReportWorker replaces a worker's report. A repeat is harmless.
-func ReportWorker() Endpoint[ReportRequest, ReportReply] {
-	return taskEndpoint[ReportRequest, ReportReply]("report")
-}
-
-// DiskRequested notifies workers that a reply to ReportWorker may have a request for them, best-effort.
+// DiskRequested notifies the replicas of activation that an operator has a request for a worker, best-effort.
 func DiskRequested() Topic[None] { return Work("disks") }
 
-// Name returns the public name of a worker. Another worker cannot have it without the secret.
-func (w Worker) Name() string { return w.Label + "-" + fingerprint(w.Secret) }
+// Worker is the authenticated process that calls the task queue. For a worker on another machine, only Secret comes
+// from the worker, and the rest from its certificate.
+type Worker struct {
+	// Name stays the same at a restart. The places of the worker's disks begin with it.
+	Name string
+	Role string
+	// Key is the fingerprint of the key in its certificate; empty if it has none.
+	Key string
+	// Secret is random, and new for each start.
+	Secret string
+}
+
+// Process returns the public name of the process. Another process cannot have it without the secret.
+func (w Worker) Process() string { return w.Name + "-" + fingerprint(w.Secret) }
+
+// HasDisks reports whether the worker's role allows it to have disks.
+func (w Worker) HasDisks() bool { return w.Role == StorageRole || w.Role == OwnRole }
+
+// MayTake reports whether the worker's role allows it tasks of a kind. A storage worker gets no proofs of work, because
+// it could take those of all servers and solve none.
+func (w Worker) MayTake(kind TaskKind) bool {
+	if kind.OnDisk() {
+		return w.HasDisks()
+	}
+	return w.Role == K2PowRole || w.Role == OwnRole
+}
+
+// DiskName returns the public name of the disk for which the worker has sent a secret. A surrogate names a disk of
+// this worker, whichever worker it was computed for.
+func (w Worker) DiskName(secret string) string {
+	if place, isSurrogate := strings.CutPrefix(secret, surrogatePrefix); isSurrogate {
+		_, disk, _ := strings.Cut(place, ":")
+		secret = surrogate(w.Name, disk)
+	}
+	return DiskName(secret)
+}
 
 // DiskName returns the public name of the disk with a secret; empty for none.
 func DiskName(secret string) string {
@@ -46,21 +78,10 @@ func DiskName(secret string) string {
 const surrogatePrefix = "surrogate:"
 
 // Surrogate returns what takes the place of a secret for a disk that cannot store one. It follows from the place alone,
-// so the disk keeps its name when its worker loses all state. Anybody can compute it; see SecretSentBy.
+// so the disk keeps its name when its worker loses all state. Anybody can compute it; see Worker.DiskName.
 func (p Place) Surrogate() string { return surrogate(p.Worker, fingerprint(p.Disk)) }
 
 func surrogate(worker, disk string) string { return surrogatePrefix + fingerprint(worker) + ":" + disk }
-
-// SecretSentBy returns what the secret of a disk means in a request of a worker. A surrogate then names a disk of that
-// worker, whichever worker it was computed for.
-func SecretSentBy(worker, secret string) string {
-	place, isSurrogate := strings.CutPrefix(secret, surrogatePrefix)
-	if !isSurrogate {
-		return secret
-	}
-	_, disk, _ := strings.Cut(place, ":")
-	return surrogate(worker, disk)
-}
 
 // fingerprint has 100 bits: no worker can find a second secret for it, and it fits into a table.
 func fingerprint(secret string) string {

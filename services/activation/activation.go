@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -52,6 +53,10 @@ type Deps struct {
 	Pow post.PowHasher
 	// Proving, if set, reports whether this process makes a PoST proof.
 	Proving func() bool
+	// Queue is how post-workers reach the task queue while the service runs. It is needed for a worker in this process.
+	Queue *workqueue.Local
+	// IsCutOff, if set, reports whether Postgres does not reply to this process.
+	IsCutOff func() bool
 }
 
 // WorkerListener configures the listener for workers on other machines.
@@ -91,6 +96,12 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	cfg.Replica = cmp.Or(cfg.Replica, contract.ActivationService)
 	if len(cfg.Schedules.All) == 0 {
 		cfg.Schedules = schedule.Only(&cfg.Network)
+	}
+	if deps.Queue == nil {
+		deps.Queue = workqueue.NewLocal()
+	}
+	if deps.IsCutOff == nil {
+		deps.IsCutOff = func() bool { return false }
 	}
 	s := &Service{cfg: cfg, deps: deps}
 	if err := s.compose(); err != nil {

@@ -42,7 +42,7 @@ func (s *Service) compose() (err error) {
 		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
 		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
 		Synced: s.synced, HasCurrentATXs: s.hasCurrentATXs, NotifyOutbox: s.outbox.Notify,
-		AwaitsEvidence: s.awaitsEvidence, IsAlone: s.isAlone,
+		AwaitsEvidence: s.awaitsEvidence, IsAlone: s.isAlone, Queue: deps.Queue, IsCutOff: deps.IsCutOff,
 		ClockWrong:   func() bool { return s.gossip.Status().ClockOffset != 0 },
 		ClockDoubted: func() bool { return s.gossip.Status().ClockDoubted },
 	})

@@ -36,7 +36,7 @@ type watcher struct {
 }
 
 // watch scans a disk and announces it until ctx ends: disks are mounted, unmounted and repaired while the worker runs.
-func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
+func (s *Service) watch(ctx context.Context, d *disk) {
 	w := &watcher{Service: s, disk: d, log: s.deps.Log.With("dir", d.Path)}
 	defer func() { w.addToMetrics(&w.announced, subtract) }() // the disk may have been unmounted
 	failures := 0
@@ -52,9 +52,7 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 			close(done)
 		}
 		if d.offeredSecret() != secretBefore { // the queue may have tasks for the disk that is now there
-			for _, l := range lanes {
-				l.notify()
-			}
+			s.wakeLanes()
 		}
 		w.noteRefusal(err)
 		if err == nil {
@@ -63,7 +61,7 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 			continue
 		}
 		failures++
-		if isLoggedElsewhere := errors.Is(err, bus.Conflict) || bus.IsRefusal(err); !isLoggedElsewhere {
+		if isLoggedElsewhere := errors.Is(err, bus.Conflict) || isRefusal(err); !isLoggedElsewhere {
 			w.log.Warn("announcing PoST data failed; retrying", "err", err)
 		}
 		_ = requestBackoff.Sleep(ctx, failures)
@@ -197,14 +195,13 @@ func (w *watcher) announce(ctx context.Context, justScanned bool) (*contract.Ann
 	w.disk.announcing.Lock()
 	defer w.disk.announcing.Unlock()
 	request := w.disk.announcementOf(w.scan)
-	request.Worker = w.worker
 	scanIsOutdated := !justScanned && len(request.Pending) > 0 // a task has changed data since the scan
 	queueKnowsIt := time.Now().Before(w.repeatAt) && similar(request, w.announced)
 	if scanIsOutdated || queueKnowsIt {
 		return nil, nil
 	}
 	w.repeatAt = time.Time{}
-	reply, err := bus.Request(ctx, w.deps.Bus, contract.AnnouncePostData(), request)
+	reply, err := w.deps.Queue.Announce(ctx, w.worker, request)
 	if err != nil {
 		return nil, err
 	}

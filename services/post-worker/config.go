@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -15,14 +16,14 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
-	"github.com/smeshery/smeshery/internal/post/transfer"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -38,16 +39,16 @@ type Config struct {
 	// StateDir has the work of the proofs on read-only disks, and the mount points of Disks. Without it a restart loses
 	// these.
 	StateDir string
-	// Name is for operators; the hash of a secret makes it unique. Default "post-worker".
-	Name string
+	// Role is the role of a worker that has joined a node; default contract.OwnRole.
+	Role string
 	// Kinds are the accepted tasks; default all that the worker can do.
 	Kinds []contract.TaskKind
 	// Inits is how many identities' labels are computed at a time; default 1. Copies do not count.
 	Inits int
 	settings.Proving
 	settings.RemoteWork
-	// GPUCerts is the directory with the credentials for GPU workers (package enrollment).
-	GPUCerts string
+	// CertDir has the credentials for connections to other workers (package enrollment).
+	CertDir string
 	// Providers are the OpenCL devices that initialize data, by their ids (package provider);
 	// default are the cores. New data waits for devices that are missing or fail.
 	Providers []uint32
@@ -59,7 +60,7 @@ type Config struct {
 	Normal bool
 	// Heartbeat is the interval of heartbeats; default 1 s.
 	Heartbeat time.Duration
-	// Poll is how often to request tasks in the time after a notification; default 5 s.
+	// Poll is how often to ask for tasks without a notice; default a layer, and longer if layers are short.
 	Poll time.Duration
 	// Retry is the delay of a task after a disk error; default a layer, and at most 1 min.
 	Retry time.Duration
@@ -81,10 +82,9 @@ type Pow interface {
 	Solve(ctx context.Context, task post.PowTask) (pow uint64, err error)
 }
 
-// Deps are the service's dependencies. Bus and Log are required.
+// Deps are the service's dependencies. Queue and Log are required.
 type Deps struct {
-	// Bus is connected as the service "post-worker".
-	Bus      *bus.Conn
+	Queue    workqueue.Queue
 	Log      *slog.Logger
 	Registry prometheus.Registerer
 	// Pow may be shared with other services of the process; nil loads RandomX when it is needed, in
@@ -108,12 +108,16 @@ type Service struct {
 	lifecycle telemetry.Lifecycle
 	devices   devices
 	disks     *diskSet
-	// key is for copies between machines, and permits has those that the node has allowed.
-	key       *transfer.Key
+	lanes     []*lane
+	// permits has the copies to other machines that the node has allowed.
 	permits   *permits
 	gpus      gpuWorkers
 	running   *running
 	delegates delegates
+	// reportNow asks for a report, which fetches requests and delivers results.
+	reportNow actor.Signal
+	// followErr is why the worker gets no notices; nil if it does.
+	followErr atomic.Pointer[error]
 	// reportErr is the result of the last report; nil before the first one.
 	reportErr atomic.Pointer[error]
 	// One copy and one repair at a time may use an engine beside the initializations.
@@ -122,7 +126,7 @@ type Service struct {
 	finishSlots *semaphore.Weighted
 }
 
-// New validates the configuration; it uses neither disk nor bus.
+// New validates the configuration; it uses neither the disks nor the queue.
 func New(cfg Config, deps Deps) (*Service, error) {
 	if err := validate(&cfg, &deps); err != nil {
 		return nil, fmt.Errorf("post-worker: %w", err)
@@ -133,22 +137,22 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	s := &Service{
 		cfg: cfg, deps: deps, params: atx.PostParams(&cfg.Network), pow: deps.Pow, running: newRunning(),
-		worker:  contract.Worker{Label: cfg.Name, Secret: rand.Text()},
+		worker:  contract.Worker{Name: cfg.Place, Role: cfg.Role, Secret: rand.Text()},
 		gapSlot: semaphore.NewWeighted(1), repairSlot: semaphore.NewWeighted(1),
 		finishSlots: semaphore.NewWeighted(maxOpenFinishes),
 	}
 	s.disks = new(diskSet)
 	s.permits = newPermits()
+	s.lanes = newLanes(cfg.Kinds)
+	if cfg.Role != contract.OwnRole {
+		s.followErr.Store(new(error(errNotConnected)))
+	}
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
 			Key: []byte(post.PowKey), Mode: randomx.ModeFor(s.params.PowDifficulty),
 			VMs: cfg.Threads, InitCores: cfg.Threads, Nice: s.nice(cpu.ProvingNice),
 		}, time.Minute)
 		s.pow = s.localPow
-	}
-	var err error
-	if s.key, err = transfer.NewKey(cfg.Place); err != nil {
-		return nil, fmt.Errorf("post-worker: %w", err)
 	}
 	s.metrics = newMetrics(deps.Registry)
 	metric.Register(deps.Registry, gpuMetrics{&s.gpus}, slowDisks{s.disks.list})
@@ -177,8 +181,8 @@ func validate(cfg *Config, deps *Deps) error {
 			problems = append(problems, fmt.Errorf("kinds: %s needs a disk", k))
 		}
 	}
-	if deps.Bus == nil || deps.Log == nil {
-		problems = append(problems, errors.New("deps: Bus and Log are required"))
+	if deps.Queue == nil || deps.Log == nil {
+		problems = append(problems, errors.New("deps: Queue and Log are required"))
 	}
 	return errors.Join(problems...)
 }
@@ -187,7 +191,7 @@ func (c *Config) setDefaults() {
 	setDefault(&c.Inits, 1)
 	setDefault(&c.Batch, 16384)
 	setDefault(&c.Heartbeat, time.Second)
-	setDefault(&c.Poll, 5*time.Second)
+	setDefault(&c.Poll, max(c.Network.LayerDuration, contract.RepairInterval(c.Network.LayerDuration)))
 	setDefault(&c.Retry, min(time.Minute, c.Network.LayerDuration))
 	setDefault(&c.K2PowAttempt, 15*time.Second)
 	setDefault(&c.Scan, 10*time.Second)
@@ -195,9 +199,7 @@ func (c *Config) setDefaults() {
 	if c.Place == "" {
 		c.Place, _ = os.Hostname() // without a name, all machines share one
 	}
-	if c.Name == "" {
-		c.Name = contract.PostWorkerService
-	}
+	c.Role = cmp.Or(c.Role, contract.OwnRole)
 	if len(c.Kinds) == 0 {
 		c.Kinds = contract.TaskKinds()
 		if !c.mayHaveDisks() {
@@ -226,7 +228,7 @@ func (s *Service) Ready() error {
 	if err := s.lifecycle.Ready(); err != nil {
 		return fmt.Errorf("post-worker: %w", err)
 	}
-	return s.deps.Bus.Ready()
+	return s.connectionErr()
 }
 
 // delegates reports whether the proofs of work of this worker also go to the queue, for workers that have no proof.

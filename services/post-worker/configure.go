@@ -16,9 +16,7 @@ import (
 // configurer confirms disks at the request of operators. It runs beside the reports, because a disk may hang.
 type configurer struct {
 	*Service
-	mounts *mountWatcher
-	// reportNow asks for a report, which fetches requests and delivers results.
-	reportNow actor.Signal
+	mounts    *mountWatcher
 	requested actor.Signal
 
 	mu sync.Mutex

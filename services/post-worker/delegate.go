@@ -9,7 +9,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -54,7 +53,7 @@ func (all *delegates) add(d *clusterPow) (remove func()) {
 	}
 }
 
-func (all *delegates) deliver(_ context.Context, solution contract.K2PowSolution) {
+func (all *delegates) deliver(solution contract.K2PowSolution) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	for _, d := range all.of[solution.Node] {
@@ -112,17 +111,16 @@ func (d *clusterPow) run(ctx context.Context) {
 		if len(groups) == 0 && repeatAfter == actor.Never {
 			continue
 		}
-		reply, err := bus.Request(ctx, d.s.deps.Bus, contract.RequestK2Pow(),
-			contract.K2PowRequest{Worker: d.s.worker, Task: d.task, Groups: groups})
+		reply, err := d.s.deps.Queue.RequestK2Pow(ctx, d.s.worker, contract.K2PowRequest{Task: d.task, Groups: groups})
 		for _, solution := range reply.Solutions {
 			d.deliver(solution)
 		}
 		switch {
 		case err != nil:
 			d.s.deps.Log.Debug("requesting k2pow failed; retrying", "err", err)
-			repeatAfter = d.s.cfg.Poll
+			repeatAfter = min(d.s.cfg.Poll, requestBackoff.Max)
 		case len(groups) > len(reply.Solutions):
-			repeatAfter = slowPollFactor * d.s.cfg.Poll
+			repeatAfter = min(d.s.cfg.Poll, time.Minute)
 		default:
 			repeatAfter = actor.Never
 		}

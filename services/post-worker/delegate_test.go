@@ -12,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -36,12 +35,10 @@ func delegating(
 	w := start(t, dir, func(c *Config, d *Deps) {
 		c.RemoteK2Pow, c.Nonces, c.Poll, d.Pow = settings.ClusterPow, 288, poll, stuckPow{}
 	})
-	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64},
-		func(_ context.Context, r contract.K2PowRequest) (contract.K2PowReply, error) {
-			requests <- r
-			return contract.K2PowReply{Solutions: reply(r)}, nil
-		})
-	require.NoError(t, err)
+	w.queue.k2pow.set(func(r contract.K2PowRequest) (contract.K2PowReply, error) {
+		requests <- r
+		return contract.K2PowReply{Solutions: reply(r)}, nil
+	})
 	w.give(proveTask(1, 1))
 	return w, requests
 }
@@ -69,8 +66,7 @@ func TestDelegatePow_IsNotifiedAndDoesNotPoll(t *testing.T) {
 	for group := range uint8(18) {
 		other := solution(group)
 		other.Challenge[0], other.Pow = 5, 0
-		require.NoError(t, bus.Notify(w.owner, contract.K2PowSolved(), other))
-		require.NoError(t, bus.Notify(w.owner, contract.K2PowSolved(), solution(group)))
+		w.queue.notices <- contract.WorkerNotice{Solutions: []contract.K2PowSolution{other, solution(group)}}
 	}
 	cost := w.provedByOthers(t).Cost
 	w.stop()

@@ -59,7 +59,7 @@ func TestDisks_DataIsFoundInAnyLayout(t *testing.T) {
 
 	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = []settings.Disk{{Name: "first", Path: root}} })
 	r := <-w.queue.announced
-	require.Equal(t, "host:first", r.Place)
+	require.Equal(t, "first", r.Name)
 	require.Empty(t, summarize(r.Copies).damaged)
 	require.Contains(t, r.Status.Warning, filepath.Join(root, "broken"))
 	require.NotEmpty(t, r.Status.Device)

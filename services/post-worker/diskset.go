@@ -44,9 +44,9 @@ func (s *diskSet) remove(d *disk) {
 
 // startWatching runs the goroutines of a disk until ctx ends, or until d.watching is stopped. The work
 // waits for them, and gets their panic.
-func (s *Service) startWatching(ctx context.Context, work *actor.Group, d *disk, lanes []*lane) {
+func (s *Service) startWatching(ctx context.Context, work *actor.Group, d *disk) {
 	d.watching, ctx = actor.NewGroup(ctx)
 	d.watching.Spawn(func() { (&prober{disk: d, jobs: s.running}).run(ctx, s.cfg.Scan) })
-	d.watching.Spawn(func() { s.watch(ctx, d, lanes) })
+	d.watching.Spawn(func() { s.watch(ctx, d) })
 	work.Spawn(d.watching.Join)
 }

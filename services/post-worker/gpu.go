@@ -54,7 +54,7 @@ func (s *Service) followGPUWorkers(names []string) {
 		return
 	}
 	names = slices.Sorted(slices.Values(names)) // the replicas of a node may list them in different orders
-	changed, err := s.gpus.replace(gpuworker.ClientConfig{Names: names, Certs: s.cfg.GPUCerts, Log: s.deps.Log})
+	changed, err := s.gpus.replace(gpuworker.ClientConfig{Names: names, Certs: s.cfg.CertDir, Log: s.deps.Log})
 	if err != nil {
 		s.deps.Log.Warn("the node's list of GPU workers is invalid", "err", err)
 	}

@@ -92,7 +92,7 @@ func TestPostData_OnGPUWorkers(t *testing.T) {
 	}).String()
 	registry := prometheus.NewPedanticRegistry()
 	w := start(t, t.TempDir(), func(cfg *Config, deps *Deps) {
-		cfg.GPUCerts, deps.Registry = clientDir, registry
+		cfg.CertDir, deps.Registry = clientDir, registry
 	})
 	w.nameGPUWorkers(t, liar, honest)
 
@@ -119,7 +119,7 @@ func TestRepair_UsesGPUWorkersForMuchDamage(t *testing.T) {
 	serverDir, clientDir := workertest.Pair(t)
 	var computed atomic.Int64
 	address := gpuWorker(t, serverDir, func(out []byte) { computed.Add(int64(len(out))) }).String()
-	w, dir := inOneFile(t, func(c *Config, _ *Deps) { c.GPUCerts = clientDir })
+	w, dir := inOneFile(t, func(c *Config, _ *Deps) { c.CertDir = clientDir })
 	w.nameGPUWorkers(t, address)
 	whole, name := snapshot(t, dir), postdata.FileName(0)
 	repair := func(task uint64, size int) int {

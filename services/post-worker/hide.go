@@ -12,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -65,10 +64,9 @@ func (s *Service) hide(ctx context.Context, j *job) (protobuf.Message, error) {
 }
 
 func (s *Service) askNextStep(ctx context.Context, j *job, r contract.HiddenRequest) (contract.HiddenReply, error) {
-	r.Worker = s.worker
 	r.Task = j.task.ID
 	r.Attempt = j.attempt.Load()
-	return bus.Request(ctx, s.deps.Bus, contract.ReportHidden(), r)
+	return s.deps.Queue.ReportHidden(ctx, s.worker, r)
 }
 
 // beginHiding leaves an identity out of the announcements, until a scan has begun after the call of end.

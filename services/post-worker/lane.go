@@ -8,7 +8,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 const (
@@ -16,9 +15,6 @@ const (
 	maxProofs = 8000
 	// maxChores is how many tasks of each other kind a worker holds, however many of them wait.
 	maxChores = 2 * contract.MaxDisks
-	// slowPollFactor is the multiple of Config.Poll after which a lost notification about k2pow is made up for. There
-	// may be hundreds of such workers, and a proof does not depend on them.
-	slowPollFactor = 12
 )
 
 // lane is a limit for tasks of a kind: initializing data takes days and must not delay proofs.
@@ -29,44 +25,28 @@ type lane struct {
 	// idle is set if the lane has room, and its last request got no task.
 	idle     atomic.Bool
 	notified actor.Signal
-	// expectedAt is when the lane last had a reason to expect a task.
-	expectedAt atomic.Pointer[time.Time]
-}
-
-func (l *lane) expectTask() { l.expectedAt.Store(new(time.Now())) }
-
-func (l *lane) notify() {
-	l.expectTask()
-	l.notified.Notify()
+	// failures counts the requests that have failed since the last reply. Only runLane uses it.
+	failures int
 }
 
 // noteJobEnded makes the lane ask for the task that may have waited for that job. No proof waits for another one,
 // unless the lane is full. Each request makes the queue read all proofs that workers hold, so a request after each
 // proof would cost the square of their number.
 func (l *lane) noteJobEnded() {
-	hasAllProofs := l.kind == contract.PostProve && l.idle.Load()
-	if hasAllProofs {
-		l.expectTask()
-		return
+	if hasAllProofs := l.kind == contract.PostProve && l.idle.Load(); !hasAllProofs {
+		l.notified.Notify()
 	}
-	l.notify()
 }
 
-// pollPause returns the time until a lane asks for tasks without a notification. An announced task may have to wait for
-// its retry, or for room on a disk, so the lane asks often for a while.
-func (s *Service) pollPause(l *lane) time.Duration {
-	repair := contract.RepairInterval(s.cfg.Network.LayerDuration)
-	switch {
-	case l.kind == contract.K2Pow:
-		return slowPollFactor * s.cfg.Poll
-	case time.Since(*l.expectedAt.Load()) < repair:
-		return s.cfg.Poll
+// wakeLanes makes all lanes ask for tasks.
+func (s *Service) wakeLanes() {
+	for _, l := range s.lanes {
+		l.notified.Notify()
 	}
-	return repair
 }
 
-// lanes returns a lane for each kind of task that the worker accepts.
-func (s *Service) lanes() []*lane {
+// newLanes returns a lane for each kind of task that the worker accepts.
+func newLanes(kinds []contract.TaskKind) []*lane {
 	all := []*lane{
 		{kind: contract.PostInit, maxJobs: maxChores},
 		{kind: contract.PostDelete, maxJobs: maxChores, perDevice: 1},
@@ -78,25 +58,7 @@ func (s *Service) lanes() []*lane {
 		{kind: contract.PostChecksum, maxJobs: maxChores, perDevice: 1},
 		{kind: contract.PostRehearse, maxJobs: contract.MaxDisks}, // all at once, as for proofs: disks may share a bus
 	}
-	return slices.DeleteFunc(all, func(l *lane) bool { return !slices.Contains(s.cfg.Kinds, l.kind) })
-}
-
-// listen subscribes to the notifications of new tasks for each lane, and of solved proofs of work.
-func (s *Service) listen(ctx context.Context, lanes []*lane) error {
-	if s.cfg.delegates() {
-		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.K2PowSolved(),
-			bus.Queue{Length: 4096}, s.delegates.deliver)
-		if err != nil {
-			return err
-		}
-	}
-	for _, l := range lanes {
-		_, err := bus.Wake(ctx, s.deps.Bus, contract.Work(l.kind.String()), l.notify)
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return slices.DeleteFunc(all, func(l *lane) bool { return !slices.Contains(kinds, l.kind) })
 }
 
 // runLane acquires and runs tasks while the lane has free slots, until ctx ends. The jobs run under background, so that
@@ -105,19 +67,26 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 	jobs, ctx := actor.NewGroup(ctx)
 	defer jobs.Join()
 	var held []*job
-	l.expectTask()
 	for ctx.Err() == nil {
 		held = slices.DeleteFunc(held, func(j *job) bool { return j.returned.Load() })
 		for _, j := range s.poll(ctx, l, held) {
 			held = append(held, j)
-			l.notify() // a reply may have only a part of the open tasks
+			l.notified.Notify() // a reply may have only a part of the open tasks
 			jobs.Spawn(func() {
 				s.runJob(background, j)
 				j.returned.Store(true)
 				l.noteJobEnded()
+				wasProof := l.kind == contract.PostProve || l.kind == contract.PostRehearse
+				if wasProof && !s.running.isProving(j.disk) { // most other work waits for the proofs of its disk
+					s.wakeLanes()
+				}
 			})
 		}
-		_ = l.notified.Sleep(ctx, actor.OnBeat(time.Now(), s.pollPause(l))) // the loop checks ctx
+		pause := actor.OnBeat(time.Now(), s.cfg.Poll)
+		if l.failures > 0 {
+			pause = min(pause, requestBackoff.Pause(l.failures))
+		}
+		_ = l.notified.Sleep(ctx, pause) // the loop checks ctx
 	}
 }
 
@@ -154,8 +123,6 @@ func (s *Service) mustYield(l *lane) bool {
 // acquire offers the available disks to the queue, and returns a job for each task that the queue assigns.
 func (s *Service) acquire(ctx context.Context, l *lane, free *offer) (jobs []*job) {
 	request := free.request
-	request.Worker = s.worker
-	request.Place = s.cfg.Place
 	type diskKey struct{ name, place string }
 	mounts := make(map[diskKey]mount)
 	for _, d := range free.disks {
@@ -166,14 +133,16 @@ func (s *Service) acquire(ctx context.Context, l *lane, free *offer) (jobs []*jo
 			mounts[diskKey{name, ""}] = mount{d, secret} // for a task that names no place
 		}
 	}
-	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), request)
+	reply, err := s.deps.Queue.Acquire(ctx, s.worker, request)
 	if err == nil && l.kind == contract.PostInit { // the replies of several lanes could overtake each other
 		s.followGPUWorkers(reply.GPUWorkers)
 	}
-	if err != nil && ctx.Err() == nil {
-		l.expectTask()
+	if err != nil {
+		l.failures++
 		s.deps.Log.Debug("taking tasks failed", "err", err)
+		return nil
 	}
+	l.failures = 0
 	for _, task := range reply.Tasks {
 		at := mounts[diskKey{task.Disk, task.Place}]
 		jobs = append(jobs, &job{task: &task, lane: l, began: time.Now(), mount: at})

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 func TestLane_AsksAfterAJobUnlessItHasAllProofs(t *testing.T) {
@@ -23,5 +24,26 @@ func TestLane_AsksAfterAJobUnlessItHasAllProofs(t *testing.T) {
 		require.False(t, asksAtOnce(contract.PostProve, true))
 		require.True(t, asksAtOnce(contract.PostProve, false))
 		require.True(t, asksAtOnce(contract.PostCheck, true))
+	})
+}
+
+func TestLane_AsksOnlyAfterANoticeOrAFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := start(t, "", func(c *Config, _ *Deps) { c.Poll, c.Network.LayerDuration = 0, 5*time.Minute })
+		defer w.stop()
+		requestsAfter := func(d time.Duration) int {
+			time.Sleep(d)
+			synctest.Wait()
+			w.queue.mu.Lock()
+			defer w.queue.mu.Unlock()
+			return len(w.queue.requests)
+		}
+		require.Equal(t, 1, requestsAfter(4*time.Minute))
+		w.queue.acquireErr = bus.Unavailable
+		w.queue.notices <- contract.WorkerNotice{Work: contract.TaskKinds()}
+		require.Equal(t, 2, requestsAfter(0))
+		require.Equal(t, 3, requestsAfter(time.Second))
+		require.Equal(t, 3, requestsAfter(4*time.Minute))
+		require.Equal(t, 4, requestsAfter(time.Minute), "once in a layer")
 	})
 }

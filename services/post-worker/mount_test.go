@@ -1,7 +1,6 @@
 package postworker
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -13,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
@@ -120,12 +118,10 @@ func TestHide_IsRetriedIfItsDiskIsUnmounted(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "post")
 	w := start(t, dir, nil)
 	w.mustEnd(t, initTask(1, 1, 2), contract.TaskDone)
-	_, err := bus.Serve(t.Context(), w.owner, contract.ReportHidden(), bus.Queue{Length: 1},
-		func(context.Context, contract.HiddenRequest) (contract.HiddenReply, error) {
-			w.queue.lost.Store(1)
-			return contract.HiddenReply{Step: contract.StayHidden}, os.Rename(dir, dir+".unmounted")
-		})
-	require.NoError(t, err)
+	w.queue.hidden.set(func(contract.HiddenRequest) (contract.HiddenReply, error) {
+		w.queue.lost.Store(1)
+		return contract.HiddenReply{Step: contract.StayHidden}, os.Rename(dir, dir+".unmounted")
+	})
 	input := protobuf.MustMarshal(new(contract.PostHideInput))
 	hide := contract.Task{ID: 2, Attempt: 1, Kind: contract.PostHide, Node: node(1), Input: input}
 	require.Contains(t, w.mustEnd(t, hide, contract.TaskRetry).Text, dir)

@@ -12,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
@@ -24,8 +23,7 @@ const mountInterval = 2 * time.Second
 // file systems, so one that hangs delays no other.
 type mountWatcher struct {
 	*Service
-	work  *actor.Group
-	lanes []*lane
+	work *actor.Group
 	// root is the disk root without links; empty if the worker has none.
 	root string
 	// occupied has the last contract.ReportReply.Occupied, until that is compared with the disks.
@@ -37,8 +35,8 @@ type mountWatcher struct {
 	ignored []hostos.Mount
 }
 
-func (s *Service) newMountWatcher(ctx context.Context, work *actor.Group, lanes []*lane) *mountWatcher {
-	w := &mountWatcher{Service: s, work: work, lanes: lanes}
+func (s *Service) newMountWatcher(ctx context.Context, work *actor.Group) *mountWatcher {
+	w := &mountWatcher{Service: s, work: work}
 	if s.cfg.DiskRoot == "" {
 		return w
 	}
@@ -76,7 +74,7 @@ func (w *mountWatcher) update(ctx context.Context) {
 	}
 	paths := w.removeUnmounted(mounts)
 	for _, d := range w.addMounted(mounts) { // each search must know all other disks
-		w.startWatching(ctx, w.work, d, w.lanes)
+		w.startWatching(ctx, w.work, d)
 	}
 	if occupied := w.occupied.Swap(nil); occupied != nil {
 		paths = append(paths, *occupied...)
@@ -147,8 +145,8 @@ func (w *mountWatcher) announceVacant(ctx context.Context, paths []string) {
 		if !within(w.root, path) || w.isInUse(path) {
 			continue
 		}
-		request := contract.AnnounceRequest{Worker: w.worker, Place: w.placeOf(path).String(), Vacant: true}
-		if _, err := bus.Request(ctx, w.deps.Bus, contract.AnnouncePostData(), request); err != nil {
+		request := contract.AnnounceRequest{Name: w.placeOf(path).Disk, Vacant: true}
+		if _, err := w.deps.Queue.Announce(ctx, w.worker, request); err != nil {
 			w.deps.Log.Debug("announcing an unmounted disk failed", "dir", path, "err", err)
 			return
 		}

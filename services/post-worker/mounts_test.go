@@ -1,7 +1,6 @@
 package postworker
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,7 +13,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
@@ -57,24 +55,22 @@ func (s *shelf) start() {
 	results := make(chan contract.DiskResult, 16)
 	s.replies, s.results = replies, results
 	var current contract.ReportReply
-	_, err := bus.Serve(s.t.Context(), s.owner, contract.ReportWorker(), bus.Queue{Length: 8},
-		func(_ context.Context, r contract.ReportRequest) (contract.ReportReply, error) {
-			for _, result := range r.Results {
-				results <- result
-				current.Requests = nil
-			}
-			select {
-			case current = <-replies:
-			default:
-			}
-			return current, nil
-		})
-	require.NoError(s.t, err)
+	s.queue.report.set(func(r contract.ReportRequest) (contract.ReportReply, error) {
+		for _, result := range r.Results {
+			results <- result
+			current.Requests = nil
+		}
+		select {
+		case current = <-replies:
+		default:
+		}
+		return current, nil
+	})
 }
 
 func (s *shelf) reply(reply contract.ReportReply) {
 	s.replies <- reply
-	require.NoError(s.t, bus.Notify(s.owner, contract.DiskRequested(), contract.None{}))
+	s.queue.notices <- contract.WorkerNotice{DiskRequested: true}
 }
 
 func (s *shelf) ask(request contract.DiskRequest) contract.DiskResult {
@@ -88,7 +84,7 @@ func (s *shelf) ask(request contract.DiskRequest) contract.DiskResult {
 func (s *shelf) await(name string, matches func(*contract.AnnounceRequest) bool) contract.AnnounceRequest {
 	s.t.Helper()
 	return s.untilAnnounced(s.t, func(r *contract.AnnounceRequest) bool {
-		return r.Place == "host:"+name && matches(r)
+		return r.Name == name && matches(r)
 	})
 }
 
@@ -225,7 +221,7 @@ func TestMounts_DiskThatLeftWhileNoWorkerRan(t *testing.T) {
 	smalldisk.New(t, 1).Bind(s.bay("d1"))
 	s.start()
 	s.reply(contract.ReportReply{Occupied: []string{"", "/elsewhere/d3", s.bay("d1"), s.bay("d2")}})
-	require.Equal(t, "host:d2", s.untilAnnounced(t, isVacant).Place)
+	require.Equal(t, "d2", s.untilAnnounced(t, isVacant).Name)
 }
 
 func TestMounts_NewFileSystemOfRoot(t *testing.T) {

@@ -108,7 +108,8 @@ func (s *Service) runProver(
 		cfg.Pow = s.pow
 		cfg.RemotePows = post.MaxNonceGroup + 1
 	case s.cfg.RemoteK2Pow != "":
-		client := &powserver.Client{URL: s.cfg.RemoteK2Pow, Backoff: s.cfg.Poll, Unavailable: func(err error) {
+		backoff := min(s.cfg.Poll, requestBackoff.Max)
+		client := &powserver.Client{URL: s.cfg.RemoteK2Pow, Backoff: backoff, Unavailable: func(err error) {
 			s.deps.Log.Warn("k2pow server not available; retrying", "err", err)
 		}}
 		cfg.Solver = nil

@@ -14,15 +14,16 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
 // report describes the worker to the queue, and fetches the requests of operators. When ctx ends, a last report says
 // that it has stopped.
-func (s *Service) report(ctx context.Context, lanes []*lane, server func() contract.LabelServer, requests *configurer) {
-	r := contract.WorkerReport{Place: s.cfg.Place}
+func (s *Service) report(ctx context.Context, copyAddresses func() []string, requests *configurer) {
+	var r contract.ReportRequest
 	devices := s.deviceNames()
 	for !r.Stopped {
 		r.Stopped = ctx.Err() != nil
@@ -32,17 +33,17 @@ func (s *Service) report(ctx context.Context, lanes []*lane, server func() contr
 		}
 		r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
 		r.LinkRate = hostos.LinkRate()
-		r.LabelServer = server()
+		r.CopyAddresses = copyAddresses()
 		r.Refusal = s.refusal()
 		mayProve := slices.Contains(s.cfg.Kinds, contract.PostProve) && len(s.disks.list()) > 0
 		r.Delegates = s.cfg.delegates() && mayProve
 		// A kind is idle unless its lane is busy.
 		r.Idle = slices.DeleteFunc(contract.TaskKinds(), func(kind contract.TaskKind) bool {
-			return slices.ContainsFunc(lanes, func(l *lane) bool { return l.kind == kind && !l.idle.Load() })
+			return slices.ContainsFunc(s.lanes, func(l *lane) bool { return l.kind == kind && !l.idle.Load() })
 		})
+		r.Results = requests.unsentResults()
 		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-		request := contract.ReportRequest{Worker: s.worker, Report: r, Results: requests.unsentResults()}
-		reply, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request)
+		reply, err := s.deps.Queue.Report(sending, s.workerWithKey(), r)
 		s.reportErr.Store(&err)
 		if err != nil {
 			s.deps.Log.Debug("worker report failed", "err", err)
@@ -52,14 +53,25 @@ func (s *Service) report(ctx context.Context, lanes []*lane, server func() contr
 			s.guardDisks(reply.Guarded)
 		}
 		cancel()
-		_ = requests.reportNow.Sleep(ctx, actor.OnBeat(time.Now(), contract.WorkerReportInterval))
+		_ = s.reportNow.Sleep(ctx, actor.OnBeat(time.Now(), contract.WorkerReportInterval))
 	}
+}
+
+// workerWithKey adds the key of the node's own worker, which shows the queue no certificate.
+func (s *Service) workerWithKey() contract.Worker {
+	worker := s.worker
+	if worker.Role == contract.OwnRole && s.cfg.CertDir != "" {
+		if credentials, err := enrollment.LoadCredentials(s.cfg.CertDir); err == nil { // a lone worker has none
+			worker.Key = mtls.Fingerprint(credentials.Leaf)
+		}
+	}
+	return worker
 }
 
 // whyUnreported returns why the node gets no reports; nil if it does. The error of the connection comes first,
 // because a report often ends with its timeout before it has that error.
 func (s *Service) whyUnreported() error {
-	if err := s.deps.Bus.Ready(); err != nil {
+	if err := s.connectionErr(); err != nil {
 		return err
 	}
 	if last := s.reportErr.Load(); last != nil {

@@ -1,7 +1,6 @@
 package postworker
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"testing/fstest"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 func TestTemperatures(t *testing.T) {
@@ -27,13 +25,12 @@ func TestTemperatures(t *testing.T) {
 
 func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
 	w := start(t, t.TempDir(), nil)
-	reports := make(chan contract.WorkerReport, 16)
-	_, err := bus.Serve(t.Context(), w.owner, contract.ReportWorker(), bus.Queue{Length: 16},
-		func(_ context.Context, r contract.ReportRequest) (contract.ReportReply, error) {
-			reports <- r.Report
-			return contract.ReportReply{}, nil
-		})
-	require.NoError(t, err)
+	w.stop()
+	reports := make(chan contract.ReportRequest, 16)
+	w.queue.report.set(func(r contract.ReportRequest) (contract.ReportReply, error) {
+		reports <- r
+		return contract.ReportReply{}, nil
+	})
 	free, full := &lane{kind: contract.PostCheck, maxJobs: 1, perDevice: 1}, &lane{kind: contract.PostInit}
 	full.idle.Store(true)
 	group, ctx := actor.NewGroup(t.Context())
@@ -42,8 +39,9 @@ func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
 	group.Spawn(func() { w.runLane(ctx, ctx, full) })
 	require.Eventually(t, func() bool { return free.idle.Load() && !full.idle.Load() }, time.Minute, time.Millisecond)
 	group.Stop()
-	noServer := func() contract.LabelServer { return contract.LabelServer{} }
-	w.report(ctx, []*lane{free, full}, noServer, newConfigurer(w.Service, new(mountWatcher)))
+	w.lanes = []*lane{free, full}
+	noAddresses := func() []string { return nil }
+	w.report(ctx, noAddresses, newConfigurer(w.Service, new(mountWatcher)))
 	last := <-reports
 	for !last.Stopped {
 		last = <-reports

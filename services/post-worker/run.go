@@ -8,7 +8,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -27,20 +26,17 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	s.lifecycle.Advance(telemetry.Recovering)
 	s.checkDevices()
-	lanes := s.lanes()
-	if err := s.listen(ctx, lanes); err != nil {
-		return fmt.Errorf("post-worker: %w", err)
-	}
 	// Heartbeats continue until the last task has ended.
 	heartbeats, background, ctx := actor.NewBackground(ctx)
 	defer heartbeats.Stop()
 	work, ctx := actor.NewGroup(ctx)
 	heartbeats.Spawn(func() { s.heartbeat(background) })
 	defer work.Stop()
-	if err := s.startDisks(ctx, work, lanes); err != nil {
+	if err := s.startDisks(ctx, work); err != nil {
 		return fmt.Errorf("post-worker: %w", err)
 	}
-	for _, l := range lanes {
+	work.Spawn(func() { s.follow(ctx) })
+	for _, l := range s.lanes {
 		work.Spawn(func() {
 			if l.kind == contract.PostInit || l.kind == contract.PostDelete {
 				// These tasks wait until all disks are announced, because any of them may have the identity's data.
@@ -52,7 +48,7 @@ func (s *Service) Run(ctx context.Context) error {
 	s.awaitDisks(ctx)
 	if ctx.Err() == nil {
 		s.lifecycle.Advance(telemetry.Serving)
-		s.deps.Log.Info("post-worker ready", "worker", s.worker.Name(), "disks", len(s.disks.list()),
+		s.deps.Log.Info("post-worker ready", "worker", s.worker.Process(), "disks", len(s.disks.list()),
 			"threads", s.cfg.Threads)
 	}
 	<-ctx.Done()
@@ -60,20 +56,14 @@ func (s *Service) Run(ctx context.Context) error {
 	s.running.stopAll(errStopping)
 	err := work.Wait()
 	heartbeats.Stop()
-	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-	defer cancel()
-	s.deps.Bus.Drain(drain)
 	return err
 }
 
 // startDisks begins to watch the disks, to serve their labels, and to report the worker.
-func (s *Service) startDisks(ctx context.Context, work *actor.Group, lanes []*lane) error {
-	mounts := s.newMountWatcher(ctx, work, lanes)
+func (s *Service) startDisks(ctx context.Context, work *actor.Group) error {
+	mounts := s.newMountWatcher(ctx, work)
 	requests := newConfigurer(s, mounts)
-	if _, err := bus.Wake(ctx, s.deps.Bus, contract.DiskRequested(), requests.reportNow.Notify); err != nil {
-		return err
-	}
-	server, err := s.serveLabels(ctx, work)
+	addresses, err := s.serveLabels(ctx, work)
 	if err != nil {
 		return err
 	}
@@ -83,10 +73,10 @@ func (s *Service) startDisks(ctx context.Context, work *actor.Group, lanes []*la
 	fromSettings := s.disks.list()
 	mounts.update(ctx)
 	for _, d := range fromSettings { // each search must know all other disks
-		s.startWatching(ctx, work, d, lanes)
+		s.startWatching(ctx, work, d)
 	}
 	work.Spawn(func() { mounts.run(ctx) })
 	work.Spawn(func() { requests.run(ctx) })
-	work.Spawn(func() { s.report(ctx, lanes, server, requests) })
+	work.Spawn(func() { s.report(ctx, addresses, requests) })
 	return nil
 }

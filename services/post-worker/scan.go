@@ -214,7 +214,7 @@ func (d *disk) announcementOf(s *scan) contract.AnnounceRequest {
 		pending[id] = true
 	}
 	r := contract.AnnounceRequest{
-		Disk: s.secret, Place: d.at.String(), Status: s.status, Partial: s.partial,
+		Disk: s.secret, Name: d.at.Disk, Status: s.status, Partial: s.partial,
 		Pending: slices.SortedFunc(maps.Keys(pending), wire.Compare),
 	}
 	r.Status.LastRead = d.usage.lastRead.Load()

@@ -15,7 +15,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/transfer"
 )
@@ -28,24 +27,23 @@ var (
 	errManyRequests = errors.New("too many copies were requested")
 )
 
-// serveLabels opens the listener for other workers, which runs in a group. It returns a function for what they need to
-// connect, because the addresses of a machine change.
-func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (func() contract.LabelServer, error) {
+// serveLabels opens the listener for other workers, which runs in a group. It returns a function for its addresses,
+// because those of a machine change.
+func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (func() []string, error) {
 	if s.cfg.CopyListener == "" || !s.cfg.mayHaveDisks() {
-		return func() contract.LabelServer { return contract.LabelServer{Key: s.key.Fingerprint} }, nil
+		return func() []string { return nil }, nil
 	}
 	server, err := s.listenForCopies(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("--copy-listener: %w", err)
 	}
 	in.Go(func() error { return server.Run(ctx) })
-	return func() contract.LabelServer {
+	return func() []string {
 		addresses := s.cfg.CopyAddresses
 		if len(addresses) == 0 {
 			addresses = server.Addresses()
 		}
-		addresses = addresses[:min(len(addresses), contract.MaxLabelAddresses)]
-		return contract.LabelServer{Key: s.key.Fingerprint, Addresses: addresses}
+		return addresses[:min(len(addresses), contract.MaxLabelAddresses)]
 	}, nil
 }
 
@@ -53,7 +51,8 @@ func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (func() cont
 // cannot tell it a new address.
 func (s *Service) listenForCopies(ctx context.Context) (*transfer.Server, error) {
 	cfg := transfer.ServerConfig{
-		Address: s.cfg.CopyListener, Key: s.key, Open: s.openForReader, Failure: s.whyUnreported, Log: s.deps.Log,
+		Address: s.cfg.CopyListener, CertDir: s.cfg.CertDir, Open: s.openForReader, Failure: s.whyUnreported,
+		Log: s.deps.Log,
 	}
 	if host, port, _ := net.SplitHostPort(cfg.Address); port == "0" {
 		preferred := cfg
@@ -87,7 +86,7 @@ func (s *Service) openForReader(ctx context.Context, key string, wanted transfer
 	if !s.permits.requests.Allow() {
 		return nil, errManyRequests
 	}
-	permit, err := bus.Request(ctx, s.deps.Bus, contract.PermitCopy(), request)
+	permit, err := s.deps.Queue.PermitCopy(ctx, s.worker, request)
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,7 @@ const longProof = 5 * time.Minute
 
 // offer is what a lane can take now.
 type offer struct {
-	// request lacks the worker and its disks.
+	// request lacks the disks.
 	request contract.AcquireRequest
 	disks   []*disk
 	// isPartial is set if some task could have to wait for the lane's jobs.
@@ -113,6 +113,6 @@ func (j *job) occupiedDisks() []string {
 // setWaiting records what a copy waits for. If that frees a disk, its lane asks for another task.
 func (j *job) setWaiting(on resource) {
 	if before := j.waits.Swap(on); before != on && on != onDisks {
-		j.lane.notify()
+		j.lane.notified.Notify()
 	}
 }

@@ -58,7 +58,7 @@ func TestOffer_HasTheDisksOfFreeDevices(t *testing.T) {
 	disks := s.disks.list()
 	onFirst := &job{mount: mount{disk: disks[0]}, task: new(contract.Task)}
 	var kinds []contract.TaskKind
-	for _, l := range s.lanes() {
+	for _, l := range newLanes(contract.TaskKinds()) {
 		if l.perDevice > 0 {
 			kinds = append(kinds, l.kind)
 			free := s.offerOf(l, []*job{onFirst, onFirst}[:l.perDevice])
@@ -77,7 +77,7 @@ func (busySource) ReadLabels(context.Context, uint64, uint64, []byte) error { re
 
 func TestOffer_ACopyThatWaitsFreesItsDisks(t *testing.T) {
 	s := workerWithDevices("sda")
-	l := s.lanes()[0]
+	l := newLanes(contract.TaskKinds())[0]
 	copying := &job{lane: l, task: &contract.Task{WithoutEngine: true, SourceDisk: "from", Disk: "to"}}
 	request := func(others ...*job) contract.AcquireRequest { return s.offerOf(l, append(others, copying)).request }
 	require.False(t, request().WithoutEngine)

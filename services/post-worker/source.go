@@ -34,7 +34,7 @@ func (s *Service) openSource(ctx context.Context, task *contract.Task) (_ postda
 	if task.SourceWorker == nil {
 		return nil, nil, unreachable(flawAt(task.SourceDir, errNoSuchCopy))
 	}
-	remote := transfer.NewReader(s.key, task.SourceWorker, wanted)
+	remote := transfer.NewReader(s.cfg.CertDir, task.SourceWorker, wanted)
 	return remote, remote.Close, nil
 }
 

@@ -31,8 +31,9 @@ func (s *Service) heartbeat(ctx context.Context) {
 		if len(heartbeats) == 0 {
 			continue
 		}
-		r, err := bus.Request(ctx, s.deps.Bus, contract.HeartbeatTasks(),
-			contract.HeartbeatRequest{Worker: s.worker, Heartbeats: heartbeats})
+		sending, cancel := context.WithTimeout(ctx, 2*contract.WorkerReportInterval)
+		r, err := s.deps.Queue.Heartbeat(sending, s.worker, contract.HeartbeatRequest{Heartbeats: heartbeats})
+		cancel()
 		if err != nil {
 			s.deps.Log.Debug("heartbeat failed; retrying", "err", err)
 			continue
@@ -243,7 +244,6 @@ func (s *Service) finish(ctx, workCtx context.Context, j *job, end *contract.Fin
 		ctx, cancel = context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 	}
-	end.Worker = s.worker
 	end.Disk = j.secret
 	hasProved := j.task.Kind == contract.PostProve && end.Outcome == contract.TaskDone
 	if hasProved && len(j.disk.suspects.of(j.task.Node)) > 0 {
@@ -279,8 +279,7 @@ func (s *Service) sendEnd(ctx, workCtx context.Context, end *contract.FinishRequ
 	if s.finishSlots.Acquire(workCtx, 1) == nil {
 		defer s.finishSlots.Release(1)
 	}
-	_, err := bus.Request(ctx, s.deps.Bus, contract.FinishTask(), *end)
-	return err
+	return s.deps.Queue.Finish(ctx, s.worker, *end)
 }
 
 func (s *Service) stopping() bool {

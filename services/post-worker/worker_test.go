@@ -8,9 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,7 +18,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/powserver"
@@ -35,26 +32,12 @@ import (
 
 var pow = powtest.Shared
 
-// fakeQueue is a queue controlled by a test.
-type fakeQueue struct {
-	mu         sync.Mutex
-	waiting    []contract.Task
-	stop       []uint64
-	gpuWorkers []string
-	requests   []contract.AcquireRequest
-	heartbeats map[uint64]contract.Heartbeat
-	finished   chan contract.FinishRequest
-	announced  chan contract.AnnounceRequest
-	lost       atomic.Uint32 // identities whose data lay there, as the queue knows
-}
-
 type world struct {
 	*Service
 	queue *fakeQueue
 	dir   string
 	logs  *logs
 	stop  func()
-	owner *bus.Conn
 }
 
 // logs stores lines for tests.
@@ -89,22 +72,8 @@ func start(t *testing.T, dir string, change func(*Config, *Deps)) *world {
 // startAfter starts a worker at a place where data of lost identities was.
 func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Deps)) *world {
 	t.Helper()
-	w := &world{dir: dir, logs: new(logs), queue: &fakeQueue{
-		heartbeats: make(map[uint64]contract.Heartbeat), finished: make(chan contract.FinishRequest, 64),
-		announced: make(chan contract.AnnounceRequest, 1024),
-	}}
+	w := &world{dir: dir, logs: new(logs), queue: newFakeQueue()}
 	w.queue.lost.Store(lost)
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
-	require.NoError(t, err)
-	t.Cleanup(server.Stop)
-	connect := func(service string) *bus.Conn {
-		c, err := bus.Connect(bus.Config{Service: service, Server: server}, bus.Deps{})
-		require.NoError(t, err)
-		t.Cleanup(c.Close)
-		return c
-	}
-	w.owner = connect(contract.ActivationService)
-	w.queue.serve(t, w.owner)
 	cfg := Config{
 		Network: small(), Place: "host", Batch: 16, MaxFileSize: 1024, Proving: settings.Proving{Threads: 1},
 		Heartbeat: 10 * time.Millisecond, Poll: 10 * time.Millisecond, Retry: 7 * time.Second,
@@ -114,12 +83,13 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 		cfg.Disks = []settings.Disk{{Path: dir, Create: true}}
 	}
 	deps := Deps{
-		Bus: connect(contract.PostWorkerService), Log: slog.New(slog.NewTextHandler(w.logs, nil)),
+		Queue: w.queue, Log: slog.New(slog.NewTextHandler(w.logs, nil)),
 		Pow: pow, Registry: prometheus.NewRegistry(),
 	}
 	if change != nil {
 		change(&cfg, &deps)
 	}
+	var err error
 	w.Service, err = New(cfg, deps)
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -131,63 +101,11 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 	return w
 }
 
-func (q *fakeQueue) serve(t *testing.T, c *bus.Conn) {
-	queue := bus.Queue{Length: 64}
-	_, err := bus.Serve(t.Context(), c, contract.AcquireTasks(), queue,
-		func(_ context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
-			q.mu.Lock()
-			defer q.mu.Unlock()
-			q.requests = append(q.requests, r)
-			out := contract.AcquireReply{GPUWorkers: q.gpuWorkers}
-			q.waiting = slices.DeleteFunc(q.waiting, func(t contract.Task) bool {
-				// A task without a disk is for the worker's first one.
-				at := slices.IndexFunc(r.Disks, func(secret string) bool {
-					return t.Disk == "" || t.Disk == contract.DiskName(secret)
-				})
-				fits := slices.Contains(r.Kinds, t.Kind) && len(out.Tasks) < int(r.Max) && (at >= 0 || !t.Kind.OnDisk())
-				if fits && t.Kind.OnDisk() {
-					t.Disk = contract.DiskName(r.Disks[at])
-				}
-				if fits {
-					out.Tasks = append(out.Tasks, t)
-				}
-				return fits
-			})
-			return out, nil
-		})
-	require.NoError(t, err)
-	_, err = bus.Serve(t.Context(), c, contract.HeartbeatTasks(), queue,
-		func(_ context.Context, r contract.HeartbeatRequest) (contract.HeartbeatReply, error) {
-			q.mu.Lock()
-			defer q.mu.Unlock()
-			for _, b := range r.Heartbeats {
-				q.heartbeats[b.ID] = b
-			}
-			return contract.HeartbeatReply{Stop: q.stop}, nil
-		})
-	require.NoError(t, err)
-	_, err = bus.Serve(t.Context(), c, contract.FinishTask(), queue,
-		func(_ context.Context, r contract.FinishRequest) (contract.None, error) {
-			q.finished <- r
-			return contract.None{}, nil
-		})
-	require.NoError(t, err)
-	_, err = bus.Serve(t.Context(), c, contract.AnnouncePostData(), queue,
-		func(_ context.Context, r contract.AnnounceRequest) (contract.AnnounceReply, error) {
-			lost := q.lost.Load()
-			if isNew := strings.Contains(r.Status.Error, "as a new disk") && lost == 0; !isNew {
-				q.announced <- r
-			}
-			return contract.AnnounceReply{Lost: lost}, nil
-		})
-	require.NoError(t, err)
-}
-
 func (w *world) give(t contract.Task) {
 	w.queue.mu.Lock()
 	w.queue.waiting = append(w.queue.waiting, t)
 	w.queue.mu.Unlock()
-	_ = bus.Notify(w.owner, contract.Work(t.Kind.String()), contract.None{})
+	w.queue.notices <- contract.WorkerNotice{Work: []contract.TaskKind{t.Kind}}
 }
 
 func (w *world) heartbeat(id uint64) contract.Heartbeat {
@@ -259,7 +177,7 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	announced := <-next.queue.announced
 	require.Equal(t, []contract.PostData{initialized}, summarize(announced.Copies).readable)
 	require.Equal(t, w.disks.list()[0].offeredSecret(), announced.Disk)
-	require.NotEqual(t, w.worker.Name(), next.worker.Name())
+	require.NotEqual(t, w.worker.Process(), next.worker.Process())
 }
 
 func TestPostData_IsNeverHarmed(t *testing.T) {
@@ -595,11 +513,7 @@ func TestAttack_K2PowIsTakenAndNeverSolved(t *testing.T) {
 	dir := t.TempDir()
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 	w := start(t, dir, func(c *Config, _ *Deps) { c.RemoteK2Pow = settings.ClusterPow })
-	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64},
-		func(context.Context, contract.K2PowRequest) (contract.K2PowReply, error) {
-			return contract.K2PowReply{}, nil
-		})
-	require.NoError(t, err)
+	w.queue.k2pow.set(func(contract.K2PowRequest) (contract.K2PowReply, error) { return contract.K2PowReply{}, nil })
 	w.give(proveTask(1, 1))
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/workerport"
@@ -67,6 +68,7 @@ func (f *joinFlags) readToken() (string, error) {
 type membership struct {
 	*workerport.Member
 	server string
+	node   node.Joined
 }
 
 // logIn returns when the data directory has a certificate. The caller must run the member.
@@ -85,5 +87,5 @@ func (f *joinFlags) logIn(ctx context.Context, addresses, dir string, log *slog.
 	if err != nil {
 		return membership{}, fmt.Errorf("join the node: %w", err)
 	}
-	return membership{Member: member, server: worker.Server}, nil
+	return membership{Member: member, server: worker.Server, node: node.Joined{Addresses: addresses, Role: f.role}}, nil
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/post/workerport"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -68,8 +67,6 @@ func checkServers(cfg *config.Config) error {
 			"--genesis-time is missing: PoET rounds are timed from it; specify the network with --network")
 	case separatePoet:
 		return nil
-	case only(contract.PostWorkerService) && strings.HasPrefix(own.NATS, workerport.Scheme):
-		return nil
 	case cfg.Runs(contract.PostWorkerService) && !cfg.Runs(contract.ActivationService):
 		return command.Usagef("--target: post-worker only runs alongside activation; add a separate worker process " +
 			`with "smeshery worker invite NAME"`)
@@ -84,7 +81,7 @@ func checkServers(cfg *config.Config) error {
 // runServices runs a whole node, or the services of --target, until it is stopped. given has the flags of the command,
 // for the advice about a directory of go-spacemesh. member is nil unless the process is a worker that has joined.
 func runServices(
-	ctx context.Context, ui *terminal.UI, cfg *config.Config, given []string, member *workerport.Member,
+	ctx context.Context, ui *terminal.UI, cfg *config.Config, given []string, member *membership,
 ) error {
 	if err := refuseGoSpacemesh(cfg, given); err != nil {
 		return err
@@ -95,8 +92,10 @@ func runServices(
 		}
 		return prepareNode(ctx, ui, cfg)
 	}
-	if err := checkServers(cfg); err != nil {
-		return err
+	if member == nil {
+		if err := checkServers(cfg); err != nil {
+			return err
+		}
 	}
 	if err := node.Check(cfg); err != nil {
 		return err
@@ -112,12 +111,13 @@ func runServices(
 	logWarnings(log, warnings)
 	group, background, ctx := actor.NewBackground(ctx)
 	defer group.Stop()
-	if member != nil {
-		group.Spawn(func() { member.Run(background, log) })
-	}
 	nodeCfg, err := node.Configure(cfg, log)
 	if err != nil {
 		return err
+	}
+	if member != nil {
+		nodeCfg.Joined = &member.node
+		group.Spawn(func() { member.Run(background, log) })
 	}
 	ctx, nodeCfg.Stop = context.WithCancel(ctx)
 	defer nodeCfg.Stop()

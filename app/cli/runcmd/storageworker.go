@@ -94,16 +94,15 @@ func (w *postWorker) runIn(ctx context.Context, dir, addresses string, flagsOfRo
 	if err := updateSettings(ctx, member.Member, dir, log); err != nil {
 		return err
 	}
-	urls := workerport.Scheme + strings.ReplaceAll(addresses, ",", ","+workerport.Scheme)
 	resolve := nodeconfig.ResolveFrom(config.Input{Path: filepath.Join(dir, workerSettingsFile)})
 	cfg, err := resolve(slices.Concat(w.flags, flagsOfRole, []string{
 		"--target=" + contract.PostWorkerService, "--smeshing-start=false",
-		"--nats=" + urls, "--data-dir=" + dir, "--name=" + member.server,
+		"--data-dir=" + dir, "--name=" + member.server,
 	}))
 	if err != nil {
 		return err
 	}
-	return runServices(ctx, w.ui, cfg, w.flags, member.Member)
+	return runServices(ctx, w.ui, cfg, w.flags, &member)
 }
 
 // lastValue returns what some recorded flags set one setting to. The flags that the help shows keep no value.

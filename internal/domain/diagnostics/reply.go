@@ -24,19 +24,22 @@ func (p *Process) Serve(ctx context.Context, conn *bus.Conn) error {
 	_, err := bus.Subscribe(ctx, conn, contract.DiagnosticsRequests(), bus.Queue{Length: 1},
 		func(ctx context.Context, r contract.DiagnosticsRequest) {
 			if isFirst := p.lastBundle.Swap(r.Bundle) != r.Bundle; isFirst {
-				p.reply(ctx, conn, r)
+				p.Reply(ctx, r, func(file contract.DiagnosticFile) error {
+					return bus.Notify(conn, contract.Diagnostics(conn.Service()), file)
+				})
 			}
 		})
 	return err
 }
 
-func (p *Process) reply(ctx context.Context, conn *bus.Conn, r contract.DiagnosticsRequest) {
+// Reply calls send with each file of the process.
+func (p *Process) Reply(ctx context.Context, r contract.DiagnosticsRequest, send func(contract.DiagnosticFile) error) {
 	p.files(ctx, func(name string, content []byte) {
 		file := contract.DiagnosticFile{Bundle: r.Bundle, Process: p.Name, Name: name, Content: compress(content)}
 		if len(file.Content) > maxCompressed {
 			file.Content = compress(fmt.Appendf(nil, "# failed: %d bytes do not fit into a message\n", len(content)))
 		}
-		if err := bus.Notify(conn, contract.Diagnostics(conn.Service()), file); err != nil {
+		if err := send(file); err != nil {
 			p.Log.Warn("sending diagnostics failed", "file", name, telemetry.KeyErr, err)
 		}
 	})

@@ -20,6 +20,8 @@ var busProblems = []*Problem{
 		Check: anyOf(
 			symptom("The {subject} handler in {service} panicked",
 				rises(metric("*_bus_panics_total").by("subject"), 0, 15*time.Minute)),
+			symptom("The {subject} handler of the task queue panicked",
+				rises(metric("activation_queue_calls_total").by("method").where("code", "panic"), 0, 15*time.Minute)),
 			symptom("An API handler panicked",
 				rises(metric("api_gateway_panics_total"), 0, 15*time.Minute)),
 		),

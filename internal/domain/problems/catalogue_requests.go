@@ -11,6 +11,8 @@ var requestsFailing = &Problem{
 			keepsRising(metric("*_lease_renewals_failed_total"), 2)),
 		symptom("Calls from {service} to {subject} are failing",
 			keepsRising(metric("*_bus_calls_total").by("subject").where("code", failedCallCodes), 5)),
+		symptom("Calls from workers to {subject} are failing",
+			keepsRising(metric("activation_queue_calls_total").by("method").where("code", "internal|late|busy"), 5)),
 		symptom("{percent} of calls to {subject} are failing",
 			failingAPICalls),
 		symptom("The bootstrap server cannot send {subject}",

@@ -51,6 +51,7 @@ var steady = strings.Join([]string{
 	"post_worker_provider_unavailable 0",
 	`poet_request_seconds_count{operation="submit",status="200"} 1920`,
 	`bootstrap_overdue_seconds{document="beacon"} 0`, `bootstrap_published_total{document="beacon",reason="planned"} 1`,
+	`activation_queue_calls_total{method="Queue.Finish",code="ok"} 9`,
 	`bootstrap_requests_total{document="none",status="404"} 9`,
 	`consensus_bus_queue_dropped_total{subject="a"} 0`, `consensus_bus_queue_rejected_total{subject="a"} 0`,
 	`consensus_bus_queue_oldest_seconds{subject="a"} 2`, `consensus_bus_panics_total{subject="a"} 0`,

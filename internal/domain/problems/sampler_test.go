@@ -165,6 +165,7 @@ var checks = [][4]string{
 	{`state_bus_queue_rejected_total{subject="a"} %s`, "0", "1", "Overloaded"},
 	{`post_worker_bus_queue_oldest_seconds{subject="a"} %s`, "15", "16",
 		"Overloaded: A message has waited 16s in the a queue of post-worker"},
+	{`activation_queue_calls_total{method="a",code="%s"} 1`, "ok", "panic", "HandlerPanicked"},
 	{`gossip_bus_calls_total{code="failed"} 3; gossip_bus_calls_total{code="%s"} 3`, "ok", "late", "RequestsFailing"},
 	{`state_bus_panics_total{subject="a"} %s`, "0", "1", "HandlerPanicked"},
 	{`gossip_stream_oldest_seconds{stream="%s"} 61`, "EVENTS", "GOSSIP_OUT", "MessagesStuck"},

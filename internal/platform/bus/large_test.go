@@ -56,24 +56,6 @@ func TestRequest_Largest(t *testing.T) {
 	require.ErrorIs(t, err, bus.TooLarge)
 }
 
-func TestRequest_LargeOneOfWorker(t *testing.T) {
-	t.Parallel()
-	p := program(t)
-	_, err := bus.Serve(t.Context(), connectTo(t, p, contract.ActivationService), contract.AnnouncePostData(), queue,
-		func(_ context.Context, r contract.AnnounceRequest) (contract.AnnounceReply, error) {
-			return contract.AnnounceReply{Elsewhere: r.Pending}, nil
-		})
-	require.NoError(t, err)
-	var request contract.AnnounceRequest
-	for i := range 1 << 16 {
-		request.Pending = append(request.Pending, [32]byte{byte(i), byte(i >> 8)})
-	}
-	reply, err := bus.Request(t.Context(), connectTo(t, p, contract.PostWorkerService), contract.AnnouncePostData(),
-		request)
-	require.NoError(t, err)
-	require.Equal(t, request.Pending, reply.Elsewhere)
-}
-
 func TestAttack_WithheldPiecesDelayNoOtherRequest(t *testing.T) {
 	t.Parallel()
 	p := program(t)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
 const (
@@ -35,13 +36,15 @@ func serveCondition(failure func() error) http.HandlerFunc {
 	}
 }
 
-// Probe asks a worker for its condition, and returns within ten seconds. It goes by the worker's name and not by its
-// key, because a worker that cannot report may have been restarted, and then has a key that the node has never seen.
-func Probe(ctx context.Context, key *Key, server *contract.LabelServer) (Condition, error) {
+// Probe asks a worker for its condition, and returns within ten seconds. It also accepts the worker's name with another
+// key, because a worker that cannot report may have joined again.
+func Probe(ctx context.Context, server *contract.LabelServer) (Condition, error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	hasName := func(c *x509.Certificate) bool { return c.Subject.CommonName == server.Worker }
-	transport := newTransport(server.Addresses, key.clientTLS(hasName))
+	isWorker := func(c *x509.Certificate) bool {
+		return c.Subject.CommonName == server.Worker || mtls.Fingerprint(c) == server.Key
+	}
+	transport := newTransport(server.Addresses, clientTLS(isWorker))
 	defer transport.CloseIdleConnections()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://worker"+pathCondition, nil)
 	if err != nil {

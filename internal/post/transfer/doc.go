@@ -1,9 +1,9 @@
 // Package transfer carries stored labels from one storage worker to another, without passing the node
 // (docs/design/storage.md).
 //
-// Each process has a Key that lives as long as it does, and reports it to the node. The node tells the reader the
-// addresses and the key of the Server, and tells the Server whether the key of a reader has a task for that copy. The
-// protocol is HTTP/1.1 over mutual TLS:
+// Both sides show the certificates with which they log in to the node. The node tells the Reader the addresses and the
+// key of the Server, and tells the Server whether the key of a reader has a task for that copy. The protocol is
+// HTTP/1.1 over mutual TLS:
 //
 //	GET /metadata?disk=&node=&dir=                          the metadata file
 //	GET /labels?disk=&node=&dir=&file=&offset=&length=      a range of a label file

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -36,28 +36,11 @@ type Copy struct {
 	Node      wire.NodeID
 }
 
-// Key is the TLS key of a process, for both roles.
-type Key struct {
-	certificate tls.Certificate
-	// Fingerprint is its public name.
-	Fingerprint string
-}
-
-// NewKey generates a key. Its certificate claims the name of a storage worker, by which Probe tells workers apart.
-func NewKey(worker string) (*Key, error) {
-	own, err := mtls.NewCA(worker, time.Now().AddDate(1, 0, 0)) // nobody checks that time
-	if err != nil {
-		return nil, err
-	}
-	certificate := tls.Certificate{Certificate: [][]byte{own.Cert.Raw}, PrivateKey: own.Key}
-	return &Key{certificate: certificate, Fingerprint: mtls.Fingerprint(own.Cert)}, nil
-}
-
-// clientTLS shows the key, and accepts only the server that isExpected accepts.
-func (k *Key) clientTLS(isExpected func(*x509.Certificate) bool) *tls.Config {
+// clientTLS accepts only the server that isExpected accepts.
+func clientTLS(isExpected func(*x509.Certificate) bool) *tls.Config {
 	return &tls.Config{
-		Certificates: []tls.Certificate{k.certificate}, MinVersion: tls.VersionTLS13,
-		InsecureSkipVerify: true, //nolint:gosec // servers have no CA, so VerifyConnection decides
+		MinVersion:         tls.VersionTLS13,
+		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection accepts only one server, which is stricter
 		VerifyConnection: func(state tls.ConnectionState) error {
 			if !isExpected(state.PeerCertificates[0]) {
 				return errOtherProcess
@@ -65,6 +48,15 @@ func (k *Key) clientTLS(isExpected func(*x509.Certificate) bool) *tls.Config {
 			return nil
 		},
 	}
+}
+
+// certificateIn reads a worker's certificate. It is called for each connection, because certificates are renewed.
+func certificateIn(dir string) (*tls.Certificate, error) {
+	credentials, err := enrollment.LoadCredentials(dir)
+	if err != nil {
+		return nil, err
+	}
+	return &credentials.Certificate, nil
 }
 
 // errMissing stands for all errors of a copy that lacks the requested labels.

@@ -50,11 +50,13 @@ type Reader struct {
 	abort context.CancelFunc
 }
 
-// NewReader returns a reader that connects when it is used.
-func NewReader(key *Key, server *contract.LabelServer, source Copy) *Reader {
-	hasKey := func(c *x509.Certificate) bool { return mtls.Fingerprint(c) == server.Key }
-	transport := newTransport(server.Addresses, key.clientTLS(hasKey))
-	return &Reader{server: server, copy: source, transport: transport}
+// NewReader returns a reader that connects when it is used, with the credentials in a directory.
+func NewReader(certDir string, server *contract.LabelServer, source Copy) *Reader {
+	config := clientTLS(func(c *x509.Certificate) bool { return mtls.Fingerprint(c) == server.Key })
+	config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		return certificateIn(certDir)
+	}
+	return &Reader{server: server, copy: source, transport: newTransport(server.Addresses, config)}
 }
 
 func newTransport(addresses []string, config *tls.Config) *http.Transport {

@@ -35,7 +35,8 @@ type Opener func(ctx context.Context, readerKey string, requested Copy) (postdat
 // ServerConfig configures a Server. All fields are required.
 type ServerConfig struct {
 	Address string
-	Key     *Key
+	// CertDir has the worker's credentials (package enrollment).
+	CertDir string
 	Open    Opener
 	// Failure returns why the worker cannot report to its node; nil if it can.
 	Failure func() error
@@ -70,7 +71,9 @@ func Listen(ctx context.Context, cfg ServerConfig) (_ *Server, err error) {
 		ReadHeaderTimeout: handshakeTimeout, IdleTimeout: time.Minute,
 		ErrorLog: slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
 		TLSConfig: &tls.Config{
-			Certificates: []tls.Certificate{cfg.Key.certificate}, ClientAuth: tls.RequireAnyClientCert,
+			GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificateIn(cfg.CertDir) },
+			// A probe shows no certificate.
+			ClientAuth: tls.RequestClientCert,
 			MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true, DynamicRecordSizingDisabled: true,
 		},
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
@@ -129,6 +132,9 @@ func (s *Server) withCopy(serve func(http.ResponseWriter, *http.Request, postdat
 var errRequest = errors.New("invalid request")
 
 func (s *Server) openRequested(r *http.Request) (postdata.Supplier, error) {
+	if len(r.TLS.PeerCertificates) == 0 {
+		return nil, fmt.Errorf("%w: it has no certificate", errRequest)
+	}
 	query := r.URL.Query()
 	node, err := hex.DecodeString(query.Get("node"))
 	if err != nil || len(node) != len(wire.NodeID{}) {

@@ -2,6 +2,8 @@ package transfer
 
 import (
 	"context"
+	"crypto/ed25519"
+	"crypto/x509"
 	"errors"
 	"io/fs"
 	"log/slog"
@@ -13,11 +15,14 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -28,12 +33,12 @@ var permitted = Copy{Disk: "d1", Dir: "/mnt/d1/a b&c", Node: wire.NodeID{1}}
 // source is a running Server with one copy of random labels, which one key may read.
 type source struct {
 	postdata.Local
-	t         testing.TB
-	meta      *post.Metadata
-	server    *Server
-	described contract.LabelServer
-	readerKey *Key
-	requests  atomic.Int32
+	t               testing.TB
+	meta            *post.Metadata
+	server          *Server
+	described       contract.LabelServer
+	permittedReader credentials
+	requests        atomic.Int32
 	// beforeRead may delay a read from the disk, or let it fail.
 	beforeRead atomic.Pointer[readHook]
 	// cutOff is why its worker cannot report.
@@ -42,14 +47,26 @@ type source struct {
 
 type readHook func(ctx context.Context, k, offset uint64) error
 
-func newKey(t testing.TB) *Key {
-	key, err := NewKey("rack1")
+// credentials are those of a storage worker that has joined a node.
+type credentials struct{ dir, key string }
+
+func enroll(t testing.TB) credentials {
+	registry, err := enrollment.Open(t.TempDir(), make([]byte, ed25519.SeedSize), time.Now)
 	require.NoError(t, err)
-	return key
+	token, _, err := registry.Invite(enrollment.Worker{Server: "rack1", Role: contract.StorageRole})
+	require.NoError(t, err)
+	key, err := mtls.NewKey()
+	require.NoError(t, err)
+	chain, err := registry.Join(token, contract.StorageRole, key.Public())
+	require.NoError(t, err)
+	dir := t.TempDir()
+	_, err = enrollment.StoreCredentials(dir, key, mtls.EncodeCertificates(chain...))
+	require.NoError(t, err)
+	return credentials{dir: dir, key: mtls.Fingerprint(chain[0])}
 }
 
 func newSource(t testing.TB, files uint32, fileSize uint64) *source {
-	s := &source{Local: postdata.Local{Dir: postdata.At(t.TempDir())}, t: t, readerKey: newKey(t)}
+	s := &source{Local: postdata.Local{Dir: postdata.At(t.TempDir())}, t: t, permittedReader: enroll(t)}
 	s.meta = &post.Metadata{
 		NodeID: permitted.Node, LabelsPerUnit: fileSize / post.LabelSize, NumUnits: files, MaxFileSize: fileSize,
 	}
@@ -60,13 +77,13 @@ func newSource(t testing.TB, files uint32, fileSize uint64) *source {
 		require.NoError(t, os.WriteFile(s.path(k), labels, 0o600))
 	}
 
-	key := newKey(t)
+	own := enroll(t)
 	var err error
 	s.server, err = Listen(t.Context(), ServerConfig{
-		Address: "127.0.0.1:0", Key: key, Open: s.open, Failure: s.failure, Log: slog.New(slog.DiscardHandler),
+		Address: "127.0.0.1:0", CertDir: own.dir, Open: s.open, Failure: s.failure, Log: slog.New(slog.DiscardHandler),
 	})
 	require.NoError(t, err)
-	s.described = contract.LabelServer{Worker: "rack1", Key: key.Fingerprint, Addresses: s.server.Addresses()}
+	s.described = contract.LabelServer{Worker: "rack1", Key: own.key, Addresses: s.server.Addresses()}
 	var running actor.Group
 	running.Go(func() error { return s.server.Run(t.Context()) })
 	t.Cleanup(func() { require.NoError(t, running.Wait()) })
@@ -77,7 +94,7 @@ func (s *source) path(k uint64) string { return filepath.Join(s.Dir.String(), po
 
 func (s *source) open(_ context.Context, key string, requested Copy) (postdata.Supplier, error) {
 	s.requests.Add(1)
-	if key != s.readerKey.Fingerprint || requested != permitted {
+	if key != s.permittedReader.key || requested != permitted {
 		return nil, errors.New("no such task")
 	}
 	return s, nil
@@ -106,7 +123,7 @@ func (s *source) failAt(file, from uint64, err error) {
 
 // reader returns a permitted reader that knows the layout.
 func (s *source) reader() *Reader {
-	r := NewReader(s.readerKey, &s.described, permitted)
+	r := NewReader(s.permittedReader.dir, &s.described, permitted)
 	s.t.Cleanup(r.Close)
 	m, err := r.Metadata(s.t.Context())
 	require.NoError(s.t, err)
@@ -161,7 +178,7 @@ func TestServer_RefusesWhatTheNodeHasNotPermitted(t *testing.T) {
 	otherCopy := permitted
 	otherCopy.Dir = "/etc"
 	for _, r := range []*Reader{
-		NewReader(newKey(t), &s.described, permitted), NewReader(s.readerKey, &s.described, otherCopy),
+		NewReader(enroll(t).dir, &s.described, permitted), NewReader(s.permittedReader.dir, &s.described, otherCopy),
 	} {
 		_, err := r.Metadata(t.Context())
 		require.ErrorContains(t, err, "no such task")
@@ -171,12 +188,22 @@ func TestServer_RefusesWhatTheNodeHasNotPermitted(t *testing.T) {
 	}
 }
 
+func TestServer_ServesNoCopyWithoutACertificate(t *testing.T) {
+	s := newSource(t, 1, 4096)
+	r := NewReader("", &s.described, permitted)
+	defer r.Close()
+	r.transport = newTransport(s.described.Addresses, clientTLS(func(*x509.Certificate) bool { return true }))
+	_, err := r.Metadata(t.Context())
+	require.ErrorIs(t, err, postdata.ErrUnreachable)
+	require.Zero(t, s.requests.Load())
+}
+
 func TestReader_FindsTheServerByItsKey(t *testing.T) {
 	s, impostor := newSource(t, 1, 4096), newSource(t, 1, 4096)
 	own := s.described.Addresses
 	for _, addresses := range [][]string{impostor.described.Addresses, nil} {
 		s.described.Addresses = addresses
-		r := NewReader(s.readerKey, &s.described, permitted)
+		r := NewReader(s.permittedReader.dir, &s.described, permitted)
 		_, err := r.Metadata(t.Context())
 		require.ErrorIs(t, err, postdata.ErrUnreachable)
 		r.Close()

@@ -1,7 +1,6 @@
 package workerport
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"crypto/tls"
@@ -24,11 +23,7 @@ import (
 var ErrOtherNode = errclass.New(errclass.OtherNode,
 	"its certificate is not from the node that invited this worker")
 
-// sentPerSubject is how many requests of a subject a client has open. All subjects together stay below the 250 streams
-// of a connection. For more, the client would open further connections, for which the server closes the older ones.
-const sentPerSubject = 4 * turnsPerSubject
-
-// Client connects a worker with its node. It implements bus.Proxy.
+// Client connects a worker with its node. It implements workqueue.Queue.
 type Client struct {
 	*connection
 	turns *turns
@@ -44,40 +39,12 @@ func NewClient(addresses, dir string) *Client {
 		}
 		return clientTLS(credentials.Certificate, enrollment.CAName(credentials.CA)), nil
 	}
-	return &Client{connection: connect(addresses, currentTLS), turns: newTurns(sentPerSubject)}
+	return &Client{connection: connect(addresses, currentTLS), turns: newTurns(sentPerMethod)}
 }
 
 // Settings returns the network's settings.
 func (c *Client) Settings(ctx context.Context) ([]byte, error) {
-	return c.exchange(ctx, http.MethodGet, pathSettings, nil)
-}
-
-// Request implements bus.Proxy.
-func (c *Client) Request(ctx context.Context, subject string, body []byte) ([]byte, error) {
-	turns := c.turns.of(subject)
-	if err := turns.Acquire(ctx, 1); err != nil {
-		return nil, c.unavailable(err)
-	}
-	defer turns.Release(1)
-	return c.exchange(ctx, http.MethodPost, pathRequests+subject, body)
-}
-
-// Follow implements bus.Proxy.
-func (c *Client) Follow(ctx context.Context, connected func(), receive func(subject string, body []byte)) error {
-	stream, err := c.open(ctx, http.MethodGet, pathNotifications, nil)
-	if err != nil {
-		return err
-	}
-	defer stream.Close()
-	connected()
-	from := bufio.NewReader(stream)
-	for {
-		subject, body, err := readNotification(from)
-		if err != nil {
-			return c.unavailable(err)
-		}
-		receive(subject, body)
-	}
+	return c.exchange(ctx, request{method: http.MethodGet, path: pathSettings})
 }
 
 // connection is the HTTP client for one node.
@@ -144,11 +111,17 @@ func verifyListener(chain []*x509.Certificate, caName string) error {
 // Close closes the connection, once it has no open request.
 func (c *connection) Close() { c.transport.CloseIdleConnections() }
 
+// request is an HTTP request to the node. secret is that of the worker's process; optional.
+type request struct {
+	method, path, secret string
+	body                 []byte
+}
+
 // exchange returns the whole reply to a request. Without a deadline of its own, it takes at most requestTimeout.
-func (c *connection) exchange(ctx context.Context, method, path string, body []byte) ([]byte, error) {
+func (c *connection) exchange(ctx context.Context, r request) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	stream, err := c.open(ctx, method, path, body)
+	stream, err := c.open(ctx, r)
 	if err != nil {
 		return nil, err
 	}
@@ -158,22 +131,23 @@ func (c *connection) exchange(ctx context.Context, method, path string, body []b
 		return nil, c.unavailable(err)
 	}
 	if len(reply) > maxMessage {
-		return nil, bus.Errorf(bus.TooLarge, "the reply to %s has more than %d bytes", path, maxMessage)
+		return nil, bus.Errorf(bus.TooLarge, "the reply to %s has more than %d bytes", r.path, maxMessage)
 	}
 	return reply, nil
 }
 
 // open sends a request, and returns the body of its reply. Each error is a *bus.Error.
-func (c *connection) open(ctx context.Context, method, path string, body []byte) (io.ReadCloser, error) {
-	url := "https://" + enrollment.NodeName + c.root + path
-	request, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
+func (c *connection) open(ctx context.Context, r request) (io.ReadCloser, error) {
+	url := "https://" + enrollment.NodeName + c.root + r.path
+	sent, err := http.NewRequestWithContext(ctx, r.method, url, bytes.NewReader(r.body))
 	if err != nil {
 		return nil, c.unavailable(err)
 	}
+	sent.Header.Set(secretHeader, r.secret)
 	if traceparent := tracing.Traceparent(ctx); traceparent != "" {
-		request.Header.Set(tracing.Header, traceparent)
+		sent.Header.Set(tracing.Header, traceparent)
 	}
-	response, err := c.transport.RoundTrip(request)
+	response, err := c.transport.RoundTrip(sent)
 	if err != nil {
 		return nil, c.unavailable(err)
 	}
@@ -186,7 +160,7 @@ func (c *connection) open(ctx context.Context, method, path string, body []byte)
 
 // errorIn returns the error of a reply that is not OK.
 func errorIn(response *http.Response) error {
-	body, _ := io.ReadAll(io.LimitReader(response.Body, maxNotification)) // the code is enough
+	body, _ := io.ReadAll(io.LimitReader(response.Body, maxText)) // the code is enough
 	text := strings.TrimSpace(string(body))
 	code := bus.Code(response.Header.Get(codeHeader))
 	switch {

@@ -1,26 +1,14 @@
-// Package workerport is the protocol of a node's --worker-listener: both its Server and a worker's Client.
+// Package workerport connects workers on other machines to a node's --worker-listener (docs/design/storage.md).
 //
-// A worker has no access to the node's bus. It sends the requests of package contract as HTTP/2 over mutual TLS, and
-// the Server hands each to the node together with the name in the worker's certificate (docs/design/storage.md). In
-// each worker, a Member gets that certificate and keeps it current.
-//
-//	POST /join/ROLE         a token; the reply has the certificate for the client's key
-//	POST /renew             a certificate request; the reply has the certificate for its key
-//	GET  /trust             the current CA, and the keys of the worker's peers
-//	GET  /settings          the network's settings
-//	POST /requests/SUBJECT  a request or a notification for the bus; the reply is that of the bus
-//	GET  /notifications     an endless reply with the notifications for workers
-//
-// Each path begins with /protocol/ and the client's version.Protocol. So the listener of another release, even of one
-// that knows nothing of protocols, handles no request, and replies with the status 404.
-//
-// An error reply has a code of package bus in a header, and its text as the body.
+// The protocol is HTTP/2 over mutual TLS, and protocol.go lists its paths. A Member obtains the worker's certificate
+// and keeps it current. A Client implements workqueue.Queue by calling the Server, which takes the worker's name and
+// role from the certificate, and passes the call to the node's queue.
 //
 // Invariants:
-//   - Each request is authenticated anew, so a revocation takes effect at once.
-//   - Each worker has limits of its own for connections, for the rate and the size of its requests, and for unread
-//     notifications. So it can neither exhaust the node's memory, nor take the place of other workers.
-//   - A client needs one connection, however many requests wait: it sends only a few of each subject at a time.
-//   - A replica that cannot serve its workers ends their connections, so that they try another replica.
-//   - The connections of unknown clients give way to those of workers.
+//   - Each request is authenticated, so a revocation takes effect at once.
+//   - Each worker has its own limits for connections and for the rate and size of its requests, so it can neither
+//     exhaust the node's memory nor crowd out other workers. Unknown clients give way to workers.
+//   - A client needs one connection, however many of its calls are waiting.
+//   - A replica that cannot serve its workers closes their connections, so that they try another replica.
+//   - A worker of another release is refused on every path.
 package workerport

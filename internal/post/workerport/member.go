@@ -190,9 +190,10 @@ func Join(
 	}
 	c := connect(addresses, func() (*tls.Config, error) { return clientTLS(key, token.CAName()), nil })
 	defer c.Close()
+	join := request{method: http.MethodPost, path: pathJoin + role, body: []byte(token.String())}
 	var chain []byte
 	for range c.addresses { // a replica that fails closes the connection, and the next attempt reaches another one
-		chain, err = c.exchange(ctx, http.MethodPost, pathJoin+role, []byte(token.String()))
+		chain, err = c.exchange(ctx, join)
 		if err == nil {
 			return enrollment.StoreCredentials(dir, key.PrivateKey, chain)
 		}
@@ -202,7 +203,7 @@ func Join(
 
 // Refresh stores the node's enrollment.Trust, and renews its certificate if that is due.
 func (m *Member) Refresh(ctx context.Context, log *slog.Logger) error {
-	reply, err := m.client.exchange(ctx, http.MethodGet, pathTrust, nil)
+	reply, err := m.client.exchange(ctx, request{method: http.MethodGet, path: pathTrust})
 	if err != nil {
 		return err
 	}
@@ -231,11 +232,11 @@ func (m *Member) Refresh(ctx context.Context, log *slog.Logger) error {
 
 func (m *Member) renew(ctx context.Context, log *slog.Logger, key crypto.PrivateKey) error {
 	defer m.Close()
-	request, err := x509.CreateCertificateRequest(rand.Reader, new(x509.CertificateRequest), key)
+	encoded, err := x509.CreateCertificateRequest(rand.Reader, new(x509.CertificateRequest), key)
 	if err != nil {
 		return err
 	}
-	chain, err := m.client.exchange(ctx, http.MethodPost, pathRenew, request)
+	chain, err := m.client.exchange(ctx, request{method: http.MethodPost, path: pathRenew, body: encoded})
 	if err != nil {
 		return err
 	}

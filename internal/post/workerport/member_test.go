@@ -99,11 +99,11 @@ func TestClient_LeavesAReplicaThatCannotServe(t *testing.T) {
 	following := first.follow(c)
 
 	first.failing.Store(true)
-	_, err := c.Request(t.Context(), "name", nil)
+	_, err := c.callEncoded(t.Context(), "name", "", nil)
 	require.ErrorIs(t, err, bus.Unavailable)
 	require.Error(t, <-following)
 	require.Eventually(t, func() bool {
-		_, err := c.Request(t.Context(), "name", nil)
+		_, err := c.callEncoded(t.Context(), "name", "", nil)
 		return err == nil
 	}, 20*time.Second, 10*time.Millisecond)
 }

@@ -8,35 +8,45 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 )
 
-// Scheme begins the address of a worker listener, where a process otherwise has the URL of NATS.
-const Scheme = "node://"
-
+// The paths, each of which follows pathProtocol and the client's version.Protocol. So the listener of another release
+// handles no request, and replies with the status 404.
 const (
-	// pathProtocol and the protocol of the client precede each of the other paths.
 	pathProtocol = "/protocol/"
 
-	pathJoin          = "/join/"
-	pathTrust         = "/trust"
-	pathRenew         = "/renew"
-	pathSettings      = "/settings"
-	pathRequests      = "/requests/"
-	pathNotifications = "/notifications"
+	// pathJoin and a role take a token, and return the certificate for the client's key.
+	pathJoin = "/join/"
+	// pathRenew takes a certificate request, and returns the certificate for its key.
+	pathRenew = "/renew"
+	// pathTrust returns the current CA, and the keys of the worker's peers.
+	pathTrust    = "/trust"
+	pathSettings = "/settings"
+	// pathCalls and the name of a method of Client take its request, and return its reply.
+	pathCalls = "/calls/"
+	// pathNotices returns an endless reply, in which each notice follows its length.
+	pathNotices = "/notices"
+)
 
-	// codeHeader has the bus.Code of an error reply.
+const (
+	// secretHeader has the secret of the worker's process.
+	secretHeader = "Smeshery-Process"
+	// codeHeader has the bus.Code of an error reply, whose body is the text.
 	codeHeader = "Smeshery-Error"
 )
 
 const (
-	// maxMessage bounds a request and a reply.
+	// maxMessage bounds a request, a reply and a notice.
 	maxMessage = 16 << 20
-	// maxNotification bounds the subject and the body of a notification.
-	maxNotification = 4 << 10
+	// maxText bounds the headers of a request, and the text of an error.
+	maxText = 4 << 10
 
 	handshakeTimeout = 5 * time.Second
-	requestTimeout   = 30 * time.Second
+	requestTimeout   = workqueue.CallTimeout
 )
 
 // ownRoot returns what precedes the paths of this program.
@@ -56,35 +66,28 @@ func http2Config() *http.HTTP2Config {
 	}
 }
 
-var errFrame = errors.New("the notification is too large")
+var errNoticeSize = errors.New("the notice is too large")
 
-// appendNotification encodes a subject and a body, each after its length.
-func appendNotification(to []byte, subject string, body []byte) []byte {
-	for _, field := range [][]byte{[]byte(subject), body} {
-		to = binary.AppendUvarint(to, uint64(len(field)))
-		to = append(to, field...)
+func writeNotice(to io.Writer, notice *contract.WorkerNotice) error {
+	encoded, err := protobuf.Marshal(notice)
+	if err == nil {
+		_, err = to.Write(append(binary.AppendUvarint(nil, uint64(len(encoded))), encoded...))
 	}
-	return to
+	return err
 }
 
-func readNotification(from *bufio.Reader) (subject string, body []byte, _ error) {
-	name, err := readField(from)
-	if err != nil {
-		return "", nil, err
-	}
-	body, err = readField(from)
-	return string(name), body, err
-}
-
-func readField(from *bufio.Reader) ([]byte, error) {
+func readNotice(from *bufio.Reader) (notice contract.WorkerNotice, _ error) {
 	length, err := binary.ReadUvarint(from)
 	if err != nil {
-		return nil, err
+		return notice, err
 	}
-	if length > maxNotification {
-		return nil, errFrame
+	if length > maxMessage {
+		return notice, errNoticeSize
 	}
-	field := make([]byte, length)
-	_, err = io.ReadFull(from, field)
-	return field, err
+	encoded := make([]byte, length)
+	if _, err := io.ReadFull(from, encoded); err != nil {
+		return notice, err
+	}
+	err = protobuf.Unmarshal(encoded, &notice)
+	return notice, err
 }

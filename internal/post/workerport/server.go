@@ -5,18 +5,16 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
-	"strings"
 	"sync"
-	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
-	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 )
 
 // maxConnections bounds the file descriptors that unknown clients can take from the node.
@@ -34,19 +32,20 @@ type Config struct {
 	Settings []byte
 	// ScryptN is the only scrypt cost for which GPU workers compute labels.
 	ScryptN uint64
-	// Handlers has for each role a handler for each subject that its workers may use.
-	Handlers map[string]map[string]Handler
+	// Queue must end each call within workqueue.CallTimeout.
+	Queue workqueue.Queue
+	// ReportProblems and SendFile handle the methods of Client with these names.
+	ReportProblems func(context.Context, contract.Worker, contract.WorkerProblems) error
+	SendFile       func(context.Context, contract.Worker, contract.WorkerFile) error
 	// Refused is called for each request that is refused to a worker which has joined. Strangers cause no call.
 	Refused func(worker string, reason error)
 	Log     *slog.Logger
 }
 
-// Handler handles an encoded request of the worker with a name. A *bus.Error reaches the worker as it is.
-type Handler func(ctx context.Context, worker string, request []byte) (reply []byte, _ error)
-
 // Server is a worker listener.
 type Server struct {
 	cfg      Config
+	handlers map[string]handler
 	listener *connlimit.Listener
 	http     *http.Server
 
@@ -60,7 +59,7 @@ type connKey struct{}
 // Listen opens the listener. The caller must close it.
 func Listen(ctx context.Context, cfg Config) (*Server, error) {
 	limits := connlimit.Limits{Connections: maxConnections, PerAddress: maxConnections / 8, Request: handshakeTimeout}
-	s := &Server{cfg: cfg, sessions: make(map[enrollment.Worker]*session)}
+	s := &Server{cfg: cfg, handlers: handlersOf(&cfg), sessions: make(map[enrollment.Worker]*session)}
 	var err error
 	s.listener, err = connlimit.Listen(ctx, cfg.Address, "storage", limits, connlimit.NewMetrics("smeshery_bus", nil))
 	if err != nil {
@@ -68,7 +67,7 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 	}
 	s.http = &http.Server{
 		Handler: s.routes(), Protocols: http2Only(), HTTP2: http2Config(),
-		ReadHeaderTimeout: handshakeTimeout, MaxHeaderBytes: maxNotification,
+		ReadHeaderTimeout: handshakeTimeout, MaxHeaderBytes: maxText,
 		ErrorLog: slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
 		// The handlers check the certificate, so that they can tell a client why it is refused.
 		TLSConfig: &tls.Config{
@@ -112,8 +111,8 @@ func (s *Server) routes() http.Handler {
 	route(http.MethodPost, pathRenew, s.forWorker(s.renew))
 	route(http.MethodGet, pathTrust, s.forWorker(s.trust))
 	route(http.MethodGet, pathSettings, s.forWorker(s.settings))
-	route(http.MethodPost, pathRequests, s.forWorker(s.request))
-	route(http.MethodGet, pathNotifications, s.forWorker(s.notifications))
+	route(http.MethodPost, pathCalls, s.forWorker(s.call))
+	route(http.MethodGet, pathNotices, s.forWorker(s.notices))
 	mux.HandleFunc("/", s.refuseProtocol)
 	return mux
 }
@@ -133,7 +132,7 @@ func (s *Server) forWorker(handle func(http.ResponseWriter, *http.Request, *sess
 			return // the client has left
 		}
 		if err := s.cfg.Ready(); err != nil {
-			worker.endFollowers()
+			worker.endStreams()
 			turnAway(w, bus.Errorf(bus.Unavailable, "%v", err))
 			return
 		}
@@ -184,84 +183,6 @@ func fail(w http.ResponseWriter, err error) {
 func (s *Server) settings(w http.ResponseWriter, _ *http.Request, _ *session) error {
 	_, err := w.Write(s.cfg.Settings)
 	return err
-}
-
-func (s *Server) request(w http.ResponseWriter, r *http.Request, worker *session) error {
-	subject := strings.TrimPrefix(r.URL.Path, pathRequests)
-	handle := s.cfg.Handlers[worker.Role][subject]
-	if handle == nil {
-		return bus.Errorf(bus.Forbidden, "%s workers may not use the subject %.80q", worker.Role, subject)
-	}
-	if r.ContentLength < 0 || r.ContentLength > maxMessage {
-		return bus.Errorf(bus.TooLarge, "the request has %d bytes, expected at most %d", r.ContentLength, maxMessage)
-	}
-	if !worker.bytes.TryAcquire(r.ContentLength) {
-		return bus.Errorf(bus.Busy, "the worker has too many open requests")
-	}
-	defer worker.bytes.Release(r.ContentLength)
-	body, err := readBody(w, r)
-	if err != nil {
-		return err
-	}
-
-	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
-	defer cancel()
-	if err := worker.bandwidth.WaitN(ctx, len(body)); err != nil {
-		return bus.Errorf(bus.Busy, "the worker is sending too much")
-	}
-	turns := worker.turns.of(subject)
-	if err := turns.Acquire(ctx, 1); err != nil {
-		return bus.Errorf(bus.Busy, "the worker has too many open requests")
-	}
-	defer turns.Release(1) // the reply takes memory until the worker has read it
-	ctx = tracing.WithUntrustedTraceparent(ctx, r.Header.Get(tracing.Header), worker.traces.Allow)
-	reply, err := handle(ctx, worker.Name(), body)
-	if err == nil {
-		_, err = w.Write(reply)
-	}
-	return err
-}
-
-// readBody also limits the time of the whole exchange, so that a slow worker gives back its share of the memory.
-func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
-	deadline := time.Now().Add(requestTimeout)
-	control := http.NewResponseController(w)
-	if err := errors.Join(control.SetReadDeadline(deadline), control.SetWriteDeadline(deadline)); err != nil {
-		return nil, err
-	}
-	body := make([]byte, r.ContentLength)
-	_, err := io.ReadFull(r.Body, body)
-	return body, err
-}
-
-func (s *Server) notifications(w http.ResponseWriter, r *http.Request, worker *session) error {
-	if usesBus := len(s.cfg.Handlers[worker.Role]) > 0; !usesBus {
-		return bus.Errorf(bus.Forbidden, "%s workers get no notifications", worker.Role)
-	}
-	queue, leave := worker.follow()
-	defer leave()
-	for http.NewResponseController(w).Flush() == nil {
-		select {
-		case <-r.Context().Done():
-			return nil
-		case encoded, open := <-queue:
-			if !open {
-				return nil
-			}
-			_, _ = w.Write(encoded) // Flush reports the error
-		}
-	}
-	return nil
-}
-
-// Notify sends a notification to all connected workers, best-effort. It never waits.
-func (s *Server) Notify(subject string, body []byte) {
-	encoded := appendNotification(nil, subject, body)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, worker := range s.sessions {
-		worker.notify(encoded)
-	}
 }
 
 // DisconnectUnlisted closes the connections whose keys are no longer in the list. Their sessions stay, or a worker

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/version"
@@ -23,9 +24,9 @@ func TestServer_RefusesAnotherProtocol(t *testing.T) {
 		require.False(t, n.HasOtherProtocol(named("rack")))
 
 		other.root = root
-		_, requestErr := other.Request(t.Context(), "name", nil)
+		_, requestErr := other.callEncoded(t.Context(), "name", "", nil)
 		_, settingsErr := other.Settings(t.Context())
-		followErr := other.Follow(t.Context(), func() { t.Error("connected") }, nil)
+		followErr := other.Follow(t.Context(), contract.Worker{}, func(contract.WorkerNotice) { t.Error("connected") })
 		for _, err := range []error{requestErr, settingsErr, followErr} {
 			require.ErrorIs(t, err, bus.OtherProtocol)
 			require.ErrorContains(t, err, release)
@@ -49,7 +50,7 @@ func TestJoin_WithAnotherProtocolSpendsNoToken(t *testing.T) {
 	old := connect(n.Addr().String(), func() (*tls.Config, error) { return clientTLS(key, token.CAName()), nil })
 	defer old.Close()
 	old.root = ""
-	_, err = old.exchange(t.Context(), http.MethodPost, pathJoin+storage, []byte(token.String()))
+	_, err = old.exchange(t.Context(), joinRequest(token))
 	require.ErrorIs(t, err, bus.OtherProtocol)
 	require.NotContains(t, err.Error(), version.Protocol(), "a stranger does not learn the release")
 	n.requireName("rack", n.joinWith(token))
@@ -65,6 +66,6 @@ func TestClient_RefusesAnOlderNode(t *testing.T) {
 	config := old.Client().Transport.(*http.Transport).TLSClientConfig
 	c := connect(old.Listener.Addr().String(), func() (*tls.Config, error) { return config, nil })
 	defer c.Close()
-	_, err := c.exchange(t.Context(), http.MethodGet, pathSettings, nil)
+	_, err := c.exchange(t.Context(), request{method: http.MethodGet, path: pathSettings})
 	require.ErrorIs(t, err, bus.OtherProtocol)
 }

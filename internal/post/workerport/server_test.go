@@ -21,7 +21,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 )
 
 const (
@@ -41,7 +43,27 @@ type worker struct {
 
 var quiet = slog.New(slog.DiscardHandler)
 
-// node is a running Server. Its subject "name" returns the caller's name, and "hang" waits until the caller leaves.
+// echoQueue describes the caller in the reply to a report, and sends one notice.
+type echoQueue struct{ workqueue.Queue }
+
+func (echoQueue) Report(_ context.Context, w contract.Worker, r contract.ReportRequest) (contract.ReportReply, error) {
+	if r.Stopped {
+		return contract.ReportReply{}, bus.Errorf(bus.Conflict, "injected")
+	}
+	return contract.ReportReply{Guarded: []string{w.Name, w.Role, w.Key, w.Secret}}, nil
+}
+
+func (echoQueue) Follow(ctx context.Context, _ contract.Worker, receive func(contract.WorkerNotice)) error {
+	receive(contract.WorkerNotice{})
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func joinRequest(token enrollment.Token) request {
+	return request{method: http.MethodPost, path: pathJoin + storage, body: []byte(token.String())}
+}
+
+// node is a running Server. Its method "name" returns the caller's name, and "hang" waits until the test ends.
 type node struct {
 	*Server
 	t *testing.T
@@ -60,22 +82,24 @@ func newReplica(t *testing.T, caSeed []byte) *node {
 	now := func() time.Time { return time.Now().Add(time.Duration(n.ahead.Load())) }
 	registry, err := enrollment.Open(t.TempDir(), caSeed, now)
 	require.NoError(t, err)
-	handlers := map[string]Handler{
-		"name": func(_ context.Context, worker string, _ []byte) ([]byte, error) { return []byte(worker), nil },
-		"hang": func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
-			n.hanging <- struct{}{}
-			<-ctx.Done()
-			return nil, ctx.Err()
-		},
-		"large": func(context.Context, string, []byte) ([]byte, error) { return make([]byte, maxMessage+1), nil },
-	}
 	n.Server, err = Listen(t.Context(), Config{
 		Address: "127.0.0.1:0", Registry: registry, Settings: []byte("settings"), Log: quiet,
-		Handlers: map[string]map[string]Handler{storage: handlers}, Ready: n.ready,
+		Queue: echoQueue{Queue: workqueue.NewLocal()}, Ready: n.ready,
 		Refused: func(worker string, reason error) { n.refused.Store(worker, errclass.Of(reason)) },
 		Sync:    func(context.Context) error { return nil },
 	})
 	require.NoError(t, err)
+	n.handlers["name"] = func(_ context.Context, w contract.Worker, _ []byte) ([]byte, error) {
+		return []byte(w.Name), nil
+	}
+	n.handlers["hang"] = func(context.Context, contract.Worker, []byte) ([]byte, error) {
+		n.hanging <- struct{}{}
+		<-t.Context().Done()
+		return nil, nil
+	}
+	n.handlers["large"] = func(context.Context, contract.Worker, []byte) ([]byte, error) {
+		return make([]byte, maxMessage+1), nil
+	}
 	var running actor.Group
 	running.Go(func() error { return n.Run(t.Context()) })
 	t.Cleanup(func() { require.NoError(t, running.Wait()) })
@@ -112,7 +136,7 @@ func (n *node) client(dir string) worker {
 
 func (n *node) requireName(expected string, c worker) {
 	n.t.Helper()
-	name, err := c.Request(n.t.Context(), "name", nil)
+	name, err := c.callEncoded(n.t.Context(), "name", "", nil)
 	require.NoError(n.t, err)
 	require.Equal(n.t, expected, string(name))
 }
@@ -128,7 +152,7 @@ func inBackground(call func() error) <-chan error {
 func (n *node) follow(c worker) <-chan error {
 	connected := make(chan struct{})
 	ended := inBackground(func() error {
-		return c.Follow(n.t.Context(), func() { close(connected) }, func(string, []byte) {})
+		return c.Follow(n.t.Context(), contract.Worker{}, func(contract.WorkerNotice) { close(connected) })
 	})
 	select {
 	case <-connected:
@@ -141,7 +165,7 @@ func (n *node) follow(c worker) <-chan error {
 // hang returns when a request is being handled. The channel gets its end.
 func (n *node) hang(ctx context.Context, c worker, size int) <-chan error {
 	ended := inBackground(func() error {
-		_, err := c.Request(ctx, "hang", make([]byte, size))
+		_, err := c.callEncoded(ctx, "hang", "", make([]byte, size))
 		return err
 	})
 	<-n.hanging
@@ -180,10 +204,10 @@ func TestServer_RefusesUnknownClients(t *testing.T) {
 			expected = bus.Unavailable // the handshake fails
 		}
 		for path, method := range map[string]string{
-			pathJoin: http.MethodPost, pathRenew: http.MethodPost, pathRequests + "name": http.MethodPost,
-			pathSettings: http.MethodGet, pathNotifications: http.MethodGet, pathTrust: http.MethodGet,
+			pathJoin: http.MethodPost, pathRenew: http.MethodPost, pathCalls + "name": http.MethodPost,
+			pathSettings: http.MethodGet, pathNotices: http.MethodGet, pathTrust: http.MethodGet,
 		} {
-			_, err := c.exchange(t.Context(), method, path, nil)
+			_, err := c.exchange(t.Context(), request{method: method, path: path})
 			require.ErrorIs(t, err, expected, path)
 		}
 		c.Close()
@@ -196,7 +220,7 @@ func TestDisconnect_CutsARevokedWorkerAtOnce(t *testing.T) {
 	following, waiting := n.follow(revoked), n.hang(t.Context(), revoked, 0)
 	keptFollowing := n.follow(kept)
 	require.NoError(t, n.cfg.Registry.Revoke("rack1"))
-	_, err := revoked.Request(t.Context(), "name", nil)
+	_, err := revoked.callEncoded(t.Context(), "name", "", nil)
 	require.ErrorIs(t, err, bus.Forbidden, "an open connection is no permission")
 
 	n.DisconnectUnlisted()
@@ -214,7 +238,7 @@ func TestJoin_CutsTheMachineThatHadTheName(t *testing.T) {
 	following := n.follow(old)
 	n.requireName("rack1", n.worker("rack1"))
 	require.Error(t, <-following)
-	_, err := old.Request(t.Context(), "name", nil)
+	_, err := old.callEncoded(t.Context(), "name", "", nil)
 	require.ErrorIs(t, err, bus.Forbidden)
 }
 
@@ -229,7 +253,7 @@ func TestJoin_DoesNotResetTheLimits(t *testing.T) {
 		return n.sessions[named("rack1")]
 	}
 	before := sessionNow()
-	_, err := n.client(c.dir).exchange(t.Context(), http.MethodPost, pathJoin+storage, []byte(token.String()))
+	_, err := n.client(c.dir).exchange(t.Context(), joinRequest(token))
 	require.NoError(t, err)
 	require.Same(t, before, sessionNow())
 }
@@ -247,7 +271,7 @@ func TestClient_RenewsAndOutlivesItsFirstCertificate(t *testing.T) {
 
 	n.ahead.Store(int64(330 * day))
 	require.Eventually(t, func() bool {
-		_, err := c.Request(t.Context(), "name", nil)
+		_, err := c.callEncoded(t.Context(), "name", "", nil)
 		return err == nil
 	}, 20*time.Second, 10*time.Millisecond)
 }
@@ -255,21 +279,21 @@ func TestClient_RenewsAndOutlivesItsFirstCertificate(t *testing.T) {
 func TestServer_LimitsEachWorkerAlone(t *testing.T) {
 	n := newNode(t)
 	greedy, other := n.worker("greedy"), n.worker("other")
-	_, err := greedy.Request(t.Context(), "secrets", nil)
-	require.ErrorIs(t, err, bus.Forbidden)
-	_, err = greedy.Request(t.Context(), "name", make([]byte, maxMessage+1))
+	_, err := greedy.callEncoded(t.Context(), "secrets", "", nil)
+	require.ErrorIs(t, err, bus.BadRequest)
+	_, err = greedy.callEncoded(t.Context(), "name", "", make([]byte, maxMessage+1))
 	require.ErrorIs(t, err, bus.TooLarge)
-	_, err = greedy.Request(t.Context(), "large", nil)
+	_, err = greedy.callEncoded(t.Context(), "large", "", nil)
 	require.ErrorIs(t, err, bus.TooLarge, "a part of a reply is no reply")
 
-	for range turnsPerSubject {
-		n.hang(t.Context(), greedy, openRequestBytes/turnsPerSubject)
+	for range turnsPerMethod {
+		n.hang(t.Context(), greedy, openRequestBytes/turnsPerMethod)
 	}
-	_, err = greedy.Request(t.Context(), "name", []byte{1})
+	_, err = greedy.callEncoded(t.Context(), "name", "", []byte{1})
 	require.ErrorIs(t, err, bus.Busy)
 	brief, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	_, err = greedy.Request(brief, "hang", nil)
+	_, err = greedy.callEncoded(brief, "hang", "", nil)
 	require.Error(t, err)
 	require.Empty(t, n.hanging, "the request had no turn")
 	n.hang(t.Context(), other, 1)
@@ -285,7 +309,7 @@ func TestClient_KeepsItsConnectionWithManyRequests(t *testing.T) {
 	defer cancel()
 	var requests actor.Group
 	for range 2000 {
-		requests.Spawn(func() { _, _ = busy.Request(brief, "hang", nil) })
+		requests.Spawn(func() { _, _ = busy.callEncoded(brief, "hang", "", nil) })
 	}
 	<-n.hanging
 	n.requireName("busy", busy)
@@ -305,7 +329,7 @@ func TestServer_LimitsTheRateOfEachWorker(t *testing.T) {
 	n.mu.Unlock()
 	brief, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	_, err := greedy.Request(brief, "name", nil)
+	_, err := greedy.callEncoded(brief, "name", "", nil)
 	require.Error(t, err)
 	n.requireName("other", other)
 }
@@ -319,7 +343,7 @@ func TestServer_LimitsTheBandwidthOfEachWorker(t *testing.T) {
 		n.sessions[named("greedy")].bandwidth.ReserveN(time.Now(), maxMessage)
 	}
 	n.mu.Unlock()
-	_, err := greedy.Request(t.Context(), "name", []byte{1})
+	_, err := greedy.callEncoded(t.Context(), "name", "", []byte{1})
 	require.ErrorIs(t, err, bus.Busy)
 	n.requireName("other", other)
 }
@@ -328,7 +352,7 @@ func TestServer_OldestConnectionAndStreamGiveWay(t *testing.T) {
 	n := newNode(t)
 	c := n.worker("rack1")
 	oldest := n.follow(c)
-	for range followersPerWorker - 1 {
+	for range streamsPerWorker - 1 {
 		n.follow(c)
 	}
 	newest := n.follow(c)
@@ -340,63 +364,47 @@ func TestServer_OldestConnectionAndStreamGiveWay(t *testing.T) {
 	require.Error(t, <-newest)
 }
 
-func TestNotify_DoesNotWaitForAWorker(t *testing.T) {
-	worker := newSession(named("rack1"))
-	queue, leave := worker.follow()
-	defer leave()
-	for range 2 * queuedNotifications {
-		worker.notify(nil)
-	}
-	require.Len(t, queue, queuedNotifications)
-}
-
-func TestClient_CarriesTheBus(t *testing.T) {
-	n := newNode(t)
-	endpoint, topic := contract.ReportWorker(), contract.DiskRequested()
-	var senders sync.Map
-	n.cfg.Handlers[storage][endpoint.Subject()] = func(_ context.Context, worker string, _ []byte) ([]byte, error) {
-		if _, repeated := senders.LoadOrStore(worker, true); repeated {
-			return nil, bus.Errorf(bus.Conflict, "again, %s", worker)
-		}
-		return endpoint.Reply.Encode(new(contract.ReportReply))
-	}
-	conn, err := bus.Connect(bus.Config{Service: contract.PostWorkerService, Proxy: n.worker("rack1")}, bus.Deps{})
+func TestClient_CallsAsTheWorkerOfItsCertificate(t *testing.T) {
+	c := newNode(t).worker("rack1")
+	claimed := contract.Worker{Name: "rack2", Role: contract.OwnRole, Key: "stolen", Secret: "secret"}
+	reply, err := c.Report(t.Context(), claimed, contract.ReportRequest{})
 	require.NoError(t, err)
-	defer conn.Close()
-
-	claim := contract.ReportRequest{Worker: contract.Worker{Label: "rack2", Secret: "secret"}}
-	_, err = bus.Request(t.Context(), conn, endpoint, claim)
-	require.NoError(t, err)
-	_, err = bus.Request(t.Context(), conn, endpoint, claim)
+	key := mtls.Fingerprint(credentialsIn(t, c.dir).Leaf)
+	require.Equal(t, []string{"rack1", storage, key, "secret"}, reply.Guarded)
+	_, err = c.Report(t.Context(), claimed, contract.ReportRequest{Stopped: true})
 	require.ErrorIs(t, err, bus.Conflict)
-	require.ErrorContains(t, err, "again, rack1", "the certificate has the name")
-
-	var notified atomic.Bool
-	_, err = bus.Subscribe(t.Context(), conn, topic, bus.Queue{Length: 1}, func(context.Context, contract.None) {
-		notified.Store(true)
-	})
-	require.NoError(t, err)
-	out, err := topic.Outgoing(contract.None{})
-	require.NoError(t, err)
-	require.Eventually(t, func() bool {
-		n.Notify(out.Subject, out.Body)
-		return notified.Load()
-	}, 20*time.Second, 10*time.Millisecond)
 }
 
-func FuzzReadNotification(f *testing.F) {
-	f.Add(appendNotification(nil, "work.disks", []byte("body")))
+func TestClient_CarriesTheLargestAnnouncement(t *testing.T) {
+	n := newNode(t)
+	n.handlers["Announce"] = handle(
+		func(_ context.Context, _ contract.Worker, r contract.AnnounceRequest) (contract.AnnounceReply, error) {
+			return contract.AnnounceReply{Elsewhere: r.Pending}, nil
+		})
+	var request contract.AnnounceRequest
+	for i := range 1 << 16 {
+		request.Pending = append(request.Pending, [32]byte{byte(i), byte(i >> 8)})
+	}
+	reply, err := n.worker("rack1").Announce(t.Context(), contract.Worker{}, request)
+	require.NoError(t, err)
+	require.Equal(t, request.Pending, reply.Elsewhere)
+}
+
+func FuzzReadNotice(f *testing.F) {
+	var valid bytes.Buffer
+	require.NoError(f, writeNotice(&valid, &contract.WorkerNotice{Work: contract.TaskKinds(), DiskRequested: true}))
+	f.Add(valid.Bytes())
 	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0x7f})
 	f.Fuzz(func(t *testing.T, encoded []byte) {
-		subject, body, err := readNotification(bufio.NewReader(bytes.NewReader(encoded)))
+		notice, err := readNotice(bufio.NewReader(bytes.NewReader(encoded)))
 		if err != nil {
 			return
 		}
-		require.LessOrEqual(t, max(len(subject), len(body)), maxNotification)
-		again := appendNotification(nil, subject, body)
-		sameSubject, sameBody, err := readNotification(bufio.NewReader(bytes.NewReader(again)))
+		var again bytes.Buffer
+		require.NoError(t, writeNotice(&again, &notice))
+		same, err := readNotice(bufio.NewReader(&again))
 		require.NoError(t, err)
-		require.Equal(t, []any{subject, body}, []any{sameSubject, sameBody})
+		require.Equal(t, notice, same)
 	})
 }
 

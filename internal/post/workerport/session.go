@@ -1,6 +1,7 @@
 package workerport
 
 import (
+	"context"
 	"crypto/x509"
 	"net"
 	"slices"
@@ -21,15 +22,14 @@ const (
 	// Thousands of proofs may end at once in a network with small data.
 	requestsPerSecond, requestBurst = 200, 2000
 	openRequestBytes                = 2 * maxMessage
-	// bytesPerSecond protects activation's connection to NATS, which also carries the signatures.
+	// bytesPerSecond bounds what it can make activation decode, store and send to the gateways.
 	bytesPerSecond = 4 << 20
-	// turnsPerSubject is how many of its requests may wait in the queue of an endpoint, which all workers share.
-	turnsPerSubject = 2
+	// turnsPerMethod is how many of its calls may wait for a method of the queue, which all workers share.
+	turnsPerMethod = 2
 	// tracesPerSecond bounds the requests for which it overrides the node's sampler.
 	tracesPerSecond, traceBurst = 5, 200
-	// followersPerWorker counts its streams of notifications, and queuedNotifications is for each of them.
-	followersPerWorker  = 4
-	queuedNotifications = 1024
+	// streamsPerWorker counts its streams of notices.
+	streamsPerWorker = 4
 )
 
 // session is what one worker uses of the listener.
@@ -45,9 +45,9 @@ type session struct {
 	refusals  rate.Sometimes
 
 	mu sync.Mutex
-	// connections has the least recently used first, and followers the oldest. The first gives way to a new one.
+	// connections has the least recently used first, and streams the oldest. The first gives way to a new one.
 	connections []workerConn
-	followers   []chan []byte
+	streams     []*context.CancelFunc
 }
 
 // workerConn is a connection, with the certificate that its client has shown.
@@ -62,7 +62,7 @@ func newSession(worker enrollment.Worker) *session {
 		Worker:   worker, rate: rate.NewLimiter(requestsPerSecond, requestBurst),
 		bandwidth: rate.NewLimiter(bytesPerSecond, openRequestBytes),
 		traces:    rate.NewLimiter(tracesPerSecond, traceBurst),
-		bytes:     semaphore.NewWeighted(openRequestBytes), turns: newTurns(turnsPerSubject),
+		bytes:     semaphore.NewWeighted(openRequestBytes), turns: newTurns(turnsPerMethod),
 	}
 }
 
@@ -81,42 +81,30 @@ func (s *session) addConnection(c workerConn) {
 	}
 }
 
-// follow returns a queue that gets the notifications until leave is called. It is closed if it must give way.
-func (s *session) follow() (_ <-chan []byte, leave func()) {
+// beginStream returns the context of a stream of notices, which ends if the stream must give way.
+func (s *session) beginStream(ctx context.Context) (_ context.Context, end func()) {
+	ctx, cancel := context.WithCancel(ctx)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	queue := make(chan []byte, queuedNotifications)
-	s.followers = append(s.followers, queue)
-	if len(s.followers) > followersPerWorker {
-		close(s.followers[0])
-		s.followers = s.followers[1:]
+	s.streams = append(s.streams, &cancel)
+	if len(s.streams) > streamsPerWorker {
+		(*s.streams[0])()
+		s.streams = s.streams[1:]
 	}
-	return queue, func() {
+	return ctx, func() {
+		cancel()
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.followers = slices.DeleteFunc(s.followers, func(other chan []byte) bool { return other == queue })
+		s.streams = slices.DeleteFunc(s.streams, func(other *context.CancelFunc) bool { return other == &cancel })
 	}
 }
 
-// notify drops a notification for a follower that does not read. Workers also poll.
-func (s *session) notify(encoded []byte) {
+func (s *session) endStreams() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, queue := range s.followers {
-		select {
-		case queue <- encoded:
-		default:
-		}
+	for _, cancel := range s.streams {
+		(*cancel)()
 	}
-}
-
-func (s *session) endFollowers() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, queue := range s.followers {
-		close(queue)
-	}
-	s.followers = nil
 }
 
 func (s *session) closeUnlisted(registry *enrollment.Registry) {

@@ -6,23 +6,23 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// turns limits the open requests of each subject, so that a flood of one subject delays no other.
+// turns limits the open requests of each method, so that a flood of one method delays no other.
 type turns struct {
-	perSubject int64
+	perMethod int64
 
-	mu       sync.Mutex
-	subjects map[string]*semaphore.Weighted
+	mu      sync.Mutex
+	methods map[string]*semaphore.Weighted
 }
 
-func newTurns(perSubject int64) *turns {
-	return &turns{perSubject: perSubject, subjects: make(map[string]*semaphore.Weighted)}
+func newTurns(perMethod int64) *turns {
+	return &turns{perMethod: perMethod, methods: make(map[string]*semaphore.Weighted)}
 }
 
-func (t *turns) of(subject string) *semaphore.Weighted {
+func (t *turns) of(method string) *semaphore.Weighted {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.subjects[subject] == nil {
-		t.subjects[subject] = semaphore.NewWeighted(t.perSubject)
+	if t.methods[method] == nil {
+		t.methods[method] = semaphore.NewWeighted(t.perMethod)
 	}
-	return t.subjects[subject]
+	return t.methods[method]
 }

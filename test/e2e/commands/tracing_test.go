@@ -14,7 +14,6 @@ import (
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
@@ -81,7 +80,7 @@ func TestTrace_GoesThroughARemoteWorkerAndBack(t *testing.T) {
 		return regexp.MustCompile(`"complete": *true`).MatchString(listed)
 	})
 	kubectl(exitOK, "identity check-data "+regexp.MustCompile(`[\w-]+\.key`).FindString(listed))
-	spans.awaitTrace(t, "smeshery.v1.ActionService/CheckData", "PostCheck", contract.FinishTask().Subject())
+	spans.awaitTrace(t, "smeshery.v1.ActionService/CheckData", "PostCheck", "Queue.Finish")
 	worker.Kill()
 	node.Interrupt()
 }

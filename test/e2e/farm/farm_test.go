@@ -1,7 +1,9 @@
 package farm
 
 import (
+	"bytes"
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"flag"
 	"fmt"
@@ -23,6 +25,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -67,26 +71,16 @@ type farm struct {
 func newFarm(t *testing.T) *farm {
 	f := &farm{farmDisks: newFarmDisks(t), idle: make(map[string]bool)}
 	f.Waiter = harness.Waiter{Test: t, Interval: 5 * time.Millisecond, Timeout: time.Minute}
-	var errs [7]error
-	f.server, errs[0] = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	verifier, err := post.NewVerifier(atx.PostParams(&f.network), pow, 1)
-	require.NoError(t, errors.Join(errs[0], err))
+	require.NoError(t, err)
+	f.server, err = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	require.NoError(t, err)
 	t.Cleanup(f.server.Stop)
 	f.bus, err = bus.Connect(bus.Config{Service: contract.ActivationService, Server: f.server}, bus.Deps{})
 	require.NoError(t, err)
 	t.Cleanup(f.bus.Close)
 	f.Queue = activationtest.NewQueue(t, f.bus, verifier)
-	inbox := bus.Queue{Length: 1024, Workers: 2}
-	_, errs[1] = bus.Serve(t.Context(), f.bus, contract.AcquireTasks(), inbox, f.acquire)
-	_, errs[2] = bus.Serve(t.Context(), f.bus, contract.AnnouncePostData(), inbox, f.Announce)
-	_, errs[3] = bus.Serve(t.Context(), f.bus, contract.ReportWorker(), inbox, f.ReportWorker)
-	_, errs[4] = bus.Serve(t.Context(), f.bus, contract.FinishTask(), inbox,
-		func(ctx context.Context, r contract.FinishRequest) (contract.None, error) {
-			return contract.None{}, f.Finish(ctx, r)
-		})
-	_, errs[5] = bus.Serve(t.Context(), f.bus, contract.ReportHidden(), inbox, f.ReportHidden)
-	_, errs[6] = bus.Serve(t.Context(), f.bus, contract.PermitCopy(), inbox, f.PermitCopy)
-	require.NoError(t, errors.Join(errs[:]...))
+	require.NoError(t, f.Serve(t.Context()))
 	for _, id := range identities {
 		f.exec("INSERT INTO steps (node_id, name, step) VALUES ($1, '', 'proving')", id[:])
 		f.exec(`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
@@ -101,15 +95,25 @@ func (f *farm) exec(sql string, args ...any) {
 	require.NoError(f.t, err)
 }
 
-func (f *farm) acquire(ctx context.Context, r contract.AcquireRequest) (reply contract.AcquireReply, err error) {
+// rationedQueue assigns only as many tasks as Run allows.
+type rationedQueue struct {
+	workqueue.Queue
+	farm *farm
+}
+
+// Acquire is not cancelled by a worker that stops, so that each assigned task is counted.
+func (q rationedQueue) Acquire(
+	ctx context.Context, w contract.Worker, r contract.AcquireRequest,
+) (reply contract.AcquireReply, err error) {
+	ctx, f := context.WithoutCancel(ctx), q.farm
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if r.Max > 0 && (f.tasks > 0 || f.continuesVerification(ctx, r.Kinds[0])) {
-		reply.Tasks, err = f.Acquire(ctx, r)
+		reply, err = q.Queue.Acquire(ctx, w, r)
 	}
 	// A worker offers a disk only when it has the reply to its announcement.
-	if len(reply.Tasks) == 0 && r.Max > 0 && err == nil && slices.Equal(r.Disks, f.secrets(it.DiskOf(r.Place))) {
-		f.idle[r.Place+r.Kinds[0].String()] = true
+	if len(reply.Tasks) == 0 && r.Max > 0 && err == nil && slices.Equal(r.Disks, f.secrets(it.DiskOf(w.Name))) {
+		f.idle[w.Name+r.Kinds[0].String()] = true
 	}
 	f.tasks, f.assigned = f.tasks-len(reply.Tasks), f.assigned+len(reply.Tasks)
 	return reply, err
@@ -152,26 +156,27 @@ var farmKinds = []contract.TaskKind{
 }
 
 func (f *farm) start(worker int) (stop func()) {
-	conn, err := bus.Connect(bus.Config{Service: contract.PostWorkerService, Server: f.server}, bus.Deps{})
+	certDir := f.t.TempDir() // a registry stores the credentials of its node's own worker
+	_, err := enrollment.Open(certDir, bytes.Repeat([]byte{byte(worker)}, ed25519.SeedSize), time.Now)
 	require.NoError(f.t, err)
 	cfg := postworker.Config{
 		Network: f.network, Place: it.Place(worker).Worker, Kinds: farmKinds, Batch: perFile, MaxFileSize: it.FileSize,
 		Proving: settings.Proving{Threads: 1, Nonces: 64}, Normal: true,
 		Poll: 200 * time.Millisecond, Scan: 3 * time.Millisecond, Heartbeat: 20 * time.Millisecond,
 		Storage:  settings.Storage{CopyListener: "127.0.0.1:0"},
-		StateDir: filepath.Join(f.root, "state"),
+		StateDir: filepath.Join(f.root, "state"), CertDir: certDir,
 	}
 	for disk := worker; disk < it.Disks; disk += it.Workers {
 		cfg.Disks = append(cfg.Disks, settings.Disk{Name: it.Place(disk).Disk, Path: f.mountPoint(disk)})
 	}
 	service, err := postworker.New(cfg, postworker.Deps{
-		Bus: conn, Log: slog.New(slog.DiscardHandler), Pow: pow,
+		Queue: rationedQueue{f.Queue, f}, Log: slog.New(slog.DiscardHandler), Pow: pow,
 		Engine: func() post.Engine { return rationed{f, worker} },
 	})
 	require.NoError(f.t, err)
 	group, ctx := actor.NewGroup(context.Background())
 	group.Go(func() error { return service.Run(ctx) })
-	stop = sync.OnceFunc(func() { group.Stop(); conn.Close() })
+	stop = sync.OnceFunc(group.Stop)
 	f.t.Cleanup(stop)
 	return stop
 }
@@ -255,9 +260,7 @@ func (f *farm) round() (worked bool) {
 	before := f.settled
 	clear(f.idle)
 	f.mu.Unlock()
-	for _, kind := range farmKinds {
-		require.NoError(f.t, bus.Notify(f.bus, contract.Work(kind.String()), contract.None{}))
-	}
+	f.Notify(contract.WorkerNotice{Work: farmKinds})
 	f.Await("a worker stays busy", func() bool {
 		f.mu.Lock()
 		defer f.mu.Unlock()

@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/workerport"
 )
@@ -130,12 +129,6 @@ func (f farm) compromisedPod(t *testing.T) {
 	f.requireConfined(t, victim.Metadata.Name, "db-rw."+f.namespace+".svc:5432", "kubernetes.default.svc:443")
 	stolen := f.loginOf(victim)
 	require.Equal(t, []error{nil, nil}, f.logIn(t, stolen))
-	for _, err := range f.asWorker(t, stolen, func(c *workerport.Client) error {
-		_, err := c.Request(t.Context(), contract.Sign("any").Subject(), nil)
-		return err
-	}) {
-		require.ErrorContains(t, err, "may not use the subject")
-	}
 
 	f.smeshery("worker", "revoke", server, "--yes")
 	took := f.awaitRefusal(t, stolen)

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
@@ -28,17 +29,14 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: b.TempDir()})
 	require.NoError(b, err)
 	b.Cleanup(server.Stop)
-	connect := func(service string) *bus.Conn {
-		c, err := bus.Connect(bus.Config{Service: service, Server: server}, bus.Deps{})
-		require.NoError(b, err)
-		b.Cleanup(c.Close)
-		return c
-	}
-	conn := connect(contract.ActivationService)
+	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: server}, bus.Deps{})
+	require.NoError(b, err)
+	b.Cleanup(conn.Close)
+	queue := workqueue.NewLocal()
 	log := slog.New(slog.DiscardHandler)
 	db := storetest.Open(b, storetest.URL(b, activation.Schema()), "activation")
 	act, err := activation.New(activation.Config{Network: params, Seed: []byte("seed")}, activation.Deps{
-		DB: db, Bus: conn, Log: log, Now: time.Now,
+		DB: db, Bus: conn, Log: log, Now: time.Now, Queue: queue,
 	})
 	require.NoError(b, err)
 	harness.RunService(b, act)
@@ -47,7 +45,7 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 		Network: params, Disks: disks, MaxFileSize: 4 << 30,
 		Proving: settings.Proving{Threads: max(1, runtime.GOMAXPROCS(0)*3/4)},
 	}, postworker.Deps{
-		Bus: connect(contract.PostWorkerService), Log: log,
+		Queue: queue, Log: log,
 	})
 	require.NoError(b, err)
 	harness.RunService(b, w)

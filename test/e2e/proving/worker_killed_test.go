@@ -17,8 +17,11 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/post/workerport"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -30,10 +33,10 @@ import (
 
 // Environment variables of a worker process, which a test kills.
 const (
-	workerURL = "SMESHERY_TEST_WORKER_URL"
-	workerDir = "SMESHERY_TEST_WORKER_DIR"
-	// workerKeys is the directory with the keys of NATS's accounts.
-	workerKeys = "SMESHERY_TEST_WORKER_KEYS"
+	workerNode = "SMESHERY_TEST_WORKER_NODE"
+	workerDir  = "SMESHERY_TEST_WORKER_DIR"
+	// workerCerts is the directory with its credentials.
+	workerCerts = "SMESHERY_TEST_WORKER_CERTS"
 )
 
 // smallPost returns a network with small PoST data.
@@ -54,26 +57,25 @@ func (s *slow) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	return s.Engine.Labels(job, out)
 }
 
-func worker(conn *bus.Conn, dir string, pause time.Duration) (*postworker.Service, error) {
-	deps := postworker.Deps{Bus: conn, Log: slog.New(slog.DiscardHandler)}
+func worker(queue workqueue.Queue, dir string, pause time.Duration) (*postworker.Service, error) {
+	deps := postworker.Deps{Queue: queue, Log: slog.New(slog.DiscardHandler)}
 	if pause > 0 {
 		deps.Engine = func() post.Engine { return &slow{cpu.New(1), time.Tick(pause)} }
 	}
 	return postworker.New(postworker.Config{
 		Network: smallPost(), Disks: []settings.Disk{{Path: dir, Create: true}}, Batch: 64, MaxFileSize: 4096,
 		Proving: settings.Proving{Threads: 1}, Storage: settings.Storage{AllowSystemDisk: true},
-		Heartbeat: 50 * time.Millisecond, Poll: 50 * time.Millisecond, Retry: 100 * time.Millisecond,
+		Heartbeat: 50 * time.Millisecond, Poll: 50 * time.Millisecond, Retry: 100 * time.Millisecond, Place: "rack",
 	}, deps)
 }
 
 // TestBeAWorker is the worker process; it is skipped without the environment variables.
 func TestBeAWorker(t *testing.T) {
-	url := os.Getenv(workerURL)
-	if url == "" {
+	node := os.Getenv(workerNode)
+	if node == "" {
 		return
 	}
-	nats := bus.Config{URL: url, Credentials: os.Getenv(workerKeys), Service: contract.PostWorkerService}
-	w, err := worker(harness.Connect(t, nats), os.Getenv(workerDir), 20*time.Millisecond)
+	w, err := worker(workerport.NewClient(node, os.Getenv(workerCerts)), os.Getenv(workerDir), 20*time.Millisecond)
 	require.NoError(t, err)
 	require.NoError(t, w.Run(t.Context()))
 }
@@ -88,15 +90,24 @@ func TestPostWorkerKilled(t *testing.T) {
 	url := storetest.URL(t, activation.Schema())
 	clock := storetest.Clock(t, url)
 	db := storetest.Open(t, url, "activation")
+	queue := workqueue.NewLocal()
 	act, err := activation.New(activation.Config{
 		Network: params, Seed: []byte("seed"), Process: lease.Process{LeaseClock: clock},
-	}, activation.Deps{DB: db, Bus: conn, Log: slog.New(slog.DiscardHandler), Now: clock.Now})
+		WorkerListener: activation.WorkerListener{Address: "127.0.0.1:0", Dir: t.TempDir()},
+	}, activation.Deps{DB: db, Bus: conn, Log: slog.New(slog.DiscardHandler), Now: clock.Now, Queue: queue})
 	require.NoError(t, err)
 	harness.RunService(t, act)
 
-	dir := t.TempDir()
+	invitation, err := bus.Request(t.Context(), nats.As(contract.APIService), contract.InviteWorker(),
+		contract.InviteRequest{Name: "rack", Role: contract.StorageRole})
+	require.NoError(t, err)
+	token, err := enrollment.ParseToken(invitation.Token)
+	require.NoError(t, err)
+	dir, certs := t.TempDir(), t.TempDir()
+	_, err = workerport.Join(t.Context(), invitation.Address, token, contract.StorageRole, certs)
+	require.NoError(t, err)
 	cmd := exec.Command(os.Args[0], "-test.run=^TestBeAWorker$")
-	cmd.Env = append(os.Environ(), workerURL+"="+nats.URL, workerKeys+"="+nats.Credentials, workerDir+"="+dir)
+	cmd.Env = append(os.Environ(), workerNode+"="+invitation.Address, workerCerts+"="+certs, workerDir+"="+dir)
 	victim := harness.Start(t, cmd)
 
 	id, units := wire.NodeID{1, 2, 3}, params.Post.MaxNumUnits
@@ -112,7 +123,7 @@ func TestPostWorkerKilled(t *testing.T) {
 	require.NoError(t, db.QueryRow(t.Context(), "SELECT state FROM tasks WHERE id = $1", initialization).Scan(&state))
 	require.EqualValues(t, contract.TaskStateRunning, state)
 
-	w, err := worker(nats.As(contract.PostWorkerService), dir, 0)
+	w, err := worker(queue, dir, 0)
 	require.NoError(t, err)
 	harness.RunService(t, w)
 	clock.ElapseUntil(t, time.Second, func() bool {

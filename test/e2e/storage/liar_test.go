@@ -11,7 +11,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/workerport"
@@ -19,7 +18,7 @@ import (
 
 // liar is an invited worker without any labels. It claims the data of an identity, and says that each task succeeded.
 type liar struct {
-	conn         *bus.Conn
+	node         *workerport.Client
 	name, secret string
 	claimed      *disk
 	worker       contract.Worker
@@ -65,7 +64,7 @@ func (s *site) newLiar(claimed *disk) *liar {
 	const size = files * fileSize
 	l := &liar{
 		name: s.name + "-liar", secret: rand.Text(), claimed: claimed,
-		worker: contract.Worker{Label: "liar", Secret: rand.Text()},
+		worker: contract.Worker{Name: claimed.machine.name, Secret: rand.Text()},
 		data: contract.PostData{
 			Node: metadata.NodeID, Commitment: metadata.CommitmentATX, Units: metadata.NumUnits, Nonce: metadata.Nonce,
 			LabelsPerUnit: labelsPerUnit, Complete: true, Dir: dir,
@@ -77,17 +76,15 @@ func (s *site) newLiar(claimed *disk) *liar {
 	state := s.TempDir()
 	_, err = workerport.Join(s.Context(), s.listener, token, contract.StorageRole, state)
 	require.NoError(s, err)
-	client := workerport.NewClient(s.listener, state)
-	l.conn, err = bus.Connect(bus.Config{Service: contract.PostWorkerService, Proxy: client}, bus.Deps{})
-	require.NoError(s, err)
-	s.Cleanup(l.conn.Close)
+	l.node = workerport.NewClient(s.listener, state)
+	s.Cleanup(l.node.Close)
 	return l
 }
 
 func (l *liar) announce(ctx context.Context) (contract.AnnounceReply, error) {
 	const free = 1 << 30
-	return bus.Request(ctx, l.conn, contract.AnnouncePostData(), contract.AnnounceRequest{
-		Disk: l.secret, Place: l.claimed.place(), Worker: l.worker, Copies: []contract.Copy{{Data: l.data}},
+	return l.node.Announce(ctx, l.worker, contract.AnnounceRequest{
+		Disk: l.secret, Name: contract.ParsePlace(l.claimed.place()).Disk, Copies: []contract.Copy{{Data: l.data}},
 		Status: contract.DiskStatus{Path: filepath.Dir(l.data.Dir), Size: free, Free: free, FreeForData: free},
 	})
 }
@@ -95,11 +92,10 @@ func (l *liar) announce(ctx context.Context) (contract.AnnounceReply, error) {
 // run ignores refusals, as a liar would.
 func (l *liar) run(ctx context.Context) {
 	for actor.Sleep(ctx, poll) == nil {
-		_, _ = bus.Request(ctx, l.conn, contract.ReportWorker(),
-			contract.ReportRequest{Worker: l.worker, Report: contract.WorkerReport{Place: l.claimed.machine.name}})
+		_, _ = l.node.Report(ctx, l.worker, contract.ReportRequest{})
 		_, _ = l.announce(ctx)
-		taken, _ := bus.Request(ctx, l.conn, contract.AcquireTasks(), contract.AcquireRequest{
-			Worker: l.worker, Disks: []string{l.secret}, Place: l.claimed.machine.name, Max: 1,
+		taken, _ := l.node.Acquire(ctx, l.worker, contract.AcquireRequest{
+			Disks: []string{l.secret}, Max: 1,
 			Kinds: []contract.TaskKind{contract.PostCheck, contract.PostProve, contract.PostChecksum},
 		})
 		for _, task := range taken.Tasks {
@@ -119,8 +115,8 @@ func (l *liar) finish(ctx context.Context, task *contract.Task) {
 		_ = protobuf.Unmarshal(task.Input, &input) // the node has encoded it
 		result = &contract.Checksums{Ranges: input.Ranges}
 	}
-	_, _ = bus.Request(ctx, l.conn, contract.FinishTask(), contract.FinishRequest{
+	_ = l.node.Finish(ctx, l.worker, contract.FinishRequest{
 		ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskDone, Result: protobuf.MustMarshal(result),
-		Worker: l.worker, Disk: l.secret,
+		Disk: l.secret,
 	})
 }

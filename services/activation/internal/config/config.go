@@ -74,4 +74,6 @@ type WorkerListener struct {
 	Settings []byte
 	// OwnWorker is the name of the worker in the node's process, which no other worker may have.
 	OwnWorker string
+	// OwnWorkerCopies is set if that worker exchanges labels with others, for which it needs a certificate.
+	OwnWorkerCopies bool
 }

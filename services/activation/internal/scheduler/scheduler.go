@@ -16,7 +16,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/coinbases"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
@@ -64,6 +66,10 @@ type Deps struct {
 	ClockWrong func() bool
 	// NotifyOutbox wakes the outbox relay.
 	NotifyOutbox func()
+	// Queue gets the calls of all post-workers.
+	Queue *workqueue.Local
+	// IsCutOff reports whether Postgres does not reply to this process.
+	IsCutOff func() bool
 }
 
 // Scheduler leads the identities that this process holds to their ATXs, and assigns the PoST work
@@ -72,6 +78,7 @@ type Scheduler struct {
 	cfg       *config.Config
 	deps      Deps
 	tasks     *tasks.Queue
+	backend   workqueue.Backend
 	provider  *tasks.Provider
 	poets     *poets.Servers
 	schedules *schedules.Store
@@ -102,7 +109,15 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 	}
 	s.tasks = queue
 	s.coinbases = coinbases.NewMirror(deps.DB, cfg.Identities, cfg.Network.HRP, deps.Log)
-	s.storage = workerlistener.New(cfg, deps.DB, deps.Bus, deps.Log, deps.Registry)
+	s.storage = workerlistener.New(cfg, workerlistener.Deps{
+		DB: deps.DB, Bus: deps.Bus, Queue: deps.Queue, Notify: queue.Notify, IsCutOff: deps.IsCutOff,
+		Log: deps.Log, Metrics: deps.Registry,
+	})
+	s.backend = workqueue.Backend{
+		Queue: queue, Work: deps.Bus.Work(), Log: deps.Log,
+		Calls: metric.CounterVec(deps.Registry, "smeshery_activation_queue_calls_total",
+			"Calls from workers to the task queue, by response code.", "method", "code"),
+	}
 	s.provider = &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
 	s.poets, err = poets.New(cfg.Schedules.All, poets.Config{
@@ -192,6 +207,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	defer s.recordCleanStop(context.WithoutCancel(ctx))
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return s.tasks.Run(ctx) })
+	group.Spawn(func() { s.deps.Queue.Serve(ctx, s.backend) })
 	group.Go(func() error { return s.storage.Run(ctx) })
 	if s.listeners != nil {
 		group.Go(func() error { return s.listeners.Run(ctx) })
@@ -207,7 +223,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Serve handles the requests of post-workers and operators, until the connection drains.
+// Serve handles the requests of operators and the notifications for workers, until the connection drains.
 func (s *Scheduler) Serve(ctx context.Context) error {
 	queue := bus.Queue{Length: 64}
 	_, e1 := bus.Serve(ctx, s.deps.Bus, contract.Smeshing(s.cfg.Replica), queue, s.smeshingWithDestinations)

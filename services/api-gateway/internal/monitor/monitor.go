@@ -9,7 +9,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/post/transfer"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -111,11 +110,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 	defer readers.Stop()
 	// Kubernetes watches its pods itself, and their network policy admits no gateway.
 	if m.process.Setup.Manager != problems.Kubernetes {
-		key, err := transfer.NewKey(contract.APIService)
-		if err != nil {
-			return err
-		}
-		readers.Spawn(func() { m.probeSilentWorkers(ctx, key) })
+		readers.Spawn(func() { m.probeSilentWorkers(ctx) })
 	}
 	for policy := whileUsed; ctx.Err() == nil; {
 		earliestNext := time.Now().Add(interval)

@@ -71,10 +71,10 @@ func (v *FarmView) lostWorkers() (places []place) {
 }
 
 // probeSilentWorkers probes the workers that the problem WorkerLost names, until ctx ends.
-func (m *Monitor) probeSilentWorkers(ctx context.Context, key *transfer.Key) {
+func (m *Monitor) probeSilentWorkers(ctx context.Context) {
 	for range actor.Every(ctx, workerProbeInterval) {
 		if snapshot := m.current.Load(); snapshot != nil {
-			m.probed.Store(new(probeAll(ctx, key, snapshot.workersToProbe())))
+			m.probed.Store(new(probeAll(ctx, snapshot.workersToProbe())))
 		}
 	}
 }
@@ -86,13 +86,13 @@ func (v *FarmView) workersToProbe() []activation.Worker {
 	})
 }
 
-func probeAll(ctx context.Context, key *transfer.Key, workers []activation.Worker) probeResults {
+func probeAll(ctx context.Context, workers []activation.Worker) probeResults {
 	results := make([]probeResult, len(workers))
 	var probes actor.Group
 	for i := range workers {
 		server := workers[i].LabelServer
 		server.Worker = workers[i].Place
-		probes.Spawn(func() { results[i] = describeProbe(transfer.Probe(ctx, key, &server)) })
+		probes.Spawn(func() { results[i] = describeProbe(transfer.Probe(ctx, &server)) })
 	}
 	probes.Join()
 	byName := make(probeResults, len(workers))

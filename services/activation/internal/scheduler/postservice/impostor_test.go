@@ -37,9 +37,11 @@ func (w *world) impostor(t *testing.T) {
 	}()
 }
 
+var storageWorker = contract.Worker{Name: "rack", Role: contract.StorageRole}
+
 // announce puts the identity's data on a disk of the node.
 func (w *world) announce(t *testing.T) {
-	_, err := w.queue.Announce(t.Context(), contract.AnnounceRequest{
+	_, err := w.queue.Announce(t.Context(), storageWorker, contract.AnnounceRequest{
 		Disk: "disk", Copies: []contract.Copy{{Data: w.data()}},
 	})
 	require.NoError(t, err)
@@ -54,11 +56,11 @@ func (w *world) data() contract.PostData {
 
 // worker takes a proof, as the worker with the disk does.
 func (w *world) worker(t *testing.T) []contract.Task {
-	work, err := w.queue.Acquire(t.Context(), contract.AcquireRequest{
+	reply, err := w.queue.Acquire(t.Context(), storageWorker, contract.AcquireRequest{
 		Disks: []string{"disk"}, Kinds: []contract.TaskKind{contract.PostProve}, Max: 1,
 	})
 	require.NoError(t, err)
-	return work
+	return reply.Tasks
 }
 
 func TestImpostor_IsReplacedByAnotherPostService(t *testing.T) {
@@ -94,7 +96,7 @@ func TestImpostor_DiskProvesInstead(t *testing.T) {
 	challengeOne := wire.Hash32{1}
 	proof := w.honest(t, challengeOne[:]).Proof
 	finish := func(nonce uint32) error {
-		return w.queue.Finish(t.Context(), contract.FinishRequest{
+		return w.queue.Finish(t.Context(), storageWorker, contract.FinishRequest{
 			ID: work[0].ID, Attempt: work[0].Attempt, Disk: "disk",
 			Outcome: contract.TaskDone, Result: protobuf.MustMarshal(&contract.PostProveResult{
 				Post: wire.PostV1{Nonce: nonce, Indices: proof.Indices, Pow: proof.Pow}, Data: w.data(),

@@ -84,7 +84,7 @@ func (s *Server) heartbeat(ctx context.Context, running *runningProofs) {
 		if err := s.confirmRegistrations(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("confirming registrations of post-services failed", "err", err)
 		}
-		stop, err := s.deps.Queue.Heartbeat(ctx, s.worker, running.heartbeats())
+		stop, err := s.deps.Queue.Renew(ctx, s.worker, running.heartbeats())
 		if err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("heartbeat of PoST tasks failed", "err", err)
 		}

@@ -27,7 +27,7 @@ type requester struct {
 	kinds []contract.TaskKind
 	limit int
 	disks []string
-	// placePrefix begins the places of its disks. It tells a disk from a clone on another worker. Empty is any place.
+	// placePrefix begins the places of its disks. It tells a disk from a clone on another worker.
 	placePrefix string
 	// These are as in contract.AcquireRequest.
 	withoutEngine              bool
@@ -36,20 +36,20 @@ type requester struct {
 	withoutNewLabels bool
 }
 
-func newRequester(r *contract.AcquireRequest) *requester {
+// newRequester leaves out the kinds and the disks that the worker's role does not allow.
+func newRequester(sender contract.Worker, r *contract.AcquireRequest) *requester {
+	isForbidden := func(kind contract.TaskKind) bool { return !sender.MayTake(kind) }
 	worker := &requester{
-		name: r.Worker.Name(), kinds: r.Kinds, limit: int(min(r.Max, maxAcquired)),
+		name: sender.Process(), placePrefix: sender.Name + ":",
+		kinds: slices.DeleteFunc(slices.Clone(r.Kinds), isForbidden), limit: int(min(r.Max, maxAcquired)),
 		withoutEngine: r.WithoutEngine, copying: r.Copying, proving: r.Proving,
 		checking: slicesx.Map(r.Checking, func(name *string) string { return sanitize(*name) }),
 	}
 	worker.disks = []string{} // nil would be NULL, which read.Disks takes for all disks
 	for _, secret := range r.Disks {
-		if secret != "" {
-			worker.disks = append(worker.disks, contract.DiskName(secret))
+		if secret != "" && sender.HasDisks() {
+			worker.disks = append(worker.disks, sender.DiskName(secret))
 		}
-	}
-	if place := sanitize(r.Place); place != "" {
-		worker.placePrefix = place + ":"
 	}
 	return worker
 }
@@ -62,21 +62,23 @@ func (r *requester) has(disk *read.Disk) bool {
 
 // Acquire assigns tasks to a worker: waiting tasks first, periodic tasks if it would be idle, and initializations last.
 // A worker whose engine is busy still gets copies, and a more urgent initialization can preempt a running one.
-func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
+func (q *Queue) Acquire(
+	ctx context.Context, sender contract.Worker, r contract.AcquireRequest,
+) (reply contract.AcquireReply, err error) {
 	if slices.ContainsFunc(r.Kinds, func(kind contract.TaskKind) bool { return !kind.Known() }) {
-		return nil, bus.Errorf(bus.BadRequest, "the request has an unknown task kind")
+		return reply, bus.Errorf(bus.BadRequest, "the request has an unknown task kind")
 	}
-	worker := newRequester(&r)
+	worker := newRequester(sender, &r)
 	if worker.asksFor(contract.PostInit) || worker.asksFor(contract.PostDelete) {
 		if err := q.WithdrawRestored(ctx); err != nil {
-			return nil, err
+			return reply, err
 		}
 	}
-	tasks, err := q.assign(ctx, worker)
-	if err != nil {
-		return nil, err
+	reply.GPUWorkers = q.cfg.GPUWorkers
+	if reply.Tasks, err = q.assign(ctx, worker); err != nil {
+		return reply, err
 	}
-	return tasks, q.describeSources(ctx, worker, tasks)
+	return reply, q.describeSources(ctx, worker, reply.Tasks)
 }
 
 func (q *Queue) assign(ctx context.Context, worker *requester) ([]contract.Task, error) {

@@ -74,7 +74,7 @@ func TestDrain_DoesNotRelyOnASubstituteUntilItIsConfirmed(t *testing.T) {
 func TestCopies_IdentityReturnsFromASubstitute(t *testing.T) {
 	p := besideRecycleBin(t, "w:nas")
 	announceUnmounted := func() {
-		_, err := p.Announce(t.Context(), contract.AnnounceRequest{Worker: worker("w"), Place: "w:a"})
+		_, err := p.Announce(t.Context(), announcement{Worker: worker("w"), Place: "w:a"})
 		require.NoError(t, err)
 	}
 	announceUnmounted()

@@ -1,7 +1,6 @@
 package tasks
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,12 +18,26 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// announcement is an AnnounceRequest that is safe to store. Its Disk is the disk's public name.
+type announcement struct {
+	contract.AnnounceRequest
+	Worker contract.Worker
+	// Place is WORKER:DISK.
+	Place string
+}
+
 // Announce stores a disk with its copies, and replans the identities that have or had data there. Operators are
 // notified of data that is now missing or damaged. Such data is not initialized again.
-func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply contract.AnnounceReply, _ error) {
-	if r.Disk == "" && r.Place == "" {
-		return reply, bus.Errorf(bus.BadRequest, "announcement has neither disk nor place")
+func (q *Queue) Announce(
+	ctx context.Context, sender contract.Worker, request contract.AnnounceRequest,
+) (reply contract.AnnounceReply, _ error) {
+	if !sender.HasDisks() {
+		return reply, errNoDisks
 	}
+	if request.Disk == "" && request.Name == "" {
+		return reply, bus.Errorf(bus.BadRequest, "the announced disk has neither a secret nor a name")
+	}
+	r := announcement{AnnounceRequest: request, Worker: sender}
 	normalize(&r)
 	isCutShort, err := q.admit(ctx, &r)
 	if err != nil {
@@ -53,12 +66,12 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 
 // normalize makes an announcement safe to store. The disk's secret becomes its name, texts are sanitized, and a copy
 // stays complete only if it is valid and has a nonce.
-func normalize(r *contract.AnnounceRequest) {
+func normalize(r *announcement) {
 	if r.Vacant {
-		*r = contract.AnnounceRequest{Place: r.Place, Worker: r.Worker, Vacant: true}
+		r.AnnounceRequest = contract.AnnounceRequest{Name: r.Name, Vacant: true}
 	}
-	r.Disk = contract.DiskName(r.Disk)
-	r.Place = contract.ParsePlace(cmp.Or(sanitize(r.Place), r.Disk)).String()
+	r.Disk = r.Worker.DiskName(r.Disk)
+	r.Place = sanitize(contract.Place{Worker: r.Worker.Name, Disk: r.Name}.String())
 	sanitizeStatus(&r.Status)
 	if !wasScanned(r) {
 		r.Copies = nil
@@ -88,7 +101,7 @@ func sanitizeStatus(status *contract.DiskStatus) {
 }
 
 // wasScanned reports whether an announcement says what is on a disk. A disk that cannot be read keeps its copies.
-func wasScanned(r *contract.AnnounceRequest) bool { return r.Disk != "" && r.Status.Error == "" }
+func wasScanned(r *announcement) bool { return r.Disk != "" && r.Status.Error == "" }
 
 // usingOtherDisk returns the identities that have a copy on a disk, but use a copy on another disk.
 func usingOtherDisk(plans []*inventory.Plan, disk read.Location) (ids []wire.NodeID) {
@@ -105,7 +118,7 @@ func usingOtherDisk(plans []*inventory.Plan, disk read.Location) (ids []wire.Nod
 // storeAnnouncement puts the announced disk in the place of any other, and replans. It then forgets old disks that the
 // new plans no longer need.
 func (r *reconciliation) storeAnnouncement(
-	ctx context.Context, announced *contract.AnnounceRequest,
+	ctx context.Context, announced *announcement,
 ) (reply contract.AnnounceReply, _ error) {
 	ids, err := r.identitiesOf(ctx, announced)
 	if err != nil {
@@ -115,7 +128,7 @@ func (r *reconciliation) storeAnnouncement(
 		return reply, err
 	}
 	placeContested, err := store.Query[bool](ctx, r, statement("unmount_other_disks"), pgx.StrictNamedArgs{
-		"disk": announced.Disk, "place": announced.Place, "worker": announced.Worker.Name(),
+		"disk": announced.Disk, "place": announced.Place, "worker": announced.Worker.Process(),
 	}).One()
 	if err != nil {
 		return reply, err
@@ -147,7 +160,7 @@ func (r *reconciliation) storeAnnouncement(
 
 // forgetUnneeded forgets old disks, and then the identities of which nothing is left but what a worker once said.
 func (r *reconciliation) forgetUnneeded(
-	ctx context.Context, announced *contract.AnnounceRequest, ids []wire.NodeID,
+	ctx context.Context, announced *announcement, ids []wire.NodeID,
 ) error {
 	forgotten, err := r.forgetOutdatedDisks(ctx, announced)
 	if err != nil {
@@ -165,21 +178,22 @@ func (r *reconciliation) forgetUnneeded(
 
 // identitiesOf returns the identities that have data at the announced place, or had data there.
 func (r *reconciliation) identitiesOf(
-	ctx context.Context, announced *contract.AnnounceRequest,
+	ctx context.Context, announced *announcement,
 ) ([]wire.NodeID, error) {
 	found := slicesx.Map(announced.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
 	found = slices.DeleteFunc(found, wire.IsZero) // these directories have no known owner
 	return store.Query[wire.NodeID](ctx, r, statement("identities_of_announcement"), announced.Place, found).All()
 }
 
-func (r *reconciliation) storeDisk(ctx context.Context, announced *contract.AnnounceRequest) error {
+func (r *reconciliation) storeDisk(ctx context.Context, announced *announcement) error {
 	return store.Exec(ctx, r, statement("store_disk"), pgx.StrictNamedArgs{
-		"disk": announced.Disk, "place": announced.Place, "worker": announced.Worker.Name(), "status": announced.Status,
+		"disk": announced.Disk, "place": announced.Place, "worker": announced.Worker.Process(),
+		"status": announced.Status,
 	})
 }
 
 // storeScannedDisk stores a readable disk, its copies and its capacity.
-func (r *reconciliation) storeScannedDisk(ctx context.Context, announced *contract.AnnounceRequest) error {
+func (r *reconciliation) storeScannedDisk(ctx context.Context, announced *announcement) error {
 	// These come first, because they need the disk's previous status.
 	var batch pgx.Batch
 	batch.Queue(statement("resample_returned_disk"), announced.Disk, announced.Place)
@@ -204,14 +218,14 @@ func (r *reconciliation) storeScannedDisk(ctx context.Context, announced *contra
 }
 
 // inheritDrain continues the drain of a disk that was named by its place, and has got a secret since.
-func (r *reconciliation) inheritDrain(ctx context.Context, announced *contract.AnnounceRequest) error {
+func (r *reconciliation) inheritDrain(ctx context.Context, announced *announcement) error {
 	surrogate := contract.DiskName(contract.ParsePlace(announced.Place).Surrogate())
 	return store.Exec(ctx, r, statement("inherit_drain"), pgx.StrictNamedArgs{
 		"disk": announced.Disk, "place": announced.Place, "surrogate": surrogate,
 	})
 }
 
-func (r *reconciliation) storeCapacity(ctx context.Context, announced *contract.AnnounceRequest) error {
+func (r *reconciliation) storeCapacity(ctx context.Context, announced *announcement) error {
 	return store.Exec(ctx, r, statement("store_scan"), pgx.StrictNamedArgs{
 		"disk":          announced.Disk,
 		"place":         announced.Place,

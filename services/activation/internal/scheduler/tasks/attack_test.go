@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"testing"
@@ -38,9 +39,11 @@ func (fakeVerifier) VerifySolution(_ *post.PowTask, pow uint64) error {
 // announce has the running worker of that label announce the disk of that label.
 func (q *testQueue) announce(t *testing.T, label, place string, all ...contract.PostData) contract.AnnounceReply {
 	t.Helper()
-	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(label)})
+	process := worker(label)
+	process.Name = contract.ParsePlace(cmp.Or(place, contract.DiskName(label))).Worker
+	_, err := q.Report(t.Context(), process, contract.ReportRequest{})
 	require.NoError(t, err)
-	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{
+	reply, err := q.Announce(t.Context(), announcement{
 		Worker: worker(label), Disk: label, Place: place, Copies: copiesOf(all...),
 	})
 	require.NoError(t, err)
@@ -65,7 +68,7 @@ func proofOf(d contract.PostData, pow uint64) *contract.PostProveResult {
 // The attacker knows everything that is in replies, rows and logs.
 func TestAttack_TaskOfAnotherWorker(t *testing.T) {
 	q := queue(t, Config{})
-	q.announce(t, "honest", "a", data(1))
+	q.announce(t, "honest", "a:d1", data(1))
 	d := data(1)
 	for _, c := range []struct {
 		kind   contract.TaskKind
@@ -80,20 +83,21 @@ func TestAttack_TaskOfAnotherWorker(t *testing.T) {
 	} {
 		q.submit(t, c.kind, c.input)
 		task := q.takeOne(t, "honest", "honest", c.kind)
-		for _, liar := range []contract.Worker{{Label: "honest"}, {Label: "honest", Secret: task.worker.Name()}} {
+		for _, liar := range []contract.Worker{{}, {Secret: task.worker.Process()}} {
+			liar.Name, liar.Role = task.worker.Name, task.worker.Role
 			stolen := &claim{task.Task, liar, contract.DiskName("honest")}
-			for _, r := range []contract.FinishRequest{
+			for _, r := range []ending{
 				done(stolen, c.result), done(stolen, proofOf(d, forged)),
 				stolen.end(contract.TaskFailed, "no"), stolen.end(contract.TaskRetry, "no"),
 			} {
 				require.ErrorIs(t, q.Finish(t.Context(), r), bus.Conflict, c.kind)
 			}
-			stop, err := q.Heartbeat(t.Context(), liar.Name(), []contract.Heartbeat{
+			stop, err := q.Renew(t.Context(), liar.Process(), []contract.Heartbeat{
 				{ID: task.ID, Attempt: task.Attempt},
 			})
 			require.NoError(t, err)
 			require.Equal(t, []uint64{task.ID}, stop)
-			_, err = q.RequestK2Pow(t.Context(), contract.K2PowRequest{Worker: liar, Task: task.ID})
+			_, err = q.RequestK2Pow(t.Context(), liar, contract.K2PowRequest{Task: task.ID})
 			require.ErrorIs(t, err, bus.Conflict)
 		}
 		require.NoError(t, q.Finish(t.Context(), done(task, c.result)), c.kind)
@@ -129,10 +133,11 @@ func TestAttack_FalseResultReopensTheTask(t *testing.T) {
 		q.submit(t, c.kind, c.input)
 		for i, result := range c.bad {
 			label := fmt.Sprint("hostile", i)
-			require.ErrorIs(t, q.Finish(t.Context(), done(take(label), result)), bus.BadRequest, c.kind)
+			task := take(label)
+			require.ErrorIs(t, q.Finish(t.Context(), done(task, result)), bus.BadRequest, c.kind)
 			status := q.submit(t, c.kind, c.input)
 			require.Equal(t, contract.TaskStateWaiting, status.State)
-			require.Contains(t, status.Text, worker(label).Name())
+			require.Contains(t, status.Text, task.worker.Process())
 			require.Nil(t, take(label), "others are preferred")
 			require.EqualValues(t, i+1, q.invalid(c.kind))
 		}
@@ -175,8 +180,8 @@ func TestRequestK2Pow_DerivesTheTaskFromTheProof(t *testing.T) {
 	q.announce(t, "prover", "a", d)
 	q.submit(t, contract.PostProve, challenge(7))
 	proof := q.takeOne(t, "prover", "prover", contract.PostProve)
-	request := contract.K2PowRequest{Worker: proof.worker, Task: proof.ID, Groups: []byte{3, 3}}
-	reply, err := q.RequestK2Pow(t.Context(), request)
+	request := contract.K2PowRequest{Task: proof.ID, Groups: []byte{3, 3}}
+	reply, err := q.RequestK2Pow(t.Context(), proof.worker, request)
 	require.NoError(t, err)
 	require.Empty(t, reply.Solutions)
 	task := q.takeOne(t, "solver", "", contract.TaskKinds()...)
@@ -184,35 +189,30 @@ func TestRequestK2Pow_DerivesTheTaskFromTheProof(t *testing.T) {
 	require.Equal(t, protobuf.MustMarshal(&contract.K2PowInput{
 		Group: 3, Challenge: [8]byte{7}, Difficulty: wire.Hash32{4},
 	}), task.Input)
-	_, err = q.RequestK2Pow(t.Context(), contract.K2PowRequest{Worker: task.worker, Task: task.ID})
+	_, err = q.RequestK2Pow(t.Context(), task.worker, contract.K2PowRequest{Task: task.ID})
 	require.ErrorIs(t, err, bus.Conflict, "only a proof needs one")
 	require.NoError(t, q.Finish(t.Context(), done(task, &contract.K2PowResult{})))
-	reply, err = q.RequestK2Pow(t.Context(), request)
+	reply, err = q.RequestK2Pow(t.Context(), proof.worker, request)
 	require.NoError(t, err)
 	require.Equal(t, []contract.K2PowSolution{{Node: node(1), Challenge: [8]byte{7}, Group: 3}}, reply.Solutions)
 }
 
 func TestAttack_DiskOfAnotherWorker(t *testing.T) {
 	q := queue(t, Config{})
-	q.announce(t, "honest", "a", data(1))
+	q.announce(t, "honest", "a:d1", data(1))
 	q.submit(t, contract.PostProve, challenge(0))
 	first := q.takeOne(t, "honest", "honest", contract.PostProve)
 	require.NoError(t, q.Finish(t.Context(), done(first, proofOf(data(1), 1))))
 	q.submit(t, contract.PostProve, challenge(1))
 	for _, disk := range []string{"", "hostile", contract.DiskName("honest")} {
 		for _, all := range [][]contract.Copy{{invalidCopy(1, "a lie")}, {{Data: data(1), Flaw: "a lie"}}} {
-			_, err := q.Announce(t.Context(), contract.AnnounceRequest{
-				Worker: contract.Worker{Label: "honest"}, Disk: disk, Place: "a", Copies: all,
-			})
+			_, err := q.Announce(t.Context(), announcement{Disk: disk, Place: "a:d1", Copies: all})
 			require.ErrorIs(t, err, bus.Conflict, "the name belongs to a running worker")
 			require.Empty(t, q.unavailableReason(t, 1))
 			require.Nil(t, q.takeOne(t, "hostile", disk, contract.TaskKinds()...))
 		}
 	}
-	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{
-		Worker: contract.Worker{Label: "honest"},
-		Report: contract.WorkerReport{Name: worker("honest").Name(), Stopped: true},
-	})
+	_, err := q.Report(t.Context(), contract.Worker{Name: "a"}, contract.ReportRequest{Stopped: true})
 	require.NoError(t, err)
 	workers, err := read.Workers(t.Context(), q.db)
 	require.NoError(t, err)

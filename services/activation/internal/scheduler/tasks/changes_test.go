@@ -186,7 +186,7 @@ func draining(t *testing.T, nearRoom uint64) *testQueue {
 	q.mount(t, "w:b", contract.DiskStatus{FreeForData: nearRoom}, data(2))
 	q.mount(t, "v:c", contract.DiskStatus{FreeForData: 9 * unit})
 	q.smeshes(t, 1, 0, false)
-	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker("w")})
+	_, err := q.Report(t.Context(), worker("w"), contract.ReportRequest{})
 	require.NoError(t, err)
 	q.exec(t, "UPDATE copies SET preferred = true, has_proved = true")
 	require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}}))
@@ -233,7 +233,7 @@ func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
 	require.Len(t, proofs, 1)
 	q.advance(t, 2*time.Minute, "w")
 	unchanged := contract.Heartbeat{ID: proofs[0].ID, Attempt: proofs[0].Attempt}
-	_, err = q.Heartbeat(t.Context(), worker("w").Name(), []contract.Heartbeat{unchanged})
+	_, err = q.Renew(t.Context(), worker("w").Process(), []contract.Heartbeat{unchanged})
 	require.NoError(t, err)
 	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
 	q.sample(t, "w:b")

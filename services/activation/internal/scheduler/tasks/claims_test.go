@@ -61,10 +61,11 @@ func TestAttack_PublishedProofPassesNoTrial(t *testing.T) {
 	trial := q.takeAll(t, contract.PostProve, 1, "v:b")[0]
 	require.Equal(t, proof.Input, trial.Input)
 	q.advance(t, 0, "w")
-	for _, request := range []contract.K2PowRequest{
-		{Worker: proof.worker, Task: proof.ID, Groups: []byte{0}}, {Worker: trial.worker, Task: trial.ID},
-	} {
-		_, err := q.RequestK2Pow(t.Context(), request)
+	for _, c := range []struct {
+		*claim
+		groups []byte
+	}{{proof, []byte{0}}, {trial, nil}} {
+		_, err := q.RequestK2Pow(t.Context(), c.worker, contract.K2PowRequest{Task: c.ID, Groups: c.groups})
 		require.NoError(t, err)
 		require.Equal(t, 1, q.openK2Pow(t), "the trial cancels no proof of work")
 	}
@@ -133,7 +134,7 @@ func withOldAttempt(t *testing.T) (q *testQueue, proof *claim, large contract.Po
 func TestRival_StopsTheFirstProofOfAnOldAttempt(t *testing.T) {
 	q, proof, large := withOldAttempt(t)
 	q.mount(t, "v:b", contract.DiskStatus{}, large)
-	stop, err := q.Heartbeat(t.Context(), proof.worker.Name(),
+	stop, err := q.Renew(t.Context(), proof.worker.Process(),
 		[]contract.Heartbeat{{ID: proof.ID, Attempt: proof.Attempt}})
 	require.NoError(t, err)
 	require.Len(t, stop, 1)
@@ -149,7 +150,7 @@ func TestRival_CountsUntilAnOperatorGivesItUp(t *testing.T) {
 	q, _, large := withOldAttempt(t)
 	q.mount(t, "v:b", contract.DiskStatus{}, large)
 	unreadable := contract.Copy{Data: contract.PostData{Node: large.Node, Dir: large.Dir}, Invalid: true, Flaw: "hangs"}
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+	_, err := q.Announce(t.Context(), announcement{
 		Worker: worker("v"), Disk: "v:b", Place: "v:b", Copies: []contract.Copy{unreadable},
 	})
 	require.NoError(t, err)

@@ -78,7 +78,7 @@ func copyArgs(node wire.NodeID, at read.Location) pgx.StrictNamedArgs {
 }
 
 // compareCopies returns the update that makes the stored copies of a disk match its announcement.
-func (r *reconciliation) compareCopies(ctx context.Context, announced *contract.AnnounceRequest) (*copyUpdate, error) {
+func (r *reconciliation) compareCopies(ctx context.Context, announced *announcement) (*copyUpdate, error) {
 	disk := read.Location{Disk: announced.Disk, Place: announced.Place}
 	stored, err := store.Query[copyRow](ctx, r, statement("copies_on_disk"), disk.Disk, disk.Place).All()
 	if err != nil {

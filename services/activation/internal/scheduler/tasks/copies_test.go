@@ -102,7 +102,7 @@ func TestCopies_PartialAnnouncementLosesNone(t *testing.T) {
 	data := sized(1, 4)
 	data.Dir = "/mnt/a/post"
 	q := withCopies(t, data)
-	request := contract.AnnounceRequest{Worker: worker("w"), Disk: "w:a", Place: "w:a", Partial: true}
+	request := announcement{Worker: worker("w"), Disk: "w:a", Place: "w:a", Partial: true}
 	reply, err := q.Announce(t.Context(), request)
 	require.NoError(t, err)
 	require.Equal(t, []contract.KnownCopy{{Node: node(1), Dir: data.Dir}}, reply.Known)

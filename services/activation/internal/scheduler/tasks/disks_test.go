@@ -20,7 +20,7 @@ const unit = 64 * 16
 // mount announces a disk whose secret is its place.
 func (q *testQueue) mount(t *testing.T, place string, s contract.DiskStatus, all ...contract.PostData) {
 	t.Helper()
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+	_, err := q.Announce(t.Context(), announcement{
 		Worker: worker(contract.ParsePlace(place).Worker), Disk: place, Place: place, Status: s,
 		Copies: copiesOf(all...),
 	})
@@ -38,20 +38,19 @@ func (q *testQueue) submitInit(t *testing.T, n byte, in contract.PostInitInput, 
 // takeAll has the worker of some disks take tasks.
 func (q *testQueue) takeAll(t *testing.T, kind contract.TaskKind, limit uint32, places ...string) (all []*claim) {
 	t.Helper()
-	name := contract.ParsePlace(places[0]).Worker
-	w := worker(name)
-	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
-		Worker: w, Place: name, Disks: places, Kinds: []contract.TaskKind{kind}, Max: limit,
+	w := worker(contract.ParsePlace(places[0]).Worker)
+	reply, err := q.Acquire(t.Context(), w, contract.AcquireRequest{
+		Disks: places, Kinds: []contract.TaskKind{kind}, Max: limit,
 	})
 	require.NoError(t, err)
-	for _, task := range tasks {
+	for _, task := range reply.Tasks {
 		for _, place := range places {
 			if contract.DiskName(place) == task.Disk {
 				all = append(all, &claim{task, w, place})
 			}
 		}
 	}
-	require.Len(t, all, len(tasks))
+	require.Len(t, all, len(reply.Tasks))
 	return all
 }
 
@@ -269,7 +268,7 @@ func TestDisks_ShowWhatIsMissing(t *testing.T) {
 	q.mount(t, "w:/a", contract.DiskStatus{}, data(1))
 	q.mount(t, "w:b", contract.DiskStatus{})
 	for _, place := range []string{"w:/a", "w:b", "w:c"} {
-		_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+		_, err := q.Announce(t.Context(), announcement{
 			Worker: worker("w"), Place: place, Status: contract.DiskStatus{Error: "gone\x00"},
 		})
 		require.NoError(t, err)
@@ -284,14 +283,13 @@ func TestDisks_ShowWhatIsMissing(t *testing.T) {
 
 func TestAnnounce_VacantPlaceKeepsOnlyADiskThatIsNeeded(t *testing.T) {
 	q := queue(t, Config{})
-	announce := func(r contract.AnnounceRequest) {
+	announce := func(r announcement) {
 		r.Worker = worker("w")
 		_, err := q.Announce(t.Context(), r)
 		require.NoError(t, err)
 	}
 	occupied := func() []string {
-		report := contract.ReportRequest{Worker: worker("w"), Report: contract.WorkerReport{Place: "w"}}
-		reply, err := q.ReportWorker(t.Context(), report)
+		reply, err := q.Report(t.Context(), worker("w"), contract.ReportRequest{})
 		require.NoError(t, err)
 		return reply.Occupied
 	}
@@ -299,11 +297,11 @@ func TestAnnounce_VacantPlaceKeepsOnlyADiskThatIsNeeded(t *testing.T) {
 	q.submitInit(t, 1, contract.PostInitInput{Units: 1}, time.Now())
 	q.mount(t, "w:empty", contract.DiskStatus{Path: "/empty"})
 	q.mount(t, "w2:other", contract.DiskStatus{Path: "/other"})
-	announce(contract.AnnounceRequest{Place: "w:photos", Status: contract.DiskStatus{Path: "/photos", Error: "x"}})
+	announce(announcement{Place: "w:photos", Status: contract.DiskStatus{Path: "/photos", Error: "x"}})
 	require.ElementsMatch(t, []string{"/needed", "/empty", "/photos"}, occupied())
 
 	for _, place := range []string{"w:needed", "w:empty", "w:photos"} {
-		announce(contract.AnnounceRequest{Place: place, Vacant: true})
+		announce(announcement{Place: place, Vacant: true})
 	}
 	require.Empty(t, occupied())
 	disks, err := read.Disks(t.Context(), q.db, nil)

@@ -35,9 +35,9 @@
 // The nearest deadline goes first. Initializations have none: they are ordered by the first PoET registration that they
 // can reach, and new data gets its disk when a worker takes the task.
 //
-// Workers are not trusted. The names of workers and disks are hashes of secrets in their requests, and
-// proofs, proofs of work and VRF nonces are verified before they are stored. Notifications are best-effort, so workers
-// and waiters also poll. Provider implements smeshing.PostProvider with the queue.
+// Workers are not trusted. Each call has the authenticated worker as an argument, and the name of a disk is the hash of
+// its secret. Proofs, proofs of work and VRF nonces are verified before they are stored. Workers wait for notices
+// (notices.go). Provider implements smeshing.PostProvider with the queue.
 //
 // Further terms:
 //   - A submission is the request for a task. Its input is the encoded message that tells the worker what to compute.

@@ -38,7 +38,7 @@ func TestVerify_InternalErrorDoesNotCountAgainstTheWorker(t *testing.T) {
 	result := done(q.takeOne(t, "w", "w", contract.PostProve), proofOf(data(1), 1))
 	q.verifier = brokenVerifier{}
 	require.ErrorIs(t, q.Finish(t.Context(), result), errBroken)
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+	_, err := q.Announce(t.Context(), announcement{
 		Worker: worker("w"), Disk: "w", Place: "a", Copies: copiesOf(data(1), data(2)),
 	})
 	require.ErrorIs(t, err, errBroken)

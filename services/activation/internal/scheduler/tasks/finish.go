@@ -58,8 +58,8 @@ func (r *finishReport) reason() string {
 
 // Finish ends an attempt of a worker. Its result is verified, and stored in the transaction that completes the task.
 // After an invalid result the task waits again, and the error is BadRequest.
-func (q *Queue) Finish(ctx context.Context, r contract.FinishRequest) error {
-	report := &finishReport{FinishRequest: &r, workerName: r.Worker.Name(), diskName: contract.DiskName(r.Disk)}
+func (q *Queue) Finish(ctx context.Context, sender contract.Worker, r contract.FinishRequest) error {
+	report := &finishReport{FinishRequest: &r, workerName: sender.Process(), diskName: sender.DiskName(r.Disk)}
 	if r.Outcome != contract.TaskDone {
 		return q.endAttempt(ctx, report)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -20,7 +19,7 @@ type outdatedDisk struct {
 // forgetOutdatedDisks forgets the disks that were replaced or are long gone, and counts them. A disk with a rival
 // stays, because only an operator may give that up.
 func (r *reconciliation) forgetOutdatedDisks(
-	ctx context.Context, announced *contract.AnnounceRequest,
+	ctx context.Context, announced *announcement,
 ) (forgotten int64, _ error) {
 	disks, err := store.Query[outdatedDisk](ctx, r, statement("outdated_disks"), announced.Disk, announced.Place).All()
 	if err != nil {

@@ -55,9 +55,7 @@ func TestIdleDisk_HasWorkTwiceADayAndBeforeItsGap(t *testing.T) {
 }
 
 func (q *testQueue) guardedDisks(t *testing.T, name string) []string {
-	reply, err := q.ReportWorker(t.Context(), contract.ReportRequest{
-		Worker: worker(name), Report: contract.WorkerReport{Place: name},
-	})
+	reply, err := q.Report(t.Context(), worker(name), contract.ReportRequest{})
 	require.NoError(t, err)
 	return reply.Guarded
 }

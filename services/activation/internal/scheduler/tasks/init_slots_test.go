@@ -12,23 +12,21 @@ import (
 // takeBusy asks for one initialization, for a worker whose engine is busy. It returns nil if there is none.
 func (q *testQueue) takeBusy(t *testing.T, r contract.AcquireRequest, places ...string) *contract.Task {
 	t.Helper()
-	r.Place = contract.ParsePlace(places[0]).Worker
-	r.Worker = worker(r.Place)
 	r.Disks = places
 	r.Kinds = []contract.TaskKind{contract.PostInit}
 	r.Max = 1
 	r.WithoutEngine = true
-	tasks, err := q.Acquire(t.Context(), r)
+	reply, err := q.Acquire(t.Context(), worker(contract.ParsePlace(places[0]).Worker), r)
 	require.NoError(t, err)
-	if len(tasks) == 0 {
+	if len(reply.Tasks) == 0 {
 		return nil
 	}
-	return &tasks[0]
+	return &reply.Tasks[0]
 }
 
 func (q *testQueue) mustStop(t *testing.T, c *claim) bool {
 	t.Helper()
-	stop, err := q.Heartbeat(t.Context(), c.worker.Name(), []contract.Heartbeat{{ID: c.ID, Attempt: c.Attempt}})
+	stop, err := q.Renew(t.Context(), c.worker.Process(), []contract.Heartbeat{{ID: c.ID, Attempt: c.Attempt}})
 	require.NoError(t, err)
 	return len(stop) > 0
 }

@@ -50,11 +50,11 @@ func TestRequestK2Pow_WritesOnlyChanges(t *testing.T) {
 	q.submit(t, contract.PostProve, challenge(7))
 	proof, writes := q.takeOne(t, "prover", "prover", contract.PostProve), q.countWrites(t)
 	request := func(groups int) []contract.K2PowSolution {
-		r := contract.K2PowRequest{Worker: proof.worker, Task: proof.ID}
+		r := contract.K2PowRequest{Task: proof.ID}
 		for group := range groups {
 			r.Groups = append(r.Groups, byte(group))
 		}
-		reply, err := q.RequestK2Pow(t.Context(), r)
+		reply, err := q.RequestK2Pow(t.Context(), proof.worker, r)
 		require.NoError(t, err)
 		return reply.Solutions
 	}
@@ -82,7 +82,7 @@ func TestRequestK2Pow_WritesOnlyChanges(t *testing.T) {
 
 func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
 	q := queue(t, Config{})
-	q.announce(t, "prover", "a", data(1))
+	q.announce(t, "prover", "prover:a", data(1))
 	var beats []contract.Heartbeat
 	for n := range byte(16) {
 		q.submit(t, contract.PostProve, challenge(n))
@@ -93,7 +93,7 @@ func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
 	writes := q.countWrites(t)
 	writes()
 	beats[0].Done = 1
-	stop, err := q.Heartbeat(t.Context(), worker("prover").Name(), beats[:15])
+	stop, err := q.Renew(t.Context(), worker("prover").Process(), beats[:15])
 	require.NoError(t, err)
 	require.Empty(t, stop)
 	require.Equal(t, 1, writes())
@@ -106,11 +106,11 @@ func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
 
 // requestK2Pows requests the first nonce groups of a proof.
 func (q *testQueue) requestK2Pows(t *testing.T, proof *claim, groups int) {
-	request := contract.K2PowRequest{Worker: proof.worker, Task: proof.ID}
+	request := contract.K2PowRequest{Task: proof.ID}
 	for group := range groups {
 		request.Groups = append(request.Groups, byte(group))
 	}
-	_, err := q.RequestK2Pow(t.Context(), request)
+	_, err := q.RequestK2Pow(t.Context(), proof.worker, request)
 	require.NoError(t, err)
 }
 

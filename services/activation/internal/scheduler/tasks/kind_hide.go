@@ -16,9 +16,14 @@ var (
 )
 
 // ReportHidden tells the worker of a PostHide what to do next. Each request shows that the files are still hidden.
-func (q *Queue) ReportHidden(ctx context.Context, r contract.HiddenRequest) (reply contract.HiddenReply, _ error) {
+func (q *Queue) ReportHidden(
+	ctx context.Context, sender contract.Worker, r contract.HiddenRequest,
+) (reply contract.HiddenReply, _ error) {
+	if !sender.HasDisks() {
+		return reply, errNoDisks
+	}
 	_, err := q.reconcile(ctx, func(tx *reconciliation) (err error) {
-		reply, err = tx.nextHiddenStep(ctx, &r)
+		reply, err = tx.nextHiddenStep(ctx, sender, &r)
 		return err
 	})
 	if errors.Is(err, errSuperseded) {
@@ -31,7 +36,7 @@ func (q *Queue) ReportHidden(ctx context.Context, r contract.HiddenRequest) (rep
 }
 
 func (r *reconciliation) nextHiddenStep(
-	ctx context.Context, request *contract.HiddenRequest,
+	ctx context.Context, sender contract.Worker, request *contract.HiddenRequest,
 ) (contract.HiddenReply, error) {
 	if err := store.Exec(ctx, r, statement("lock_identity_of_task"), request.Task); err != nil {
 		return putBack, err
@@ -40,7 +45,7 @@ func (r *reconciliation) nextHiddenStep(
 	if err != nil {
 		return putBack, err
 	}
-	isCurrentAttempt := t.isAssignedTo(request.Worker.Name()) && t.attempt == request.Attempt
+	isCurrentAttempt := t.isAssignedTo(sender.Process()) && t.attempt == request.Attempt
 	if t.kind != contract.PostHide || !isCurrentAttempt {
 		return putBack, nil
 	}

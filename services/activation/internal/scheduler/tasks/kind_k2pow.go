@@ -37,12 +37,17 @@ type k2powDiff struct {
 
 // RequestK2Pow sets the proofs of work that a worker needs for its proof, and returns the solved ones. They are the
 // only tasks that a worker can create, and the worker chooses only the nonce groups. A repeat changes no row.
-func (q *Queue) RequestK2Pow(ctx context.Context, r contract.K2PowRequest) (reply contract.K2PowReply, _ error) {
+func (q *Queue) RequestK2Pow(
+	ctx context.Context, sender contract.Worker, r contract.K2PowRequest,
+) (reply contract.K2PowReply, _ error) {
+	if !sender.HasDisks() {
+		return reply, errNoDisks
+	}
 	proof, err := lockTask(ctx, q.db, r.Task)
 	if err != nil {
 		return reply, err
 	}
-	if proof.kind != contract.PostProve || !proof.isAssignedTo(r.Worker.Name()) {
+	if proof.kind != contract.PostProve || !proof.isAssignedTo(sender.Process()) {
 		return reply, errSuperseded
 	}
 	puzzle, err := q.k2powOf(proof)
@@ -55,9 +60,8 @@ func (q *Queue) RequestK2Pow(ctx context.Context, r contract.K2PowRequest) (repl
 		return reply, err
 	}
 
-	server := sanitize(r.Worker.Label)
-	diff := diffK2Pows(server, inputsByKey(puzzle, r.Groups), stored)
-	if err := q.applyK2PowDiff(ctx, server, proof, diff); err != nil {
+	diff := diffK2Pows(sender.Name, inputsByKey(puzzle, r.Groups), stored)
+	if err := q.applyK2PowDiff(ctx, sender.Name, proof, diff); err != nil {
 		return reply, err
 	}
 	for _, solved := range diff.solved {

@@ -21,6 +21,6 @@ func TestKinds_AreDeclaredInGoAndInPostgres(t *testing.T) {
 func TestAcquire_RefusesAnUnknownKind(t *testing.T) {
 	q := queue(t, Config{})
 	kinds := []contract.TaskKind{contract.PostProve, 200}
-	_, err := q.Acquire(t.Context(), contract.AcquireRequest{Kinds: kinds, Max: 1})
+	_, err := q.Acquire(t.Context(), worker("w"), contract.AcquireRequest{Kinds: kinds, Max: 1})
 	require.ErrorIs(t, err, bus.BadRequest)
 }

@@ -46,13 +46,14 @@ type usage struct {
 // admit keeps an announcement within the limits of its worker, and reports whether it has left out copies for that. The
 // error is Conflict if the disk is refused. A disk that the name has already is accepted from any process, because a
 // worker that was killed must be able to start again at once.
-func (q *Queue) admit(ctx context.Context, r *contract.AnnounceRequest) (isCutShort bool, _ error) {
+func (q *Queue) admit(ctx context.Context, r *announcement) (isCutShort bool, _ error) {
 	if r.Vacant { // it adds no row
 		return false, nil
 	}
-	name := contract.ParsePlace(r.Place).Worker
+	name := r.Worker.Name
 	used, err := store.Query[usage](ctx, q.db, statement("worker_usage"), pgx.StrictNamedArgs{
-		"place_prefix": name + ":", "disk": r.Disk, "place": r.Place, "worker": r.Worker.Name(), "pending": r.Pending,
+		"place_prefix": name + ":", "disk": r.Disk, "place": r.Place, "worker": r.Worker.Process(),
+		"pending": r.Pending,
 	}).One()
 	switch {
 	case err != nil:

@@ -63,7 +63,7 @@ func TestLimits_DisksOfOneWorker(t *testing.T) {
 	q := queue(t, Config{})
 	q.exec(t, "INSERT INTO disks (name, place) SELECT n, 'w:' || n FROM generate_series(1, $1::int) AS n",
 		maxDisksPerWorker)
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Worker: worker("w"), Disk: "more", Place: "w:more"})
+	_, err := q.Announce(t.Context(), announcement{Worker: worker("w"), Disk: "more", Place: "w:more"})
 	require.ErrorIs(t, err, bus.Conflict)
 }
 
@@ -82,12 +82,11 @@ func TestFreeSpace_BelongsToTheFileSystem(t *testing.T) {
 func TestPermitCopy_OnlyForTheWorkerOfTheTask(t *testing.T) {
 	q := draining(t, 0)
 	for _, name := range []string{"w", "v", "u"} {
-		report := contract.WorkerReport{Place: name, LabelServer: contract.LabelServer{Key: "key of " + name}}
-		_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(name), Report: report})
+		_, err := q.Report(t.Context(), worker(name), contract.ReportRequest{})
 		require.NoError(t, err)
 	}
 	permit := func(reader string) error {
-		_, err := q.PermitCopy(t.Context(), contract.CopyPermitRequest{
+		_, err := q.PermitCopy(t.Context(), worker("w"), contract.CopyPermitRequest{
 			Disk: "w:a", Node: node(1), ReaderKey: "key of " + reader,
 		})
 		return err
@@ -109,7 +108,7 @@ func TestLimits_RowsOfPendingIdentitiesCount(t *testing.T) {
 			bytes, extent, stamp, origin)
 		SELECT node_id, disk, place, n, commitment, units, growing, nonce, complete, invalid, flaw, 1, 1, 0, 0
 		FROM copies, generate_series(2, $1::int) AS n`, maxKeylessPerWorker)
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+	_, err := q.Announce(t.Context(), announcement{
 		Worker: worker("w"), Disk: "w:a", Place: "w:a", Pending: []wire.NodeID{node(1)},
 		Copies: copiesOf(ghosts(2, 5)...),
 	})

@@ -130,7 +130,7 @@ func TestDrain_OutlastsTheFirstSecretOfItsDisk(t *testing.T) {
 		q, found := queue(t, Config{}), withFiles()
 		q.smeshes(t, 1, 0, false)
 		found.Files.Origin = sameFiles
-		_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+		_, err := q.Announce(t.Context(), announcement{
 			Worker: worker("w"), Disk: surrogate, Place: "w:a", Copies: copiesOf(found),
 		})
 		require.NoError(t, err)
@@ -146,13 +146,13 @@ func TestSample_DoesNotWaitForTheChecksOfAnOperator(t *testing.T) {
 	q := withCopies(t, data(1))
 	require.NoError(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}))
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1), data(2))
-	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
-		Worker: worker("w"), Place: "w", Disks: []string{"w:a"}, Checking: []string{contract.DiskName("w:a")},
+	reply, err := q.Acquire(t.Context(), worker("w"), contract.AcquireRequest{
+		Disks: []string{"w:a"}, Checking: []string{contract.DiskName("w:a")},
 		Kinds: []contract.TaskKind{contract.PostCheck}, Max: 1,
 	})
 	require.NoError(t, err)
-	require.Len(t, tasks, 1)
-	require.Equal(t, sampleInput, tasks[0].Input)
+	require.Len(t, reply.Tasks, 1)
+	require.Equal(t, sampleInput, reply.Tasks[0].Input)
 	require.Equal(t, node(1), q.takeAll(t, contract.PostCheck, 1, "w:a")[0].Node)
 }
 
@@ -168,7 +168,7 @@ func TestRetry_KeepsItsErrorUntilItAdvances(t *testing.T) {
 	retry := q.takeOne(t, "w", "", contract.K2Pow)
 	errorAfter := func(done uint64) (text string) {
 		beat := contract.Heartbeat{ID: retry.ID, Attempt: retry.Attempt, Done: done, Total: 9}
-		_, err := q.Heartbeat(t.Context(), retry.worker.Name(), []contract.Heartbeat{beat})
+		_, err := q.Renew(t.Context(), retry.worker.Process(), []contract.Heartbeat{beat})
 		require.NoError(t, err)
 		require.NoError(t, q.db.QueryRow(t.Context(), "SELECT error FROM tasks").Scan(&text))
 		return text

@@ -31,7 +31,7 @@ func mainnetTimes() (epoch, gapToEnd time.Duration) {
 func TestReap_RetainsEnoughWithMainnetsTimes(t *testing.T) {
 	q, ctx := queue(t, Config{}), t.Context()
 	epoch, gapToEnd := mainnetTimes()
-	_, e1 := q.Announce(ctx, contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1), data(2))})
+	_, e1 := q.Announce(ctx, announcement{Disk: "disk", Copies: copiesOf(data(1), data(2))})
 	_, e2 := q.Submit(ctx, contract.PostProve, node(1), challenge(1), gapToEnd, false)
 	_, e3 := q.Submit(ctx, contract.PostProve, node(2), challenge(2), gapToEnd, false)
 	e4 := q.CheckData(ctx, node(1), &contract.PostCheckInput{PerMillion: 10})
@@ -61,10 +61,8 @@ func TestDisks_OfLostWorkerStayWithMainnetsTimes(t *testing.T) {
 	q, ctx := queue(t, Config{}), t.Context()
 	epoch, _ := mainnetTimes()
 	serve := func(name string, stored ...contract.PostData) {
-		_, e1 := q.ReportWorker(ctx, contract.ReportRequest{
-			Worker: worker(name), Report: contract.WorkerReport{Name: name, Place: name},
-		})
-		_, e2 := q.Announce(ctx, contract.AnnounceRequest{
+		_, e1 := q.Report(ctx, worker(name), contract.ReportRequest{})
+		_, e2 := q.Announce(ctx, announcement{
 			Worker: worker(name), Disk: name, Place: name + ":disk", Copies: copiesOf(stored...),
 		})
 		require.NoError(t, errors.Join(e1, e2))

@@ -30,7 +30,7 @@ func (q *testQueue) events(t *testing.T) (n int) {
 
 func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 	const place = "host:/post"
-	here := contract.AnnounceRequest{Disk: "disk", Place: place, Copies: copiesOf(data(1), data(2))}
+	here := announcement{Disk: "disk", Place: place, Copies: copiesOf(data(1), data(2))}
 	damaged := here
 	damaged.Copies = append(copiesOf(data(2)), invalidCopy(1, "postdata_metadata.json: unexpected end"))
 	partial := here
@@ -38,16 +38,16 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 	partial.Copies[0].Data.Complete = false
 	partial.Copies[0].Flaw = "postdata_1.bin is missing"
 	for name, c := range map[string]struct {
-		then contract.AnnounceRequest
+		then announcement
 		says string
 		lost uint32
 	}{
-		"disk not mounted": {contract.AnnounceRequest{Place: place}, "no longer mounted", 2},
+		"disk not mounted": {announcement{Place: place}, "no longer mounted", 2},
 		"another disk mounted": {
-			contract.AnnounceRequest{Disk: "other", Place: place, Copies: copiesOf(data(9))}, "no longer mounted", 2,
+			announcement{Disk: "other", Place: place, Copies: copiesOf(data(9))}, "no longer mounted", 2,
 		},
 		"directory missing": {
-			contract.AnnounceRequest{Disk: "disk", Place: place, Copies: copiesOf(data(2))}, "missing from its disk", 0,
+			announcement{Disk: "disk", Place: place, Copies: copiesOf(data(2))}, "missing from its disk", 0,
 		},
 		"metadata damaged": {damaged, "postdata_metadata.json", 0},
 		"file missing":     {partial, "postdata_1.bin is missing", 0},
@@ -56,7 +56,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			q := queue(t, Config{})
 			q.smeshes(t, 1, 0, false)
 			q.smeshes(t, 2, 0, false)
-			announce := func(r contract.AnnounceRequest) contract.AnnounceReply {
+			announce := func(r announcement) contract.AnnounceReply {
 				reply, err := q.Announce(t.Context(), r)
 				require.NoError(t, err)
 				return reply
@@ -121,26 +121,26 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 // moved to another disk is used there.
 func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	q := queue(t, Config{})
-	announce := func(r contract.AnnounceRequest) contract.AnnounceReply {
+	announce := func(r announcement) contract.AnnounceReply {
 		reply, err := q.Announce(t.Context(), r)
 		require.NoError(t, err)
 		return reply
 	}
-	announce(contract.AnnounceRequest{Disk: "disk", Place: "a:/post"})
+	announce(announcement{Disk: "disk", Place: "a:/post"})
 	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}),
 		0, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
-	_, err = q.Heartbeat(t.Context(), task.worker.Name(),
+	_, err = q.Renew(t.Context(), task.worker.Process(),
 		[]contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt, Done: 5, Total: 64}})
 	require.NoError(t, err)
 	require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskRetry, "input/output error")))
-	require.EqualValues(t, 1, announce(contract.AnnounceRequest{Place: "a:/post"}).Lost)
+	require.EqualValues(t, 1, announce(announcement{Place: "a:/post"}).Lost)
 	require.Contains(t, q.unavailableReason(t, 1), "no longer mounted")
 	require.Nil(t, q.takeOne(t, "w", "new", contract.PostInit))
 	begun := data(1)
 	begun.Complete, begun.Nonce = false, nil
-	unfinished := contract.AnnounceRequest{
+	unfinished := announcement{
 		Disk: "disk", Place: "a:/post", Copies: []contract.Copy{{Data: begun, Flaw: "postdata_0.bin is too short"}},
 	}
 	announce(unfinished)
@@ -151,14 +151,14 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
 
 	// Two workers share the disk; one of them loses it.
-	announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Copies: copiesOf(d)})
-	announce(contract.AnnounceRequest{Place: "a:/post"})
+	announce(announcement{Disk: "disk", Place: "b:/post", Copies: copiesOf(d)})
+	announce(announcement{Place: "a:/post"})
 	require.Empty(t, q.unavailableReason(t, 1))
-	announce(contract.AnnounceRequest{Place: "b:/post"})
+	announce(announcement{Place: "b:/post"})
 	require.NotEmpty(t, q.unavailableReason(t, 1))
 	require.Empty(t, q.announce(t, "copy", "c:/post", d).Elsewhere)
 	require.Empty(t, q.unavailableReason(t, 1))
-	reply := announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Copies: copiesOf(d)})
+	reply := announce(announcement{Disk: "disk", Place: "b:/post", Copies: copiesOf(d)})
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
 }
 
@@ -166,7 +166,7 @@ func TestAnnounce_PendingDataIsNotMissing(t *testing.T) {
 	q := queue(t, Config{})
 	q.smeshes(t, 1, 0, false)
 	q.smeshes(t, 2, 0, false)
-	for _, r := range []contract.AnnounceRequest{
+	for _, r := range []announcement{
 		{Disk: "disk", Place: "a:/post", Copies: copiesOf(data(1), data(2))},
 		{Disk: "disk", Place: "a:/post", Pending: []wire.NodeID{node(1)}},
 	} {
@@ -186,7 +186,7 @@ func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 		VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, 0, 0, 1, $1)`,
 		bound[:], id[:], make([]byte, 24))
 	require.NoError(t, err)
-	r := contract.AnnounceRequest{Disk: "disk", Place: "host:/post", Copies: copiesOf(data(1))}
+	r := announcement{Disk: "disk", Place: "host:/post", Copies: copiesOf(data(1))}
 	r.Copies[0].Data.Complete = false
 	_, err = q.Announce(t.Context(), r)
 	require.NoError(t, err)

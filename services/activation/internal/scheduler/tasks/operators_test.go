@@ -2,7 +2,6 @@ package tasks
 
 import (
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
@@ -21,7 +20,7 @@ func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
 	speedAnHourLater := func(labels uint64) float64 {
 		q.clock.Advance(time.Hour)
-		_, e1 := q.Heartbeat(t.Context(), task.worker.Name(), []contract.Heartbeat{
+		_, e1 := q.Renew(t.Context(), task.worker.Process(), []contract.Heartbeat{
 			{ID: task.ID, Attempt: task.Attempt, Done: labels, Total: 1e9},
 		})
 		rows, e2 := read.RecentTasks(t.Context(), q.db)
@@ -36,13 +35,16 @@ func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
 
 func TestReportWorker_KeepsOnlyLostWorkers(t *testing.T) {
 	q := queue(t, Config{})
+	labels := make(map[string]string)
 	report := func(r contract.WorkerReport) []string {
 		q.clock.Advance(time.Minute)
-		_, e1 := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(r.Name), Report: r})
+		process := contract.Worker{Name: r.Place, Secret: r.Name}
+		labels[process.Process()] = r.Name
+		_, e1 := q.Report(t.Context(), process, contract.ReportRequest{Idle: r.Idle, Stopped: r.Stopped})
 		rows, e2 := read.Workers(t.Context(), q.db)
 		require.NoError(t, errors.Join(e1, e2))
 		require.Equal(t, contract.TaskKinds(), rows[0].Idle)
-		return slicesx.Map(rows, func(w *read.Worker) string { return strings.Split(w.Name, "-")[0] })
+		return slicesx.Map(rows, func(w *read.Worker) string { return labels[w.Name] })
 	}
 	report(contract.WorkerReport{Name: "lost", Place: "a", Idle: contract.TaskKinds()})
 	report(contract.WorkerReport{Name: "crashed", Place: "b"})
@@ -58,13 +60,12 @@ func TestReportWorker_KeepsTheAddressOfAStoppedWorkerUntilItsDisksHaveAnother(t 
 		return rows
 	}
 	_, err := q.db.Exec(t.Context(),
-		"INSERT INTO disks (name, place, worker) VALUES ('1', 'a:d1', $1), ('2', 'a:d2', $1)", worker("old").Name())
+		"INSERT INTO disks (name, place, worker) VALUES ('1', 'a:d1', $1), ('2', 'a:d2', $1)", worker("a").Process())
 	require.NoError(t, err)
 	require.Empty(t, stopped())
 
-	server := contract.LabelServer{Addresses: []string{"192.0.2.1:61000"}}
-	report := contract.WorkerReport{Place: "a", Stopped: true, LabelServer: server}
-	_, err = q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker("old"), Report: report})
+	server := contract.LabelServer{Addresses: []string{"192.0.2.1:61000"}, Key: worker("a").Key}
+	_, err = q.Report(t.Context(), worker("a"), contract.ReportRequest{Stopped: true, CopyAddresses: server.Addresses})
 	require.NoError(t, err)
 	require.Len(t, stopped(), 1)
 	require.Equal(t, server, stopped()[0].LabelServer)

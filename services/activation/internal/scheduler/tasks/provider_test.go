@@ -92,7 +92,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	})
 	t.Run("replaced data is proved again", func(t *testing.T) {
 		stored.Units = 2
-		_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(stored)})
+		_, err := q.Announce(t.Context(), announcement{Disk: "disk", Copies: copiesOf(stored)})
 		require.NoError(t, err)
 		proveByWorker(t)
 	})

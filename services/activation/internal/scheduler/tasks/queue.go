@@ -57,7 +57,7 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// Queue assigns tasks to workers and stores their results.
+// Queue assigns tasks to workers and stores their results. It implements workqueue.Queue.
 type Queue struct {
 	db      *store.DB
 	bus     *bus.Conn
@@ -66,7 +66,8 @@ type Queue struct {
 	metrics *metrics
 	waiters *waiters
 
-	verifier Verifier
+	followers followers
+	verifier  Verifier
 	// reapPause is a time.Duration, which follows from the last count of open tasks.
 	reapPause atomic.Int64
 }
@@ -86,8 +87,10 @@ func New(
 	db *store.DB, conn *bus.Conn, verifier Verifier, cfg Config, log *slog.Logger, registry prometheus.Registerer,
 ) (*Queue, error) {
 	cfg.setDefaults()
-	m := newMetrics(registry)
-	return &Queue{db: db, bus: conn, log: log, cfg: cfg, metrics: m, waiters: newWaiters(), verifier: verifier}, nil
+	return &Queue{
+		db: db, bus: conn, log: log, cfg: cfg, metrics: newMetrics(registry), waiters: newWaiters(), verifier: verifier,
+		followers: followers{all: make(map[*follower]struct{})},
+	}, nil
 }
 
 // WorkerTimeout returns Config.WorkerTimeout.

@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"slices"
@@ -52,9 +53,7 @@ func (q *testQueue) advance(t *testing.T, d time.Duration, workers ...string) {
 	t.Helper()
 	q.clock.Advance(d)
 	for _, label := range workers {
-		_, err := q.ReportWorker(t.Context(), contract.ReportRequest{
-			Worker: worker(label), Report: contract.WorkerReport{Place: label},
-		})
+		_, err := q.Report(t.Context(), worker(label), contract.ReportRequest{})
 		require.NoError(t, err)
 	}
 }
@@ -84,9 +83,26 @@ func invalidCopy(n byte, flaw string) contract.Copy {
 	return contract.Copy{Data: contract.PostData{Node: node(n)}, Flaw: flaw, Invalid: true}
 }
 
-// worker returns the credentials of a worker.
-func worker(label string) contract.Worker {
-	return contract.Worker{Label: label, Secret: "secret of " + label}
+// worker returns a process whose role allows all calls.
+func worker(name string) contract.Worker {
+	return contract.Worker{Name: name, Role: contract.OwnRole, Key: "key of " + name, Secret: "secret of " + name}
+}
+
+// Announce sends an announcement as the worker of its place. Without a place, each disk has a worker of its own.
+func (q *testQueue) Announce(ctx context.Context, a announcement) (contract.AnnounceReply, error) {
+	place := contract.ParsePlace(cmp.Or(a.Place, contract.DiskName(a.Disk)))
+	a.Worker.Name, a.Name, a.Worker.Role = place.Worker, place.Disk, contract.OwnRole
+	return q.Queue.Announce(ctx, a.Worker, a.AnnounceRequest)
+}
+
+// ending is the end of an attempt, with its sender.
+type ending struct {
+	contract.FinishRequest
+	sender contract.Worker
+}
+
+func (q *testQueue) Finish(ctx context.Context, e ending) error {
+	return q.Queue.Finish(ctx, e.sender, e.FinishRequest)
 }
 
 // claim is a task with the credentials that took it.
@@ -104,23 +120,27 @@ func (q *testQueue) takeOne(t *testing.T, label, disk string, kinds ...contract.
 			contract.DiskName(disk))
 		require.NoError(t, err)
 	}
-	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
-		Worker: worker(label), Disks: []string{disk}, Kinds: kinds, Max: 1,
-	})
+	// The process runs on a worker that has the disk.
+	process := worker(label)
+	owner, err := store.Query[string](t.Context(), q.db, `SELECT split_part(place, ':', 1) FROM disks WHERE name = $1
+		ORDER BY present DESC, starts_with(place, $2 || ':') DESC LIMIT 1`, contract.DiskName(disk), label).OrZero()
 	require.NoError(t, err)
-	if len(tasks) == 0 {
+	process.Name = cmp.Or(owner, label)
+	reply, err := q.Acquire(t.Context(), process, contract.AcquireRequest{Disks: []string{disk}, Kinds: kinds, Max: 1})
+	require.NoError(t, err)
+	if len(reply.Tasks) == 0 {
 		return nil
 	}
-	return &claim{tasks[0], worker(label), disk}
+	return &claim{reply.Tasks[0], process, disk}
 }
 
-func (c *claim) end(outcome contract.TaskOutcome, text string) contract.FinishRequest {
-	return contract.FinishRequest{
-		ID: c.ID, Attempt: c.Attempt, Worker: c.worker, Disk: c.disk, Outcome: outcome, Text: text,
+func (c *claim) end(outcome contract.TaskOutcome, text string) ending {
+	return ending{
+		ID: c.ID, Attempt: c.Attempt, sender: c.worker, Disk: c.disk, Outcome: outcome, Text: text,
 	}
 }
 
-func done(task *claim, result protobuf.Message) contract.FinishRequest {
+func done(task *claim, result protobuf.Message) ending {
 	r := task.end(contract.TaskDone, "")
 	r.Result = protobuf.MustMarshal(result)
 	return r
@@ -132,7 +152,7 @@ func challenge(n byte) []byte {
 
 func TestAcquire_NearestDeadlineFirst(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+	_, err := q.Announce(t.Context(), announcement{
 		Disk: "disk", Copies: copiesOf(data(1), data(2), data(3)),
 	})
 	require.NoError(t, err)
@@ -153,7 +173,7 @@ func TestAcquire_NearestDeadlineFirst(t *testing.T) {
 
 func TestFinish_AcceptsOneResult(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
+	_, err := q.Announce(t.Context(), announcement{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	submit := func() Status {
 		r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
@@ -199,12 +219,12 @@ func TestAcquire_TaskOfLostWorker(t *testing.T) {
 	next := q.takeOne(t, "next", "disk", contract.PostInit)
 	require.NotNil(t, next)
 	require.Equal(t, lost.ID, next.ID)
-	stop, err := q.Heartbeat(t.Context(), next.worker.Name(), []contract.Heartbeat{
+	stop, err := q.Renew(t.Context(), next.worker.Process(), []contract.Heartbeat{
 		{ID: next.ID, Attempt: next.Attempt, Done: 4, Total: 5}, {ID: 99},
 	})
 	require.NoError(t, err)
 	require.Equal(t, []uint64{99}, stop)
-	stop, err = q.Heartbeat(t.Context(), lost.worker.Name(), []contract.Heartbeat{{ID: lost.ID, Attempt: lost.Attempt}})
+	stop, err = q.Renew(t.Context(), lost.worker.Process(), []contract.Heartbeat{{ID: lost.ID, Attempt: lost.Attempt}})
 	require.NoError(t, err)
 	require.Equal(t, []uint64{lost.ID}, stop)
 	d := data(1)
@@ -237,13 +257,13 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	q.announce(t, "b", "")
 	d := data(1)
 	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
-	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a", Copies: copiesOf(d)})
+	reply, err := q.Announce(t.Context(), announcement{Disk: "a", Copies: copiesOf(d)})
 	require.NoError(t, err)
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
-	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "b"}) // it was deleted
+	_, err = q.Announce(t.Context(), announcement{Disk: "b"}) // it was deleted
 	require.NoError(t, err)
 	require.Empty(t, q.unavailableReason(t, 1), "the other copy is used")
-	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a"})
+	_, err = q.Announce(t.Context(), announcement{Disk: "a"})
 	require.NoError(t, err)
 	_, ok, err := q.Info(t.Context(), node(1))
 	require.NoError(t, err)
@@ -252,7 +272,7 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 
 func TestReap_EndsLateTasks(t *testing.T) {
 	q := queue(t, Config{Poll: 10 * time.Millisecond})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
+	_, err := q.Announce(t.Context(), announcement{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
@@ -284,7 +304,7 @@ func TestHeartbeat_ResumesTaskOfLostWorker(t *testing.T) {
 	task := q.takeOne(t, "w", "", contract.K2Pow)
 	q.clock.Advance(2 * contract.WorkerTimeout)
 	require.NoError(t, q.Reap(t.Context()))
-	stop, err := q.Heartbeat(t.Context(), task.worker.Name(),
+	stop, err := q.Renew(t.Context(), task.worker.Process(),
 		[]contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt}})
 	require.NoError(t, err)
 	require.Empty(t, stop)
@@ -296,7 +316,7 @@ func TestDelete_RemovesAllData(t *testing.T) {
 	running(t, q)
 	provider := &Provider{Queue: q.Queue, Now: q.clock.Now}
 	require.NoError(t, provider.Delete(t.Context(), node(1)), "there is nothing")
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
+	_, err := q.Announce(t.Context(), announcement{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	_, err = q.db.Exec(t.Context(), "INSERT INTO initializations (node_id, commitment, units, "+
 		"complete) SELECT node_id, node_id, 1, true FROM post_data")
@@ -336,7 +356,7 @@ func TestDelete_RemovesAllData(t *testing.T) {
 // well.
 func TestPostServices_AreUsedFirst(t *testing.T) {
 	q := queue(t, Config{Poll: 10 * time.Millisecond})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
+	_, err := q.Announce(t.Context(), announcement{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
@@ -382,7 +402,7 @@ func TestPostServices_AreUsedFirst(t *testing.T) {
 
 func TestRequeueAll_IgnoresWorkerTimeout(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
+	_, err := q.Announce(t.Context(), announcement{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)

@@ -49,11 +49,11 @@ func (q *Queue) reap(ctx context.Context) {
 	}
 }
 
-// Reap does what no request triggers: it fails tasks that have become useless, offers the tasks of lost workers to
-// other workers, deletes old tasks, and updates the gauges.
+// Reap does what no request triggers: it fails tasks that have become useless, notifies workers of tasks that have
+// become due, deletes old tasks, and updates the gauges.
 func (q *Queue) Reap(ctx context.Context) error {
 	steps := []func(context.Context) error{
-		q.failLateTasks, q.failInitsWithWrongCommitment, q.offerTasksOfLostWorkers, q.deleteOldTasks, q.updateGauges,
+		q.failLateTasks, q.failInitsWithWrongCommitment, q.offerDueTasks, q.deleteOldTasks, q.updateGauges,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
@@ -85,16 +85,6 @@ func (q *Queue) failInitsWithWrongCommitment(ctx context.Context) error {
 		})
 	if failed.RowsAffected() > 0 {
 		q.notifyWaiters()
-	}
-	return err
-}
-
-// offerTasksOfLostWorkers only notifies. A task stays with its lost worker until another worker takes it.
-func (q *Queue) offerTasksOfLostWorkers(ctx context.Context) error {
-	timeout := q.cfg.WorkerTimeout.Milliseconds()
-	kinds, err := store.Query[contract.TaskKind](ctx, q.db, statement("kinds_of_lost_workers"), timeout).All()
-	for _, kind := range kinds {
-		q.notifyWorkers(kind)
 	}
 	return err
 }

@@ -9,32 +9,25 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
-// Serve handles requests of workers until the connection drains.
+// Serve passes the notifications of all replicas to the workers and the waiters of this one, until the connection
+// drains.
 func (q *Queue) Serve(ctx context.Context) error {
-	queue := bus.Queue{Length: 1024, Workers: 2}
-	_, acquireErr := bus.Serve(ctx, q.bus, contract.AcquireTasks(), queue,
-		func(ctx context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
-			tasks, err := q.Acquire(ctx, r)
-			return contract.AcquireReply{Tasks: tasks, GPUWorkers: q.cfg.GPUWorkers}, err
-		})
-	_, heartbeatErr := bus.Serve(ctx, q.bus, contract.HeartbeatTasks(), queue,
-		func(ctx context.Context, r contract.HeartbeatRequest) (contract.HeartbeatReply, error) {
-			stop, err := q.Heartbeat(ctx, r.Worker.Name(), r.Heartbeats)
-			return contract.HeartbeatReply{Stop: stop}, err
-		})
-	_, finishErr := bus.Serve(ctx, q.bus, contract.FinishTask(), queue,
-		func(ctx context.Context, r contract.FinishRequest) (contract.None, error) {
-			return contract.None{}, q.Finish(ctx, r)
-		})
-	_, announceErr := bus.Serve(ctx, q.bus, contract.AnnouncePostData(), queue, q.Announce)
-	_, k2powErr := bus.Serve(ctx, q.bus, contract.RequestK2Pow(), queue, q.RequestK2Pow)
-	_, wakeErr := bus.Wake(ctx, q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks),
+	_, waitersErr := bus.Wake(ctx, q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks),
 		q.waiters.notified.Notify)
-	_, reportErr := bus.Serve(ctx, q.bus, contract.ReportWorker(), queue, q.ReportWorker)
-	_, hiddenErr := bus.Serve(ctx, q.bus, contract.ReportHidden(), queue, q.ReportHidden)
-	_, permitErr := bus.Serve(ctx, q.bus, contract.PermitCopy(), queue, q.PermitCopy)
-	return errors.Join(acquireErr, heartbeatErr, finishErr, announceErr, k2powErr, wakeErr, reportErr, hiddenErr,
-		permitErr)
+	_, disksErr := bus.Wake(ctx, q.bus, contract.DiskRequested(), func() {
+		q.Notify(contract.WorkerNotice{DiskRequested: true})
+	})
+	_, solvedErr := bus.Subscribe(ctx, q.bus, contract.K2PowSolved(), bus.Queue{Length: contract.MaxNoticeEntries},
+		func(_ context.Context, solution contract.K2PowSolution) {
+			q.Notify(contract.WorkerNotice{Solutions: []contract.K2PowSolution{solution}})
+		})
+	errs := []error{waitersErr, disksErr, solvedErr}
+	for _, kind := range contract.TaskKinds() {
+		notice := contract.WorkerNotice{Work: []contract.TaskKind{kind}}
+		errs = append(errs, q.OnWork(ctx, kind, func() { q.Notify(notice) }))
+	}
+	q.Notify(contract.WorkerNotice{Work: contract.TaskKinds(), DiskRequested: true}) // for workers that came earlier
+	return errors.Join(errs...)
 }
 
 // OnWork calls f when there may be tasks of a kind, until ctx ends or the connection drains.

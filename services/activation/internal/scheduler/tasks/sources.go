@@ -43,9 +43,14 @@ func (q *Queue) describeSources(ctx context.Context, worker *requester, tasks []
 }
 
 // PermitCopy tells a worker whether another worker may read one of its copies. The error is NotFound if it may not.
-func (q *Queue) PermitCopy(ctx context.Context, r contract.CopyPermitRequest) (contract.CopyPermit, error) {
+func (q *Queue) PermitCopy(
+	ctx context.Context, sender contract.Worker, r contract.CopyPermitRequest,
+) (contract.CopyPermit, error) {
+	if !sender.HasDisks() {
+		return contract.CopyPermit{}, errNoDisks
+	}
 	rate, found, err := store.Query[uint64](ctx, q.db, statement("permit_copy"), pgx.StrictNamedArgs{
-		"node_id": r.Node, "disk": contract.DiskName(r.Disk), "dir": sanitize(r.Dir),
+		"node_id": r.Node, "disk": sender.DiskName(r.Disk), "dir": sanitize(r.Dir),
 		"reader_key": sanitize(r.ReaderKey),
 	}).Find()
 	if err == nil && !found {

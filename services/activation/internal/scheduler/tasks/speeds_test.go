@@ -22,7 +22,7 @@ func TestSpeeds_AreThoseOfPastTasks(t *testing.T) {
 	for _, labels := range []uint64{10, 30} {
 		q.clock.Advance(2 * time.Second)
 		progress := contract.Heartbeat{ID: computing.ID, Attempt: computing.Attempt, Done: labels, Total: 64}
-		_, err := q.Heartbeat(ctx, worker("w").Name(), []contract.Heartbeat{progress})
+		_, err := q.Renew(ctx, worker("w").Process(), []contract.Heartbeat{progress})
 		require.NoError(t, err)
 	}
 	require.NoError(t, q.Finish(ctx, done(sample, new(data(1)))))

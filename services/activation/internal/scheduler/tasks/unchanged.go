@@ -7,7 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -43,7 +42,7 @@ func (r *reconciliation) changesAnything(plan *inventory.Plan) bool {
 
 // repeatAnnouncement is storeAnnouncement for a disk on which nothing has changed. For any other disk it returns
 // errChanged, which undoes its writes.
-func (r *reconciliation) repeatAnnouncement(ctx context.Context, announced *contract.AnnounceRequest) error {
+func (r *reconciliation) repeatAnnouncement(ctx context.Context, announced *announcement) error {
 	if !wasScanned(announced) {
 		return errChanged
 	}
@@ -71,9 +70,10 @@ func (r *reconciliation) repeatAnnouncement(ctx context.Context, announced *cont
 }
 
 // lockUnchangedDisk returns errChanged unless the disk is stored as it is announced.
-func (r *reconciliation) lockUnchangedDisk(ctx context.Context, announced *contract.AnnounceRequest) error {
+func (r *reconciliation) lockUnchangedDisk(ctx context.Context, announced *announcement) error {
 	isSameDisk, err := store.Query[bool](ctx, r, statement("lock_unchanged_disk"), pgx.StrictNamedArgs{
-		"disk": announced.Disk, "place": announced.Place, "worker": announced.Worker.Name(), "status": announced.Status,
+		"disk": announced.Disk, "place": announced.Place, "worker": announced.Worker.Process(),
+		"status": announced.Status,
 	}).OrZero()
 	if err == nil && !isSameDisk {
 		return errChanged
@@ -82,7 +82,7 @@ func (r *reconciliation) lockUnchangedDisk(ctx context.Context, announced *contr
 }
 
 // confirmCopies returns errChanged unless the copies of the disk are stored as they are announced.
-func (r *reconciliation) confirmCopies(ctx context.Context, announced *contract.AnnounceRequest) error {
+func (r *reconciliation) confirmCopies(ctx context.Context, announced *announcement) error {
 	update, err := r.compareCopies(ctx, announced)
 	if err == nil && update.batch.Len() > 0 {
 		return errChanged

@@ -23,7 +23,7 @@ func (q *testQueue) versions(t *testing.T, table string) []string {
 func TestIdle_LocksNoIdentity(t *testing.T) {
 	q := queue(t, Config{})
 	repeat := func(free uint64) {
-		_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+		_, err := q.Announce(t.Context(), announcement{
 			Disk: "disk", Status: contract.DiskStatus{Path: "/disk", Free: free, FreeForData: free},
 			Copies: append(copiesOf(data(1)), invalidCopy(2, "damaged")),
 		})

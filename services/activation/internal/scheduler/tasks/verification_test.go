@@ -70,8 +70,8 @@ func (p *pruning) nextStep(sums *contract.Checksums) contract.HiddenStep {
 }
 
 func (p *pruning) report(r contract.HiddenRequest) contract.HiddenStep {
-	r.Worker, r.Task, r.Attempt = p.hide.worker, p.hide.ID, p.hide.Attempt
-	reply, err := p.ReportHidden(p.t.Context(), r)
+	r.Task, r.Attempt = p.hide.ID, p.hide.Attempt
+	reply, err := p.ReportHidden(p.t.Context(), p.hide.worker, r)
 	require.NoError(p.t, err)
 	return reply.Step
 }
@@ -181,7 +181,7 @@ func drainReadOnly(t *testing.T, used contract.PostData) *pruning {
 }
 
 func (p *pruning) unmount() {
-	_, err := p.Announce(p.t.Context(), contract.AnnounceRequest{Worker: worker("v"), Place: "v:b"})
+	_, err := p.Announce(p.t.Context(), announcement{Worker: worker("v"), Place: "v:b"})
 	require.NoError(p.t, err)
 }
 

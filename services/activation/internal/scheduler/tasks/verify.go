@@ -71,7 +71,7 @@ const announceTimeout = 10 * time.Second
 
 // verifyAnnounced marks complete copies with a wrong VRF nonce as invalid. Otherwise a worker could announce what
 // Finish has refused.
-func (q *Queue) verifyAnnounced(ctx context.Context, r *contract.AnnounceRequest) error {
+func (q *Queue) verifyAnnounced(ctx context.Context, r *announcement) error {
 	ctx, cancel := context.WithTimeout(ctx, announceTimeout)
 	defer cancel()
 	verified, err := store.Set[verifiedNonce](ctx, q.db, statement("verified_nonces"), r.Disk)
@@ -97,7 +97,7 @@ func (q *Queue) verifyAnnounced(ctx context.Context, r *contract.AnnounceRequest
 	if len(refused) > 0 {
 		q.metrics.count(contract.PostInit, eventInvalid)
 		q.log.Error("invalid result of a worker refused", "kind", contract.PostInit.String(), "copies", len(refused),
-			"worker", r.Worker.Name(), "disk", r.Disk, "err", refused[0])
+			"worker", r.Worker.Process(), "disk", r.Disk, "err", refused[0])
 	}
 	return nil
 }

@@ -16,9 +16,19 @@ import (
 // maxProgress is more labels or bytes than any data has. It keeps sums of what workers claim from overflowing.
 const maxProgress = 1 << 56
 
-// Heartbeat renews the tasks of the worker with a name. It returns the ids of the tasks that the worker must stop,
+var errNoDisks = bus.Errorf(bus.Forbidden, "only storage workers have disks")
+
+// Heartbeat renews the tasks of a worker.
+func (q *Queue) Heartbeat(
+	ctx context.Context, sender contract.Worker, r contract.HeartbeatRequest,
+) (contract.HeartbeatReply, error) {
+	stop, err := q.Renew(ctx, sender.Process(), r.Heartbeats)
+	return contract.HeartbeatReply{Stop: stop}, err
+}
+
+// Renew renews the tasks of the process with a name. It returns the ids of the tasks that the process must stop,
 // because they are no longer assigned to it.
-func (q *Queue) Heartbeat(ctx context.Context, worker string, heartbeats []contract.Heartbeat) ([]uint64, error) {
+func (q *Queue) Renew(ctx context.Context, worker string, heartbeats []contract.Heartbeat) ([]uint64, error) {
 	if len(heartbeats) == 0 {
 		return nil, nil
 	}
@@ -31,11 +41,17 @@ func (q *Queue) Heartbeat(ctx context.Context, worker string, heartbeats []contr
 	}).All()
 }
 
-// ReportWorker stores a worker's description of itself, or forgets a worker that has stopped in order. The reply has
+// Report stores a worker's description of itself, or forgets a worker that has stopped in order. The reply has
 // what operators request of it.
-func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (reply contract.ReportReply, _ error) {
-	report := r.Report
-	report.Name = r.Worker.Name()
+func (q *Queue) Report(
+	ctx context.Context, sender contract.Worker, r contract.ReportRequest,
+) (reply contract.ReportReply, _ error) {
+	report := contract.WorkerReport{
+		Name: sender.Process(), Place: sender.Name,
+		LabelServer: contract.LabelServer{Key: sender.Key, Addresses: r.CopyAddresses},
+		Devices:     r.Devices, Temperatures: r.Temperatures, LinkRate: r.LinkRate,
+		Stopped: r.Stopped, Delegates: r.Delegates, Idle: r.Idle, Refusal: r.Refusal,
+	}
 	var batch pgx.Batch
 	if report.Stopped {
 		last := contract.WorkerReport{
@@ -69,13 +85,6 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (rep
 	guarded := store.Query[string](ctx, q.db, statement("guarded_disks"), report.Place+":", maxDisksPerWorker)
 	reply.Guarded, err = guarded.All()
 	return reply, err
-}
-
-// notifyWorkers notifies the workers of a kind that there may be tasks, best-effort.
-func (q *Queue) notifyWorkers(kind contract.TaskKind) {
-	if err := bus.Notify(q.bus, contract.Work(kind.String()), contract.None{}); err != nil {
-		q.log.Debug("workers not notified", "kind", kind.String(), "err", err)
-	}
 }
 
 // boundedCount limits a worker's count of labels or bytes.

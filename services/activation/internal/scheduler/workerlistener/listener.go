@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/workerport"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 )
 
@@ -30,17 +31,28 @@ const offText = "the node has no --worker-listener; each activation replica need
 
 var errOff = bus.Errorf(bus.Conflict, offText)
 
+// Deps are the dependencies of a Listener. All but Metrics are required.
+type Deps struct {
+	DB    *store.DB
+	Bus   *bus.Conn
+	Queue workqueue.Queue
+	// Notify sends a notice to the workers that follow Queue.
+	Notify func(contract.WorkerNotice)
+	// IsCutOff reports whether Postgres does not reply to this replica.
+	IsCutOff func() bool
+	Log      *slog.Logger
+	Metrics  metric.Registry
+}
+
 // Listener is a node's worker listener. Without an address it is off, and has no workers.
 type Listener struct {
 	cfg     config.WorkerListener
 	scryptN uint64
 	// secret is what the CA is derived from. Replicas have a configured one.
 	secret   keyfile.TransferSecret
-	db       *store.DB
-	bus      *bus.Conn
-	log      *slog.Logger
+	deps     Deps
 	refusals *prometheus.CounterVec
-	// registry and server are nil while it is off.
+	// server is nil while it is off.
 	registry *enrollment.Registry
 	server   *workerport.Server
 
@@ -53,11 +65,11 @@ type Listener struct {
 }
 
 // New returns a listener; it does no I/O.
-func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger, metrics metric.Registry) *Listener {
+func New(cfg *config.Config, deps Deps) *Listener {
 	return &Listener{
 		cfg: cfg.WorkerListener, scryptN: uint64(cfg.Network.Post.ScryptN), secret: cfg.TransferSecret,
-		db: db, bus: conn, log: log,
-		refusals: metric.CounterVec(metrics, "smeshery_activation_worker_refusals_total",
+		deps: deps,
+		refusals: metric.CounterVec(deps.Metrics, "smeshery_activation_worker_refusals_total",
 			"Joined workers that were rejected because of their certificate or release.", "worker"),
 	}
 }
@@ -65,6 +77,7 @@ func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger, met
 // Open reads the list of workers, and listens. If it succeeds, Run or Close must be called.
 func (l *Listener) Open(ctx context.Context) error {
 	if l.cfg.Address == "" {
+		l.certifyOwnWorker()
 		return nil
 	}
 	if err := l.open(ctx); err != nil {
@@ -74,7 +87,18 @@ func (l *Listener) Open(ctx context.Context) error {
 	return nil
 }
 
-func (l *Listener) open(ctx context.Context) error {
+// certifyOwnWorker lets the workers in the processes of several replicas copy labels to each other without a listener.
+func (l *Listener) certifyOwnWorker() {
+	if !l.cfg.OwnWorkerCopies {
+		return
+	}
+	if err := l.openRegistry(); err != nil {
+		l.deps.Log.Warn("no certificate for copying PoST data between replicas", telemetry.KeyErr, err)
+	}
+}
+
+// openRegistry also stores the certificate of the node's own worker.
+func (l *Listener) openRegistry() error {
 	if err := l.prepareDir(); err != nil {
 		return err
 	}
@@ -82,15 +106,19 @@ func (l *Listener) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if l.registry, err = enrollment.Open(l.cfg.Dir, seed, time.Now); err != nil {
+	l.registry, err = enrollment.Open(l.cfg.Dir, seed, time.Now)
+	return err
+}
+
+func (l *Listener) open(ctx context.Context) error {
+	err := l.openRegistry()
+	if err != nil {
 		return err
-	}
-	handlers := map[string]map[string]workerport.Handler{
-		contract.StorageRole: l.storageHandlers(), contract.K2PowRole: l.k2powHandlers(),
 	}
 	l.server, err = workerport.Listen(ctx, workerport.Config{
 		Address: l.cfg.Address, Registry: l.registry, Sync: l.sync, Ready: l.ready,
-		Settings: l.cfg.Settings, ScryptN: l.scryptN, Handlers: handlers, Refused: l.noteRefusal, Log: l.log,
+		Settings: l.cfg.Settings, ScryptN: l.scryptN, Refused: l.noteRefusal, Log: l.deps.Log,
+		Queue: l.deps.Queue, ReportProblems: l.reportProblems, SendFile: l.sendFile,
 	})
 	if err != nil {
 		return err
@@ -102,7 +130,7 @@ func (l *Listener) open(ctx context.Context) error {
 // noteRefusal lets the status tell a worker that is refused from one that is silent.
 func (l *Listener) noteRefusal(worker string, reason error) {
 	l.refusals.WithLabelValues(worker).Inc()
-	l.log.Warn("worker refused", "worker", worker, telemetry.KeyErr, reason)
+	l.deps.Log.Warn("worker refused", "worker", worker, telemetry.KeyErr, reason)
 }
 
 // Run serves the workers until ctx ends.
@@ -112,7 +140,7 @@ func (l *Listener) Run(ctx context.Context) error {
 		return nil
 	}
 	defer l.Close()
-	if err := l.relayNotifications(ctx); err != nil {
+	if err := l.followGateways(ctx); err != nil {
 		return err
 	}
 	group, ctx := actor.NewGroup(ctx)

@@ -20,9 +20,9 @@ var errLockedOut = errclass.New(errclass.NoWorkerListener, offText)
 // It returns once there is none, since no worker can join meanwhile.
 func (l *Listener) reportLockedOut(ctx context.Context) {
 	for {
-		workers, err := store.Query[string](ctx, l.db, statement("joined_with_data"), contract.StorageRole).All()
+		workers, err := store.Query[string](ctx, l.deps.DB, statement("joined_with_data"), contract.StorageRole).All()
 		if err != nil {
-			l.log.Debug("reading the workers with data failed; retrying", telemetry.KeyErr, err)
+			l.deps.Log.Debug("reading the workers with data failed; retrying", telemetry.KeyErr, err)
 		} else if len(workers) == 0 {
 			return
 		}

@@ -9,12 +9,13 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 )
 
 func TestListener_ThatIsOffReportsTheWorkersWithData(t *testing.T) {
 	c := newCluster(t)
-	off := New(new(config.Config), c.db, nil, quiet, nil)
+	off := New(new(config.Config), Deps{DB: c.db, Log: quiet})
 	require.NoError(t, store.Exec(t.Context(), c.db, `
 		INSERT INTO enrollments VALUES ('rack/storage', '{}'), ('empty/storage', '{}');
 		INSERT INTO post_data (node_id, disk, place) VALUES (sha256('own'), 'a', 'sole:d1')`))
@@ -28,4 +29,11 @@ func TestListener_ThatIsOffReportsTheWorkersWithData(t *testing.T) {
 	isReported := func() bool { return testutil.ToFloat64(off.refusals.WithLabelValues("rack")) > 0 }
 	require.Eventually(t, isReported, time.Minute, time.Millisecond)
 	require.Equal(t, 1, testutil.CollectAndCount(off.refusals))
+}
+
+func TestListener_ThatIsOffCertifiesTheOwnWorker(t *testing.T) {
+	cfg := &config.Config{WorkerListener: config.WorkerListener{Dir: t.TempDir(), OwnWorkerCopies: true}}
+	require.NoError(t, New(cfg, Deps{Log: quiet}).Open(t.Context()))
+	_, err := enrollment.LoadCredentials(cfg.WorkerListener.Dir)
+	require.NoError(t, err)
 }

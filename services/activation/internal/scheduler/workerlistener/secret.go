@@ -38,7 +38,7 @@ func (l *Listener) prepareDir() error {
 func (l *Listener) followSecret(ctx context.Context) {
 	for actor.Sleep(ctx, secretInterval) == nil {
 		if err := l.updateCA(); err != nil {
-			l.log.Warn("CA of workers not updated; retrying", "path", string(l.secret), telemetry.KeyErr, err)
+			l.deps.Log.Warn("CA of workers not updated; retrying", "path", string(l.secret), telemetry.KeyErr, err)
 		}
 	}
 }
@@ -50,7 +50,7 @@ func (l *Listener) updateCA() error {
 	}
 	changed, err := l.registry.SetCA(seed)
 	if changed {
-		l.log.Info("CA of workers replaced")
+		l.deps.Log.Info("CA of workers replaced")
 	}
 	return err
 }

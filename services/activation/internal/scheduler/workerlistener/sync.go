@@ -34,12 +34,12 @@ var listChanged = contract.NewRows(contract.ActivationService, contract.FeedEnro
 // followList adopts the changes of other replicas until ctx ends.
 func (l *Listener) followList(ctx context.Context) error {
 	var changed actor.Signal
-	if _, err := bus.Wake(ctx, l.bus, listChanged, changed.Notify); err != nil {
+	if _, err := bus.Wake(ctx, l.deps.Bus, listChanged, changed.Notify); err != nil {
 		return err
 	}
 	for range changed.Every(ctx, repairInterval) {
 		if err := l.sync(ctx); err != nil && ctx.Err() == nil {
-			l.log.Warn("merging the list of workers failed; retrying", telemetry.KeyErr, err)
+			l.deps.Log.Warn("merging the list of workers failed; retrying", telemetry.KeyErr, err)
 		}
 	}
 	return nil
@@ -63,15 +63,15 @@ func (l *Listener) sync(ctx context.Context) error {
 }
 
 func (l *Listener) merge(ctx context.Context) error {
-	stored, err := l.db.Exec(ctx, statement("store_newer"), l.registry.Entries())
+	stored, err := l.deps.DB.Exec(ctx, statement("store_newer"), l.registry.Entries())
 	if err != nil {
 		return fmt.Errorf("store the list of workers: %w", err)
 	}
 	if stored.RowsAffected() > 0 {
-		_ = bus.Notify(l.bus, listChanged, contract.None{}) // the other replicas also poll
+		_ = bus.Notify(l.deps.Bus, listChanged, contract.None{}) // the other replicas also poll
 	}
 	var shared map[string]enrollment.Entry
-	if err := l.db.QueryRow(ctx, statement("list")).Scan(&shared); err != nil {
+	if err := l.deps.DB.QueryRow(ctx, statement("list")).Scan(&shared); err != nil {
 		return fmt.Errorf("read the list of workers: %w", err)
 	}
 	err = l.registry.Merge(shared)
@@ -82,10 +82,11 @@ func (l *Listener) merge(ctx context.Context) error {
 
 var errListOutdated = errors.New("this replica cannot read the worker list from Postgres")
 
-// ready returns an error while this replica cannot pass on requests, or could have missed a revocation.
+// ready returns an error while this replica cannot serve the queue, or could have missed a revocation.
 func (l *Listener) ready() error {
-	if merged := l.merged.Load(); merged == nil || time.Since(*merged) > 2*repairInterval {
+	merged := l.merged.Load()
+	if merged == nil || time.Since(*merged) > 2*repairInterval || l.deps.IsCutOff() {
 		return errListOutdated
 	}
-	return l.bus.Ready()
+	return l.deps.Bus.Ready()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,8 +19,13 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/workerport"
+	"github.com/smeshery/smeshery/internal/testutil/powtest"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
 var quiet = slog.New(slog.DiscardHandler)
@@ -44,7 +50,8 @@ func newCluster(t *testing.T) *cluster {
 
 type replica struct {
 	*Listener
-	stop func()
+	isCutOff *atomic.Bool
+	stop     func()
 }
 
 // start runs a replica that has its list in dir.
@@ -54,12 +61,19 @@ func (c *cluster) start(dir string) replica {
 	c.t.Cleanup(conn.Close)
 	cfg := &config.Config{WorkerListener: config.WorkerListener{Address: "127.0.0.1:0", Dir: dir}}
 	cfg.TransferSecret = c.secret
-	listener := New(cfg, c.db, conn, quiet, nil)
+	verifier, err := post.NewVerifier(atx.PostParams(new(network.Fastnet())), powtest.Shared, 1)
+	require.NoError(c.t, err)
+	queue, err := tasks.New(c.db, conn, verifier, tasks.Config{}, quiet, nil)
+	require.NoError(c.t, err)
+	isCutOff := new(atomic.Bool)
+	listener := New(cfg, Deps{
+		DB: c.db, Bus: conn, Queue: queue, Notify: queue.Notify, IsCutOff: isCutOff.Load, Log: quiet,
+	})
 	require.NoError(c.t, listener.Open(c.t.Context()))
 	running, ctx := actor.NewGroup(c.t.Context())
 	running.Go(func() error { return listener.Run(ctx) })
 	c.t.Cleanup(running.Stop)
-	return replica{Listener: listener, stop: running.Stop}
+	return replica{Listener: listener, isCutOff: isCutOff, stop: running.Stop}
 }
 
 func (c *cluster) invite(at replica, name string) enrollment.Token {
@@ -116,8 +130,8 @@ func TestReplicas_RevocationCutsTheConnectionToAnother(t *testing.T) {
 	worker, err := c.join(second, c.invite(second, "rack"))
 	require.NoError(t, err)
 
-	revoke := func() { require.NoError(t, first.Revoke(t.Context(), "rack")) }
-	require.Error(t, c.connect(second, worker).Follow(t.Context(), revoke, func(string, []byte) {}))
+	revoke := func(contract.WorkerNotice) { require.NoError(t, first.Revoke(t.Context(), "rack")) }
+	require.Error(t, c.connect(second, worker).Follow(t.Context(), contract.Worker{}, revoke))
 	c.requireRefuses(second, worker)
 }
 
@@ -157,42 +171,74 @@ func TestReplicas_OutdatedListServesNoWorker(t *testing.T) {
 	require.Error(t, first.sync(t.Context()))
 
 	first.merged.Store(new(time.Now().Add(-time.Minute)))
-	_, err = c.connect(first, worker).Request(t.Context(), contract.ReportWorker().Subject(), nil)
+	_, err = c.connect(first, worker).Report(t.Context(), contract.Worker{}, contract.ReportRequest{})
 	require.ErrorContains(t, err, errListOutdated.Error())
+}
+
+// connectAs returns the client of a new worker of the server "rack".
+func (c *cluster) connectAs(at replica, role string) *workerport.Client {
+	dir := c.t.TempDir()
+	_, err := workerport.Join(c.t.Context(), at.address(), c.inviteAs(at, "rack", role), role, dir)
+	require.NoError(c.t, err)
+	return c.connect(at, dir)
+}
+
+func TestReplicas_OneThatIsCutOffLeavesItsWorkersToAnother(t *testing.T) {
+	c := newCluster(t)
+	first, second := c.start(t.TempDir()), c.start(t.TempDir())
+	dir, err := c.join(first, c.invite(first, "rack"))
+	require.NoError(t, err)
+	client := workerport.NewClient(first.address()+","+second.address(), dir)
+	defer client.Close()
+	report := func() error {
+		_, err := client.Report(t.Context(), contract.Worker{}, contract.ReportRequest{})
+		return err
+	}
+	require.NoError(t, report())
+	first.isCutOff.Store(true)
+	require.ErrorIs(t, report(), bus.Unavailable)
+	require.Eventually(t, func() bool { return report() == nil }, contract.WorkerReportInterval, 10*time.Millisecond)
 }
 
 func TestRoles_OnlyAStorageWorkerSpeaksForDisks(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	at := c.start(t.TempDir())
-	connectAs := func(role string) *bus.Conn {
-		dir := t.TempDir()
-		_, err := workerport.Join(t.Context(), at.address(), c.inviteAs(at, "rack", role), role, dir)
-		require.NoError(t, err)
-		conn, err := bus.Connect(bus.Config{Service: contract.PostWorkerService, Proxy: c.connect(at, dir)}, bus.Deps{})
-		require.NoError(t, err)
-		t.Cleanup(conn.Close)
-		return conn
-	}
-	received := make(chan contract.AcquireRequest, 2)
-	_, err := bus.Serve(t.Context(), at.bus, contract.AcquireTasks(), bus.Queue{Length: 1},
-		func(_ context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
-			received <- r
-			return contract.AcquireReply{}, nil
-		})
+	claimed := contract.Worker{Name: "victim", Role: contract.OwnRole}
+	_, err := c.connectAs(at, contract.GPURole).Report(t.Context(), claimed, contract.ReportRequest{})
+	require.ErrorIs(t, err, bus.Forbidden)
+	disk := contract.AnnounceRequest{Disk: "secret", Name: "d1"}
+	k2pow := c.connectAs(at, contract.K2PowRole)
+	_, err = k2pow.Announce(t.Context(), claimed, disk)
+	require.ErrorIs(t, err, bus.Forbidden)
+	_, err = k2pow.Report(t.Context(), claimed, contract.ReportRequest{})
+	require.NoError(t, err)
+	_, err = c.connectAs(at, contract.StorageRole).Announce(t.Context(), claimed, disk)
 	require.NoError(t, err)
 
-	claim := contract.AcquireRequest{Place: "rack", Disks: []string{"stolen secret"}}
-	_, err = bus.Request(t.Context(), connectAs(contract.GPURole), contract.AcquireTasks(), claim)
-	require.ErrorIs(t, err, bus.Forbidden)
-	k2pow := connectAs(contract.K2PowRole)
-	_, err = bus.Request(t.Context(), k2pow, contract.AnnouncePostData(), contract.AnnounceRequest{})
-	require.ErrorIs(t, err, bus.Forbidden)
-	_, err = bus.Request(t.Context(), k2pow, contract.AcquireTasks(), claim)
+	const places = "SELECT place FROM disks UNION SELECT report->>'place' FROM workers"
+	stored, err := store.Query[string](t.Context(), c.db, places).All()
 	require.NoError(t, err)
-	passedOn := <-received
-	require.Equal(t, "rack/k2pow", passedOn.Place)
-	require.Empty(t, passedOn.Disks)
+	require.ElementsMatch(t, []string{"rack:d1", "rack/k2pow"}, stored)
+}
+
+func TestGateways_HearAWorkerUnderItsOwnName(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	worker := c.connectAs(c.start(t.TempDir()), contract.StorageRole)
+	gateway, err := bus.Connect(bus.Config{Service: contract.APIService, Server: c.nats}, bus.Deps{})
+	require.NoError(t, err)
+	defer gateway.Close()
+	senders := make(chan string, 2)
+	_, err = bus.Subscribe(t.Context(), gateway, contract.Problems(contract.PostWorkerService), bus.Queue{Length: 1},
+		func(_ context.Context, r contract.ProblemReport) { senders <- r.Replica })
+	require.NoError(t, err)
+	_, err = bus.Subscribe(t.Context(), gateway, contract.Diagnostics(contract.PostWorkerService), bus.Queue{Length: 1},
+		func(_ context.Context, f contract.DiagnosticFile) { senders <- f.Process })
+	require.NoError(t, err)
+	require.NoError(t, worker.ReportProblems(t.Context(), contract.WorkerProblems{}))
+	require.NoError(t, worker.SendFile(t.Context(), contract.WorkerFile{}))
+	require.Equal(t, []string{"rack", "rack"}, []string{<-senders, <-senders})
 }
 
 func TestAddress_IsTheAdvertisedOne(t *testing.T) {

@@ -30,13 +30,33 @@ WITH chosen AS (
 	FOR UPDATE
 )
 
--- name: kinds_of_lost_workers
-SELECT DISTINCT kind
-FROM tasks
-WHERE state = 'running'
-	AND deadline > clock.clock_timestamp()
-	AND heartbeat < clock.clock_timestamp() - $1::bigint * interval '1 millisecond'
-	AND (worker, id) NOT IN (SELECT * FROM held_within($1))
+-- name: offers
+-- For each kind, a checksum of the tasks that wait or whose worker is lost. It includes each condition for taking a
+-- task that changes without a notification. $1 is the timeout of workers.
+WITH unassigned AS (
+	SELECT *
+	FROM tasks
+	WHERE state IN ('waiting', 'running')
+		AND deadline > clock.clock_timestamp()
+		AND not_before <= clock.clock_timestamp()
+		AND (state = 'waiting' OR heartbeat < clock.clock_timestamp() - $1::bigint * interval '1 millisecond'
+			AND (worker, id) NOT IN (SELECT * FROM held_within($1)))
+)
+SELECT kind, sum(hashtext(concat_ws(' ', id, attempts,
+	suspected_at < clock.clock_timestamp() - interval '1 min',
+	-- An initialization waits for the proofs of its identity.
+	kind = 'PostInit' AND node_id IN (
+		SELECT node_id FROM tasks WHERE kind = 'PostProve' AND state IN ('waiting', 'running')),
+	-- A proof waits for a post-service during the first half of its time.
+	kind = 'PostProve'
+		AND node_id IN (
+			SELECT node_id
+			FROM renewed_post_services()
+			WHERE seen > clock.clock_timestamp() - $1::bigint * interval '1 millisecond')
+		AND CASE WHEN deadline = 'infinity' THEN true
+			ELSE clock.clock_timestamp() < created_at + (deadline - created_at) / 2 END))) AS checksum
+FROM unassigned
+GROUP BY kind
 
 -- name: delete_old_tasks
 WITH heartbeats AS (
