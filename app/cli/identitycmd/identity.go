@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 )
 
@@ -118,3 +120,15 @@ func printIdentities(ui *terminal.UI, identities []namedID, fields terminal.Obje
 }
 
 func countIdentities(n int) string { return english.Plural(n, "identity", "") }
+
+// nodeSettings returns the settings with which this node would start.
+func (f *identityFlags) nodeSettings(runFlags ...string) (*config.Config, error) {
+	cfg, _, err := config.Resolve(config.Input{
+		Optional: true, Environ: os.Environ(),
+		Args: slices.Concat(runFlags, nodeconfig.Files(f.set), []string{"--data-dir", *f.dir}),
+	})
+	if err != nil {
+		return nil, command.Usage(err)
+	}
+	return nodeconfig.AsStarted(cfg)
+}
