@@ -74,3 +74,16 @@ func reached(dir string, now time.Time) time.Time {
 func (d *Dir) MarkStopped(now time.Time) error {
 	return atomicfile.Replace(d.In(stoppedFile), []byte(now.UTC().Format(time.RFC3339Nano)+"\n"), 0o600)
 }
+
+// HRP returns the address prefix of a directory's network; empty if the directory has none.
+func HRP(dir string) string {
+	raw, err := textfile.Read(filepath.Join(dir, NetworkFile), textfile.Large)
+	if err != nil {
+		return ""
+	}
+	cfg, _, err := config.Resolve(config.Input{File: raw})
+	if err != nil {
+		return ""
+	}
+	return cfg.Main.NetworkHRP
+}

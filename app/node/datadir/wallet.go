@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/textfile"
+	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wallet"
 )
 
@@ -70,4 +72,43 @@ func OpenWallet(path, password string) (wallet.Secrets, error) {
 		return wallet.Secrets{}, err
 	}
 	return wallet.Open(&file, password)
+}
+
+// coinbase creates a wallet for a standalone network, if no coinbase is configured or saved. Other nodes get none:
+// their identities must wait for a coinbase, and not earn into a wallet that nobody backs up.
+func (p *preparation) coinbase() error {
+	if _, err := os.Stat(p.In(WalletFile)); err == nil {
+		p.Wallet = p.In(WalletFile)
+	}
+	if p.Config.Smeshing.Coinbase != "" || !p.Config.Main.Standalone {
+		return nil
+	}
+	secrets, err := p.wallet()
+	if err != nil {
+		return err
+	}
+	account, err := secrets.Accounts[0].Address()
+	if err != nil {
+		return err
+	}
+	p.Config.Smeshing.Coinbase = address.Text(p.Config.Main.NetworkHRP, account)
+	return nil
+}
+
+// wallet opens the wallet of an interrupted first start, or creates one.
+func (p *preparation) wallet() (*wallet.Secrets, error) {
+	if p.Wallet != "" {
+		s, err := OpenWallet(p.Wallet, "")
+		if err == nil && len(s.Accounts) == 0 {
+			err = errors.New("wallet has no account")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w; set the account with --coinbase", p.Wallet, err)
+		}
+		return &s, nil
+	}
+	s, err := NewWallet(1, p.now, p.random)
+	p.secrets = &s
+	p.Wallet = p.In(WalletFile)
+	return &s, err
 }
