@@ -51,8 +51,8 @@ func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (func() []st
 // cannot tell it a new address.
 func (s *Service) listenForCopies(ctx context.Context) (*transfer.Server, error) {
 	cfg := transfer.ServerConfig{
-		Address: s.cfg.CopyListener, CertDir: s.cfg.CertDir, Open: s.openForReader, Failure: s.whyUnreported,
-		Log: s.deps.Log,
+		Address: s.cfg.CopyListener, Worker: s.cfg.Place, CertDir: s.cfg.CertDir,
+		Open: s.openForReader, Failure: s.whyUnreported, Log: s.deps.Log,
 	}
 	if host, port, _ := net.SplitHostPort(cfg.Address); port == "0" {
 		preferred := cfg

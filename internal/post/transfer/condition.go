@@ -44,7 +44,7 @@ func Probe(ctx context.Context, server *contract.LabelServer) (Condition, error)
 	isWorker := func(c *x509.Certificate) bool {
 		return c.Subject.CommonName == server.Worker || mtls.Fingerprint(c) == server.Key
 	}
-	transport := newTransport(server.Addresses, clientTLS(isWorker))
+	transport := newTransport(server.Addresses, clientTLS(server.Worker, isWorker))
 	defer transport.CloseIdleConnections()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://worker"+pathCondition, nil)
 	if err != nil {

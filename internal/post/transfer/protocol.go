@@ -3,6 +3,7 @@ package transfer
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/hex"
 	"errors"
 	"net/http"
 	"time"
@@ -36,9 +37,13 @@ type Copy struct {
 	Node      wire.NodeID
 }
 
-// clientTLS accepts only the server that isExpected accepts.
-func clientTLS(isExpected func(*x509.Certificate) bool) *tls.Config {
+// serverName returns the name of a worker in a form that TLS allows.
+func serverName(worker string) string { return "worker-" + hex.EncodeToString([]byte(worker)) }
+
+// clientTLS asks for a worker, and accepts only the server that isExpected accepts.
+func clientTLS(worker string, isExpected func(*x509.Certificate) bool) *tls.Config {
 	return &tls.Config{
+		ServerName:         serverName(worker),
 		MinVersion:         tls.VersionTLS13,
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection accepts only one server, which is stricter
 		VerifyConnection: func(state tls.ConnectionState) error {

@@ -52,7 +52,7 @@ type Reader struct {
 
 // NewReader returns a reader that connects when it is used, with the credentials in a directory.
 func NewReader(certDir string, server *contract.LabelServer, source Copy) *Reader {
-	config := clientTLS(func(c *x509.Certificate) bool { return mtls.Fingerprint(c) == server.Key })
+	config := clientTLS(server.Worker, func(c *x509.Certificate) bool { return mtls.Fingerprint(c) == server.Key })
 	config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		return certificateIn(certDir)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -35,6 +36,8 @@ type Opener func(ctx context.Context, readerKey string, requested Copy) (postdat
 // ServerConfig configures a Server. All fields are required.
 type ServerConfig struct {
 	Address string
+	// Worker is the name of the storage worker.
+	Worker string
 	// CertDir has the worker's credentials (package enrollment).
 	CertDir string
 	Open    Opener
@@ -71,7 +74,7 @@ func Listen(ctx context.Context, cfg ServerConfig) (_ *Server, err error) {
 		ReadHeaderTimeout: handshakeTimeout, IdleTimeout: time.Minute,
 		ErrorLog: slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
 		TLSConfig: &tls.Config{
-			GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificateIn(cfg.CertDir) },
+			GetCertificate: cfg.certificate,
 			// A probe shows no certificate.
 			ClientAuth: tls.RequestClientCert,
 			MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true, DynamicRecordSizingDisabled: true,
@@ -82,6 +85,16 @@ func Listen(ctx context.Context, cfg ServerConfig) (_ *Server, err error) {
 	}
 	s.http.Protocols.SetHTTP1(true)
 	return s, nil
+}
+
+// certificate returns none to a client that seeks the own worker of another replica. All of those have the same key, so
+// the client could not tell them apart.
+func (c ServerConfig) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	own, err := certificateIn(c.CertDir)
+	if err == nil && own.Leaf.Subject.CommonName == enrollment.NodeName && hello.ServerName != serverName(c.Worker) {
+		return nil, errOtherProcess
+	}
+	return own, err
 }
 
 // Run serves until ctx ends.

@@ -37,6 +37,7 @@ type source struct {
 	meta            *post.Metadata
 	server          *Server
 	described       contract.LabelServer
+	certDir         string
 	permittedReader credentials
 	requests        atomic.Int32
 	// beforeRead may delay a read from the disk, or let it fail.
@@ -78,9 +79,11 @@ func newSource(t testing.TB, files uint32, fileSize uint64) *source {
 	}
 
 	own := enroll(t)
+	s.certDir = own.dir
 	var err error
 	s.server, err = Listen(t.Context(), ServerConfig{
-		Address: "127.0.0.1:0", CertDir: own.dir, Open: s.open, Failure: s.failure, Log: slog.New(slog.DiscardHandler),
+		Address: "127.0.0.1:0", Worker: "rack1", CertDir: own.dir, Open: s.open, Failure: s.failure,
+		Log: slog.New(slog.DiscardHandler),
 	})
 	require.NoError(t, err)
 	s.described = contract.LabelServer{Worker: "rack1", Key: own.key, Addresses: s.server.Addresses()}
@@ -192,7 +195,7 @@ func TestServer_ServesNoCopyWithoutACertificate(t *testing.T) {
 	s := newSource(t, 1, 4096)
 	r := NewReader("", &s.described, permitted)
 	defer r.Close()
-	r.transport = newTransport(s.described.Addresses, clientTLS(func(*x509.Certificate) bool { return true }))
+	r.transport = newTransport(s.described.Addresses, clientTLS("rack1", func(*x509.Certificate) bool { return true }))
 	_, err := r.Metadata(t.Context())
 	require.ErrorIs(t, err, postdata.ErrUnreachable)
 	require.Zero(t, s.requests.Load())
@@ -211,6 +214,24 @@ func TestReader_FindsTheServerByItsKey(t *testing.T) {
 	s.described.Addresses = slices.Concat(impostor.described.Addresses, own)
 	s.reader()
 	require.Zero(t, impostor.requests.Load())
+}
+
+func TestReader_TellsTheOwnWorkersOfReplicasApart(t *testing.T) {
+	s := newSource(t, 1, 4096)
+	_, err := enrollment.Open(s.certDir, make([]byte, ed25519.SeedSize), time.Now)
+	require.NoError(t, err)
+	shared, err := enrollment.LoadCredentials(s.certDir)
+	require.NoError(t, err)
+	s.described.Key = mtls.Fingerprint(shared.Leaf)
+	s.reader()
+
+	s.requests.Store(0)
+	s.described.Worker = "rack2"
+	r := NewReader(s.permittedReader.dir, &s.described, permitted)
+	defer r.Close()
+	_, err = r.Metadata(t.Context())
+	require.ErrorIs(t, err, postdata.ErrUnreachable)
+	require.Zero(t, s.requests.Load())
 }
 
 // An engine reads batches that are larger than the server's parts.
