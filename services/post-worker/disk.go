@@ -168,7 +168,8 @@ func (d *disk) findingAt(name string) *finding {
 	return d.lastScan.all[name]
 }
 
-// entryOf returns the directory that the root of the disk has for an identity.
+// entryOf returns the directory that the root of the disk has for an identity. DISK/<node id> is that directory, or
+// after an import a file with its path.
 func (d *disk) entryOf(ctx context.Context, id wire.NodeID) (postdata.Dir, error) {
 	entry := filepath.Join(d.Path, id.String())
 	return diskwatch.Run(ctx, entry, d.timeout, func(context.Context) (postdata.Dir, error) {

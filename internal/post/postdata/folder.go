@@ -66,7 +66,8 @@ func (f *folder) names() ([]string, error) {
 	return dir.Readdirnames(-1)
 }
 
-// labelFile is a label file that exists.
+// labelFile is a label file that exists. In this package, an index counts labels from the start of the whole data, a
+// position counts them from the start of a file, and an offset counts bytes.
 type labelFile struct {
 	number uint64
 	name   string

@@ -59,7 +59,8 @@ type Cost struct {
 // errFound ends the reading of a proof's other disks.
 var errFound = errors.New("proof found")
 
-// Run does the work of a proof, pass by pass. It fails with the work's error, or with ErrCanceled.
+// Run does the work of a proof, pass by pass. Each pass solves a k2pow for each group of 16 nonces, and then scans all
+// labels. Run fails with the work's error, or with ErrCanceled.
 func (s *Scheduler) Run(ctx context.Context, of Job, w Work) (Cost, error) {
 	j, leave := s.addJob(ctx, of)
 	defer leave()

@@ -11,7 +11,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// tornLabels is the number of labels in the smallest block that a power cut spoils: 512 bytes.
+// tornLabels is the number of labels in the smallest block that a power cut spoils: 512 bytes. A file whose end is
+// spoiled in this way is torn.
 const tornLabels = 32
 
 // checkOverwritable fails with an *AlteredError unless the wrong labels of file k may be overwritten: it also has right
