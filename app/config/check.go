@@ -146,7 +146,7 @@ func (c *checker) servers() {
 	c.natsFiles()
 }
 
-// nats checks the addresses of external NATS servers, and the number of replicas.
+// nats checks the addresses of external NATS servers.
 func (c *checker) nats() {
 	for text := range strings.SplitSeq(c.Smeshery.NATS, ",") {
 		u, err := url.Parse(text)
@@ -154,9 +154,6 @@ func (c *checker) nats() {
 		if text != "" && !isValid {
 			c.add("smeshery.nats", "%q, expected a URL such as nats://127.0.0.1:4222", text)
 		}
-	}
-	if n := c.Smeshery.NATSReplicas; n < 1 || n > 5 {
-		c.add("smeshery.nats-replicas", "%d, expected 1 to 5, and no more than the cluster has servers", n)
 	}
 }
 

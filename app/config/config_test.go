@@ -100,7 +100,6 @@ func TestCheck_NamesInvalidSettings(t *testing.T) {
 		"smeshery.api-cores":               standalone("--api-cores", "-1"),
 		"smeshery.api-streams":             standalone("--api-streams", "0"),
 		"smeshery.lease-ttl":               standalone("--lease-ttl", "10ms"),
-		"smeshery.nats-replicas":           standalone("--nats-replicas", "0"),
 		"post.post-labels-per-unit":        standalone("--post-labels-per-unit", "0"),
 		"smeshing.smeshing-coinbase": standalone("--coinbase",
 			"sm1qqqqqqz9rf583slhn38g6q6a562ctltv9fv5w8q2gdz9k"),

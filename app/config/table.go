@@ -21,7 +21,7 @@ const (
 	Scheduled Kind = "scheduled"
 	// Pinned settings identify the network, or would reinterpret stored history.
 	Pinned Kind = "pinned"
-	// Unused settings are accepted because go-spacemesh has them, and have no effect.
+	// Unused settings are accepted because go-spacemesh or an earlier release has them, and have no effect.
 	Unused Kind = "unused"
 )
 

@@ -76,7 +76,7 @@ func (f *farm) start(poet string, disks []settings.Disk) {
 	t, log := f.t, slog.New(slog.DiscardHandler)
 	f.db, f.keys = storetest.Open(t, storetest.URL(t, activation.Schema()), "activation"), t.TempDir()
 	var err error
-	f.server, err = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	f.server, err = bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(f.server.Stop)
 	f.api = f.connect(contract.APIService)

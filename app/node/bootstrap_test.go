@@ -62,7 +62,7 @@ func newBootstrapWorld(t *testing.T, rounds uint32, restored wire.LayerID, check
 	p.Genesis.Time, p.LayerDuration, p.LayersPerEpoch, p.Restored = time.Unix(1e9, 0), 50*time.Millisecond, 10, restored
 	p.ActiveSet.Window, p.Beacon = p.LayerDuration, network.BeaconParams{RoundsNumber: rounds}
 	w.synced.Store(true)
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	connect := func(service string) *bus.Conn {

@@ -1,13 +1,12 @@
 package node
 
 import (
-	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // bus returns the NATS configuration of a service or the supervisor.
@@ -23,7 +22,7 @@ func (c *Config) bus(service string, embedded *bus.Server) bus.Config {
 	return cfg
 }
 
-func (n *Node) openBus(ctx context.Context) (err error) {
+func (n *Node) openBus() (err error) {
 	if n.cfg.Joined != nil {
 		return nil
 	}
@@ -33,35 +32,31 @@ func (n *Node) openBus(ctx context.Context) (err error) {
 		}
 	}
 	if n.server == nil && len(n.cfg.Targets) > 0 {
-		return nil // another process supervises the node, and activation makes the streams
+		return nil // another process supervises the node
 	}
 	n.client, err = bus.Connect(n.cfg.bus(contract.SupervisorAccount, n.server), bus.Deps{Log: n.log})
 	if err != nil {
 		return n.cfg.flagError("--nats", n.cfg.NATS.URL, err)
 	}
-	return bus.EnsureStreams(ctx, n.client)
+	return nil
 }
 
-// startServer starts an embedded NATS server. A live node keeps its streams, so that
-// clients can resume reading events. Otherwise they are removed: the database has all of it.
+// startServer starts an embedded NATS server.
 func (n *Node) startServer() (err error) {
-	streams := ""
-	isLive := n.cfg.Settings != nil
-	usesDataDir := n.cfg.DatabaseURL == "" || isLive
-	if n.cfg.DataDir != "" && usesDataDir {
-		streams = filepath.Join(n.cfg.DataDir, "nats")
-	}
-	if streams != "" && !isLive {
-		if err := os.RemoveAll(streams); err != nil {
-			return fmt.Errorf("removing streams of the last run: %w", err)
-		}
-	}
-	n.server, err = bus.StartServer(bus.ServerConfig{
-		Name: "smeshery", StoreDir: streams, Log: n.log,
-	})
-	if bus.NoSpaceForStreams(err) {
-		err = fmt.Errorf("not enough disk space for streams in %s; at least 1.2 GiB must be free: %w",
-			n.cfg.DataDir, err)
-	}
+	n.removeOldStreams()
+	n.server, err = bus.StartServer(bus.ServerConfig{Name: "smeshery", Log: n.log})
 	return err
+}
+
+// removeOldStreams frees the space in which the embedded server of releases up to 0.4.0 has stored messages. The
+// database is migrated by now, so those releases cannot start here again.
+func (n *Node) removeOldStreams() {
+	if n.cfg.DataDir == "" {
+		return
+	}
+	dir := filepath.Join(n.cfg.DataDir, "nats")
+	if err := os.RemoveAll(filepath.Join(dir, "jetstream")); err != nil {
+		n.log.Warn("an unused directory could not be removed", "dir", dir, telemetry.KeyReason, err)
+	}
+	_ = os.Remove(dir) // it stays if it has anything else
 }

@@ -3,7 +3,6 @@
 //
 //	genesis.json   the network that the directory belongs to (spec 09 §12)
 //	postgres/      the private server, see internal/platform/store/postgres
-//	nats/          JetStream's streams; cleared at a start unless the node is live
 //
 // With the URL of a database or of a NATS server, that server is used instead.
 //

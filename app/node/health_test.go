@@ -20,7 +20,7 @@ import (
 
 // connector returns a function that connects services to a new server.
 func connector(t *testing.T) func(service string) *bus.Conn {
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	return func(service string) *bus.Conn {

@@ -133,7 +133,7 @@ type running struct {
 	failure error
 }
 
-// startLimit bounds the start of the servers, which may include Postgres's crash recovery.
+// startLimit bounds the start of the database, which may include Postgres's crash recovery.
 const startLimit = 10 * time.Minute
 
 // Start starts the servers and the services, and returns when all services are ready, except for
@@ -179,9 +179,7 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	if err := n.prepare(ctx); err != nil {
 		return nil, err
 	}
-	serving, served := context.WithTimeout(ctx, startLimit)
-	defer served()
-	if err := n.openBus(serving); err != nil {
+	if err := n.openBus(); err != nil {
 		return nil, err
 	}
 	if err := n.startServices(ctx); err != nil {

@@ -33,7 +33,7 @@ func TestSelfCheck_FindsTheErrorOfAFaultThatIsObservedLate(t *testing.T) {
 }
 
 func TestSelfCheck_ExportsAndReports(t *testing.T) {
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	connect := func(service string) *bus.Conn {

@@ -84,7 +84,7 @@ func configOf(s *config.Config) (Config, error) {
 		Settings: s, Network: params, Targets: own.Targets, WorkerListener: own.WorkerListener,
 		DataDir: s.Main.DataFolder, DatabaseURL: own.Database, AdminURL: own.DatabaseAdmin,
 		NATS: bus.Config{
-			URL: own.NATS, Credentials: own.NATSCredentials, Replicas: own.NATSReplicas,
+			URL: own.NATS, Credentials: own.NATSCredentials,
 			RootCAs: own.NATSTLSCACert, CertFile: own.NATSTLSCert, KeyFile: own.NATSTLSKey,
 		},
 		Recovery: recovery.Config{

@@ -168,7 +168,7 @@ func TestChart_ReplicasAndTheirBudgets(t *testing.T) {
 	const replicas = "--set mode=split,replicaCount=3,services.state.replicaCount=1,services.gossip.replicas=4"
 	m := render(t, "smeshery", replicas+",services.gossip.podDisruptionBudget.minAvailable=2,strategy.type=Recreate")
 	for name, expected := range map[string]int{
-		"Deployment/n-consensus": 3, "Deployment/n-state": 1, "StatefulSet/n-gossip": 4, "StatefulSet/n-nats": 1,
+		"Deployment/n-consensus": 3, "Deployment/n-state": 1, "StatefulSet/n-gossip": 4, "StatefulSet/n-nats-server": 1,
 	} {
 		require.Equal(t, expected, m[name].at("spec", "replicas"), name)
 	}

@@ -30,7 +30,6 @@ func TestNATS_CertificateHasAllNamesOfTheServers(t *testing.T) {
 	for _, url := range urls {
 		require.NoError(t, verify(t, m, files, "nats-ca.crt", url[1], x509.ExtKeyUsageServerAuth))
 	}
-	require.Equal(t, 3, m.settings(t, "activation").at("smeshery", "nats-replicas"))
 }
 
 func TestNATS_ClusterRunsThroughARotation(t *testing.T) {
@@ -38,13 +37,13 @@ func TestNATS_ClusterRunsThroughARotation(t *testing.T) {
 	cluster := newNATSCluster(t, steps[0])
 	for _, step := range steps {
 		cluster.mount(step)
-		cluster.awaitReplication()
+		cluster.awaitRoutes()
 	}
 	// Open routes outlast a rotation, so only a new route shows that the others have the new certificates.
 	restarted := cluster.servers[0]
 	restarted.stop()
 	cluster.start(restarted)
-	cluster.awaitReplication()
+	cluster.awaitRoutes()
 }
 
 // natsCluster runs the chart's configuration of NATS on loopback.
@@ -63,9 +62,9 @@ type natsServer struct {
 func newNATSCluster(t *testing.T, m manifests) *natsCluster {
 	c := &natsCluster{T: t, secrets: filepath.Join(t.TempDir(), "secrets")}
 	c.config = m["ConfigMap/n-nats"].at("data", "nats.conf").(string)
-	for i := range m["StatefulSet/n-nats"].at("spec", "replicas").(int) {
+	for i := range m["StatefulSet/n-nats-server"].at("spec", "replicas").(int) {
 		server := &natsServer{
-			name: fmt.Sprint("n-nats-", i), dir: t.TempDir(),
+			name: fmt.Sprint("n-nats-server-", i), dir: t.TempDir(),
 			clients: porttest.Reserve(t), routes: porttest.Reserve(t), monitor: porttest.Reserve(t),
 		}
 		c.config = strings.Replace(c.config, server.name+".n-nats-routes.default.svc:6222", server.routes, 1)
@@ -95,7 +94,7 @@ func (c *natsCluster) mount(m manifests) {
 func (c *natsCluster) start(server *natsServer) {
 	config := strings.NewReplacer(
 		"http_port: 8222", fmt.Sprintf("http: %q\nlisten: %q", server.monitor, server.clients),
-		"port: 6222", fmt.Sprintf("listen: %q", server.routes), "/secrets", c.secrets, "/data", server.dir,
+		"port: 6222", fmt.Sprintf("listen: %q", server.routes), "/secrets", c.secrets,
 	).Replace(c.config)
 	file := filepath.Join(server.dir, "nats.conf")
 	require.NoError(c, os.WriteFile(file, []byte(config), 0o600))
@@ -112,19 +111,19 @@ func (c *natsCluster) start(server *natsServer) {
 	c.Cleanup(server.stop)
 }
 
-// awaitReplication waits until each server admits the mounted credentials, has all streams, and passes its probe.
-func (c *natsCluster) awaitReplication() {
+// awaitRoutes waits until each server admits the mounted credentials, passes its probe, and reaches the others.
+func (c *natsCluster) awaitRoutes() {
 	for _, server := range c.servers {
 		require.EventuallyWithT(c, func(attempt *assert.CollectT) {
 			require.Contains(attempt, get("http://"+server.monitor+"/healthz"), `"ok"`)
 			conn, err := bus.Connect(bus.Config{
-				Service: contract.ActivationService, URL: "nats://" + server.clients, Replicas: len(c.servers),
+				Service: contract.ActivationService, URL: "nats://" + server.clients,
 				Credentials: c.secrets, RootCAs: filepath.Join(c.secrets, "nats-ca.crt"),
 			}, bus.Deps{})
 			require.NoError(attempt, err)
-			defer conn.Close()
-			require.NoError(attempt, bus.EnsureStreams(c.Context(), conn))
-			require.NoError(attempt, conn.Replicated(c.Context()))
+			conn.Close()
+			allOthers := fmt.Sprintf(`"remotes": ?%d,`, len(c.servers)-1)
+			require.Regexp(attempt, allOthers, get("http://"+server.monitor+"/varz"))
 		}, time.Minute, 200*time.Millisecond, server.name)
 	}
 }

@@ -54,8 +54,21 @@ func TestUpgrade_StopsAllServicesOnlyForOtherVersions(t *testing.T) {
 	require.ElementsMatch(t, []string{
 		"Pod/n-upgrade", "Deployment/n-activation", "StatefulSet/n-activation-replica", "Deployment/n-api-gateway",
 		"Deployment/n-bootstrap", "Deployment/n-consensus", "StatefulSet/n-gossip", "Deployment/n-state",
-		"StatefulSet/n-nats",
+		"StatefulSet/n-nats-server",
 	}, hooks(t, installed, flags+" --set image.tag=9.0.0"))
+}
+
+// Kubernetes cannot remove the claims from a StatefulSet, so the one without them has another name.
+func TestUpgrade_ReplacesTheNATSServersThatHadVolumes(t *testing.T) {
+	flags := installations["split"] + " --set nats.streamReplicas=1,nats.server.storage=8Gi,nats.server.storageClass=a"
+	installed := withPostgresPod(render(t, "smeshery", flags))
+	old := installed["StatefulSet/n-nats-server"]
+	require.Nil(t, old.at("spec", "volumeClaimTemplates"))
+	delete(installed, "StatefulSet/n-nats-server")
+	old["metadata"].(object)["name"] = "n-nats"
+	old.at("metadata", "annotations").(object)["smeshery.io/versions"] = "earlier"
+	installed["StatefulSet/n-nats"] = old
+	require.ElementsMatch(t, []string{"Pod/n-upgrade", "StatefulSet/n-nats"}, hooks(t, installed, flags))
 }
 
 // Its Secret has no certificate for Postgres, and the pod of Postgres would not restart by itself.

@@ -93,7 +93,7 @@ func TestChart_AdmitsOtherMachinesOnlyOnRequest(t *testing.T) {
 
 func TestDatacenter_NoTokenDependsOnOneMachine(t *testing.T) {
 	m := render(t, "smeshery", installations["datacenter"])
-	for _, name := range []string{"Deployment/n-operator", "Deployment/n-api-gateway", "StatefulSet/n-nats"} {
+	for _, name := range []string{"Deployment/n-operator", "Deployment/n-api-gateway", "StatefulSet/n-nats-server"} {
 		require.Greater(t, m[name].at("spec", "replicas"), 1, name)
 		spread := m[name].list("spec", "template", "spec", "topologySpreadConstraints")
 		require.Equal(t, "DoNotSchedule", spread[0]["whenUnsatisfiable"], name)

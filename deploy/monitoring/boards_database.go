@@ -72,17 +72,17 @@ func addOutboxes(b *dashboard.DashboardBuilder) {
 	const prefix = "smeshery_SERVICE_outbox_"
 	b.WithRow(row("Outboxes")).
 		WithPanel(graph("Pending rows", units.Short, each(outboxes(), highest(prefix+"pending_rows"))...).
-			shows("The messages that a service has stored, but not yet passed to NATS.").
+			shows("The messages that a service has stored, but not yet passed to gossip or to the feed of events.").
 			noLimit("It should return to 0 within seconds.")).
 		WithPanel(graph("Oldest row", units.Seconds, each(outboxes(), highest(prefix+"oldest_seconds"))...).
-			shows("The age of the oldest message that has not been passed to NATS.").
+			shows("The age of the oldest message that has not been passed on.").
 			badFrom(30, "more than 30 seconds. The node's ATXs and proposals then reach no peer.")).
 		WithPanel(graph("Published", units.OpsPerSecond, each(outboxes(), perSecond(prefix+"published_total"))...).
-			shows("The messages that NATS has stored.").
+			shows("The messages that gossip or the feed of events has taken.").
 			noLimit("It must be above 0 while rows are pending.")).
 		WithPanel(graph("Failed attempts", units.OpsPerSecond, each(outboxes(), perSecond(prefix+"failed_total"))...).
-			shows("Failed attempts to pass messages to NATS.").
-			badFrom(aboveZero, "more than 0, except while NATS restarts."))
+			shows("Failed attempts to pass messages on.").
+			badFrom(aboveZero, "more than 0, except while gossip restarts or has no peers."))
 }
 
 func addDiskSpace(b *dashboard.DashboardBuilder) {
@@ -99,7 +99,7 @@ func addDiskSpace(b *dashboard.DashboardBuilder) {
 		WithPanel(graph("Free disk space", units.BytesIEC,
 			query(lowest("smeshery_process_disk_free_bytes", "directory"))).
 			shows("Free space on the filesystem of each of the node's directories.").
-			badBelow(gibibyte, "less than 1 GiB. Postgres, streams and PoET rounds stop on a full disk.")).
+			badBelow(gibibyte, "less than 1 GiB. Postgres and PoET rounds stop on a full disk.")).
 		WithPanel(graph("Processes that cannot work", units.Short,
 			named("{{component}}: {{cause}}", sum("smeshery_process_unable", "component", "cause"))).
 			shows("Processes that cannot write to their disk, cannot reach NATS, or are hung.").

@@ -69,6 +69,10 @@ func addGossip(b *dashboard.DashboardBuilder) {
 			query(perSecond("smeshery_gossip_local_messages_total", "outcome"))).
 			shows("Outcomes of the node's own messages.").
 			badLines("retried|expired", "retried messages, which the network did not accept, and expired votes.")).
+		WithPanel(graph("Unpublished votes and proposals", units.Short,
+			named("messages", sum("smeshery_consensus_unpublished_messages"))).
+			shows("The votes and proposals that wait for gossip or for peers.").
+			noLimit("It should return to 0 within seconds.")).
 		WithPanel(graph("Validated ATXs, malfeasance proofs and PoET proofs", units.OpsPerSecond,
 			query(perSecond("smeshery_activation_objects_total", "object", "result"))).
 			shows("The objects that activation has validated, by result.").

@@ -10,7 +10,6 @@ func busBoard() *dashboard.DashboardBuilder {
 	b := busDetails.board()
 	addQueues(b)
 	addBusCalls(b)
-	addStreams(b)
 	return b
 }
 
@@ -72,23 +71,6 @@ func addBusCalls(b *dashboard.DashboardBuilder) {
 			each(onBus(), orZero(increase("smeshery_SERVICE_bus_panics_total", "subject")))...).
 			shows("The handlers that have panicked.").
 			badFrom(aboveZero, "more than 0. It is a bug, so please report it with the log."))
-}
-
-func addStreams(b *dashboard.DashboardBuilder) {
-	b.WithRow(row("Streams")).
-		WithPanel(graph("Messages", units.Short, query(highest("smeshery_gossip_stream_messages", "stream"))).
-			shows("Messages in each NATS stream.").
-			noLimit("GOSSIP_OUT and GOSSIP_ROUND have the unpublished messages, and should be nearly empty.")).
-		WithPanel(graph("Size", units.BytesIEC, query(highest("smeshery_gossip_stream_bytes", "stream"))).
-			shows("The size of each stream.").
-			noLimit("It should not grow from epoch to epoch.")).
-		WithPanel(graph("Oldest message", units.Seconds,
-			query(highest("smeshery_gossip_stream_oldest_seconds", "stream"))).
-			shows("The age of the oldest message in each stream.").
-			noLimit("In GOSSIP_OUT and GOSSIP_ROUND, more than a minute means that the node does not publish.")).
-		WithPanel(graph("Consumers", units.Short, query(highest("smeshery_gossip_stream_consumers", "stream"))).
-			shows("The consumers of each stream.").
-			noLimit("It should change only when processes start or stop."))
 }
 
 func apiBoard() *dashboard.DashboardBuilder {

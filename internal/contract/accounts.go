@@ -9,8 +9,8 @@ import (
 	"sync"
 )
 
-// SupervisorAccount is the account of the process that runs a node. It creates streams,
-// reads the status, publishes replayed messages, and may do everything except signing.
+// SupervisorAccount is the account of the process that runs a node. It reads the status, publishes replayed messages,
+// and may do everything except signing.
 const SupervisorAccount = "supervisor"
 
 // Account has the NATS permissions of one service.
@@ -26,49 +26,45 @@ type subject interface {
 	Subject() string
 	// Owner is the service that serves the endpoint, or publishes the topic.
 	Owner() string
-	// Stream is the name of the stream that stores the topic's messages; empty if none does.
-	Stream() string
 }
 
 // contract lists the subjects of other services that a service uses. The subjects that it
 // serves follow from the endpoints' owners.
 type contract struct {
-	// calls are endpoints; publishes and subscribes are topics. It consumes the streams of
-	// the topics in consumes, and reads the size or the age of those in measures.
-	calls, publishes, subscribes, consumes, measures []subject
+	// calls are endpoints; publishes and subscribes are topics.
+	calls, publishes, subscribes []subject
 }
 
-// contracts lists which service may use which subject. Wildcards stand for the name of a
-// replica, a feed, or the kind of an event.
+// contracts lists which service may use which subject. Wildcards stand for the name of a replica or a feed.
 func contracts() map[string]contract {
 	return map[string]contract{
 		ConsensusService: {
-			calls: append(each(Hints(), Fetch),
+			calls: append(slices.Concat(each(Hints(), Fetch), outgoing(ConsensusService)),
 				Sign("*"), ProveVRF("*"),
 				Execute(), ExecuteOptimistic(), Revert(), LinkProposal(), Select(), StoreBlock(), ReportMalfeasance(),
 				GossipStatus(), RequestFullList(), Witness()),
-			publishes:  append(outgoing(ConsensusService), LayerTick(), Events(ConsensusService, "*")),
+			publishes:  []subject{LayerTick(), NewEvents()},
 			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*"), GossipChanged()},
 		},
 		ActivationService: {
+			calls: append(outgoing(ActivationService), GossipStatus()),
 			// Its worker listener passes on the problems and the diagnostics of workers.
-			calls: []subject{GossipStatus()},
-			publishes: append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"),
-				Events(ActivationService, "*"), Problems(PostWorkerService), Diagnostics(PostWorkerService)),
+			publishes: []subject{
+				NewRows(ActivationService, "*"), Work("*"), NewEvents(),
+				Problems(PostWorkerService), Diagnostics(PostWorkerService),
+			},
 			subscribes: []subject{NewRows(ActivationService, "*"), Work("*"), GossipChanged()},
 		},
 		StateService: {
-			publishes: append(outgoing(StateService), NewRows(StateService, "*"), Events(StateService, "*")),
-			measures:  []subject{GossipOut(TopicTransaction)},
+			calls:     outgoing(StateService),
+			publishes: []subject{NewRows(StateService, "*"), NewEvents()},
 		},
 		GossipService: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportBallots(), ImportLayer(), ProcessLayer(), ServeFullList(), Turnout(),
 			}),
-			publishes:  []subject{Events(GossipService, "*"), GossipChanged(), GossipPublished("*")},
+			publishes:  []subject{GossipChanged(), GossipPublished("*")},
 			subscribes: []subject{GossipPublished("*")},
-			consumes:   each(GossipTopics(), GossipOut),
-			measures:   []subject{AllEvents()},
 		},
 		APIService: {
 			calls: []subject{
@@ -80,8 +76,7 @@ func contracts() map[string]contract {
 			},
 			publishes: []subject{LogLevels(), DiagnosticsRequests(), WebhookStates()},
 			subscribes: slices.Concat(each(Services(), Problems), each(Services(), Diagnostics),
-				[]subject{LayerTick(), WebhookStates()}),
-			consumes: []subject{AllEvents()},
+				[]subject{LayerTick(), NewEvents(), WebhookStates()}),
 		},
 		PoetService:      {},
 		BootstrapService: {calls: []subject{GossipStatus()}},
@@ -92,7 +87,6 @@ func contracts() map[string]contract {
 				ConfigureIdentity("*"),
 			}),
 			subscribes: []subject{LayerTick()},
-			consumes:   []subject{AllEvents()},
 		},
 	}
 }
@@ -151,9 +145,9 @@ func matches(pattern, subject string) bool {
 	}
 }
 
-// outgoing returns the gossip topics that a service owns.
+// outgoing returns the endpoints that publish the gossip topics which a service owns.
 func outgoing(service string) []subject {
-	return slices.DeleteFunc(each(GossipTopics(), GossipOut), func(s subject) bool { return s.Owner() != service })
+	return each(slices.DeleteFunc(GossipTopics(), func(t GossipTopic) bool { return t.Owner() != service }), Publish)
 }
 
 func each[T any, S subject](all []T, of func(T) S) []subject {
@@ -208,20 +202,8 @@ func (c contract) clientAccount(service string) Account {
 	for _, s := range append(c.subscribes, LogLevels(), DiagnosticsRequests()) { // these are for every process
 		a.Subscribe = append(a.Subscribe, s.Subject())
 	}
-	for _, s := range c.consumes {
-		a.Publish = append(a.Publish, ConsumerRequests(s.Stream())...)
-	}
-	for _, s := range c.measures {
-		a.Publish = append(a.Publish, streamInfo+s.Stream())
-	}
-	a.Publish = append(a.Publish, c.pieceSubjects(service)...)
+	a.Publish = append(a.Publish, PieceSubject("*", service, "*"))
 	a.Subscribe = append(a.Subscribe, PieceSubject(service, "*", "*"))
-	if service == SupervisorAccount || service == ActivationService {
-		a.Publish = append(a.Publish, StreamRequests()...)
-	}
-	if service == GossipService { // it measures all streams
-		a.Publish = append(a.Publish, streamInfo+PiecesStream)
-	}
 	return a
 }
 
@@ -245,29 +227,4 @@ func Senders(subject string) (inboxes []string) {
 		}
 	}
 	return inboxes
-}
-
-const streamInfo = "$JS.API.STREAM.INFO."
-
-// ConsumerRequests returns the JetStream API subjects that consumers of a stream need.
-func ConsumerRequests(stream string) []string {
-	return []string{
-		streamInfo + stream,
-		"$JS.API.CONSUMER.CREATE." + stream + ".>",
-		"$JS.API.CONSUMER.INFO." + stream + ".*",
-		"$JS.API.CONSUMER.DELETE." + stream + ".*",
-		"$JS.API.CONSUMER.MSG.NEXT." + stream + ".*",
-		"$JS.ACK." + stream + ".>",
-	}
-}
-
-// StreamRequests returns the JetStream API subjects that create and update the streams. A
-// service that may use them can store any subject in a stream, and read all messages of it.
-func StreamRequests() (out []string) {
-	for _, s := range Streams(1) {
-		for _, request := range []string{"CREATE", "UPDATE", "INFO", "DELETE"} {
-			out = append(out, "$JS.API.STREAM."+request+"."+s.Name)
-		}
-	}
-	return out
 }

@@ -66,8 +66,7 @@ func (m *MissingObjects) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "hashes", MaxCount: 65536}, &m.Hashes, protobuf.IDs)
 }
 
-// Event is an event for users of the API. Services publish events through their outboxes;
-// consumers detect duplicates by ID.
+// Event is an event for users of the API. Services add events to the feed through their outboxes.
 type Event struct {
 	// ID is unique among the events of its service.
 	ID string `json:"id,omitzero"`

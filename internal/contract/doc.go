@@ -7,8 +7,7 @@
 //
 // Invariants:
 //   - accounts.go lists which service may use which subject; the NATS server enforces it.
-//   - Messages that must survive a crash are published to a stream (streams.go), from the
-//     outbox of the service that committed them. All others may be lost, and are repeated.
+//   - Any message may be lost. Those that must survive a crash wait in the outbox of the service that committed them.
 //   - Handlers are idempotent; each subject describes why.
 //   - All processes of a node run the same release (version.Protocol). Only the messages that are stored, such as
 //     events and the inputs of tasks, must stay readable for later releases.

@@ -21,15 +21,10 @@ func (e Endpoint[Req, Rep]) Urgent() bool { return e.urgent }
 // Owner returns the name of the service that serves it.
 func (e Endpoint[Req, Rep]) Owner() string { return e.owner }
 
-// Stream returns "": requests are not stored.
-func (e Endpoint[Req, Rep]) Stream() string { return "" }
-
-// Topic is a publish-subscribe subject with the type of its messages. If it belongs to a
-// stream, JetStream stores them.
+// Topic is a publish-subscribe subject with the type of its messages, which may be lost.
 type Topic[M any] struct {
 	subject string
 	owner   string // publishes it
-	stream  string // empty: best-effort
 
 	Form Form[M]
 }
@@ -37,12 +32,15 @@ type Topic[M any] struct {
 // Subject returns the NATS subject.
 func (t Topic[M]) Subject() string { return t.subject }
 
-// Owner returns the name of the service that publishes it; empty for AllEvents.
+// Owner returns the name of the service that publishes it; empty if several do.
 func (t Topic[M]) Owner() string { return t.owner }
 
-// Stream returns the name of the stream that stores its messages; empty for a best-effort
-// notification.
-func (t Topic[M]) Stream() string { return t.stream }
+// Queued is a kind of message that waits in an outbox. Its subject is stored with it, and is no subject of NATS.
+type Queued[M any] struct {
+	subject string
+
+	Form Form[M]
+}
 
 // Outgoing is an encoded message for the outbox.
 type Outgoing struct {
@@ -51,10 +49,10 @@ type Outgoing struct {
 }
 
 // Outgoing encodes m for the outbox.
-func (t Topic[M]) Outgoing(m M) (Outgoing, error) {
-	body, err := t.Form.Encode(&m)
+func (q Queued[M]) Outgoing(m M) (Outgoing, error) {
+	body, err := q.Form.Encode(&m)
 	if err != nil {
-		return Outgoing{}, fmt.Errorf("encode %s: %w", t.subject, err)
+		return Outgoing{}, fmt.Errorf("encode %s: %w", q.subject, err)
 	}
-	return Outgoing{t.subject, body}, nil
+	return Outgoing{q.subject, body}, nil
 }

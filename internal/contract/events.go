@@ -1,13 +1,11 @@
 package contract
 
-// Events returns the topic of a service's events of a kind. Neither may contain a dot.
-func Events(service, kind string) Topic[Event] {
-	return Topic[Event]{
-		subject: "events." + service + "." + kind, owner: service, stream: EventsStream, Form: message[Event](),
-	}
+// Events returns the form of a service's events of a kind in its outbox.
+func Events(service, kind string) Queued[Event] {
+	return Queued[Event]{subject: "events." + service + "." + kind, Form: message[Event]()}
 }
 
-// AllEvents returns the topic of all events of all services, for consumers.
-func AllEvents() Topic[Event] {
-	return Topic[Event]{subject: "events.>", stream: EventsStream, Form: message[Event]()}
+// NewEvents notifies that a service has added events to the feed. It may be lost; gateways poll as well.
+func NewEvents() Topic[None] {
+	return Topic[None]{subject: "feed.events", Form: message[None]()}
 }

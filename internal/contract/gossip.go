@@ -1,6 +1,8 @@
 package contract
 
 import (
+	"strings"
+
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -94,38 +96,33 @@ func GossipIn(t GossipTopic) Endpoint[PeerMessage, validation.Result] {
 	}
 }
 
-// lasting reports whether messages of the topic are still useful after their layer.
-func (t GossipTopic) lasting() bool {
-	return t == TopicATX || t == TopicMalfeasance || t == TopicTransaction
+// gossipOutPrefix begins the subjects of GossipOut.
+const gossipOutPrefix = "gossip.out."
+
+// GossipOut returns the form of a local message that waits in an outbox until Publish has succeeded. Votes and
+// proposals are useless after their layer, and are not stored.
+func GossipOut(t GossipTopic) Queued[[]byte] {
+	return Queued[[]byte]{subject: gossipOutPrefix + string(t), Form: raw()}
 }
 
-// GossipOut returns the topic of local messages that gossip publishes to the network.
-// Services publish them through their outboxes, except votes, which they publish directly.
-func GossipOut(t GossipTopic) Topic[[]byte] {
-	if t.lasting() {
-		return Topic[[]byte]{subject: "gossip.out." + string(t), owner: t.Owner(), stream: GossipOutStream, Form: raw()}
+// GossipTopic returns the topic of a message of GossipOut; false for any other message.
+func (m Outgoing) GossipTopic() (GossipTopic, bool) {
+	topic, ok := strings.CutPrefix(m.Subject, gossipOutPrefix)
+	return GossipTopic(topic), ok
+}
+
+// Publish has gossip publish local messages to the network. After a repeat, peers drop the duplicates.
+func Publish(t GossipTopic) Endpoint[PublishRequest, PublishReply] {
+	return Endpoint[PublishRequest, PublishReply]{
+		subject: "gossip.send." + string(t), owner: GossipService, urgent: true,
+		Request: message[PublishRequest](), Reply: message[PublishReply](),
 	}
-	return Topic[[]byte]{subject: "gossip.round." + string(t), owner: t.Owner(), stream: GossipRoundStream, Form: raw()}
 }
 
-// GossipPublished returns the topic on which a replica of gossip passes a message of GossipOut to the other replicas,
+// GossipPublished returns the topic on which a replica of gossip passes a local message to the other replicas,
 // after it has published it. It is best-effort.
 func GossipPublished(t GossipTopic) Topic[[]byte] {
 	return Topic[[]byte]{subject: "gossip.published." + string(t), owner: GossipService, Form: raw()}
-}
-
-// UrgentSubjects returns the subjects of GossipOut in two groups, which must not delay each
-// other: messages that are useful only in their layer, and all others. No other subject of
-// an outbox is urgent.
-func UrgentSubjects() (round, lasting []string) {
-	for _, t := range GossipTopics() {
-		if t.lasting() {
-			lasting = append(lasting, GossipOut(t).subject)
-		} else {
-			round = append(round, GossipOut(t).subject)
-		}
-	}
-	return round, lasting
 }
 
 // SyncIn has the owner of a kind validate and store a fetched object. The owner also checks

@@ -49,6 +49,36 @@ func (m *PeerMessage) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "body"}, &m.Body, protobuf.Bytes)
 }
 
+// PublishRequest has local messages of one topic for the network.
+type PublishRequest struct {
+	Messages []ProtocolObject `json:"messages,omitzero"`
+	// RefusedFor is the time since the network has first refused them; zero if it has not.
+	RefusedFor time.Duration `json:"refused_for,omitzero"`
+}
+
+// MaxPublished limits PublishRequest.Messages.
+const MaxPublished = 256
+
+// Fields implements protobuf.Message.
+func (m *PublishRequest) Fields(c *protobuf.Coder) {
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "messages", MaxCount: 256}, &m.Messages, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "refused_for"}, &m.RefusedFor, protobuf.Duration)
+}
+
+// PublishReply says how far gossip has come with the messages.
+type PublishReply struct {
+	// Done counts the messages, from the first on, that must not be sent again.
+	Done uint32 `json:"done,omitzero"`
+	// Refusal is why the network has not taken the next one.
+	Refusal string `json:"refusal,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *PublishReply) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "done"}, &m.Done, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "refusal"}, &m.Refusal, protobuf.String)
+}
+
 // FetchedObject is an object that was fetched from a peer by its hash.
 type FetchedObject struct {
 	Peer string      `json:"peer,omitzero"`

@@ -82,6 +82,8 @@ var messages = map[string]protobuf.Message{
 	"LocalMalfeasance":         new(events.LocalMalfeasance),
 	"IdentityCopied":           new(events.IdentityCopied),
 	"PeerMessage":              new(contract.PeerMessage),
+	"PublishRequest":           new(contract.PublishRequest),
+	"PublishReply":             new(contract.PublishReply),
 	"FetchedObject":            new(contract.FetchedObject),
 	"FetchRequest":             new(contract.FetchRequest),
 	"FetchReply":               new(contract.FetchReply),

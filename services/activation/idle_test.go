@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,7 +83,8 @@ func TestIdle_WritesOnlyOneHeartbeat(t *testing.T) {
 	d.clock.Elapse(4 * lease.DefaultTTL)
 	var written []string
 	for table, version := range rowVersions(t, admin) {
-		if version != before[table] && table != "activation.outbox" { // the events of the start may still be sent
+		hasEvents := table == "activation.outbox" || strings.HasPrefix(table, "events.")
+		if version != before[table] && !hasEvents { // the events of the start may still be sent
 			written = append(written, table)
 		}
 	}

@@ -1,7 +1,6 @@
 package activation
 
 import (
-	"context"
 	"strings"
 	"testing"
 	"time"
@@ -14,8 +13,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/domain/read/feed"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -53,22 +53,25 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 		s.use(d)
 		s.config.Identities, s.config.PostServices, s.config.Coinbase = dir, plainListener, wire.Address{1}
 	})
-	published := make(chan events.Body, 9)
-	go func() {
-		_ = bus.Follow(t.Context(), w.supervisor, contract.AllEvents(), bus.Position{},
-			func(_ context.Context, d bus.Delivery[contract.Event]) error {
-				if body, err := events.Decode(d.Message); err != nil ||
-					d.Message.Kind == new(events.PostServiceUnknown).Kind() {
-					published <- body
-				}
-				return nil
-			})
-	}()
+	published := func() (unknown []events.Body) {
+		entries, err := feed.Read(t.Context(), w.db, feed.Oldest, 1000)
+		require.NoError(t, err)
+		for _, entry := range entries {
+			var event contract.Event
+			require.NoError(t, protobuf.Unmarshal(entry.Body, &event))
+			body, err := events.Decode(event)
+			require.NoError(t, err)
+			if _, ok := body.(*events.PostServiceUnknown); ok {
+				unknown = append(unknown, body)
+			}
+		}
+		return unknown
+	}
 	address := w.scheduler.PostAddr("post").String()
 	connectPostService(t, address, keys[0].NodeID())
 	unknownIdentity := wire.NodeID{7, 7}
 	connectPostService(t, address, unknownIdentity)
-	require.Equal(t, &events.PostServiceUnknown{Node: unknownIdentity, Units: 4}, <-published)
+	require.Eventually(t, func() bool { return len(published()) > 0 }, 10*time.Second, 10*time.Millisecond)
 	require.Eventually(t, func() bool {
 		unknown, err := read.UnknownPostServices(t.Context(), w.db)
 		return err == nil && len(unknown) == 1 && unknown[0].Node == unknownIdentity
@@ -77,7 +80,7 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 		return testutil.GatherAndCompare(w.registry, strings.NewReader(unknownMetric),
 			"smeshery_activation_unknown_post_services") == nil
 	})
-	require.Empty(t, published)
+	require.Equal(t, []events.Body{&events.PostServiceUnknown{Node: unknownIdentity, Units: 4}}, published())
 }
 
 // plainListener is one for post-services on a free port.

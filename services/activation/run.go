@@ -64,9 +64,6 @@ func (s *Service) start(ctx context.Context) error {
 	if err := store.Check(ctx, s.deps.DB, Schema()); err != nil {
 		return err
 	}
-	if err := bus.EnsureStreams(ctx, s.deps.Bus); err != nil {
-		return err
-	}
 	s.lifecycle.Advance(telemetry.Recovering)
 	if err := s.keyring.Load(); err != nil {
 		return err
@@ -87,7 +84,7 @@ func (s *Service) drain(stop func(), group *actor.Group) (err error) {
 	stop()
 	defer func() { // also if Wait continues a panic
 		err = errors.Join(err, s.holder.Close(ctx))
-		if _, err := s.outbox.Flush(ctx); err != nil {
+		if err := s.outbox.Flush(ctx); err != nil {
 			s.deps.Log.Warn("outbox flush failed", "err", err)
 		}
 	}()

@@ -1,7 +1,6 @@
 package activation
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -35,15 +35,7 @@ func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 		s.config.Identities = dir
 	})
 	holds(t, w, 2)
-	published := make(chan []byte, 9)
-	go func() {
-		_ = bus.Consume(t.Context(), w.gossip, contract.GossipOut(contract.TopicMalfeasance),
-			bus.ConsumerConfig{Durable: "test"},
-			func(_ context.Context, d bus.Delivery[[]byte]) error {
-				published <- d.Message
-				return nil
-			})
-	}()
+	published := natstest.Published(t, w.gossip, contract.TopicMalfeasance)
 	w.addATX(t, wire.ATXID{1}, keys[0].NodeID())
 	id := params.Genesis.ID()
 	proof := doubleBallot(t, id[:], keys[0])

@@ -80,7 +80,7 @@ func start(t testing.TB, params network.Params, change func(*setup)) *world {
 	}
 	w.db = storetest.Open(t, w.url, "activation")
 	var err error
-	w.server, err = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	w.server, err = bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(w.server.Stop)
 	own := connect(t, w.server, contract.ActivationService)

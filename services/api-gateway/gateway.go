@@ -80,7 +80,9 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.hub = live.New(live.Deps{DB: deps.DB, Bus: deps.Bus, Users: v1.UserEvents(deps.DB), Log: deps.Log})
+	s.hub = live.New(live.Deps{
+		DB: deps.DB, Bus: deps.Bus, Poll: cfg.Network.LayerDuration, Users: v1.UserEvents(deps.DB), Log: deps.Log,
+	})
 	s.background = append(s.background, s.hub.Run)
 	s.monitor = monitor.New(s.node, monitor.Process{
 		Setup: cfg.Setup, Replica: cfg.Replica, Starting: deps.Starting, DatabaseStartErr: deps.DatabaseStartErr,

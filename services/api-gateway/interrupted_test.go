@@ -1,8 +1,7 @@
 package apigateway_test
 
 import (
-	"os"
-	"path/filepath"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -57,7 +56,6 @@ func connectTo(t *testing.T, server *natstest.Server, service string) (c *bus.Co
 
 // startWith starts a gateway with an external NATS server.
 func startWith(t *testing.T, server *natstest.Server) *gateway {
-	require.NoError(t, bus.EnsureStreams(t.Context(), connectTo(t, server, contract.ActivationService)))
 	g := &gateway{World: seedtest.Start(t)}
 	cfg := gatewaytest.Config()
 	cfg.Network = g.Seed.Network()
@@ -74,11 +72,10 @@ func startWith(t *testing.T, server *natstest.Server) *gateway {
 	return g
 }
 
-func TestStreams_EndAndResumeWhenNATSLosesItsVolume(t *testing.T) {
+func TestStreams_OutlastNATSAndEndWhenPostgresLosesEvents(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()
-	dir := t.TempDir()
-	server := natstest.New(t, dir)
+	server := natstest.New(t, t.TempDir())
 	stop := server.Run(t)
 	g := startWith(t, server)
 	ctx := within(t)
@@ -95,32 +92,39 @@ func TestStreams_EndAndResumeWhenNATSLosesItsVolume(t *testing.T) {
 		return stream
 	}
 	replay := userEvents(handlers.FromSequence, "0")
-	for _, id := range []string{"1", "2"} {
-		g.publish(t, consensus, id, &events.Beacon{})
-		receive(t, replay)
-	}
+	g.publish(t, consensus, "1", &events.Beacon{Epoch: 1})
+	kept := sequence(receive(t, replay))
+
+	// No notification of this event reaches the gateway.
+	stop()
+	g.publish(t, g.Connect(contract.ConsensusService), "2", &events.Beacon{Epoch: 2})
+	server.Run(t)
+	lost := sequence(receive(t, replay))
+	g.caughtUp(t, 2)
+	g.subscribed(t, 2)
 	header, err := replay.Header()
 	require.NoError(t, err)
-	require.Eventually(t, func() bool { return g.service.Hub().Seen() == 2 }, timeout, time.Millisecond)
 
-	stop()
-	require.NoError(t, os.RemoveAll(filepath.Join(dir, "jetstream")))
-	server.Run(t)
+	g.write(t, "", `WITH restored AS (UPDATE events.head SET last_seq = $1)
+		DELETE FROM events.feed WHERE seq > $1`, kept)
+	g.publish(t, consensus, "3", &events.Beacon{Epoch: 3})
 	requireEnd(t, results, codes.Unavailable)
 	requireEnd(t, rewards, codes.Unavailable)
 	requireEnd(t, replay, codes.OutOfRange)
 
-	g.publish(t, consensus, "3", &events.Beacon{Epoch: 3})
-	require.Eventually(t, func() bool { return g.service.Hub().Seen() == 1 }, timeout, time.Millisecond)
+	g.caughtUp(t, 2)
 	resumed := userEvents()
+	require.EqualValues(t, 1, receive(t, resumed).GetBeacon().GetEpoch())
 	require.EqualValues(t, 3, receive(t, resumed).GetBeacon().GetEpoch())
-	g.publish(t, consensus, "4", &events.Beacon{Epoch: 4})
-	require.EqualValues(t, 4, receive(t, resumed).GetBeacon().GetEpoch())
-	oldGeneration := header.Get(handlers.Generation)[0]
-	requireEnd(t, userEvents(handlers.FromSequence, "3", handlers.Generation, oldGeneration), codes.OutOfRange)
+	resumeAfter := func(sequence uint64) grpc.ServerStreamingClient[v1.Event] {
+		return userEvents(handlers.FromSequence, fmt.Sprint(sequence+1),
+			handlers.Generation, header.Get(handlers.Generation)[0])
+	}
+	require.EqualValues(t, 3, receive(t, resumeAfter(kept)).GetBeacon().GetEpoch())
+	requireEnd(t, resumeAfter(lost), codes.OutOfRange)
 }
 
-func TestStreamResults_FollowsARevertAndEndsAtAMissingLayer(t *testing.T) {
+func TestStreamResults_FollowsARevert(t *testing.T) {
 	t.Parallel()
 	g := start(t)
 	state := g.Connect(contract.StateService)
@@ -129,10 +133,8 @@ func TestStreamResults_FollowsARevertAndEndsAtAMissingLayer(t *testing.T) {
 	results := g.followResults(t, &v1.TransactionResultsRequest{Id: tx.ID})
 	layer := wire.LayerID(receive(t, results).GetLayer())
 
-	// The gateway has not seen the first execution of the layer, as after the loss of NATS's volume.
+	// The gateway has not seen the first execution of the layer.
 	g.publish(t, state, "revert", &events.LayersReverted{To: layer - 1})
 	g.publish(t, state, "after a revert", &events.LayerExecuted{Layer: layer})
-	g.publish(t, state, "after a gap", &events.LayerExecuted{Layer: layer + 2})
 	require.EqualValues(t, layer, receive(t, results).GetLayer())
-	requireEnd(t, results, codes.Unavailable)
 }

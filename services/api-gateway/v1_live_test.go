@@ -52,7 +52,7 @@ func receive[T any](t testing.TB, stream grpc.ServerStreamingClient[T]) *T {
 }
 
 // TestStreams_SendSubmittedTransactions covers the whole path: gRPC, bus, mempool,
-// outbox, JetStream, hub, gRPC.
+// outbox, feed, hub, gRPC.
 func TestStreams_SendSubmittedTransactions(t *testing.T) {
 	t.Parallel()
 	g := start(t)
@@ -225,16 +225,20 @@ func TestEventsStream_Replay(t *testing.T) {
 	all := follow(0)
 	header, err := all.Header()
 	require.NoError(t, err)
-	require.Equal(t, []string{strconv.Itoa(n)}, header.Get(handlers.LastSequence))
+	var sequences []uint64
 	for i := range n {
 		e := receive(t, all)
-		require.Equal(t, uint64(i+1), sequence(e))
+		sequences = append(sequences, sequence(e))
 		require.Equal(t, uint32(i), e.GetBeacon().GetEpoch())
 	}
+	require.IsIncreasing(t, sequences)
+	require.Equal(t, []string{fmt.Sprint(sequences[n-1])}, header.Get(handlers.LastSequence))
 	g.publish(t, consensus, "live", &events.Beacon{Epoch: n})
 	require.Equal(t, uint32(n), receive(t, all).GetBeacon().GetEpoch())
 
-	require.Equal(t, uint64(200), sequence(receive(t, follow(200))))
+	require.Equal(t, sequences[200], sequence(receive(t, follow(sequences[199]+1))))
+	require.Equal(t, sequences[200], sequence(receive(t, follow(sequences[200]))))
+	requireEnd(t, follow(200), codes.OutOfRange)
 
 	stream, err := admin.EventsStream(metadata.AppendToOutgoingContext(ctx, handlers.FromSequence, "yesterday"),
 		&v1.EventStreamRequest{})

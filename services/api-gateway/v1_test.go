@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -141,8 +140,8 @@ func (g *gateway) publish(t testing.TB, c *bus.Conn, id string, body events.Body
 	t.Helper()
 	out, err := events.New(c.Service(), g.Seed.Now(), id, body)
 	require.NoError(t, err)
-	require.NoError(t,
-		errors.Join(c.Publish(t.Context(), []bus.StreamMessage{{ID: id + body.Kind(), Outgoing: out}})...))
+	g.write(t, c.Service(), "SELECT events.append(ARRAY[$1::bytea])", out.Body)
+	require.NoError(t, bus.Notify(c, contract.NewEvents(), contract.None{}))
 }
 
 // comparableEvent removes what the test cannot compare: time, wait and the wording of the help text.
@@ -269,10 +268,11 @@ func TestEventsStream_Vectors(top *testing.T) {
 // caughtUp waits until the hub has emitted all published events, at least n.
 func (g *gateway) caughtUp(t testing.TB, n uint64) {
 	t.Helper()
-	c := g.Connect(contract.APIService)
+	db := storetest.Open(t, g.URL, "")
 	require.Eventually(t, func() bool {
-		span, err := bus.SpanOf(t.Context(), c, contract.AllEvents())
+		var stored, last uint64
+		err := db.QueryRow(t.Context(), "SELECT count(*), max(seq) FROM events.feed").Scan(&stored, &last)
 		require.NoError(t, err)
-		return span.Last >= n && g.service.Hub().Seen() == span.Last
+		return stored >= n && g.service.Hub().Seen() == last
 	}, timeout, time.Millisecond)
 }

@@ -38,7 +38,7 @@ func (firstDuty) HeldIdentities(context.Context) ([]activation.HeldIdentity, err
 
 func TestLayer_WaitsForALateRenewalUntilThePreround(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newLeader(t, bus.NewMemory(nil))
+		l := newLeader(t, bus.NewMemory())
 		l.cfg.Network.Genesis.Time = time.Now()
 		l.calendar, l.clock.Now = l.cfg.Network.Clock(), time.Now
 		l.signer = signer.New(firstDuty{}, l.deps.Bus, func() bool { return true }, l.deps.Log)

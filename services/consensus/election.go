@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 	"github.com/smeshery/smeshery/services/consensus/internal/proposing"
+	"github.com/smeshery/smeshery/services/consensus/internal/publisher"
 )
 
 // leaseName is the lease of the leader.
@@ -37,11 +38,12 @@ type metrics struct {
 	proposals *proposing.Metrics
 	hare      *hare.Metrics
 	blocks    *blocks.Metrics
+	publisher *publisher.Metrics
 }
 
 func newCandidate(s *Service) *candidate {
 	return &candidate{Service: s, metrics: metrics{
-		duties: newDuties(s.deps.Registry),
+		duties: newDuties(s.deps.Registry), publisher: publisher.NewMetrics(s.deps.Registry),
 		beacon: beacons.NewMetrics(s.deps.Registry), proposals: proposing.NewMetrics(s.deps.Registry),
 		hare: hare.NewMetrics(s.deps.Registry), blocks: blocks.NewMetrics(s.deps.Registry),
 	}}
@@ -89,14 +91,14 @@ func (l *candidate) leadAndRelay(ctx context.Context, term lease.Leadership, ind
 	defer background.Stop()
 	background.Go(func() error { return l.relay.Run(work) })
 	err := l.lead(ctx, Term{
-		Number: term.Term, Tables: db.Postgres(l.deps.DB, term.Fence, l.relay.NotifyOf),
+		Number: term.Term, Tables: db.Postgres(l.deps.DB, term.Fence, l.relay.NotifyOfEvents),
 		Trusted: term.Trusted, Serving: func(*engine.Engine) { term.Serving() }, Index: index,
 	})
 	background.Stop()
 	err = errors.Join(err, background.Wait())
 	flush, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
-	if _, e := l.relay.Flush(flush); e != nil {
+	if e := l.relay.Flush(flush); e != nil {
 		l.deps.Log.Warn("flushing outbox failed; the next leader publishes the rest", telemetry.KeyErr, e)
 	}
 	return err

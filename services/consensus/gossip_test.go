@@ -14,7 +14,7 @@ import (
 
 func TestFullList_IsRequestedUntilAReplicaHasThePeer(t *testing.T) {
 	t.Parallel()
-	memory := bus.NewMemory(nil)
+	memory := bus.NewMemory()
 	gossip, err := memory.Connect(contract.GossipService, bus.Deps{})
 	require.NoError(t, err)
 	defer gossip.Close()

@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 	"github.com/smeshery/smeshery/services/consensus/internal/proposing"
+	"github.com/smeshery/smeshery/services/consensus/internal/publisher"
 	"github.com/smeshery/smeshery/services/consensus/internal/signer"
 	"github.com/smeshery/smeshery/services/consensus/internal/witness"
 )
@@ -60,6 +61,7 @@ type leadership struct {
 
 	engine      *engine.Engine
 	signer      *signer.Signer
+	publisher   *publisher.Publisher
 	witness     *witness.Witness
 	beacons     *beacons.Service
 	proposals   *hare.Proposals
@@ -99,7 +101,7 @@ type leadership struct {
 }
 
 // assemble recovers the engine, connects the parts of a leader to it, and starts to watch gossip's status.
-func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error) {
+func (l *candidate) assemble(ctx context.Context, term Term, out *publisher.Publisher) (*leadership, error) {
 	view := syncview.New(l.deps.Now)
 	e, err := l.open(ctx, engine.Deps{
 		DB: term.Tables, Standalone: l.cfg.Standalone, Verifier: term.Verifier, Index: term.Index, Now: view.Now,
@@ -108,7 +110,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		return nil, err
 	}
 	t := &leadership{
-		candidate: l, term: term, engine: e, beacons: e.Beacons, syncView: view,
+		candidate: l, term: term, engine: e, beacons: e.Beacons, syncView: view, publisher: out,
 		clock:         clock.Clock{Now: view.Now, Timer: l.deps.Timer},
 		calendar:      l.cfg.Network.Clock(),
 		signer:        signer.New(term.Tables, l.deps.Bus, term.Trusted, l.deps.Log),
@@ -126,10 +128,10 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 	t.blockWorker = blocks.New(l.cfg.Network, blocks.Deps{
 		DB: term.Tables, Bus: l.deps.Bus, Engine: e, Keys: t.signer, Proposals: t.proposals, HareLayers: t.hareLayers,
 		Log: l.deps.Log, Listening: t.listening.Load, Missing: t.requestBlocks, Metrics: l.metrics.blocks,
-		BeginStep: t.beginStep,
+		BeginStep: t.beginStep, Publisher: out,
 	})
 	t.hareDriver, err = hare.New(l.cfg.Network, hare.Deps{
-		Node: e, Oracle: e.Oracle, Keys: t.signer, Publisher: l.deps.Bus, Results: t.blockWorker,
+		Node: e, Oracle: e.Oracle, Keys: t.signer, Publisher: out, Results: t.blockWorker,
 		Proposals: t.proposals, HareLayers: t.hareLayers, Log: l.deps.Log, Now: t.clock.Now, Timer: t.clock.Timer,
 		Metrics:  l.metrics.hare,
 		Exchange: t.requestFullList, BeginStep: t.beginStep,
@@ -140,6 +142,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 	t.builder = proposing.New(l.cfg.Network, proposing.Deps{
 		DB: term.Tables, Node: e, Signer: t.signer, Log: l.deps.Log, Metrics: l.metrics.proposals, Now: t.clock.Now,
 		Standalone: l.cfg.Standalone, Preparing: l.costs.PrepareSet(),
+		Publish: func(proposals [][]byte) { out.Publish(contract.TopicProposal, proposals...) },
 		Accept: func(ctx context.Context, raw []byte) (validation.Result, error) {
 			return e.GossipedProposal(ctx, t.proposals, contract.PeerMessage{Body: raw})
 		},
@@ -156,7 +159,9 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 func (l *candidate) leadOnce(leading context.Context, term Term) error {
 	ctx, cancel := context.WithCancel(leading)
 	defer cancel()
-	t, err := l.assemble(ctx, term)
+	out := publisher.New(l.deps.Bus, l.deps.Log, l.metrics.publisher)
+	defer out.Stop()
+	t, err := l.assemble(ctx, term, out)
 	if err != nil {
 		return err
 	}
@@ -197,7 +202,7 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	duties.Go(func() error { return t.blockWorker.Run(ctx) })
 	duties.Go(func() error {
 		return t.beacons.Run(ctx, beacons.Participant{
-			Signer: t.signer, Publisher: t.deps.Bus, Metrics: t.metrics.beacon,
+			Signer: t.signer, Publisher: t.publisher, Metrics: t.metrics.beacon,
 		})
 	})
 	updates := t.updater()

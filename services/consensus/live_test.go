@@ -155,8 +155,10 @@ func TestLive_FirstEpoch(t *testing.T) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	require.Zero(t, n.refused)
-	require.Positive(t, n.events["proposal"])
-	t.Log(n.events)
+	var proposalEvents int
+	const count = "SELECT count(*) FROM events.feed WHERE position('proposal' IN encode(body, 'escape')) > 0"
+	require.NoError(t, n.rows.QueryRow(t.Context(), count).Scan(&proposalEvents))
+	require.Positive(t, proposalEvents)
 	n.end(p)
 }
 

@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -54,7 +55,6 @@ type liveNet struct {
 	refused int
 	// published counts gossip by topic.
 	published map[contract.GossipTopic]int
-	events    map[string]int
 	layers    map[wire.LayerID]wire.BlockID
 	bodies    map[contract.GossipTopic][][]byte
 	// silent is the last epoch whose beacon protocol was interrupted, and before what
@@ -70,8 +70,8 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 		world: newWorld(t, params), ctx: ctx,
 		seeds: make(map[wire.NodeID][32]byte), signed: make(map[string][]byte),
 		published: make(map[contract.GossipTopic]int),
-		events:    make(map[string]int), layers: make(map[wire.LayerID]wire.BlockID),
-		bodies: make(map[contract.GossipTopic][][]byte),
+		layers:    make(map[wire.LayerID]wire.BlockID),
+		bodies:    make(map[contract.GossipTopic][][]byte),
 	}
 	n.clock = clocktest.At(n.start(n.genesis).Add(params.LayerDuration / 2))
 	n.leases = storetest.Clock(t, n.url)
@@ -93,18 +93,8 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 		})
 	require.NoError(t, err)
 	for _, topic := range contract.GossipTopics() {
-		loops.Go(func() { n.collect(topic) })
+		n.collect(topic)
 	}
-	events := n.connect(contract.APIService)
-	loops.Go(func() {
-		_ = bus.Consume(ctx, events, contract.AllEvents(), bus.ConsumerConfig{Durable: "test"},
-			func(_ context.Context, d bus.Delivery[contract.Event]) error {
-				n.mu.Lock()
-				defer n.mu.Unlock()
-				n.events[d.Message.Kind]++
-				return nil
-			})
-	})
 	return n
 }
 
@@ -234,15 +224,12 @@ func (n *liveNet) storeBlock(ctx context.Context, body []byte) {
 
 // collect stores what is published.
 func (n *liveNet) collect(topic contract.GossipTopic) {
-	o := bus.ConsumerConfig{Durable: "collect-" + string(topic), Workers: 8}
-	_ = bus.Consume(n.ctx, n.gossip, contract.GossipOut(topic), o,
-		func(_ context.Context, d bus.Delivery[[]byte]) error {
-			n.mu.Lock()
-			defer n.mu.Unlock()
-			n.published[topic]++
-			n.bodies[topic] = append(n.bodies[topic], d.Message)
-			return nil
-		})
+	natstest.OnPublish(n.t, n.gossip, topic, func(message []byte) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		n.published[topic]++
+		n.bodies[topic] = append(n.bodies[topic], message)
+	})
 }
 
 func (n *liveNet) count(topic contract.GossipTopic) int {

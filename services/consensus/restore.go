@@ -28,7 +28,7 @@ func ClearTx(ctx context.Context, tx pgx.Tx, archive string) error {
 		return err
 	}
 	if err := outbox.DiscardTx(ctx, tx); err != nil {
-		return fmt.Errorf("delete unpublished proposals of the old history: %w", err)
+		return fmt.Errorf("delete unpublished events of the old history: %w", err)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func TestRestore_HistoryStartsAtTheRestoredLayer(t *testing.T) {
 	w.params.Restored = w.genesis + 11
 	require.False(t, w.params.Restored.FirstInEpoch(w.params.LayersPerEpoch))
 	w.exec("INSERT INTO consensus.built (node_id, layer) VALUES ($1, 9)", make([]byte, 32))
-	w.exec("INSERT INTO consensus.outbox (subject, body) VALUES ('gossip.out.pp1', '')")
+	w.exec("INSERT INTO consensus.outbox (subject, body) VALUES ('events.consensus.beacon', '')")
 	require.NoError(t, store.InTx(t.Context(), w.rows, func(tx pgx.Tx) error {
 		require.NoError(t, consensus.ClearTx(t.Context(), tx, "aside"))
 		return consensus.BeginTx(t.Context(), tx, &w.params)

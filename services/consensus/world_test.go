@@ -69,7 +69,7 @@ func newWorld(t testing.TB, params network.Params) *world {
 	w.url = storetest.URL(t, consensus.Schema(), neighbour(t, "activation"), neighbour(t, "state"))
 	w.rows = storetest.Open(t, w.url, "")
 	var err error
-	w.server, err = bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: t.TempDir()})
+	w.server, err = bus.StartServer(bus.ServerConfig{Name: "test"})
 	require.NoError(t, err)
 	t.Cleanup(w.server.Stop)
 	w.gossip, w.node = w.connect(contract.GossipService), w.connect(contract.SupervisorAccount)

@@ -71,17 +71,17 @@ type Tables struct {
 	IsReplica func(context.Context, peer.ID) (bool, error)
 }
 
-// Lead runs the service without Postgres, an election and JetStream, for the simulation, until ctx
-// ends. It publishes no local messages, and serves no objects to peers.
+// Lead runs the service without Postgres and an election, for the simulation, until ctx
+// ends. It serves no objects to peers.
 func Lead(ctx context.Context, cfg Config, deps Deps, tables Tables) error {
 	s, err := New(cfg, deps)
 	if err != nil {
 		return err
 	}
 	if cfg.Standalone {
-		return s.run(ctx, nil, nil)
+		return s.run(ctx, nil)
 	}
-	return s.run(ctx, func(ctx context.Context) error { return s.sync(ctx, tables, func() {}) }, nil)
+	return s.run(ctx, func(ctx context.Context) error { return s.sync(ctx, tables, func() {}) })
 }
 
 // lead syncs for a term of this replica.

@@ -64,7 +64,6 @@ type Service struct {
 	deps    Deps
 	metrics *metrics
 	fetcher *fetching.Fetcher
-	ackWait time.Duration
 	// election and progress are nil if the node does not sync.
 	election *lease.Election
 	progress *bus.Polled[contract.ConsensusReply]
@@ -92,9 +91,9 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if deps.Network == nil {
 		deps.Network = NoPeers{}
 	}
-	s := &Service{cfg: cfg, deps: deps, ackWait: ackWait}
+	s := &Service{cfg: cfg, deps: deps}
 	var err error
-	s.metrics = newMetrics(&s.cfg, deps.Registry, deps.Bus, deps.Network)
+	s.metrics = newMetrics(&s.cfg, deps.Registry, deps.Network)
 	s.fetcher = fetching.New(cfg.Fetch, fetching.Deps{
 		Bus: deps.Bus, Log: deps.Log, Network: deps.Network, Finished: s.metrics.fetchFinished,
 	})
@@ -132,15 +131,14 @@ func (s *Service) Run(ctx context.Context) error {
 	if s.election != nil {
 		sync = func(ctx context.Context) error { return s.election.Run(ctx, s.lead) }
 	}
-	return s.run(ctx, sync, contract.GossipTopics())
+	return s.run(ctx, sync)
 }
 
 // task runs until ctx ends.
 type task func(ctx context.Context) error
 
-// run serves other services and peers until ctx ends. It also runs sync, unless that is nil, and publishes the local
-// messages of the relayed topics.
-func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipTopic) error {
+// run serves other services and peers until ctx ends. It also runs sync, unless that is nil.
+func (s *Service) run(ctx context.Context, sync task) error {
 	defer s.life.Advance(telemetry.Stopped)
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
@@ -167,8 +165,10 @@ func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipT
 		return fmt.Errorf("gossip: %w", err)
 	}
 	group.Go(func() error { return s.runNetwork(ctx) })
-	for _, topic := range relayed {
-		group.Go(func() error { return s.relay(ctx, topic) })
+	for _, topic := range contract.GossipTopics() {
+		if err := s.relay(ctx, topic); err != nil {
+			return fmt.Errorf("gossip: %w", err)
+		}
 	}
 	s.life.Advance(telemetry.Serving)
 	err := group.Wait()

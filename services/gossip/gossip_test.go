@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -26,6 +27,8 @@ type peers struct {
 	failures int
 }
 
+const tooLong = "too long"
+
 func (p *peers) fail(times int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -35,6 +38,9 @@ func (p *peers) fail(times int) {
 func (p *peers) Publish(topic contract.GossipTopic, body []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if string(body) == tooLong {
+		return ErrTooLong
+	}
 	if p.failures > 0 {
 		p.failures--
 		return errors.New("no route")
@@ -52,7 +58,7 @@ type world struct {
 }
 
 func start(t *testing.T, cfg Config) *world {
-	server, err := bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{Name: "test"})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	connect := func(service string) *bus.Conn {
@@ -75,56 +81,54 @@ func start(t *testing.T, cfg Config) *world {
 	return w
 }
 
-func (w *world) publish(topic contract.GossipTopic, id, body string) {
-	m, err := contract.GossipOut(topic).Outgoing([]byte(body))
-	require.NoError(w.t, err)
-	for _, err := range w.connect(topic.Owner()).Publish(w.t.Context(), []bus.StreamMessage{{ID: id, Outgoing: m}}) {
-		require.NoError(w.t, err)
-	}
+// publish returns how many of the messages gossip is done with.
+func (w *world) publish(topic contract.GossipTopic, refusedFor time.Duration, bodies ...string) (int, error) {
+	messages := slicesx.Map(bodies, func(body *string) []byte { return []byte(*body) })
+	return bus.Publish(w.t.Context(), w.connect(topic.Owner()), topic, messages, refusedFor)
 }
 
 func (w *world) outcome(topic contract.GossipTopic, outcome string) float64 {
 	return testutil.ToFloat64(w.s.metrics.outgoing.WithLabelValues(string(topic), outcome))
 }
 
-func (w *world) await(topic contract.GossipTopic, outcome string) {
+func (w *world) requirePublished(topic contract.GossipTopic, refusedFor time.Duration, bodies ...string) {
 	w.t.Helper()
-	require.Eventually(w.t, func() bool { return w.outcome(topic, outcome) > 0 }, 10*time.Second, time.Millisecond)
+	done, err := w.publish(topic, refusedFor, bodies...)
+	require.NoError(w.t, err)
+	require.Len(w.t, bodies, done)
 }
 
 func TestRelay_PublishesLocalMessages(t *testing.T) {
 	w := start(t, Config{})
-	w.publish(contract.TopicTransaction, "1", "a")
-	require.Equal(t, "tx:a", <-w.peers.sent)
-	w.publish(contract.TopicHare3, "2", "b")
-	require.Equal(t, "hare3:b", <-w.peers.sent)
-	w.await(contract.TopicHare3, published)
+	w.requirePublished(contract.TopicTransaction, 0, "a", "b")
+	w.requirePublished(contract.TopicHare3, 0, "c")
+	require.Equal(t, []string{"tx:a", "tx:b", "hare3:c"}, []string{<-w.peers.sent, <-w.peers.sent, <-w.peers.sent})
+	require.EqualValues(t, 1, w.outcome(contract.TopicHare3, published))
 }
 
-func TestRelay_RetriesAfterNetworkError(t *testing.T) {
+func TestRelay_ReportsWhatTheNetworkRefuses(t *testing.T) {
 	w := start(t, Config{})
-	w.peers.fail(3)
-	w.publish(contract.TopicTransaction, "1", "a")
-	require.Equal(t, "tx:a", <-w.peers.sent)
-	require.EqualValues(t, 3, w.outcome(contract.TopicTransaction, retried))
+	w.peers.fail(1)
+	done, err := w.publish(contract.TopicTransaction, 0, "a", "b")
+	require.ErrorIs(t, err, bus.ErrRefused)
+	require.Zero(t, done)
+	require.Empty(t, w.peers.sent)
+	require.EqualValues(t, 2, w.outcome(contract.TopicTransaction, retried))
 }
 
 func TestRelay_DropsExpiredVotes(t *testing.T) {
-	w := start(t, Config{VoteTTL: time.Nanosecond})
-	w.peers.fail(1)
-	w.publish(contract.TopicHare3, "1", "a")
-	w.await(contract.TopicHare3, expired)
-	w.peers.fail(1)
-	w.publish(contract.TopicATX, "2", "b") // does not expire
-	require.Equal(t, "atx:b", <-w.peers.sent)
-	require.Len(t, w.peers.got, 1)
+	w := start(t, Config{})
+	w.requirePublished(contract.TopicHare3, 11*time.Second, "expired")
+	require.EqualValues(t, 1, w.outcome(contract.TopicHare3, expired))
+	w.requirePublished(contract.TopicHare3, 9*time.Second, "in time")
+	w.requirePublished(contract.TopicProposal, time.Minute, "no vote")
+	require.Equal(t, []string{"hare3:in time", "proposal:no vote"}, []string{<-w.peers.sent, <-w.peers.sent})
 }
 
-// With a clock that is ahead of the NATS server's, each vote looks old.
-func TestRelay_PublishesAVoteThatOnlyLooksOld(t *testing.T) {
-	w := start(t, Config{VoteTTL: time.Nanosecond})
-	w.publish(contract.TopicHare3, "1", "a")
-	w.await(contract.TopicHare3, published)
+func TestRelay_PassesAMessageThatIsTooLong(t *testing.T) {
+	w := start(t, Config{})
+	w.requirePublished(contract.TopicATX, 0, tooLong, "next")
+	require.Equal(t, "atx:next", <-w.peers.sent)
 }
 
 func TestFetch_WithoutPeers(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -15,7 +14,7 @@ import (
 // Outcomes of local messages, as labels.
 const (
 	published = "published"
-	// retried: the network did not accept it; it is redelivered.
+	// retried: the network did not accept it; its service sends it again.
 	retried = "retried"
 	// expired: a vote that was too old.
 	expired = "expired"
@@ -42,7 +41,7 @@ type metrics struct {
 	spacemesh *spacemeshMetrics
 }
 
-func newMetrics(cfg *Config, r prometheus.Registerer, conn *bus.Conn, network Network) *metrics {
+func newMetrics(cfg *Config, r prometheus.Registerer, network Network) *metrics {
 	const prefix = "smeshery_gossip_"
 	m := &metrics{
 		outgoing: metric.CounterVec(r, prefix+"local_messages_total",
@@ -73,12 +72,12 @@ func newMetrics(cfg *Config, r prometheus.Registerer, conn *bus.Conn, network Ne
 	}
 	metric.GaugeFunc(r, prefix+"peers", "Connected peers.",
 		func() float64 { return float64(len(network.Peers())) })
-	metric.Register(r, m.spacemesh, bus.NewStreamMetrics(conn))
+	metric.Register(r, m.spacemesh)
 	return m
 }
 
-func (m *metrics) count(topic contract.GossipTopic, outcome string) {
-	m.outgoing.WithLabelValues(string(topic), outcome).Inc()
+func (m *metrics) count(topic contract.GossipTopic, outcome string, messages int) {
+	m.outgoing.WithLabelValues(string(topic), outcome).Add(float64(messages))
 }
 
 func (m *metrics) fetchFinished(kind wire.Hint, outcome contract.FetchOutcome, took time.Duration) {

@@ -13,6 +13,9 @@ import (
 // ErrNotConnected is returned for a request to a peer that is not connected.
 var ErrNotConnected = errors.New("peer is not connected")
 
+// ErrTooLong is returned for a message that exceeds the size limit of the network.
+var ErrTooLong = errors.New("message exceeds the size limit")
+
 // Network exchanges messages and requests with peers (spec 08), which are identified by their libp2p
 // ids. gossiptest.TestNetwork has the tests for implementations.
 type Network interface {

@@ -41,7 +41,7 @@ const patience, tick = 20 * time.Second, time.Millisecond
 
 // connections returns a function that connects to a new server.
 func connections(t testing.TB) func(service string) *bus.Conn {
-	server, err := bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{Name: "test"})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	return func(service string) *bus.Conn {

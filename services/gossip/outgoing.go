@@ -2,7 +2,7 @@ package gossip
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -16,45 +16,51 @@ var votes = map[contract.GossipTopic]bool{
 	contract.TopicBeaconProposal: true, contract.TopicBeaconFirstVotes: true, contract.TopicBeaconFollowVotes: true,
 }
 
-// ackWait is how long a frozen replica keeps a message. A vote must reach another replica within its TTL, and a
-// message that is published twice does no harm.
-const ackWait = 2 * time.Second
+// publishQueue is the queue of each topic. A request has a batch of messages.
+var publishQueue = bus.Queue{Length: 1024, Workers: 8}
 
-// Of each topic, so many messages are published at a time. One that the network refuses returns after a delay.
-const publishers, redeliveryDelay = 64, 250 * time.Millisecond
-
-// relay publishes local messages of a topic until ctx ends.
+// relay serves the requests to publish local messages of a topic, until ctx ends.
 func (s *Service) relay(ctx context.Context, topic contract.GossipTopic) error {
 	if err := s.republish(ctx, topic); err != nil {
-		return fmt.Errorf("gossip %s: %w", topic, err)
-	}
-	err := bus.Consume(ctx, s.deps.Bus, contract.GossipOut(topic), bus.ConsumerConfig{
-		Durable: "gossip-" + string(topic), Workers: publishers,
-		MaxAckPending: 16 * publishers, RedeliveryDelay: redeliveryDelay, AckWait: s.ackWait,
-	}, func(_ context.Context, d bus.Delivery[[]byte]) error { return s.publish(topic, &d) })
-	if err != nil {
-		return fmt.Errorf("gossip %s: %w", topic, err)
-	}
-	return nil
-}
-
-// publish publishes a message to the network. If it returns an error, the message is redelivered.
-func (s *Service) publish(topic contract.GossipTopic, d *bus.Delivery[[]byte]) error {
-	// The attempts measure the time, because the clocks of this machine and of the NATS server may differ.
-	triedFor := time.Duration(d.Attempt-1) * redeliveryDelay
-	if votes[topic] && triedFor > s.cfg.VoteTTL {
-		s.deps.Log.Warn("vote expired before it was published", telemetry.KeyTopic, topic, "attempts", d.Attempt)
-		s.metrics.count(topic, expired)
-		return nil
-	}
-	if err := s.deps.Network.Publish(topic, d.Message); err != nil {
-		s.metrics.count(topic, retried)
 		return err
 	}
-	s.metrics.spacemesh.observeLatency(topic, d.Message, time.Now())
-	s.metrics.count(topic, published)
+	_, err := bus.Serve(ctx, s.deps.Bus, contract.Publish(topic), publishQueue,
+		func(_ context.Context, r contract.PublishRequest) (contract.PublishReply, error) {
+			return s.publishAll(topic, r), nil
+		})
+	return err
+}
+
+// publishAll publishes messages in order, up to the first that the network refuses. The caller sends the rest again.
+func (s *Service) publishAll(topic contract.GossipTopic, r contract.PublishRequest) contract.PublishReply {
+	all := contract.PublishReply{Done: uint32(len(r.Messages))}
+	if votes[topic] && r.RefusedFor > s.cfg.VoteTTL {
+		s.deps.Log.Warn("votes expired before they were published", telemetry.KeyTopic, topic, "count", all.Done)
+		s.metrics.count(topic, expired, len(r.Messages))
+		return all
+	}
+	for i, message := range r.Messages {
+		err := s.publish(topic, message.Body)
+		switch {
+		case errors.Is(err, ErrTooLong): // no repeat would help, and it would hold up the messages behind it
+			s.deps.Log.Error("local message dropped", telemetry.KeyTopic, topic, telemetry.KeyErr, err)
+		case err != nil:
+			s.metrics.count(topic, retried, len(r.Messages)-i)
+			return contract.PublishReply{Done: uint32(i), Refusal: err.Error()}
+		}
+	}
+	return all
+}
+
+// publish passes a message to the network, and then to the other replicas.
+func (s *Service) publish(topic contract.GossipTopic, message []byte) error {
+	if err := s.deps.Network.Publish(topic, message); err != nil {
+		return err
+	}
+	s.metrics.spacemesh.observeLatency(topic, message, time.Now())
+	s.metrics.count(topic, published, 1)
 	if s.mayHaveReplicas() {
-		_ = bus.Notify(s.deps.Bus, contract.GossipPublished(topic), d.Message) // this replica has done its part
+		_ = bus.Notify(s.deps.Bus, contract.GossipPublished(topic), message) // this replica has done its part
 	}
 	return nil
 }

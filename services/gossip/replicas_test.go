@@ -83,7 +83,6 @@ func TestReplicas(t *testing.T) {
 			Bus: connect(contract.GossipService), Network: hub.Join(name), DB: storetest.Open(t, url, "gossip"),
 		})
 		require.NoError(t, err)
-		s.SetAckWait(time.Hour) // so that the stream gives each message to only one replica
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
 		stops[name] = cancel
@@ -95,10 +94,8 @@ func TestReplicas(t *testing.T) {
 	const messages = 200
 	activation, gateway := connect(contract.ActivationService), connect(contract.APIService)
 	for i := range messages {
-		id := strconv.Itoa(i)
-		m, err := contract.GossipOut(contract.TopicATX).Outgoing([]byte(id))
+		_, err := bus.Publish(t.Context(), activation, contract.TopicATX, [][]byte{[]byte(strconv.Itoa(i))}, 0)
 		require.NoError(t, err)
-		require.NoError(t, activation.Publish(t.Context(), []bus.StreamMessage{{ID: id, Outgoing: m}})[0])
 	}
 	for _, replica := range []string{"one", "two"} {
 		require.Eventually(t, func() bool { return heard.countFrom(replica) == messages }, patience, tick, replica)

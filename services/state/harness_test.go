@@ -48,7 +48,7 @@ func newWorld(tb testing.TB, net network.Params) *world {
 	tb.Helper()
 	w := &world{tb: tb, net: net, url: storetest.URL(tb, state.Schema(), activationSchema)}
 	var err error
-	w.nats, err = bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: tb.TempDir()})
+	w.nats, err = bus.StartServer(bus.ServerConfig{Name: "test"})
 	require.NoError(tb, err)
 	tb.Cleanup(w.nats.Stop)
 	w.caller, w.peers, w.api = w.connect(contract.ConsensusService), w.connect(contract.GossipService),

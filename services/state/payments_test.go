@@ -1,7 +1,6 @@
 package state_test
 
 import (
-	"context"
 	"testing"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -121,19 +121,8 @@ func TestPayouts_ArePublishedAgainWhilePending(t *testing.T) {
 	p.restartLater()
 
 	expected := [][]byte{p.payout(1), p.payout(2), p.payout(2)}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	var got [][]byte
-	require.NoError(t, bus.Consume(ctx, p.connect(contract.GossipService),
-		contract.GossipOut(contract.TopicTransaction), bus.ConsumerConfig{Durable: "gossip"},
-		func(_ context.Context, d bus.Delivery[[]byte]) error {
-			got = append(got, d.Message)
-			if len(got) == len(expected) {
-				cancel()
-			}
-			return nil
-		}))
-	require.Equal(t, expected, got)
+	published := natstest.Published(t, p.connect(contract.GossipService), contract.TopicTransaction)
+	require.Equal(t, expected, [][]byte{<-published, <-published, <-published})
 }
 
 func TestSubmit_FormerLeaderStoresNothing(t *testing.T) {

@@ -59,7 +59,6 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 	background.Spawn(func() { s.updateLists(relayCtx) })
 	background.Spawn(func() { s.sweep(relayCtx) })
 	background.Spawn(func() { s.republish(relayCtx) })
-	background.Spawn(func() { bus.Refill(relayCtx, s.deps.Bus, contract.GossipOutStream, s.republishLost) })
 	background.Spawn(func() { s.followLateCommits(relayCtx) })
 	term.Serving()
 	s.log.Info("serving", "layer", s.ledger.Tip().ID, "term", term.Term)
@@ -68,7 +67,7 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 	background.Stop()
 	flush, cancel := context.WithTimeout(work, 5*time.Second)
 	defer cancel()
-	if _, err := s.relay.Flush(flush); err != nil {
+	if err := s.relay.Flush(flush); err != nil {
 		s.log.Warn("flushing the outbox failed; the next leader publishes the rest", "err", err)
 	}
 	return nil
@@ -100,19 +99,16 @@ func (s *Service) followLateCommits(ctx context.Context) {
 // republishInterval is longer than the two to three minutes for which gossip drops a message that it has seen.
 const republishInterval = 4 * time.Minute
 
-// republish repeats the gossip of the pending transactions of local clients, until ctx ends.
+// republish repeats the gossip of the pending transactions of local clients, until ctx ends. It begins with all of
+// them, because gossip may have ended with the last leader, and peers would let later nonces overtake a lost one.
 func (s *Service) republish(ctx context.Context) {
-	for actor.Sleep(ctx, republishInterval) == nil {
-		if err := s.txs.Republish(ctx, republishInterval); err != nil && ctx.Err() == nil {
+	var pendingFor time.Duration
+	for range actor.Every(ctx, republishInterval) {
+		if err := s.txs.Republish(ctx, pendingFor); err != nil && ctx.Err() == nil {
 			s.log.Warn("publishing pending transactions again failed", "err", err)
 		}
+		pendingFor = republishInterval
 	}
-}
-
-// republishLost does not wait for the interval, because the peers would let later nonces overtake the transactions
-// of a lost stream. It also runs when a leader starts, and then includes all that are overdue.
-func (s *Service) republishLost(ctx context.Context, streamAge time.Duration) error {
-	return s.txs.Republish(ctx, min(streamAge, republishInterval))
 }
 
 // sweep deletes the surplus of unexecuted transactions whenever many were stored, until ctx ends.
@@ -296,7 +292,7 @@ func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (co
 // applied counts the transactions of layers that were written, and has them published and listed.
 func (s *Service) applied(e *vm.Effects) {
 	s.metrics.countBlock(e)
-	s.relay.NotifyOf(contract.Outgoing{Subject: contract.AllEvents().Subject()})
+	s.relay.NotifyOfEvents()
 	if s.writes.Add(1)%listedTogether == 0 {
 		s.listsDue.Notify()
 	}

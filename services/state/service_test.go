@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -211,19 +212,8 @@ func TestSubmit_PublishesOnce(t *testing.T) {
 	require.Equal(t, validation.Ignore, w.submit([]byte("nonsense")).Action)
 	require.Equal(t, validation.Accept, w.submit(second).Action)
 
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-	defer cancel()
-	var got [][]byte
-	err := bus.Consume(ctx, w.connect(contract.GossipService), contract.GossipOut(contract.TopicTransaction),
-		bus.ConsumerConfig{Durable: "gossip"},
-		func(_ context.Context, d bus.Delivery[[]byte]) error {
-			if got = append(got, d.Message); len(got) == 2 {
-				cancel()
-			}
-			return nil
-		})
-	require.NoError(t, err)
-	require.Equal(t, [][]byte{first, second}, got)
+	published := natstest.Published(t, w.connect(contract.GossipService), contract.TopicTransaction)
+	require.Equal(t, [][]byte{first, second}, [][]byte{<-published, <-published})
 }
 
 // rivals is a running service that has stored three blocks for the first layer, and applied none.

@@ -132,7 +132,7 @@ func (r *run) create(checkSpace func() error) error {
 func (r *run) requireDatabaseSpace() error {
 	h := r.plan.History
 	database := databaseBytes(h)
-	return requireSpace(r.Dir, database+min(database, walBytes)+countATXs(h)*tableBytes+streamBytes, "this size")
+	return requireSpace(r.Dir, database+min(database, walBytes)+countATXs(h)*tableBytes, "this size")
 }
 
 func (r *run) in(names ...string) string { return filepath.Join(slices.Insert(names, 0, r.Dir)...) }

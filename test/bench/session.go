@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -178,7 +177,7 @@ func serveHTTP(ctx context.Context, l net.Listener, h http.Handler) error {
 	return actor.ServeHTTP(ctx, &http.Server{Handler: h, ReadHeaderTimeout: time.Minute}, l, 0)
 }
 
-// startNATS starts a server without messages.
+// startNATS starts a server.
 func (s *session) startNATS(ctx context.Context, all settings) error {
 	address, err := writeNATSConfig(ctx, s.run.Dir)
 	if err != nil {
@@ -189,15 +188,12 @@ func (s *session) startNATS(ctx context.Context, all settings) error {
 	return s.await(ctx, "NATS", func() (bool, error) { return accepts(ctx, address), nil })
 }
 
-// writeNATSConfig prepares a directory for a server without messages, and returns the server's address.
+// writeNATSConfig writes the configuration of a server, and returns the server's address.
 func writeNATSConfig(ctx context.Context, dir string) (address string, err error) {
 	if address, err = freeAddress(ctx); err != nil {
 		return "", err
 	}
-	streams := filepath.Join(dir, "nats")
-	text := fmt.Sprintf("listen: %q\njetstream { store_dir: %q }\n", address, streams)
-	err = atomicfile.Replace(filepath.Join(dir, natsConfig), []byte(text), 0o600)
-	return address, errors.Join(err, os.RemoveAll(streams))
+	return address, atomicfile.Replace(filepath.Join(dir, natsConfig), fmt.Appendf(nil, "listen: %q\n", address), 0o600)
 }
 
 // configure writes the configuration file.

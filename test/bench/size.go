@@ -42,8 +42,8 @@ const (
 	atxBytes, ballotBytes = 1650, 950
 	// tableBytes are what the generator stores for each ATX.
 	tableBytes = 80
-	// walBytes is max_wal_size, and streamBytes what NATS reserves.
-	walBytes, streamBytes = 4 << 30, 1200 << 20
+	// walBytes is max_wal_size.
+	walBytes = 4 << 30
 	// checkpointBytes are the size of the file and of the restored rows for each ATX. The indexes replace the file.
 	checkpointBytes = 700
 )

@@ -1428,7 +1428,7 @@ type Service struct {
 	UnavailableSince *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=unavailable_since,json=unavailableSince,proto3" json:"unavailable_since,omitempty"`
 	// What is missing without it.
 	Impact string `protobuf:"bytes,3,opt,name=impact,proto3" json:"impact,omitempty"`
-	// Of Postgres and NATS: why it is unavailable. While NATS is available: which of its servers are lost.
+	// Of Postgres and NATS: why it is unavailable.
 	Error         string `protobuf:"bytes,20,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -403,13 +403,11 @@ nats:
   keySecret: ""
   # A Secret with the ca.crt for verifying the servers. Empty trusts the public CAs.
   caSecret: ""
-  # With url: the number of servers that store each stream.
-  streamReplicas: 1
   # The chart's own servers restart for a new image or new values. With one server, that can cost a layer.
   # A release with a new schema or protocol always restarts them.
   restartOnUpgrade: true
-  # The chart's own servers. With 3 or 5 replicas they form a cluster. Change that number only while the node is stopped.
-  server: {replicas: 1, storage: 4Gi}
+  # The chart's own servers. They store nothing. Several replicas form a cluster, which works as long as one of them runs.
+  server: {replicas: 1}
 
 # Generates the services' passwords, keys and certificates once, in the Secret RELEASE-credentials. Tools that render without a cluster, such as Argo
 # CD, would regenerate them each time: disable this, and provide that Secret yourself.

@@ -89,7 +89,7 @@ groups:
             {{- else if eq $labels.problem "NATSDeniesAccess" }}The NATS server's accounts lack a permission that this release needs. The services cannot call each other, and the identities may earn nothing.
             {{- else if eq $labels.problem "HandlerPanicked" }}This is a bug. The request failed with `internal`, and the process keeps running.
             {{- else if eq $labels.problem "ClockWrong" }}Proposals and votes reach other nodes too early or too late. At an offset above 10 s, the node is not synced: it processes no layers and deletes nothing. If three or more peers answer, it stops after four and a half hours in that state.
-            {{- else if eq $labels.problem "MessagesStuck" }}This node's messages are not being published to NATS or to the network. Proposals and votes are lost, and all other messages are delayed.
+            {{- else if eq $labels.problem "MessagesStuck" }}This node's messages do not reach the network, or its events do not reach the API. Proposals and votes are lost, and all other messages are delayed.
             {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored, and once the leases' trust window has passed, nothing is signed.
             {{- else if eq $labels.problem "DatabaseLocked" }}Postgres is running, but services that need this table or row wait until the lock is released.
             {{- else if eq $labels.problem "CommitsWaiting" }}Postgres answers queries, but no write completes. Leases expire, and nothing is signed.
@@ -99,7 +99,7 @@ groups:
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and it blocks vacuum.
             {{- else if eq $labels.problem "DatabaseErrors" }}Postgres is running, but statements fail on the server side: it is read-only, lacks a resource, table or privilege, cancels statements, or cannot access its files.
             {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the latest commits, which may include signing records or the identities' progress towards their next ATXs.
-            {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
+            {{- else if eq $labels.problem "DiskLow" }}Postgres and PoET rounds stop when the disk is full.
             {{- else if eq $labels.problem "DiskReadOnly" }}Its filesystem is read-only, or the node's user lacks write permission. Linux remounts a filesystem read-only after disk errors. Nothing is signed unless it can be recorded in the data directory.
             {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB is free, so writes will fail within the hour.
             {{- else if eq $labels.problem "WebhookFailing" }}Problem notifications or heartbeats are not reaching you. The gateway keeps retrying.
@@ -192,7 +192,7 @@ groups:
             {{- else if eq $labels.problem "NATSDeniesAccess" }}The NATS server's accounts lack a permission that this release needs. The services cannot call each other, and the identities may earn nothing.
             {{- else if eq $labels.problem "HandlerPanicked" }}This is a bug. The request failed with `internal`, and the process keeps running.
             {{- else if eq $labels.problem "ClockWrong" }}Proposals and votes reach other nodes too early or too late. At an offset above 10 s, the node is not synced: it processes no layers and deletes nothing. If three or more peers answer, it stops after four and a half hours in that state.
-            {{- else if eq $labels.problem "MessagesStuck" }}This node's messages are not being published to NATS or to the network. Proposals and votes are lost, and all other messages are delayed.
+            {{- else if eq $labels.problem "MessagesStuck" }}This node's messages do not reach the network, or its events do not reach the API. Proposals and votes are lost, and all other messages are delayed.
             {{- else if eq $labels.problem "DatabaseDown" }}Nothing is stored, and once the leases' trust window has passed, nothing is signed.
             {{- else if eq $labels.problem "DatabaseLocked" }}Postgres is running, but services that need this table or row wait until the lock is released.
             {{- else if eq $labels.problem "CommitsWaiting" }}Postgres answers queries, but no write completes. Leases expire, and nothing is signed.
@@ -202,7 +202,7 @@ groups:
             {{- else if eq $labels.problem "LongTransaction" }}It may hold locks, and it blocks vacuum.
             {{- else if eq $labels.problem "DatabaseErrors" }}Postgres is running, but statements fail on the server side: it is read-only, lacks a resource, table or privilege, cancels statements, or cannot access its files.
             {{- else if eq $labels.problem "StandbyAsynchronous" }}A failover to such a standby loses the latest commits, which may include signing records or the identities' progress towards their next ATXs.
-            {{- else if eq $labels.problem "DiskLow" }}Postgres, streams and PoET rounds stop when the disk is full.
+            {{- else if eq $labels.problem "DiskLow" }}Postgres and PoET rounds stop when the disk is full.
             {{- else if eq $labels.problem "DiskReadOnly" }}Its filesystem is read-only, or the node's user lacks write permission. Linux remounts a filesystem read-only after disk errors. Nothing is signed unless it can be recorded in the data directory.
             {{- else if eq $labels.problem "DiskFull" }}Less than 1 GiB is free, so writes will fail within the hour.
             {{- else if eq $labels.problem "WebhookFailing" }}Problem notifications or heartbeats are not reaching you. The gateway keeps retrying.

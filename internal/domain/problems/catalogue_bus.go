@@ -33,22 +33,18 @@ var busProblems = []*Problem{
 	ClockWrong,
 	{
 		Name: "MessagesStuck", For: time.Minute, Severity: Critical,
-		Check: anyOf(
-			symptom("A message has waited {duration} in the {service} outbox",
-				exceeds(metric("*_outbox_oldest_seconds"), 30)),
-			symptom("Messages have waited {duration} to be published",
-				exceeds(metric("gossip_stream_oldest_seconds").by("stream").where("stream", "GOSSIP_.*"), 60)),
-		),
+		Check: symptom("A message has waited {duration} in the {service} outbox",
+			exceeds(metric("*_outbox_oldest_seconds"), 30)),
 		Latency:  time.Minute,
 		CanCause: []string{"Overloaded"},
 		Logs: []string{
-			"publishing the outbox failed; retrying", "outbox messages rejected; they stay",
-			"restoring streams failed", "reading the stream of events failed; retrying",
+			"publishing the outbox failed; retrying", "publishing votes or proposals failed; retrying",
+			"reading the feed of events failed; retrying",
 		},
-		Meaning: "This node's messages are not being published to NATS or to the network. Proposals and votes are " +
-			"lost, and all other messages are delayed.",
-		Diagnosis: "Search the logs for `publishing the outbox failed` and `outbox messages rejected`. Check NATS " +
-			"and its disk, and local messages by outcome on the Network dashboard.",
+		Meaning: "This node's messages do not reach the network, or its events do not reach the API. Proposals and " +
+			"votes are lost, and all other messages are delayed.",
+		Diagnosis: "Search the logs for `publishing the outbox failed` and `publishing votes or proposals failed`. " +
+			"Check gossip and its peers, and local messages by outcome on the Network dashboard.",
 		Resolution: "Fix the error in that service's log. The messages are then published in order.",
 	},
 }

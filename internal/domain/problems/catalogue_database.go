@@ -64,7 +64,7 @@ var databaseProblems = []*Problem{
 			return free.when(func(bytes float64) bool { return bytes >= minFreeBytes }).per(size).below(0.1)
 		},
 		Summary: "The disk with the {subject} directory has only {percent} free",
-		Meaning: "Postgres, streams and PoET rounds stop when the disk is full.",
+		Meaning: "Postgres and PoET rounds stop when the disk is full.",
 		Diagnosis: "Check table sizes by service and free disk space on the Database dashboard, and look for other " +
 			"users of the disk.",
 		Resolution: "Free up or add disk space before the disk fills up.",
@@ -164,12 +164,11 @@ var (
 		Check: func(m Metrics) Values {
 			return m.Value(metric("process_disk_free_bytes").by("directory")).below(minFreeBytes)
 		},
-		CanCause:  []string{"DatabaseDown", "Overloaded"},
-		Summary:   "The disk with the {subject} directory has only {bytes} free",
-		Meaning:   "Less than 1 GiB is free, so writes will fail within the hour.",
-		Diagnosis: "See DiskLow.",
-		Resolution: "Free up disk space now. No restart is needed, except perhaps for an external nats-server " +
-			"(docs/operations/running.md).",
-		Advice: adviseOnFullDisk,
+		CanCause:   []string{"DatabaseDown", "Overloaded"},
+		Summary:    "The disk with the {subject} directory has only {bytes} free",
+		Meaning:    "Less than 1 GiB is free, so writes will fail within the hour.",
+		Diagnosis:  "See DiskLow.",
+		Resolution: "Free up disk space now. No restart is needed.",
+		Advice:     adviseOnFullDisk,
 	}
 )

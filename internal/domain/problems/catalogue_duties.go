@@ -59,8 +59,8 @@ var (
 		Meaning: "An epoch's beacon comes from the beacon protocol or from the bootstrap server, and one of them has " +
 			"failed. Mainnet and networks with the strict rules use only the server. An epoch without a beacon has " +
 			"no rewards.",
-		Diagnosis: "Search the consensus log for `bootstrap update failed; retrying` and `beacon message not " +
-			"published`.",
+		Diagnosis: "Search the consensus log for `bootstrap update failed; retrying` and `publishing votes or " +
+			"proposals failed`.",
 		Resolution: "Before the epoch ends, make sure that nodes can fetch its document from `bootstrap-url`, or " +
 			"notify that server's operator. If your network has no bootstrap server, set `bootstrap-url` to an empty " +
 			"string.",

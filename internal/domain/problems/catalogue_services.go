@@ -51,7 +51,7 @@ var (
 		Name: "ServiceDown", For: 30 * time.Second, Severity: Critical, Transient: true,
 		CanCause: []string{
 			"IdentityWithoutLease", "WorkerLost", "LayerWorkFailing", "WorkFailing", "TaskWithoutWorker",
-			"NodeIsolated",
+			"NodeIsolated", "MessagesStuck",
 		},
 		Logs:    []string{"leader failed; retrying"},
 		Summary: "The {service} service is down",

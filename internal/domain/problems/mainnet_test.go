@@ -56,7 +56,6 @@ var steady = strings.Join([]string{
 	`consensus_bus_queue_dropped_total{subject="a"} 0`, `consensus_bus_queue_rejected_total{subject="a"} 0`,
 	`consensus_bus_queue_oldest_seconds{subject="a"} 2`, `consensus_bus_panics_total{subject="a"} 0`,
 	`consensus_bus_calls_total{subject="a",code="ok"} 9`, "consensus_outbox_oldest_seconds 1",
-	`gossip_stream_oldest_seconds{stream="EVENTS"} 2419200`, `gossip_stream_oldest_seconds{stream="GOSSIP_OUT"} 2`,
 	"gossip_clock_offset_seconds 0.3", `gossip_local_messages_total{topic="hare",outcome="published"} 9`,
 	"process_database_login_refused 0",
 	"state_database_up 1", "state_database_server_connections 60", "state_database_server_connections_limit 100",

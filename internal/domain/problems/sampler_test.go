@@ -168,7 +168,6 @@ var checks = [][4]string{
 	{`activation_queue_calls_total{method="a",code="%s"} 1`, "ok", "panic", "HandlerPanicked"},
 	{`gossip_bus_calls_total{code="failed"} 3; gossip_bus_calls_total{code="%s"} 3`, "ok", "late", "RequestsFailing"},
 	{`state_bus_panics_total{subject="a"} %s`, "0", "1", "HandlerPanicked"},
-	{`gossip_stream_oldest_seconds{stream="%s"} 61`, "EVENTS", "GOSSIP_OUT", "MessagesStuck"},
 	{"gossip_clock_offset_seconds %s", "-2", "-3", "ClockWrong: The clock is 3s off"},
 	{`gossip_local_messages_total{topic="hare",outcome="expired"} %s`, "0", "1", "Overloaded: Votes on hare"},
 	{"consensus_outbox_oldest_seconds 1; state_outbox_oldest_seconds %s", "30", "225",

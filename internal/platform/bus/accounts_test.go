@@ -2,7 +2,6 @@ package bus_test
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -137,10 +136,7 @@ func TestAccounts_NotInContract(t *testing.T) {
 	_, err := bus.Request(t.Context(), state, contract.Sign("one"), contract.SignRequest{})
 	require.ErrorIs(t, err, contract.ErrNotInContract)
 	require.ErrorIs(t, bus.Notify(state, contract.LayerTick(), contract.Tick{}), contract.ErrNotInContract)
-	require.ErrorIs(t, bus.EnsureStreams(t.Context(), state), contract.ErrNotInContract)
-	require.ErrorIs(t, errors.Join(state.Publish(t.Context(), []bus.StreamMessage{stored(t, "1", "x")})...),
-		contract.ErrNotInContract)
-	_, err = bus.SpanOf(t.Context(), state, contract.AllEvents())
+	_, err = bus.Publish(t.Context(), state, contract.TopicATX, [][]byte{{1}}, 0)
 	require.ErrorIs(t, err, contract.ErrNotInContract)
 	_, err = bus.Subscribe(t.Context(), state, contract.LayerTick(), queue,
 		func(context.Context, contract.Tick) {})

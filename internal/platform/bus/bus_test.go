@@ -20,7 +20,7 @@ import (
 
 func server(t testing.TB) *bus.Server {
 	t.Helper()
-	s, err := bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: t.TempDir()})
+	s, err := bus.StartServer(bus.ServerConfig{Name: "test"})
 	require.NoError(t, err)
 	t.Cleanup(s.Stop)
 	return s

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -36,8 +35,6 @@ type Config struct {
 	// RootCAs, CertFile and KeyFile are PEM files; optional. With any of them TLS is
 	// required. They are read for each connection.
 	RootCAs, CertFile, KeyFile string
-	// Replicas is the number of servers that store each stream; 0 is 1.
-	Replicas int
 	// Timeout is for requests whose context has no deadline; 0 is 10 s.
 	Timeout time.Duration
 	// Startup is how long after Connect other services may still be starting. In that time, a request that has no
@@ -57,33 +54,23 @@ type Deps struct {
 
 // Conn is a service's connection to the bus. It is safe for concurrent use.
 type Conn struct {
-	nc       *nats.Conn
-	js       jetstream.JetStream
-	link     transport
-	service  string
-	account  contract.Account
-	timeout  time.Duration
-	log      *slog.Logger
-	metrics  *metrics
-	replicas int
-	startup  startup
+	nc      *nats.Conn
+	link    transport
+	service string
+	account contract.Account
+	timeout time.Duration
+	log     *slog.Logger
+	metrics *metrics
+	startup startup
 	// proxied is set if the link is a Proxy, whose messages need no pieces.
 	proxied bool
-	// server is nil unless it is embedded.
-	server *Server
 	// repeats has the functions that make up for lost notifications after a reconnect.
 	repeats sync.Map
-	// ensured is set once EnsureStreams has succeeded on this connection.
-	ensured atomic.Bool
-	// streamsInDoubt is notified when the server may have lost its streams.
-	streamsInDoubt actor.Signal
 	// denied is notified when the server has denied a subscription, and closed when the client has ended.
 	denied, closed actor.Signal
 	// reconnectErr is why the last attempt of this outage has failed. The client forgets that.
 	reconnectErr atomic.Pointer[error]
-	// disconnects are called when the connection is lost.
-	disconnects callbacks
-	// repairs restore the subscriptions and streams at an external server.
+	// repairs restore the subscriptions at an external server.
 	repairs *actor.Group
 	work    actor.Deadlines
 
@@ -112,12 +99,7 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
 	c.nc = nc
-	// A lost server acknowledges nothing, and the client stops publishing when it awaits 4,000 messages.
-	if c.js, err = jetstream.New(nc, jetstream.WithPublishAsyncTimeout(2*c.timeout)); err != nil {
-		nc.Close()
-		return nil, fmt.Errorf("connect to nats: %w", err)
-	}
-	c.startRepairs()
+	c.startRepairs(cfg)
 	return c, nil
 }
 
@@ -129,15 +111,14 @@ func checkMaxPayload(nc *nats.Conn) error {
 	return nil
 }
 
-func (c *Conn) startRepairs() {
+func (c *Conn) startRepairs(cfg Config) {
 	repairs, ctx := actor.NewGroup(context.Background())
 	c.repairs = repairs
-	if c.server != nil {
-		return // an embedded server has fixed accounts, and restores its own streams
+	if cfg.Server != nil {
+		return // an embedded server has fixed accounts
 	}
 	supervisor := actor.Supervisor{Log: c.log}
 	repairs.Spawn(func() { supervisor.Supervise(ctx, "resubscribe", c.resubscribe) })
-	repairs.Spawn(func() { supervisor.Supervise(ctx, "restore streams", c.restoreStreams) })
 }
 
 // newConn returns a connection without a transport.
@@ -149,13 +130,11 @@ func newConn(cfg Config, deps Deps) (*Conn, error) {
 	c := &Conn{
 		service: cfg.Service,
 		account: account,
-		server:  cfg.Server,
 		timeout: cfg.Timeout,
 		log:     deps.Log,
 		subs:    make(map[*Subscription]struct{}),
 
-		replicas: max(1, cfg.Replicas),
-		startup:  startup{until: time.Now().Add(cfg.Startup), rejoin: min(cfg.Startup, maxRejoin)},
+		startup: startup{until: time.Now().Add(cfg.Startup), rejoin: min(cfg.Startup, maxRejoin)},
 	}
 	if c.timeout <= 0 {
 		c.timeout = 10 * time.Second
@@ -172,13 +151,13 @@ func newConn(cfg Config, deps Deps) (*Conn, error) {
 	return c, nil
 }
 
-// Unreachable reports whether an error passes when NATS is repaired: no server runs, its name is not known yet, it
-// refuses the credentials or has dropped the connection, or a cluster has no leader.
+// Unreachable reports whether an error passes when NATS is repaired: no server runs, its name is not known yet, or it
+// refuses the credentials or has dropped the connection.
 func Unreachable(err error) bool {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		return true
 	}
-	causes := []error{nats.ErrNoServers, nats.ErrAuthorization, nats.ErrConnectionClosed, errNoLeader}
+	causes := []error{nats.ErrNoServers, nats.ErrAuthorization, nats.ErrConnectionClosed}
 	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
@@ -204,6 +183,19 @@ func (c natsTransport) ready() error {
 		return fmt.Errorf("nats is %s: %w", s, *err)
 	}
 	return fmt.Errorf("nats is %s", s)
+}
+
+// Ping waits for a reply of the server. Unlike Ready, it notices a frozen server at once. ctx must have a deadline.
+// It also fails if the limits of the server are too low for this connection.
+func (c *Conn) Ping(ctx context.Context) error {
+	if err := c.nc.FlushWithContext(ctx); err != nil {
+		return fmt.Errorf("ping nats: %w", err)
+	}
+	// The client keeps this error until it reconnects, and lacks subscriptions for as long.
+	if err := c.nc.LastError(); errors.Is(err, nats.ErrMaxSubscriptionsExceeded) {
+		return err
+	}
+	return checkMaxPayload(c.nc) // the server may have been restarted with another limit
 }
 
 // Withdraw leaves all queue groups, so that other replicas get the requests, or joins them again.

@@ -8,8 +8,6 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/errtext"
 )
 
@@ -23,15 +21,6 @@ func plainServer(t *testing.T, options *natsd.Options) (url string) {
 	t.Cleanup(ns.Shutdown)
 	require.True(t, ns.ReadyForConnections(time.Minute))
 	return ns.ClientURL()
-}
-
-func TestNoSpaceForStreams_OfARealServer(t *testing.T) {
-	t.Parallel()
-	url := plainServer(t, &natsd.Options{
-		JetStream: true, StoreDir: t.TempDir(), JetStreamMaxStore: 1 << 20, JetStreamMaxMemory: 1 << 40,
-	})
-	err := bus.EnsureStreams(t.Context(), eventually(t, bus.Config{Service: contract.SupervisorAccount, URL: url}))
-	require.True(t, bus.NoSpaceForStreams(err), "%v", err)
 }
 
 func TestSubscriptionDenied_OfARealServer(t *testing.T) {

@@ -5,9 +5,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 	"github.com/nats-io/nkeys"
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -33,18 +31,8 @@ func Raw(cfg Config) (*nats.Conn, error) {
 // WithProtocol lets a raw connection pass for this release.
 var WithProtocol = withProtocol
 
-// Unacknowledged returns the number of published messages that the client still awaits.
-func (c *Conn) Unacknowledged() int { return c.js.PublishAsyncPending() }
-
 // Sent returns the number of messages that the connection has sent.
 func (c *Conn) Sent() uint64 { return c.nc.Stats().OutMsgs }
-
-// PatientStreamMetrics is NewStreamMetrics that omits no stream of a slow server.
-func PatientStreamMetrics(c *Conn) prometheus.Collector {
-	m := NewStreamMetrics(c)
-	m.(*streamMetrics).timeout = time.Minute
-	return m
-}
 
 // SlowLogin has each login of a service take some time.
 func (s *Server) SlowLogin(service string, delay time.Duration) {
@@ -61,11 +49,5 @@ func (k slowKey) Sign(nonce []byte) ([]byte, error) {
 	return k.KeyPair.Sign(nonce)
 }
 
-// Survives lets a test script the replies during an election.
-var Survives = consumerSurvives
-
 // Client returns the connection's client of NATS.
 func (c *Conn) Client() *nats.Conn { return c.nc }
-
-// JetStream returns the connection's client of JetStream.
-func (c *Conn) JetStream() jetstream.JetStream { return c.js }

@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
-// MaxMessage is the size of the largest body of a request, a reply or a stream message: 2^20 ids and a little more.
+// MaxMessage is the size of the largest body of a request or a reply: 2^20 ids and a little more.
 const MaxMessage = 33 << 20
 
 // referenceHeader has the reference of a body above MaxInline.

@@ -3,9 +3,9 @@ package bus_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
 
@@ -140,31 +141,16 @@ func TestOffer_IsReadOnlyByItsReader(t *testing.T) {
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 }
 
-// A proposal has up to 100,000 transactions, and its event has its bytes.
-func TestStream_MessageAboveMaxPayload(t *testing.T) {
+// A proposal has up to 100,000 transactions. Together, these exceed the largest message.
+func TestPublish_MessagesAboveMaxPayload(t *testing.T) {
 	t.Parallel()
-	s, body := server(t), noise(3_200_000)
-	proposals, events := contract.GossipOut(contract.TopicProposal), contract.Events(contract.ConsensusService, "x")
-	proposal, err := proposals.Outgoing(body)
+	s := server(t)
+	published := natstest.Published(t, connect(t, s, contract.GossipService), contract.TopicProposal)
+	messages := append([][]byte{{1}, {2}}, slices.Repeat([][]byte{noise(3_200_000), {3}}, 11)...)
+	done, err := bus.Publish(t.Context(), connect(t, s, contract.ConsensusService), contract.TopicProposal, messages, 0)
 	require.NoError(t, err)
-	event, err := events.Outgoing(contract.Event{ID: "1", Kind: "x", Data: body})
-	require.NoError(t, err)
-	sender := connect(t, s, contract.ConsensusService)
-	require.NoError(t, errors.Join(sender.Publish(t.Context(), []bus.StreamMessage{
-		{ID: "1", Outgoing: proposal}, {ID: "2", Outgoing: event},
-	})...))
-	sender.Close()
-
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	var got []byte
-	done := errors.New("done")
-	require.ErrorIs(t, bus.Follow(ctx, connect(t, s, contract.APIService), contract.AllEvents(), bus.Position{},
-		func(_ context.Context, d bus.Delivery[contract.Event]) error { got = d.Message.Data; return done }), done)
-	require.True(t, bytes.Equal(body, got))
-	got = nil
-	require.NoError(t, bus.Consume(ctx, connect(t, s, contract.GossipService), proposals,
-		bus.ConsumerConfig{Durable: "test"},
-		func(_ context.Context, d bus.Delivery[[]byte]) error { got = d.Message; cancel(); return nil }))
-	require.True(t, bytes.Equal(body, got))
+	require.Len(t, messages, done)
+	for _, message := range messages {
+		require.True(t, bytes.Equal(message, <-published))
+	}
 }

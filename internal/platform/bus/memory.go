@@ -13,10 +13,8 @@ import (
 
 // Memory is a bus without NATS, for the simulation: sockets are outside of the virtual time of
 // testing/synctest (docs/development/testing.md). It has requests and notifications for one replica of each service,
-// and no wildcards. It has no streams: its connections must not consume or follow one.
+// and no wildcards.
 type Memory struct {
-	published func(contract.Outgoing)
-
 	mu      sync.Mutex
 	subs    map[string][]*Subscription // a slice is replaced, never changed
 	replies map[string]chan *nats.Msg
@@ -25,10 +23,10 @@ type Memory struct {
 	serial    uint64
 }
 
-// NewMemory returns a bus that calls published with each message for a stream.
-func NewMemory(published func(contract.Outgoing)) *Memory {
+// NewMemory returns a bus without connections.
+func NewMemory() *Memory {
 	return &Memory{
-		published: published, subs: make(map[string][]*Subscription), replies: make(map[string]chan *nats.Msg),
+		subs: make(map[string][]*Subscription), replies: make(map[string]chan *nats.Msg),
 		listeners: make(map[string]func(*nats.Msg)),
 	}
 }
@@ -94,16 +92,6 @@ func (t memoryTransport) send(m *nats.Msg) error {
 		s.receive(m)
 	}
 	return nil
-}
-
-func (t memoryTransport) store(_ context.Context, messages []StreamMessage) []error {
-	errs := make([]error, len(messages))
-	for i := range messages {
-		if errs[i] = t.conn.account.Publishes(messages[i].Subject); errs[i] == nil {
-			t.published(messages[i].Outgoing)
-		}
-	}
-	return errs
 }
 
 func (t memoryTransport) subscribe(s *Subscription, _ string) (interest, error) {

@@ -15,7 +15,7 @@ import (
 
 func TestMemory_RequestsInVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		memory := bus.NewMemory(nil)
+		memory := bus.NewMemory()
 		owner, err := memory.Connect(contract.StateService, bus.Deps{})
 		require.NoError(t, err)
 		gossip, err := memory.Connect(contract.GossipService, bus.Deps{})

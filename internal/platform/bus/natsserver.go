@@ -2,7 +2,6 @@ package bus
 
 import (
 	"net"
-	"time"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
 )
@@ -12,17 +11,10 @@ import (
 // It is an interface to keep builds short. The library's struct has many fields of generic types, whose methods Go
 // would compile again in each package that imports this one.
 type natsServer interface {
-	Start()
-	ReadyForConnections(timeout time.Duration) bool
 	InProcessConn() (net.Conn, error)
-	Healthz(*natsd.HealthzOptions) *natsd.HealthStatus
 	ReloadOptions(*natsd.Options) error
 	Shutdown()
 	WaitForShutdown()
-
-	EnableJetStream(*natsd.JetStreamConfig) error
-	JetStreamEnabled() bool
-	ShutdownJetStream() error
 
 	Errorf(format string, args ...any)
 }

@@ -17,7 +17,7 @@ import (
 // reloadInterval is how often a Program reads its files.
 const reloadInterval = 500 * time.Millisecond
 
-var errFeatureLost = errors.New("turning off authentication, TLS or JetStream requires a restart")
+var errFeatureLost = errors.New("turning off authentication or TLS requires a restart")
 
 // Program is a NATS server for other processes.
 type Program struct {
@@ -31,7 +31,7 @@ type Program struct {
 }
 
 // Run runs the server until ctx ends. It applies changes of its files, certificates and keys by itself. It logs as the
-// file says, and ends the process if it cannot listen or store.
+// file says, and ends the process if it cannot listen.
 func (p *Program) Run(ctx context.Context) error {
 	options, err := p.read()
 	if err != nil {
@@ -124,7 +124,6 @@ func revisionOf(options *natsd.Options) revision {
 		"TLS":                    options.TLSConfig != nil,
 		"cluster authentication": options.Cluster.Username != "",
 		"cluster TLS":            options.Cluster.TLSConfig != nil,
-		"JetStream":              options.JetStream,
 	}}
 	for _, user := range options.Nkeys {
 		r.keys = append(r.keys, user.Nkey)

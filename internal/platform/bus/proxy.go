@@ -14,7 +14,7 @@ import (
 )
 
 // Proxy takes the place of NATS for a process that may not reach it. It carries requests and notifications of any size
-// that it allows, but no streams, and its process serves no endpoints. Each of its errors is an *Error.
+// that it allows, and its process serves no endpoints. Each of its errors is an *Error.
 type Proxy interface {
 	// Request sends a request or a notification, and returns the reply.
 	Request(ctx context.Context, subject string, body []byte) ([]byte, error)
@@ -23,10 +23,7 @@ type Proxy interface {
 	Close()
 }
 
-var (
-	errNotConnected = &Error{Code: Unavailable, Text: "not connected yet"}
-	errNotProxied   = errors.New("a proxy carries only requests and notifications")
-)
+var errNotConnected = &Error{Code: Unavailable, Text: "not connected yet"}
 
 var proxyBackoff = actor.Backoff{Initial: 100 * time.Millisecond, Max: 2 * time.Second}
 
@@ -42,7 +39,7 @@ type proxyTransport struct {
 }
 
 func (c *Conn) connectProxy(proxy Proxy) {
-	t := &proxyTransport{memoryTransport: memoryTransport{NewMemory(nil), c}, proxy: proxy, failure: errNotConnected}
+	t := &proxyTransport{memoryTransport: memoryTransport{NewMemory(), c}, proxy: proxy, failure: errNotConnected}
 	c.link = t
 	c.proxied = true
 	following, ctx := actor.NewGroup(context.Background())
@@ -116,14 +113,6 @@ func (t *proxyTransport) send(m *nats.Msg) error {
 	defer cancel()
 	_, err := t.proxy.Request(ctx, m.Subject, m.Data)
 	return err
-}
-
-func (*proxyTransport) store(_ context.Context, messages []StreamMessage) []error {
-	errs := make([]error, len(messages))
-	for i := range errs {
-		errs[i] = errNotProxied
-	}
-	return errs
 }
 
 func (t *proxyTransport) ready() error {

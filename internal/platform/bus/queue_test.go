@@ -79,7 +79,7 @@ func awaitQueue(t *testing.T, c *bus.Conn, n int) {
 
 // inMemory returns connections for virtual time, in which no deadline passes while a request is on its way.
 func inMemory(t *testing.T) (owner, gossip *bus.Conn) {
-	memory := bus.NewMemory(nil)
+	memory := bus.NewMemory()
 	as := func(service string) *bus.Conn {
 		c, err := memory.Connect(service, bus.Deps{})
 		require.NoError(t, err)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -78,7 +77,6 @@ func (c *Conn) onError(nc *nats.Conn, sub *nats.Subscription, err error) {
 }
 
 func (c *Conn) onDisconnect(_ *nats.Conn, err error) {
-	c.disconnects.call()
 	if err != nil {
 		c.log.Warn("nats disconnected; reconnecting", telemetry.KeyErr, err)
 	}
@@ -89,7 +87,6 @@ func (c *Conn) onReconnect(nc *nats.Conn) {
 	c.reconnectErr.Store(nil)
 	c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
 	c.repeatLostNotifications()
-	c.streamsInDoubt.Notify()
 }
 
 func (c *Conn) repeatLostNotifications() {
@@ -131,18 +128,4 @@ func (c *Conn) Err() error {
 		return nil
 	}
 	return fmt.Errorf("%w: %w", Unavailable, c.Ready())
-}
-
-// callbacks is a set of functions. It is safe for concurrent use.
-type callbacks struct{ all sync.Map }
-
-func (c *callbacks) add(f func()) (remove func()) {
-	c.all.Store(&f, f)
-	return func() { c.all.Delete(&f) }
-}
-
-func (c *callbacks) call() {
-	for _, f := range c.all.Range {
-		f.(func())()
-	}
 }

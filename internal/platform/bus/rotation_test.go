@@ -77,7 +77,6 @@ func TestKeys_RotateWhileTheNodeSigns(t *testing.T) {
 	t.Parallel()
 	p := program(t)
 	activation, consensus, sign := signing(t, p)
-	require.NoError(t, bus.EnsureStreams(t.Context(), activation))
 	next, dir := newKeys(t)
 	p.Configure(t, "%s", accounts(t, keysOf(t, p), next))
 	state := eventually(t, bus.Config{Service: contract.StateService, URL: p.URL, Credentials: dir})
@@ -91,10 +90,13 @@ func TestKeys_RotateWhileTheNodeSigns(t *testing.T) {
 	})
 	require.NoError(t, activation.Client().Flush())
 	require.NoError(t, sign())
-	require.NoError(t, state.Publish(t.Context(), []bus.StreamMessage{event(t, 1)})[0])
+	gossip := eventually(t, bus.Config{Service: contract.GossipService, URL: p.URL, Credentials: dir})
+	natstest.Published(t, gossip, contract.TopicTransaction)
+	_, err := bus.Publish(t.Context(), state, contract.TopicTransaction, [][]byte{{1}}, 0)
+	require.NoError(t, err)
 
 	old := bus.Config{Service: contract.StateService, URL: p.URL, Credentials: p.Credentials}
-	_, err := bus.Connect(old, bus.Deps{})
+	_, err = bus.Connect(old, bus.Deps{})
 	require.ErrorContains(t, err, "Authorization Violation", "an old key")
 	require.True(t, bus.Unreachable(err), "a service that starts must try again")
 }
@@ -165,7 +167,7 @@ func TestProgram_KeepsItsAccountsWhileTheirFileIsEmpty(t *testing.T) {
 	p.Configure(t, "authorization {}")
 	await(t, "the server has read the file", func() bool {
 		log, _ := os.ReadFile(filepath.Join(filepath.Dir(p.File), "nats.log"))
-		return strings.Contains(string(log), "JetStream requires a restart")
+		return strings.Contains(string(log), "TLS requires a restart")
 	})
 	_, err := bus.Connect(bus.Config{Service: contract.StateService, URL: p.URL}, bus.Deps{})
 	require.ErrorContains(t, err, "Authorization Violation")
@@ -190,7 +192,6 @@ func TestProgram_FollowsADirectoryOfKeys(t *testing.T) {
 
 	moveKey(t, cfg.Service, dir, other)
 	eventually(t, bus.Config{Service: cfg.Service, URL: p.URL, Credentials: other})
-	require.NoError(t, bus.EnsureStreams(t.Context(), old))
 	require.Zero(t, old.Client().Stats().Reconnects)
 
 	moveKey(t, cfg.Service, other, p.Credentials)

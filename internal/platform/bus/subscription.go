@@ -136,9 +136,9 @@ func (s *Subscription) enqueue(in *inbound) {
 	}
 }
 
-// allowed reports whether the sender may use the subject. The server checks this for clients,
-// but not for JetStream, which sends messages to any subject that a client requests. Those
-// have no inbox as their reply subject.
+// allowed reports whether the sender may use the subject. The server checks this only for its clients, and an
+// external server may have features that send messages on a client's behalf. Those have no inbox as their reply
+// subject.
 func (s *Subscription) allowed(m *nats.Msg) bool {
 	return slices.ContainsFunc(s.senders, func(inbox string) bool { return strings.HasPrefix(m.Reply, inbox) })
 }

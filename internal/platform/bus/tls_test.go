@@ -49,3 +49,39 @@ func TestConnect_VerifiesAnotherMachine(t *testing.T) {
 	_, err := bus.Connect(cfg, bus.Deps{})
 	require.ErrorIs(t, err, bus.ErrUnverified)
 }
+
+func TestConnect_PrivateCA(t *testing.T) {
+	t.Parallel()
+	p := natstest.New(t, t.TempDir())
+	ca, foreign := certtest.New(t), certtest.New(t)
+	cert, key := ca.Issue(t)
+	p.Configure(t, "tls { cert_file: %q, key_file: %q, ca_file: %q, verify: true }", cert, key, ca.File)
+	p.Run(t)
+
+	cfg := bus.Config{Service: contract.SupervisorAccount, URL: p.URL, Credentials: p.Credentials, RootCAs: ca.File}
+	cfg.CertFile, cfg.KeyFile = ca.Issue(t)
+	require.NoError(t, eventually(t, cfg).Ready())
+
+	for what, change := range map[string]func(*bus.Config){
+		"unknown authority": func(c *bus.Config) { c.RootCAs = "" },
+		"other CA":          func(c *bus.Config) { c.RootCAs = foreign.File },
+		"no certificate":    func(c *bus.Config) { c.CertFile, c.KeyFile = "", "" },
+		"other certificate": func(c *bus.Config) { c.CertFile, c.KeyFile = foreign.Issue(t) },
+		"no key":            func(c *bus.Config) { c.Credentials = "" },
+	} {
+		other := cfg
+		change(&other)
+		_, err := bus.Connect(other, bus.Deps{})
+		require.Error(t, err, what)
+	}
+}
+
+// With a private CA, a service does not connect to servers without TLS.
+func TestConnect_RequiresTLS(t *testing.T) {
+	t.Parallel()
+	p := program(t)
+	_, err := bus.Connect(bus.Config{
+		Service: contract.StateService, URL: p.URL, Credentials: p.Credentials, RootCAs: certtest.New(t).File,
+	}, bus.Deps{})
+	require.ErrorContains(t, err, "secure connection not available")
+}

@@ -16,8 +16,6 @@ type transport interface {
 	request(ctx context.Context, m *nats.Msg) (*nats.Msg, error)
 	// send sends a notification or a reply.
 	send(m *nats.Msg) error
-	// store publishes messages to their streams, and returns an error for each.
-	store(ctx context.Context, messages []StreamMessage) []error
 	// subscribe returns when s receives the messages of its subject.
 	subscribe(s *Subscription, group string) (interest, error)
 	// listen calls receive with each message of a subject, until stop is called.

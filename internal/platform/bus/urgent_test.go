@@ -17,7 +17,7 @@ import (
 
 func TestUrgent_SlowHandlerRunsOnceAndFrozenOneIsPassed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		memory := bus.NewMemory(nil)
+		memory := bus.NewMemory()
 		as := func(service string) *bus.Conn {
 			c, err := memory.Connect(service, bus.Deps{})
 			require.NoError(t, err)

@@ -129,14 +129,8 @@ var advice = map[Class]string{
 		"`dmesg` on its machine. If data is corrupt, see `docs/operations/backups.md`.",
 	Schema: "The object named in the error does not exist in Postgres. Check that the node uses the right database. " +
 		"If the object was renamed or dropped, undo that, or restore a backup.",
-	StreamFull: "JetStream has reached a storage limit. Raise the NATS server's or the account's limit, or enlarge " +
-		"its volume.",
-	StreamMissing: "NATS has lost a stream or a consumer. The service that owns it recreates it, at the latest when " +
-		"it restarts.",
 	NATSHangsUp: "NATS is running, but closes new connections before their TLS handshake completes. Its log says " +
 		"whether it has reached `max_connections`. If the handshakes time out there, check the MTU and packet loss.",
 	NATSLimit: "Raise that limit on each NATS server, and for the account. The defaults of `max_payload` and " +
 		"`max_subscriptions` are enough.",
-	JetStream: "JetStream is not storing messages. Check that it is enabled and that a majority of the NATS servers " +
-		"are running, and check their logs and the disks that hold their `store_dir`.",
 }

@@ -75,9 +75,6 @@ const (
 	DatabaseStopping   Class = "database_stopping"
 	DatabaseFiles      Class = "database_files"
 	Schema             Class = "schema"
-	StreamFull         Class = "stream_full"
-	StreamMissing      Class = "stream_missing"
 	NATSHangsUp        Class = "nats_hangs_up"
 	NATSLimit          Class = "nats_limit"
-	JetStream          Class = "jetstream"
 )

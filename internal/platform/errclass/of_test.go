@@ -17,7 +17,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 )
 
@@ -48,7 +47,6 @@ func TestOf_FollowsTheTypeThroughWrapping(t *testing.T) {
 		DeadMount:            &os.PathError{Op: "open", Err: syscall.ENOTCONN},
 		Lock:                 &pgconn.PgError{Code: "55P03"},
 		Login:                nats.ErrAuthorization,
-		StreamMissing:        jetstream.ErrStreamNotFound,
 		Timeout:              context.DeadlineExceeded,
 		ReadOnly:             errors.Join(context.DeadlineExceeded, syscall.EROFS),
 		NotMounted:           errors.Join(syscall.ENOENT, New(NotMounted, "not mounted")),

@@ -32,7 +32,7 @@ var origins = map[Origin][]Class{
 	OfPostgres: {
 		DatabasePrivilege, StatementCancelled, DatabaseReadOnly, DatabaseFull, DatabaseFiles, DatabaseLimit, Schema,
 	},
-	OfNATS: {StreamFull, StreamMissing, NATSLimit, NATSHangsUp, JetStream},
+	OfNATS: {NATSLimit, NATSHangsUp},
 }
 
 // Origin returns UnknownOrigin for a class that has several.
@@ -46,7 +46,7 @@ func (c Class) Origin() Origin {
 }
 
 // ofAbsentServer are the classes that the client of a server gets, whatever has stopped that server.
-var ofAbsentServer = []Class{Refused, Reset, Silent, Timeout, StreamMissing, JetStream}
+var ofAbsentServer = []Class{Refused, Reset, Silent, Timeout}
 
 // NamesCause reports whether an error of the class says what is wrong, and not only that the other side has failed.
 func (c Class) NamesCause() bool {

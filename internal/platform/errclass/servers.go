@@ -7,7 +7,6 @@ import (
 	"net/http"
 
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/smeshery/smeshery/internal/platform/errtext"
 )
@@ -70,27 +69,7 @@ func ofPostgres(err error) Class {
 	return Unknown
 }
 
-var jetStreamCodes = map[jetstream.ErrorCode]Class{
-	10002: StreamFull,    // resource limits exceeded for account
-	10008: JetStream,     // temporarily unavailable
-	10014: StreamMissing, // consumer not found
-	10023: StreamFull,    // insufficient resources
-	10026: NATSLimit,     // maximum consumers limit reached
-	10027: NATSLimit,     // maximum number of streams reached
-	10028: StreamFull,    // insufficient memory resources
-	10039: JetStream,     // not enabled for account
-	10047: StreamFull,    // insufficient storage resources
-	10054: NATSLimit,     // message size exceeds maximum allowed
-	10059: StreamMissing, // stream not found
-	10076: JetStream,     // not enabled
-	10077: JetStream,     // storing has failed
-	10118: JetStream,     // stream is offline
-}
-
 func ofNATS(err error) Class {
-	if refusal, ok := errors.AsType[*jetstream.APIError](err); ok {
-		return jetStreamCodes[refusal.ErrorCode]
-	}
 	switch {
 	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired),
 		errors.Is(err, nats.ErrAuthRevoked):
@@ -101,8 +80,6 @@ func ofNATS(err error) Class {
 		return Connections
 	case errors.Is(err, nats.ErrMaxPayload), errors.Is(err, nats.ErrMaxSubscriptionsExceeded):
 		return NATSLimit
-	case errors.Is(err, jetstream.ErrNoStreamResponse):
-		return JetStream
 	case errors.Is(err, nats.ErrTLS) && errtext.ClosedAfterHandshake(err):
 		return TLSRefused
 	case errors.Is(err, nats.ErrTLS) && endsBeforeHandshake(err):

@@ -34,6 +34,8 @@ type Part struct {
 	Name string
 	// Files has the migrations NNNN_name.up.sql, numbered from 0001 without gaps.
 	Files fs.FS
+	// Grants gives the roles $reader and $writer permissions outside of the schema, after every migration; optional.
+	Grants string
 }
 
 // Errors of Check and Migrate.

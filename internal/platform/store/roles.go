@@ -94,7 +94,8 @@ $do$`
 // belong to the role that migrates, so that services cannot alter them, drop triggers or change
 // permissions. It runs after every migration.
 func (s Schema) grants() string {
-	sql := strings.NewReplacer("$schema", s.Name, "$reader", ReaderRole, "$writer", WriterRole(s.Name)).Replace(`
+	names := strings.NewReplacer("$schema", s.Name, "$reader", ReaderRole, "$writer", WriterRole(s.Name))
+	sql := names.Replace(`
 REVOKE ALL ON SCHEMA $schema FROM PUBLIC;
 GRANT USAGE ON SCHEMA $schema TO $reader, $writer;
 GRANT SELECT ON ALL TABLES IN SCHEMA $schema TO $reader;
@@ -102,6 +103,9 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA $schema TO $writer;
 GRANT USAGE, SELECT ON ALL SEQUENCES IN SCHEMA $schema TO $writer;
 GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA $schema TO $reader, $writer;
 REVOKE INSERT, UPDATE, DELETE ON schema_version FROM $writer;`)
+	for _, part := range s.Parts {
+		sql += names.Replace(part.Grants)
+	}
 	for _, table := range s.AppendOnly {
 		sql += "\nREVOKE UPDATE, DELETE ON " + pgx.Identifier{table}.Sanitize() + " FROM " + WriterRole(s.Name) + ";"
 	}

@@ -19,12 +19,14 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/internal/platform/tracing/listeners"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/pkg/validation"
 )
 
@@ -94,23 +96,23 @@ func TestTrace_CrossesGRPCAndNATSAndPostgres(t *testing.T) {
 		require.NoError(t, err)
 	}
 	server.GracefulStop()
-	_, err = outbox.New(db, state, time.Hour, nil, nil).Flush(t.Context())
-	require.NoError(t, err)
-	ctx, consumed := context.WithCancel(t.Context())
-	defer consumed()
-	require.NoError(t, bus.Consume(ctx, connect(contract.GossipService), topic, bus.ConsumerConfig{Durable: "gossip"},
-		func(_ context.Context, d bus.Delivery[[]byte]) error {
-			if int(d.Sequence) == len(traceparents) {
-				consumed()
-			}
-			return nil
-		}))
+	gossip := connect(contract.GossipService)
+	natstest.Published(t, gossip, contract.TopicTransaction)
+	relaying, ctx := actor.NewGroup(t.Context())
+	relaying.Go(func() error { return outbox.New(db, state, time.Hour, nil, nil).Run(ctx) })
+	require.Eventually(t, func() bool {
+		waiting, err := store.Query[int](t.Context(), db, "SELECT count(*) FROM outbox").One()
+		return err == nil && waiting == 0
+	}, time.Minute, time.Millisecond)
+	relaying.Stop()
+	gossip.Drain(t.Context())
 
 	const call = " > grpc.health.v1.Health/Check"
 	request := call + " > " + contract.SubmitTransaction().Subject()
 	handler := request + " > " + contract.SubmitTransaction().Subject()
+	publish := contract.Publish(contract.TopicTransaction).Subject()
 	expected := []string{call, request, handler}
-	for _, step := range []string{"SELECT", "begin", "add", "commit", topic.Subject()} {
+	for _, step := range []string{"SELECT", "begin", "add", "commit", publish, publish + " > " + publish} {
 		expected = append(expected, handler+" > "+step)
 	}
 	require.Equal(t, expected, paths(spans.Started()))

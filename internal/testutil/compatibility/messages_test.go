@@ -108,7 +108,7 @@ func TestAPI_StillExists(t *testing.T) {
 	requireCompatible(t, apiOf(compileReleased(t)), apiOf(compile(t, root+"/api")))
 }
 
-// storedMessage matches the messages of the bus that rows and streams have, beside those of events.proto.
+// storedMessage matches the messages of the bus that rows have, beside those of events.proto.
 var storedMessage = regexp.MustCompile(
 	`^((Post\w+|K2Pow)(Input|Result)|PostData|Checksums|WorkerReport|Event|ProtocolObject)$`)
 

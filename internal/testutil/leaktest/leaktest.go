@@ -20,8 +20,7 @@ var lasting = []string{
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp.(*aggregatingCollector).cron",
 	// Closing a log file does not end its goroutine.
 	"gopkg.in/natefinch/lumberjack%2ev2.(*Logger).millRun",
-	// A NATS server that shuts down does not always close the stores of all its streams.
-	"github.com/nats-io/nats-server/v2/server.(*fileStore).flushStreamStateLoop",
+	// A NATS server that shuts down does not always stop its clock.
 	"github.com/nats-io/nats-server/v2/server/ats.Register.func1",
 }
 

@@ -16,9 +16,8 @@ import (
 
 // testedRetention is by the test that shows with mainnet's times that enough is kept.
 var testedRetention = map[string][]string{
-	"TestStreams_RetainEnoughWithMainnetsTimes": {
-		"internal/contract:eventTTL", "internal/contract:roundTTL",
-	},
+	"TestFeed_RetainsEnoughWithMainnetsTimes":     {"internal/platform/store/outbox:events"},
+	"TestPublish_WaitsForGossipWithMainnetsTimes": {"services/consensus/internal/publisher:messageTTL"},
 	"TestReap_RetainsEnoughWithMainnetsTimes": {
 		"services/activation/internal/scheduler/tasks:Reap", "services/activation/internal/scheduler/tasks:reap",
 		"services/activation/internal/scheduler/tasks:tasks",
@@ -60,10 +59,14 @@ var untimedRetention = map[string][]string{
 		"internal/domain/backup:Prune", "services/activation/internal/keys/backups:backups",
 		"services/activation/internal/keys/backups:prune",
 	},
+	"It drops gossip that could not be published for an hour. The services repeat what is still current.": {
+		"internal/platform/store/outbox:outbox", "internal/platform/store/outbox:expire",
+		"internal/platform/store/outbox:gossipTTL",
+	},
 	"It counts entries, as go-spacemesh does.": {"services/consensus/internal/db:set_weights"},
 	"It is a cache, and the value is read or computed again.": {
 		"internal/post/postdata:evict",
-		"internal/post/postdata:choiceTTL", "internal/platform/bus:streamsTTL",
+		"internal/post/postdata:choiceTTL",
 		"internal/platform/store:serverTTL",
 		"internal/platform/store:sizesTTL", "services/activation/internal/scheduler/poets:errorTTL",
 		"services/api-gateway/internal/monitor:settledTTL",
@@ -76,7 +79,6 @@ var untimedRetention = map[string][]string{
 		"services/api-gateway/internal/monitor:reportTTL",
 	},
 	"It deletes only what is done, repeated or replaced.": {
-		"internal/platform/store/outbox:outbox", "internal/platform/store/outbox:prune",
 		"services/activation/internal/db:atxs", "services/activation/internal/db:preserved",
 		"services/activation/internal/scheduler/settings:Expire", "services/consensus/internal/db:executing",
 		"services/state/internal/db:newest", "services/state/internal/db:waiting",

@@ -13,7 +13,7 @@ import (
 const tableSizes = "internal/testutil/aging/tables.tsv"
 
 func TestTables_HaveAStatedSize(t *testing.T) {
-	creation := regexp.MustCompile(`CREATE (?:UNLOGGED )?TABLE (\w+)`)
+	creation := regexp.MustCompile(`CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?([\w.]+)`)
 	created := []string{"schema_version"} // Go creates it
 	for file, text := range sqlFiles(t) {
 		if !strings.HasSuffix(file, ".up.sql") || strings.Contains(file, "/testdata/") {

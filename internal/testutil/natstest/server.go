@@ -23,7 +23,7 @@ type Server struct {
 	URL, Credentials string
 }
 
-// New writes the configuration of a server into dir, which also has its streams and its log. Keys
+// New writes the configuration of a server into dir, which also has its log. Keys
 // that exist in dir/nats-keys are used.
 func New(t testing.TB, dir string) *Server {
 	t.Helper()
@@ -39,7 +39,7 @@ func New(t testing.TB, dir string) *Server {
 	require.NoError(t, err)
 	s.Configure(t, "listen: %q\nlog_file: %q", address, filepath.Join(dir, "nats.log"))
 	s.Configure(t, "max_pending: 256MB")
-	s.Configure(t, "ping_interval: \"2s\"\nping_max: 2\njetstream { store_dir: %q }\n%s", dir, accounts)
+	s.Configure(t, "ping_interval: \"2s\"\nping_max: 2\n%s", accounts)
 	return s
 }
 

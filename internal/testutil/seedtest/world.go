@@ -55,7 +55,7 @@ func start(t testing.TB, seed *Seed, url string) *World {
 	w := &World{Seed: seed, URL: url, tb: t}
 	w.Synced.Store(w.Seed.Synced)
 	var err error
-	w.NATS, err = bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: t.TempDir()})
+	w.NATS, err = bus.StartServer(bus.ServerConfig{Name: "test"})
 	require.NoError(t, err)
 	t.Cleanup(w.NATS.Stop)
 	w.serve()

@@ -28,7 +28,9 @@ func (h host) Run(ctx context.Context, handlers gossip.Handlers) error {
 // Publish implements gossip.Network.
 func (h host) Publish(topic contract.GossipTopic, body []byte) error {
 	defer h.net.lock()()
-	h.publish(topic, body)
+	if h.running == h.process && !h.equivocate(topic, body) {
+		h.publish(topic, body)
+	}
 	return nil
 }
 

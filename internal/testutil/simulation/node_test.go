@@ -113,7 +113,7 @@ type process struct {
 func (n *node) start() {
 	p := &process{node: n, registry: prometheus.NewRegistry(), seen: make(map[wire.Hash32]wire.LayerID)}
 	p.ctx, p.kill = context.WithCancel(n.net.t.Context())
-	p.bus, p.log = bus.NewMemory(p.outgoing), slog.New(journal{p})
+	p.bus, p.log = bus.NewMemory(), slog.New(journal{p})
 	p.activation, p.stateBus = p.connect(contract.ActivationService), p.connect(contract.StateService)
 	p.serveActivation()
 	p.serveState()
@@ -143,7 +143,7 @@ func (p *process) runConsensus() error {
 		Config: consensus.Config{Network: w.params, Live: true, Standalone: w.standalone, Workers: 8},
 		Deps:   consensus.Deps{Bus: p.connect(contract.ConsensusService), Log: p.log, Registry: p.registry, Now: p.now},
 		Tables: p.tables, Activation: &p.activations, State: &p.state, Verifier: w,
-		Relay: p.outgoing, Serving: p.engine.Store,
+		Serving: p.engine.Store,
 		Fence: func() error {
 			defer w.lock()()
 			return p.write()

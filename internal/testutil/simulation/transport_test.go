@@ -64,22 +64,6 @@ func (w *network) connected(a, b *node) bool {
 	return a != b && a.online() && b.online() && a.part == b.part
 }
 
-// outgoing publishes a message of consensus, if it is one for peers.
-func (p *process) outgoing(m contract.Outgoing) {
-	defer p.net.lock()()
-	for _, topic := range contract.GossipTopics() {
-		out := contract.GossipOut(topic)
-		if m.Subject != out.Subject() || p.running != p {
-			continue
-		}
-		var body []byte
-		p.net.check(out.Form.Decode(m.Body, &body) == nil, p.node, "message on %s is malformed", m.Subject)
-		if !p.equivocate(topic, body) {
-			p.publish(topic, body)
-		}
-	}
-}
-
 // publish sends a new message to all peers.
 func (p *process) publish(topic contract.GossipTopic, body []byte) {
 	m := p.newMessage(topic, body)

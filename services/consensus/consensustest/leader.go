@@ -25,8 +25,6 @@ type Leader struct {
 	Verifier   engine.Verifier
 	// Fence is called before each transaction, which does not happen after an error.
 	Fence func() error
-	// Relay receives the messages of the outbox after their transaction.
-	Relay func(contract.Outgoing)
 	// Serving is called when the leader has recovered.
 	Serving func(*Engine)
 }
@@ -52,26 +50,13 @@ func (t term) Write(ctx context.Context, f func(db.Queries) error) error {
 	if err := cmp.Or(ctx.Err(), t.leader.Fence()); err != nil {
 		return err
 	}
-	tx := &transaction{Tables: t.Tables}
-	if err := f(tx); err != nil {
-		return err
-	}
-	for _, m := range tx.outbox {
-		t.leader.Relay(m)
-	}
-	return nil
+	return f(transaction{t.Tables})
 }
 
-type transaction struct {
-	*Tables
-	outbox []contract.Outgoing
-}
+type transaction struct{ *Tables }
 
-// Emit implements db.Queries.
-func (tx *transaction) Emit(_ context.Context, messages ...contract.Outgoing) error {
-	tx.outbox = append(tx.outbox, messages...)
-	return nil
-}
+// Emit implements db.Queries. It drops the events, which nothing reads without a gateway.
+func (transaction) Emit(context.Context, ...contract.Outgoing) error { return nil }
 
 // FeedEnds implements db.Tables. Reading a feed in memory costs nothing.
 func (term) FeedEnds(context.Context) (db.FeedEnds, error) {

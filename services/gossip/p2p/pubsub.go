@@ -10,13 +10,13 @@ import (
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/internal/topics"
 )
 
 var (
 	errNotRunning = errors.New("p2p host is not running")
 	errNoTopic    = errors.New("topic is not used on this network")
-	errTooLong    = errors.New("message exceeds the size limit")
 	errNoMesh     = errors.New("no peer relays the topic yet")
 )
 
@@ -77,7 +77,7 @@ func (h *Host) Publish(topic contract.GossipTopic, body []byte) error {
 	case joined == nil:
 		return fmt.Errorf("%w: %s", errNoTopic, topic)
 	case len(body) > h.cfg.MaxMessageSize-envelopeBytes:
-		return fmt.Errorf("%w: %d bytes on %s", errTooLong, len(body), topic)
+		return fmt.Errorf("%w: %d bytes on %s", gossip.ErrTooLong, len(body), topic)
 	case h.cfg.MinPeers > 0 && !h.reachesAnyPeer(p.mesh, joined):
 		return fmt.Errorf("%w: %s", errNoMesh, topic)
 	}

@@ -102,7 +102,7 @@ func TestPublish_ReportsWhatIsNotSent(t *testing.T) {
 	require.Eventually(t, func() bool { return h.pubsub.Load() != nil }, patience, tick)
 	require.ErrorIs(t, h.Publish(contract.TopicATX, []byte("x")), errNoMesh)
 	require.ErrorIs(t, h.Publish(contract.TopicWeakCoin, []byte("x")), errNoTopic, "mainnet has no beacon topics")
-	require.ErrorIs(t, h.Publish(contract.TopicATX, make([]byte, c.MaxMessageSize)), errTooLong)
+	require.ErrorIs(t, h.Publish(contract.TopicATX, make([]byte, c.MaxMessageSize)), gossip.ErrTooLong)
 }
 
 func TestGossip_CanBeDisabled(t *testing.T) {

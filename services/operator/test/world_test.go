@@ -213,7 +213,7 @@ func (w *world) startNetwork(activationFlags ...string) network.Genesis {
 	genesis.Time = time.Now().UTC().Truncate(time.Second)
 	w.configure(genesis.Time, fmt.Sprintf(`"main": {"poet-servers": [{"address": "http://%s"}]},`, poet))
 	w.startServices("activation", "keys", append(activationFlags, "--worker-listener", w.listener)...)
-	w.awaitRows(1, "activation.members") // it creates the streams
+	w.awaitRows(1, "activation.members")
 	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", poet)
 	w.startGateway("gateway")
 	w.leader = w.startOperator("300ms", "--metrics-listener", w.metrics)

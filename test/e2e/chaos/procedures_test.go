@@ -44,7 +44,7 @@ var graveFaults = []fault{
 	{"restore a dump of the running node", (*farm).restoreDump},
 	{"lose all but a scheduled backup and the labels", (*farm).restoreFromNothing},
 	{"restore the keys", func(f *farm) { f.restorePart(keyfile.Dir) }},
-	{"lose all but the key files", func(f *farm) { f.remove("postgres", "nats", "identities/signing") }},
+	{"lose all but the key files", func(f *farm) { f.remove("postgres", "identities/signing") }},
 	{"run with a wrong clock", (*farm).runWithWrongClock},
 	{"move", func(f *farm) { f.awaitActive(); f.move() }},
 	{"move the data directory to another disk", (*farm).moveToOtherDisk},
@@ -80,7 +80,7 @@ func (f *farm) remove(parts ...string) {
 	}
 }
 
-func (f *farm) loseDatabase() { f.remove("postgres", "nats") }
+func (f *farm) loseDatabase() { f.remove("postgres") }
 
 // backUp copies the whole data directory, as a backup of the machine does.
 func (f *farm) backUp() {
@@ -135,7 +135,7 @@ func (f *farm) startBesideStalePeer() {
 }
 
 func (f *farm) restorePart(parts ...string) {
-	f.remove(append(parts, "nats")...)
+	f.remove(parts...)
 	for _, part := range parts {
 		harness.Shell(f.t, `cp -a "$@"`, filepath.Join(f.backup, part), f.dir)
 	}

@@ -72,7 +72,7 @@ func TestStandalone_FullOrReadOnlyDisk(t *testing.T) {
 	require.NoError(t, err)
 
 	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT, "size=40m"))
-	require.Regexp(t, "not enough disk space for (a database|streams) in "+dir, cli.Refused(standalone(t)...))
+	require.Regexp(t, "not enough disk space for a database in "+dir, cli.Refused(standalone(t)...))
 
 	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT|unix.MS_RDONLY, ""))
 	require.Contains(t, cli.Refused(standalone(t)...),

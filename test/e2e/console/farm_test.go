@@ -88,7 +88,7 @@ func newFarm(t testing.TB, database string, size farmSize) *farm {
 
 // farmBus returns the gateway's connection.
 func farmBus(t testing.TB, coinbase wire.Address) *bus.Conn {
-	server, err := bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{Name: "test"})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	connect := func(service string) *bus.Conn {

@@ -62,7 +62,8 @@ func faultsOf(component string) []harness.Fault {
 func disables(fault harness.Fault, component string) bool {
 	switch fault {
 	case harness.ReadOnly:
-		return !slices.Contains([]string{"consensus", "state", "gossip", "post-worker", "api-gateway"}, component)
+		writesNoFiles := []string{"consensus", "state", "gossip", "post-worker", "api-gateway", "nats"}
+		return !slices.Contains(writesNoFiles, component)
 	case harness.CutFromNATS:
 		return component != "poet"
 	default:
@@ -117,9 +118,13 @@ func (n *node) checkReports(t *assert.CollectT, component, victim string, fault 
 	}
 	assert.Equal(t, expected, critical)
 	// A standalone node is rewarded without gossip. Votes that it has published too late are a problem.
-	metrics, err := n.Page("gossip-2", "metrics")
-	require.NoError(t, err)
-	assert.True(t, strings.Contains(metrics, `stream_messages{stream="GOSSIP_ROUND"} 0`), "all votes are published")
+	for _, replica := range []string{"consensus-1", "consensus-2"} {
+		if replica != victim {
+			metrics, err := n.Page(replica, "metrics")
+			require.NoError(t, err)
+			assert.True(t, strings.Contains(metrics, "consensus_unpublished_messages 0\n"), "all votes are published")
+		}
+	}
 	n.checkProbes(t, component, victim, fault)
 }
 

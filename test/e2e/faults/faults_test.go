@@ -92,8 +92,6 @@ var faults = []fault{
 		"DatabaseErrors", "read-only transaction", "default_transaction_read_only", ""},
 	{"NATS returns with a small `max_payload`", withServers, restartNATSWith("max_payload: 512"),
 		"NATSDown", "max_payload is 512", "Raise that limit", ""},
-	{"NATS returns without JetStream", withServers, restartNATSWith("jetstream: false"),
-		"NATSDown", "JetStream is not running", "Check that it is enabled", ""},
 	{"NATS returns with few subscriptions", withServers, restartNATSWith("max_subscriptions: 1"),
 		"NATSDown", "maximum subscriptions exceeded", "Raise that limit", ""},
 	{"NATS is frozen", withServers, freezeNATS, "NATSDown", "NATS", "is frozen", ""},

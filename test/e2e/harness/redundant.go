@@ -161,7 +161,7 @@ func (r *Redundant) startReplicas(flagsOf func(replica string) []string) {
 			}
 			flags := []string{
 				"--nats", strings.Join(r.natsURLs(p.client, 0), ","),
-				"--nats-credentials", r.NATS[0].Credentials, "--nats-replicas", "3",
+				"--nats-credentials", r.NATS[0].Credentials,
 				"--data-dir", r.dirOf(name), "--smeshing-opts-datadir", r.dirOf("post"),
 				"--genesis-time", r.Genesis.UTC().Format(time.RFC3339), "--poet-listener", poet,
 				"--grpc-json-listener", p.json, "--grpc-private-listener", p.private, "--metrics-listener", p.metrics,

@@ -88,9 +88,6 @@ func (r *Redundant) readOnly(name string) (repair func()) {
 	return func() {
 		require.NoError(r.t, unix.Unmount(dir, unix.MNT_DETACH))
 		r.limitFiles("unlimited", r.find(name))
-		if r.replicas[name] == nil { // as its liveness probe does: NATS stores nothing after a failed write
-			r.Kill(name)
-		}
 	}
 }
 

@@ -24,13 +24,10 @@ func (r *Redundant) natsURLs(client, portOffset int) (urls []string) {
 
 func natsName(index int) string { return fmt.Sprint("nats-", index+1) }
 
-// ReplaceNATS stops a server, and starts it with an empty volume.
+// ReplaceNATS stops a server, and starts a new one.
 func (r *Redundant) ReplaceNATS(index int) {
 	name := natsName(index)
 	r.stopOne[name]()
-	volume := filepath.Join(r.dirOf(name), "jetstream")
-	require.DirExists(r.t, volume)
-	require.NoError(r.t, os.RemoveAll(volume))
 	r.supervise(name)
 }
 

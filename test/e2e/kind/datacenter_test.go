@@ -71,12 +71,11 @@ func (f farm) moveSignerToSecondServer() {
 
 func (f farm) frozenNATS(t *testing.T) {
 	f.awaitReason(workerPool, "Ready")
-	server := f.pod("node-nats-0")
+	server := f.pod("node-nats-server-0")
 	require.NoError(t, f.signal(server, "SIGSTOP"))
 	defer f.signal(server, "SIGCONT")
-	f.awaitReason(workerPool, "NATSDegraded")
 	f.awaitRewards()
-	f.awaitReason(workerPool, "NATSDegraded") // also after the election
+	f.awaitReason(workerPool, "Ready") // the other servers carry all messages
 	require.NoError(t, f.signal(server, "SIGKILL"))
 	f.awaitReason(workerPool, "Ready")
 }

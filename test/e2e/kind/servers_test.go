@@ -17,8 +17,8 @@ func TestServers(t *testing.T) {
 	n := startTestnet(t, c, c.workingTree(), quickTimes)
 	n.scenario(t, "KubernetesNode", testnet.frozenLeader)
 	n.scenario(t, "RestoreDatabase", testnet.restoreDatabase)
-	n.scenario(t, "NATS", func(n testnet, t *testing.T) { n.outage(t, "nats") })
-	n.scenario(t, "Postgres", func(n testnet, t *testing.T) { n.outage(t, "postgres") })
+	n.scenario(t, "NATS", func(n testnet, t *testing.T) { n.outage(t, "nats", "node-0-nats-server") })
+	n.scenario(t, "Postgres", func(n testnet, t *testing.T) { n.outage(t, "postgres", "node-0-postgres") })
 	n.scenario(t, "KeysVolume", testnet.lostKeysVolume)
 	n.scenario(t, "RestoreKeys", testnet.restoreKeys)
 }
@@ -63,11 +63,11 @@ func (n testnet) restoreDatabase(t *testing.T) {
 	n.requireRecovery(t)
 }
 
-func (n testnet) outage(t *testing.T, server string) {
-	n.kubectl("scale", "statefulset", "node-0-"+server, "--replicas=0")
+func (n testnet) outage(t *testing.T, server, statefulSet string) {
+	n.kubectl("scale", "statefulset", statefulSet, "--replicas=0")
 	n.awaitNoPods(n.split().selector() + "," + componentLabel + "=" + server)
 	n.awaitWholeLayer()
-	n.kubectl("scale", "statefulset", "node-0-"+server, "--replicas=1")
+	n.kubectl("scale", "statefulset", statefulSet, "--replicas=1")
 	n.requireRecovery(t)
 }
 

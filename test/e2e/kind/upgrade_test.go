@@ -76,6 +76,9 @@ func (n testnet) upgradeRelease(t *testing.T) {
 	for _, tested := range n.tested() {
 		before[tested.release].requireKept(t, tested.stored(t, layer, epoch-1))
 	}
+	// The workload that had volumes for NATS is gone. Its claim stays, and nothing waits for it when it is deleted.
+	require.Empty(t, n.kubectl("get", "statefulset/node-0-nats", "--ignore-not-found", "--output=name"))
+	n.kubectl("delete", "pvc", "--selector="+n.split().selector()+","+componentLabel+"=nats", "--timeout=2m")
 	const encrypted = "SELECT DISTINCT ssl FROM pg_stat_ssl JOIN pg_stat_activity USING (pid) WHERE client_port > 0"
 	require.Equal(t, "t", n.sql(encrypted))
 	n.requireEachATX(t, epoch)
@@ -121,14 +124,14 @@ func (n testnet) signingRecords() string {
 // New values replace the pods one by one. Here they replace the founders' values by the network's file.
 func (n testnet) upgradeValues(t *testing.T) {
 	split := n.split()
-	servers := processes(n.pod("node-0-postgres-0"), n.pod("node-0-nats-0"))
+	servers := processes(n.pod("node-0-postgres-0"), n.pod("node-0-nats-server-0"))
 	workload := n.field("statefulset/node-0-gossip", ".metadata.uid")
 	n.helm(append([]string{"upgrade", splitNode, chart, "--set=toolbox=true", "--wait", "--timeout=10m"},
 		n.memberFlags(splitNode, "--values=deploy/kind/values/node-0.yaml")...)...)
 	n.kubectl("rollout", "status", "statefulset/node-0-gossip", "--timeout=5m")
 	n.awaitImages()
 	require.Equal(t, workload, n.field("statefulset/node-0-gossip", ".metadata.uid"))
-	require.Equal(t, servers, processes(n.pod("node-0-postgres-0"), n.pod("node-0-nats-0")))
+	require.Equal(t, servers, processes(n.pod("node-0-postgres-0"), n.pod("node-0-nats-server-0")))
 	for _, server := range n.servers() { // a rollout must not gather leader and standby
 		split.replicaOn(server, "consensus")
 	}

@@ -32,7 +32,7 @@ import (
 )
 
 // BenchmarkHareRounds runs layers of a standalone network with hare rounds of 100 ms, including
-// the guard's transactions in Postgres, streams and gossip. An operation is a layer. The durations
+// the guard's transactions in Postgres, NATS and gossip. An operation is a layer. The durations
 // are from the start of a round until local messages are validated (handled), and until gossip
 // publishes one of them (out). Run it with -benchtime 10x or so.
 func BenchmarkHareRounds(b *testing.B) {
@@ -103,7 +103,7 @@ func (r *rounds) serve(b *testing.B, identities int, first wire.LayerID) *promet
 		require.NoError(b, keyfile.Store(dir, file))
 		r.activate(b, admin, int64(i+1), key.NodeID(), first)
 	}
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: b.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{})
 	require.NoError(b, err)
 	b.Cleanup(server.Stop)
 	registry, log := prometheus.NewRegistry(), slog.New(r)

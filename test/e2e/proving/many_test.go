@@ -26,7 +26,7 @@ import (
 // network, then repeatedly proves all of it. An operation must take less than the cycle gap, 30 s.
 func BenchmarkProofsOfAHundred(b *testing.B) {
 	params := network.Standalone()
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: b.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{})
 	require.NoError(b, err)
 	b.Cleanup(server.Stop)
 	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: server}, bus.Deps{})

@@ -2,6 +2,7 @@ package rotation
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -109,9 +110,23 @@ func (n *node) replaceNATSServers(t *testing.T) {
 		n.ReplaceNATS(i)
 		for _, monitor := range n.natsMonitors {
 			eventually(t, time.Minute, func() error {
-				_, err := harness.ReadPage(monitor, "healthz")
-				return err
+				return checkRoutes(monitor, len(n.NATS)-1)
 			})
 		}
 	}
+}
+
+// checkRoutes returns an error unless a server is connected to all others.
+func checkRoutes(monitor string, others int) error {
+	page, err := harness.ReadPage(monitor, "varz")
+	if err != nil {
+		return err
+	}
+	var server struct {
+		Remotes int `json:"remotes"`
+	}
+	if err := json.Unmarshal([]byte(page), &server); err != nil || server.Remotes == others {
+		return err
+	}
+	return fmt.Errorf("connected to %d servers, expected %d", server.Remotes, others)
 }

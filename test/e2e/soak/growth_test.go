@@ -40,8 +40,8 @@ func (s *soak) sample(epoch int) sample {
 	if epoch == 1 || epoch%profileInterval == 0 {
 		file := filepath.Join(s.t.ArtifactDir(), fmt.Sprintf("heap-%03d.pprof", epoch))
 		require.NoError(s.t, os.WriteFile(file, profile, 0o600))
-		s.t.Logf("epoch %3d: %.1f MB in buffers of NATS, %.1f MB in caches, %.1f MB of other heap",
-			epoch, values[streamBuffers]/1e6, values[caches]/1e6, values[otherHeap]/1e6)
+		s.t.Logf("epoch %3d: %.1f MB in caches, %.1f MB of other heap",
+			epoch, values[caches]/1e6, values[otherHeap]/1e6)
 		s.t.Logf("epoch %3d: %.0f goroutines, %.0f files; %d ATXs, %d blocks, %d transactions",
 			epoch, values[goroutines], values[openFiles],
 			s.count("activation.atxs"), s.count("state.blocks"), s.count("state.results"))

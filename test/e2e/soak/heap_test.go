@@ -11,18 +11,15 @@ import (
 
 // The parts of the live heap, in bytes.
 const (
-	streamBuffers = "buffers of NATS"
-	caches        = "caches"
-	otherHeap     = "other heap"
+	caches    = "caches"
+	otherHeap = "other heap"
 )
 
-// boundedParts names the functions whose memory has a fixed limit. Caches need hundreds of epochs to fill, and the
-// block that NATS is writing swings by 8 MB, so both would hide a leak in the other heap.
+// boundedParts names the functions whose memory has a fixed limit. Caches need hundreds of epochs to fill, so they
+// would hide a leak in the other heap.
 var boundedParts = map[string]string{
-	"server.getMsgBlockBuf":                streamBuffers,
-	"server.(*stream).processJetStreamMsg": streamBuffers,
-	"hashicorp/golang-lru":                 caches,
-	"registry.(*pieces).get":               caches,
+	"hashicorp/golang-lru":   caches,
+	"registry.(*pieces).get": caches,
 }
 
 // liveHeap sums up a heap profile. The runtime's metric would also count the garbage of writing that profile.

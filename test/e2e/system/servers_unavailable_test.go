@@ -1,14 +1,11 @@
 package system
 
 import (
-	"context"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
@@ -78,14 +75,4 @@ func TestServersUnavailable_AtStart(t *testing.T) {
 	s.AwaitOutput("connect to nats")
 	nats.Start()
 	s.AwaitOutput("activation ready")
-}
-
-// Activation creates the streams, and gossip starts before it.
-func TestServersUnavailable_StreamsAtStart(t *testing.T) {
-	needs.Suite(t)
-	gossip := harness.StartNATS(t, nil).As(contract.GossipService)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	require.NoError(t,
-		bus.Consume(ctx, gossip, contract.GossipOut(contract.TopicATX), bus.ConsumerConfig{Durable: "test"}, nil))
 }

@@ -70,6 +70,10 @@ func TestUpgrade_OfAnEarningNode(t *testing.T) {
 	t.Run("keys and labels are untouched", func(t *testing.T) {
 		require.Equal(t, original, filesIn(t, lasting, node.Dir, disk))
 	})
+	t.Run("the streams of NATS are deleted", func(t *testing.T) {
+		require.DirExists(t, filepath.Join(backup, "nats", "jetstream"))
+		require.NoDirExists(t, filepath.Join(node.Dir, "nats"))
+	})
 	t.Run("each identity has one chain of ATXs", func(t *testing.T) { hasUnbrokenChains(t, node.Dir) })
 	t.Run("the migration keeps all rows and files", func(t *testing.T) { migrationKeepsAll(t, backup) })
 	t.Run("the last release refuses the migrated data", func(t *testing.T) { lastReleaseRefuses(t, backup, node) })

@@ -40,8 +40,7 @@ listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
   {{- $_ := set $own "targets" (list .w.service) }}
   {{- $_ := set $own "database" (include "smeshery.database" .root) }}
   {{- $_ := set $own "nats" ($v.nats.url | default (printf "nats://%s:4222" (include "smeshery.host" (list .root "nats")))) }}
-  {{- $streamReplicas := empty $v.nats.url | ternary $v.nats.server.replicas $v.nats.streamReplicas }}
-  {{- $_ := merge $own (dict "nats-credentials" "/secrets" "nats-replicas" $streamReplicas) }}
+  {{- $_ := set $own "nats-credentials" "/secrets" }}
   {{- if or $v.nats.caSecret (not $v.nats.url) }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
 {{- end }}
 {{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) (include "smeshery.webhookSettings" . | fromJson) }}

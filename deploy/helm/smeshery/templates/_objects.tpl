@@ -92,7 +92,7 @@ storageClassName: {{ . }}
 {{- end }}
 
 {{/*
-What all StatefulSets have. The dict may have serviceSuffix, for a headless Service with another name.
+What all StatefulSets with volumes have. The dict may have serviceSuffix, for a headless Service with another name.
 
 Kubernetes never deletes their claims, but it copies the selector's labels to them, so Argo CD may take them for its own.
 Kubernetes also refuses any change of the template, so these annotations must stay the same in later releases.

@@ -1,8 +1,7 @@
 {{- define "smeshery.natsProbes" -}}
-startupProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 1, failureThreshold: 600}
-{{- /* These two do not depend on the other servers: requests need no quorum, and a restart would not bring one. */}}
-livenessProbe: {httpGet: {path: "/healthz?js-enabled-only=true", port: 8222}, periodSeconds: 20, timeoutSeconds: 10}
-readinessProbe: {httpGet: {path: "/healthz?js-enabled-only=true", port: 8222}, periodSeconds: 5, timeoutSeconds: 4}
+startupProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 1, initialDelaySeconds: 2, failureThreshold: 60}
+livenessProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 20, timeoutSeconds: 10}
+readinessProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 5, timeoutSeconds: 4}
 {{- end }}
 
 {{- define "smeshery.natsConfig" -}}
@@ -10,7 +9,6 @@ http_port: 8222
 max_pending: 256MB
 ping_interval: "2s"
 ping_max: 2
-jetstream { store_dir: /data }
 tls { cert_file: /secrets/nats.crt, key_file: /secrets/nats.key }
 {{- if gt (int .Values.nats.server.replicas) 1 }}
 server_name: $POD
@@ -22,7 +20,7 @@ cluster {
   tls { cert_file: /secrets/nats.crt, key_file: /secrets/nats.key, ca_file: /secrets/nats-ca.crt }
   routes: [
     {{- range until (int .Values.nats.server.replicas) }}
-    "nats://{{ include "smeshery.fullname" $ }}-nats-{{ . }}.{{ include "smeshery.host" (list $ "nats-routes") }}:6222"
+    "nats://{{ include "smeshery.fullname" $ }}-nats-server-{{ . }}.{{ include "smeshery.host" (list $ "nats-routes") }}:6222"
     {{- end }}
   ]
 }
@@ -32,7 +30,7 @@ cluster {
 {{- if and (eq .Values.mode "split") (not .Values.nats.url) }}
 {{- $c := dict "root" . "name" "nats" "w" .Values.nats.server "image" "smeshery-full" "probes" (include "smeshery.natsProbes" .) }}
 {{- $_ := set $c "checksum" (include "smeshery.natsConfig" . | sha256sum) }}
-{{- $_ := merge $c (dict "affinity" (include "smeshery.spread" $c) "separate" true "serviceSuffix" "-routes") }}
+{{- $_ := merge $c (dict "affinity" (include "smeshery.spread" $c) "separate" true) }}
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -48,14 +46,16 @@ apiVersion: v1
 kind: Service
 {{ include "smeshery.service" (merge (dict "suffix" "-routes") $c) }}
   clusterIP: None
-  {{- /* A server is ready only when it has found the others. */}}
+  {{- /* A server is connected to the others before it gets clients. */}}
   publishNotReadyAddresses: true
   selector: {{- include "smeshery.selector" $c | nindent 4 }}
 ---
+{{- /* It has no volumes. It is a StatefulSet for the stable names of its routes, and for the strategy OnDelete. */}}
 apiVersion: apps/v1
 kind: StatefulSet
-{{ include "smeshery.controller" (merge (dict "versioned" true) $c) }}
-  {{- include "smeshery.stateful" $c | nindent 2 }}
+{{ include "smeshery.controller" (merge (dict "versioned" true "suffix" "-server") $c) }}
+  serviceName: {{ include "smeshery.fullname" . }}-nats-routes
+  podManagementPolicy: Parallel
   replicas: {{ int $c.w.replicas }}
   updateStrategy: {type: {{ ternary "RollingUpdate" "OnDelete" .Values.nats.restartOnUpgrade }}}
   template:
@@ -76,7 +76,6 @@ kind: StatefulSet
           ports: [{name: nats, containerPort: 4222}, {name: routes, containerPort: 6222}]
           {{- include "smeshery.probes" $c | indent 10 }}
           {{- include "smeshery.mounts" $c | nindent 10 }}
-            - {name: data, mountPath: /data}
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
       {{- include "smeshery.volumes" $c | indent 6 }}

@@ -3,15 +3,16 @@ Services with different schemas or protocols cannot run together, and a rollout 
 a new one is ready, a new one waits for the migration, and that waits for the old ones. A StatefulSet has no strategy that
 stops all its pods. So these hooks have the names of the outdated workloads. Helm deletes each workload to make room for
 its hook, deletes the hook, and creates the workload again with the rest of the release. The claims stay.
+"nats" is the workload of the releases in which NATS had volumes. It is not created again.
 */}}
 {{- if and (eq .Values.mode "split") .Release.IsUpgrade }}
 {{- $v := .Values }}{{ $prefix := include "smeshery.fullname" . }}{{ $namespace := include "smeshery.namespace" . }}
 {{- $outdated := dict }}{{ $isFromBeforeTLS := false }}
-{{- range $name := concat (keys $v.services) (list "activation-replica" "nats") }}
+{{- range $name := concat (keys $v.services) (list "activation-replica" "nats" "nats-server") }}
   {{- range $kind := list "Deployment" "StatefulSet" }}
     {{- $installed := lookup "apps/v1" $kind $namespace (print $prefix "-" $name) }}
     {{- $isOfRelease := eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" $installed) $.Release.Name }}
-    {{- $isOurs := and $isOfRelease (not (and (eq $name "nats") $v.nats.url)) }}
+    {{- $isOurs := and $isOfRelease (not (and (hasPrefix "nats" $name) $v.nats.url)) }}
     {{- $versions := dig "metadata" "annotations" "smeshery.io/versions" "" $installed }}
     {{- if and $isOurs (ne $versions (include "smeshery.versions" $)) }}
       {{- $_ := set $outdated $name $kind }}

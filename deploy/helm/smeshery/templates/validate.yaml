@@ -69,8 +69,8 @@
 {{- if and $v.postgres.caSecret (not $v.postgres.url) }}
   {{- fail "postgres.caSecret requires postgres.url: the chart's own server has a generated certificate" }}
 {{- end }}
-{{- if and (or $v.nats.caSecret (gt (int $v.nats.streamReplicas) 1)) (not $v.nats.url) }}
-  {{- fail "nats.caSecret and nats.streamReplicas require nats.url: the chart's own servers have a generated certificate, and each of nats.server.replicas stores all streams" }}
+{{- if and $v.nats.caSecret (not $v.nats.url) }}
+  {{- fail "nats.caSecret requires nats.url: the chart's own servers have a generated certificate" }}
 {{- end }}
 {{- if and (or $v.postServices.caSecret $v.privateAPI.caSecret) (not $v.certificateSecret) }}
   {{- fail "certificateSecret is missing: postServices.caSecret and privateAPI.caSecret require it" }}

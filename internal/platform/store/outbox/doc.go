@@ -1,27 +1,18 @@
-// Package outbox implements the transactional outbox pattern: a service commits its data
-// and the messages about it in one transaction.
+// Package outbox implements the transactional outbox pattern: a service commits its data and the messages about it in
+// one transaction. The table is a part of the service's schema (Part), so only the service writes it.
 //
-// AddTx adds messages as rows of the service's outbox table. After the commit a Relay
-// publishes them in the order of their ids, and marks them as sent:
+// AddTx adds messages as rows. After the commit, a Relay delivers them in the order of their ids and deletes them:
 //
-//	tx: domain rows + outbox rows ── commit ── Notify ──► Relay: read, publish, mark
-//	                                      poll ─────────────┘
+//	AddTx ── commit ── Notify ──► Relay ─┬─► gossip message: a request to gossip, then the row is deleted
+//	                     poll ─────┘     └─► event: one statement moves the row to the feed
 //
-// Delivery is at least once: a relay that crashes after publishing publishes again. The
-// row's id and checksum are the NATS message id, so that the stream drops duplicates within its window;
-// handlers must be idempotent beyond it. Nothing is published inside a transaction.
+// A gossip message is published at least once, and peers drop the duplicates. An event enters the feed exactly once.
+// The two are relayed independently, so events go on while gossip is down. Concurrent transactions have no order.
 //
-// Lanes: gossip messages of a layer, other gossip messages, and events for users are
-// relayed independently, so that a full event stream does not delay proposals.
+// The feed is the table events.feed, which all services share, and which gateways read through package read/feed.
+// Services can only append to it, through a function that also deletes the oldest events.
 //
-// Order: rows of one transaction and one lane keep their order. Concurrent transactions
-// have no order, whatever their ids are.
-//
-// Failure: without NATS the rows stay, and the age of the oldest is a metric. A message
-// that its stream rejects does not block later ones; it is retried with each poll. Notify
-// only reduces latency: rows that another replica committed, or that were committed before
-// a crash, are found by polling. Several relays of a service cause duplicates at most.
-//
-// The table is a part of the service's schema (Part), so only the service writes it. Sent
-// rows are deleted after an hour.
+// Failure: rows stay until they are delivered, and the age of the oldest is a metric. Notify only reduces latency,
+// because a poll finds the rows of other replicas and those from before a crash. Once publishing has failed for an
+// hour, gossip messages of that age are dropped. Their services publish again what is still current.
 package outbox

@@ -22,7 +22,7 @@ const (
 	maxPause  = 10 * time.Second
 )
 
-// poll counts the pending rows until ctx ends, and notifies the lanes if there are any. So an empty
+// poll counts the pending rows until ctx ends, and notifies the relay if there are any. So an empty
 // outbox costs one statement. If Postgres is unavailable, the last values stay.
 func (r *Relay) poll(ctx context.Context) {
 	for range r.mayHaveRows.Every(ctx, r.pollInterval) {

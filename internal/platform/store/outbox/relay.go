@@ -2,15 +2,13 @@ package outbox
 
 import (
 	"context"
-	"errors"
 	"log/slog"
-	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/metric"
@@ -18,27 +16,27 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
-// Publisher publishes messages to their streams. *bus.Conn implements it.
-type Publisher interface {
-	// Publish returns an error for each message; nil if its stream has stored it.
-	Publish(ctx context.Context, messages []bus.StreamMessage) []error
-}
+const (
+	// retryPause is the time after which rows that were not delivered are tried again.
+	retryPause = 2 * time.Second
+	// quietFailures is how many failures in a row are not logged. Gossip stops first, and restarts without a warning.
+	quietFailures = 2
+)
 
-// Sent rows are stored for retention. Rows that were not sent are tried again after retryPause.
-const retention, retryPause = time.Hour, 2 * time.Second
-
-// Relay publishes the outbox of one service.
+// Relay delivers the outbox of one service.
 type Relay struct {
-	db    *store.DB
-	to    Publisher
-	log   *slog.Logger
-	lanes []*lane
-	// batch is how many rows are published at a time.
-	batch int
+	db   *store.DB
+	conn *bus.Conn
+	log  *slog.Logger
+	// batch is how many rows are delivered at a time.
+	batch     int
+	gossipTTL time.Duration
 	// pollInterval is the interval of checks for rows that no Notify announced.
 	pollInterval time.Duration
-	// mayHaveRows is notified when a lane may have left rows.
-	mayHaveRows actor.Signal
+	// newGossip and newEvents are notified of committed rows, and mayHaveRows of those that a failure has left.
+	newGossip, newEvents, mayHaveRows actor.Signal
+	// failingSince is nil if the last batch for gossip was published.
+	failingSince atomic.Pointer[time.Time]
 
 	published prometheus.Counter
 	failed    prometheus.Counter
@@ -47,20 +45,20 @@ type Relay struct {
 
 // New returns a relay for the schema that db writes. log and registry may be nil.
 func New(
-	db *store.DB, to Publisher, pollInterval time.Duration, log *slog.Logger, registry prometheus.Registerer,
+	db *store.DB, conn *bus.Conn, pollInterval time.Duration, log *slog.Logger, registry prometheus.Registerer,
 ) *Relay {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	r := &Relay{db: db, to: to, batch: 256, pollInterval: pollInterval, log: log}
-	r.lanes = r.newLanes()
+	r := &Relay{db: db, conn: conn, batch: 256, gossipTTL: gossipTTL, pollInterval: pollInterval, log: log}
 	r.register(registry)
 	return r
 }
 
 func (r *Relay) register(registry prometheus.Registerer) {
 	prefix := "smeshery_" + strings.ReplaceAll(r.db.Schema(), "-", "_") + "_outbox_"
-	r.published = metric.Counter(registry, prefix+"published_total", "Messages stored in a stream.")
+	r.published = metric.Counter(registry, prefix+"published_total",
+		"Messages that were passed to gossip or to the feed of events.")
 	r.failed = metric.Counter(registry, prefix+"failed_total", "Failed publish attempts.")
 	metric.GaugeFunc(registry, prefix+"pending_rows", "Unpublished outbox rows.", func() float64 {
 		return float64(r.pending.rows.Load())
@@ -71,54 +69,61 @@ func (r *Relay) register(registry prometheus.Registerer) {
 
 // Notify notifies the relay of committed rows. It never blocks.
 func (r *Relay) Notify() {
-	for _, l := range r.lanes {
-		l.notify.Notify()
-	}
+	r.newGossip.Notify()
+	r.newEvents.Notify()
 }
 
-// NotifyOf is Notify for a caller that knows the messages. It saves the other lanes a statement.
-func (r *Relay) NotifyOf(messages ...contract.Outgoing) {
-	for _, l := range r.lanes {
-		if slices.ContainsFunc(messages, l.relays) {
-			l.notify.Notify()
-		}
-	}
-}
+// NotifyOfEvents is Notify for a caller that has added no gossip messages. It saves a statement.
+func (r *Relay) NotifyOfEvents() { r.newEvents.Notify() }
 
-// Run publishes rows until ctx ends. Errors of Postgres and NATS are logged and retried;
-// it does not return them.
+// Run delivers rows until ctx ends. Errors are logged and retried; it does not return them.
 func (r *Relay) Run(ctx context.Context) error {
 	running, ctx := actor.NewGroup(ctx)
 	defer running.Stop()
-	for _, l := range r.lanes {
-		running.Spawn(func() { l.run(ctx) })
-	}
-	running.Spawn(func() { r.poll(ctx) })
-	for range actor.Every(ctx, retention/10) {
-		if err := r.prune(ctx); err != nil && ctx.Err() == nil {
-			r.log.Warn("deleting sent outbox rows failed", telemetry.KeySchema, r.db.Schema(), telemetry.KeyErr, err)
-		}
-	}
+	running.Spawn(func() { r.follow(ctx, &r.newGossip, r.publishGossip) })
+	running.Spawn(func() { r.follow(ctx, &r.newEvents, r.moveEvents) })
+	r.poll(ctx)
 	return nil
 }
 
-// Flush publishes all pending rows and returns how many were published. A service calls it
-// before it stops.
-func (r *Relay) Flush(ctx context.Context) (int, error) {
-	var flushing actor.Group
-	sent := make([]int, len(r.lanes))
-	errs := make([]error, len(r.lanes))
-	for i, l := range r.lanes {
-		flushing.Spawn(func() { sent[i], errs[i] = l.flush(ctx) })
+// deliverBatch delivers the oldest rows of one kind, and returns their number. Without an error, less than a batch
+// means that none are left.
+type deliverBatch func(context.Context) (int, error)
+
+// follow delivers the rows of one kind at each notification, until ctx ends.
+func (r *Relay) follow(ctx context.Context, added *actor.Signal, deliver deliverBatch) {
+	failures := 0
+	for range added.Every(ctx, actor.Never) {
+		_, err := r.drain(ctx, deliver)
+		if err == nil || ctx.Err() != nil {
+			failures = 0
+			continue
+		}
+		failures++
+		r.failed.Inc()
+		r.mayHaveRows.Notify()
+		if failures > quietFailures {
+			r.log.Warn("publishing the outbox failed; retrying", telemetry.KeySchema, r.db.Schema(),
+				telemetry.KeyErr, err)
+		}
+		_ = actor.Sleep(ctx, retryPause) // the loop checks ctx
 	}
-	flushing.Join()
-	total := 0
-	for _, n := range sent {
-		total += n
-	}
-	return total, errors.Join(errs...)
 }
 
-func (r *Relay) prune(ctx context.Context) error {
-	return store.Exec(ctx, r.db, statement("prune"), retention.Seconds())
+func (r *Relay) drain(ctx context.Context, deliver deliverBatch) (total int, _ error) {
+	for {
+		n, err := deliver(ctx)
+		total += n
+		r.published.Add(float64(n))
+		if err != nil || n < r.batch {
+			return total, err
+		}
+	}
+}
+
+// Flush moves all events to the feed. A service calls it before it stops. Gossip may have stopped by then, so its
+// messages are left to the next relay.
+func (r *Relay) Flush(ctx context.Context) error {
+	_, err := r.drain(ctx, r.moveEvents)
+	return err
 }

@@ -216,7 +216,6 @@ func (s *Scheduler) Run(ctx context.Context) error {
 		group.Go(func() error { return s.smesher.Run(ctx) })
 		group.Go(func() error { return s.smesher.Regossip(ctx) })
 		group.Go(func() error { return s.followSettings(ctx) })
-		group.Spawn(func() { bus.Refill(ctx, s.deps.Bus, contract.GossipOutStream, s.smesher.RegossipLost) })
 		group.Spawn(func() { s.poets.Watch(ctx) })
 		group.Spawn(func() { s.followChanges(ctx) })
 	}

@@ -89,8 +89,8 @@ type Error struct {
 	Stack string
 }
 
-// User is an event for the operator. Sequence is its position in the stream of all events; one
-// event of the stream may have several for users.
+// User is an event for the operator. Sequence is its position in the feed; one
+// event of the feed may have several for users.
 type User struct {
 	Sequence uint64
 	Event    *pb.Event

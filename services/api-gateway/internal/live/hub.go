@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 
@@ -15,7 +16,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // ringSize is how many past user events a new subscriber gets (spec 09 §8).
@@ -29,6 +29,8 @@ type Deps struct {
 	// DB is used for reading only.
 	DB  store.Querier
 	Bus *bus.Conn
+	// Poll is the interval at which the feed is read without a notification.
+	Poll time.Duration
 	// Users translates events for AdminService.EventsStream.
 	Users Translate
 	Log   *slog.Logger
@@ -40,17 +42,17 @@ type Hub struct {
 	log   *slog.Logger
 	ready atomic.Bool
 	seen  atomic.Uint64
-	// lastExecuted is 0 before the first layer. It belongs to the goroutine that follows the events.
-	lastExecuted wire.LayerID
 
 	mu   sync.Mutex
 	subs [kinds]map[*Subscription]struct{}
 	ring []User // at most ringSize
+	// changed is closed and replaced when the feed may have new events.
+	changed chan struct{}
 }
 
 // New returns a hub. It emits no events until Run is called.
 func New(deps Deps) *Hub {
-	h := &Hub{deps: deps, log: deps.Log}
+	h := &Hub{deps: deps, log: deps.Log, changed: make(chan struct{})}
 	if h.log == nil {
 		h.log = slog.New(slog.DiscardHandler)
 	}
@@ -60,10 +62,10 @@ func New(deps Deps) *Hub {
 	return h
 }
 
-// Ready returns nil once the hub has caught up with the stream.
+// Ready returns nil once the hub has caught up with the feed.
 func (h *Hub) Ready() error {
 	if !h.ready.Load() {
-		return errors.New("the hub has not caught up with the stream of events")
+		return errors.New("the hub has not caught up with the feed of events")
 	}
 	return nil
 }
@@ -127,7 +129,7 @@ func (h *Hub) Emit(e Event) {
 	}
 }
 
-// interrupt ends the subscriptions that depend on the stream of events.
+// interrupt ends the subscriptions that depend on the feed of events.
 func (h *Hub) interrupt() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -142,9 +144,8 @@ func (h *Hub) interrupt() {
 	}
 }
 
-// forget drops what the hub has learned from the stream of events, before it replays that.
+// forget drops what the hub has learned from the feed of events, before it replays that.
 func (h *Hub) forget() {
-	h.lastExecuted = 0
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.ring = nil

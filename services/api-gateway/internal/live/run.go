@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/read/feed"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -18,6 +19,7 @@ import (
 func (h *Hub) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	group.Spawn(func() { h.follow(ctx) })
+	group.Go(func() error { return h.wakeFollowers(ctx) })
 	group.Go(func() error { return h.listen(ctx) })
 	<-ctx.Done()
 	h.Shutdown()
@@ -39,10 +41,10 @@ func (h *Hub) listen(ctx context.Context) error {
 
 // handle emits an event to its subscriptions. A replayed event, which is from before the start, becomes only user
 // events. An error means that rows could not be read, and the caller should try again.
-func (h *Hub) handle(ctx context.Context, d bus.Delivery[contract.Event], replayed bool) error {
-	body, err := events.Decode(d.Message)
+func (h *Hub) handle(ctx context.Context, entry feed.Entry, replayed bool) error {
+	event, body, err := Decode(entry)
 	if err != nil {
-		h.log.Error("unreadable event skipped", "sequence", d.Sequence, "err", err)
+		h.log.Error("unreadable event skipped", "sequence", entry.Seq, "err", err)
 		if !replayed {
 			h.interrupt()
 		}
@@ -51,7 +53,7 @@ func (h *Hub) handle(ctx context.Context, d bus.Delivery[contract.Event], replay
 	if body == nil {
 		return nil
 	}
-	userEvents, err := h.deps.Users(ctx, d.Message, body)
+	userEvents, err := h.deps.Users(ctx, event, body)
 	if err != nil {
 		return err
 	}
@@ -60,11 +62,8 @@ func (h *Hub) handle(ctx context.Context, d bus.Delivery[contract.Event], replay
 			return err
 		}
 	}
-	if executed, ok := body.(*events.LayerExecuted); ok {
-		h.lastExecuted = executed.Layer
-	}
 	for _, e := range userEvents {
-		h.Emit(User{Sequence: d.Sequence, Event: e})
+		h.Emit(User{Sequence: entry.Seq, Event: e})
 	}
 	return nil
 }
@@ -132,9 +131,6 @@ func (h *Hub) emitTransactions(ctx context.Context, e *events.Transactions) erro
 
 // emitExecuted emits the effects of a layer, and then a change of the status.
 func (h *Hub) emitExecuted(ctx context.Context, layer wire.LayerID) error {
-	if h.hasGapBefore(layer) {
-		h.interrupt()
-	}
 	effects, err := h.effectsOf(ctx, layer)
 	if err != nil {
 		return err

@@ -139,7 +139,7 @@ func (m *Monitor) findProblems(status *pb.Status, now time.Time) []problem {
 
 // ownProblems returns the results of the gateway's health checks of the services and the farm.
 func (m *Monitor) ownProblems(status *pb.Status) []problem {
-	own := slices.Concat(m.health.checkServices(status.Services), m.health.checkJetStream(m.process.Setup),
+	own := slices.Concat(m.health.checkServices(status.Services),
 		m.checkReading(), m.health.checkSmeshing(m.farm), m.health.checkRules(&m.node.Network))
 	if !m.health.isStarting(contract.ActivationService) && !m.precedesActivation {
 		own = append(own, m.farmProblems.update(m.farm, m.health.peers.ClockDoubted)...)

@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"errors"
 	"fmt"
 	"time"
 
@@ -11,7 +10,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -46,15 +44,6 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 		}
 	}
 	return found
-}
-
-// checkJetStream returns a problem if an external NATS server runs without JetStream. The built-in server restarts its
-// own.
-func (h *nodeHealth) checkJetStream(setup problems.Setup) []problem {
-	if h.busErr != nil || setup.OneProcess || !errors.Is(h.replicationErr, bus.ErrNoJetStream) {
-		return nil
-	}
-	return []problem{errorProblem(problems.NATSDown, contract.APIService, h.replicationErr)}
 }
 
 func databaseProblem(err error) problem {

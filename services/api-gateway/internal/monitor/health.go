@@ -42,8 +42,6 @@ type nodeHealth struct {
 	lock *health.Lock
 
 	busErr, gossipErr, settingsErr error
-	// replicationErr is why not all NATS servers store messages.
-	replicationErr error
 }
 
 // read probes Postgres, NATS and the services in parallel, within healthTimeout.
@@ -96,7 +94,6 @@ func (h *nodeHealth) probe(ctx context.Context, n *node.Node) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	h.busErr = n.Bus.Ready()
-	h.replicationErr = nil
 	h.gossipErr = nil
 	h.settingsErr = nil
 	isConnected := h.busErr == nil
@@ -106,7 +103,6 @@ func (h *nodeHealth) probe(ctx context.Context, n *node.Node) {
 	if isConnected {
 		requests.Spawn(func() { h.busErr = n.Bus.Ping(ctx) })
 		requests.Spawn(func() { h.requestPeers(ctx, n) })
-		requests.Spawn(func() { h.replicationErr = n.Bus.Replicated(ctx) })
 	}
 	h.rowsErr = h.readRows(ctx, n)
 	if isConnected && h.rowsErr == nil {

@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"cmp"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -96,7 +95,7 @@ type probe struct {
 func (h *nodeHealth) probes(params *network.Params) []probe {
 	results := []probe{
 		{service: Postgres, available: h.databaseErr == nil, err: h.databaseErr},
-		{service: nats, available: h.busErr == nil, err: cmp.Or(h.busErr, h.replicationErr)},
+		{service: nats, available: h.busErr == nil, err: h.busErr},
 	}
 	// Without Postgres, gossip accepts no requests. Its silence then says nothing about gossip itself.
 	gossipWaitsForPostgres := h.gossipErr != nil && h.databaseErr != nil

@@ -16,9 +16,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/contract/events"
-	"github.com/smeshery/smeshery/internal/platform/bus"
+	eventfeed "github.com/smeshery/smeshery/internal/domain/read/feed"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/live"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -92,8 +90,8 @@ const (
 	FromSequence = "smeshery-from-sequence"
 	// LastSequence is a key of the response's header.
 	LastSequence = "smeshery-last-sequence"
-	// Generation is a key of the response's header, and optionally of the request. Its value changes when NATS has lost
-	// the stream, whose sequences then begin again.
+	// Generation is a key of the response's header. Clients may send it back, but its value never changes: the sequence
+	// alone shows whether events were lost.
 	Generation = "smeshery-generation"
 	// SequenceField is the number of the field that carries an event's sequence.
 	SequenceField = 1000
@@ -125,35 +123,31 @@ func fromSequence(ctx context.Context) (uint64, bool, error) {
 	return from, true, nil
 }
 
-// replay follows the stream of events at the client's pace. Unread events stay in the
-// stream, so there is no buffer that could overflow.
+// replay follows the feed of events at the client's pace. Unread events stay in the feed, so there is no buffer that
+// could overflow.
 func (s *adminService) replay(from uint64, stream grpc.ServerStreamingServer[pb.Event]) error {
-	span, err := bus.SpanOf(stream.Context(), s.Node.Bus, contract.AllEvents())
+	ctx := stream.Context()
+	last, err := eventfeed.Last(ctx, s.Node.DB)
 	if err != nil {
 		return status.Error(codes.Unavailable, err.Error())
 	}
-	position := bus.Position{Generation: span.Generation, Next: from}
-	if values := metadata.ValueFromIncomingContext(stream.Context(), Generation); len(values) > 0 {
-		position.Generation = values[len(values)-1]
-	}
-	header := metadata.Pairs(LastSequence, strconv.FormatUint(span.Last, 10), Generation, span.Generation)
+	header := metadata.Pairs(LastSequence, strconv.FormatUint(last, 10), Generation, "1")
 	if err := stream.SendHeader(header); err != nil {
 		return err
 	}
 	translate := UserEvents(s.Node.DB)
-	err = bus.Follow(stream.Context(), s.Node.Bus, contract.AllEvents(), position,
-		func(ctx context.Context, d bus.Delivery[contract.Event]) error {
-			body, err := events.Decode(d.Message)
-			if err != nil || body == nil {
-				return nil //nolint:nilerr // unknown events are skipped
-			}
-			userEvents, err := translate(ctx, d.Message, body)
-			if err != nil {
-				return node.Failed(err)
-			}
-			return each(userEvents, func(e *pb.Event) error { return stream.Send(withSequence(e, d.Sequence)) })
-		})
-	if errors.Is(err, bus.ErrPositionLost) {
+	err = s.Live.Follow(ctx, from, func(entry eventfeed.Entry) error {
+		event, body, err := live.Decode(entry)
+		if err != nil || body == nil {
+			return nil //nolint:nilerr // unknown events are skipped
+		}
+		userEvents, err := translate(ctx, event, body)
+		if err != nil {
+			return node.Failed(err)
+		}
+		return each(userEvents, func(e *pb.Event) error { return stream.Send(withSequence(e, entry.Seq)) })
+	})
+	if errors.Is(err, eventfeed.ErrPositionLost) {
 		return status.Errorf(codes.OutOfRange, "%v; begin again with sequence 0", err)
 	}
 	return node.Failed(err)

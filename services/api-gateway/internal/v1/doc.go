@@ -13,7 +13,7 @@
 // or with 0 all that are stored (28 days), and then live ones. Each event then
 // has its sequence in field 1000, a varint that ordinary clients ignore; sequence + 1 is
 // where to resume. The header "smeshery-last-sequence" is the last sequence at the time
-// of the subscription. A client that resumes also sends back the header "smeshery-generation". If the stream of events
+// of the subscription. Sequences have gaps, so only that of an event, or that plus 1, is a position. If the feed
 // no longer has the client's position, the call ends as OutOfRange.
 //
 // Methods that version 1.63 of the API removed still return Unimplemented, with the texts

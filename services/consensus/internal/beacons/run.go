@@ -2,7 +2,6 @@ package beacons
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"time"
 
@@ -10,12 +9,10 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // signTimeout limits the wait for signatures: a phase is longer on every network, and
@@ -28,9 +25,9 @@ type Signer interface {
 	Prove(ctx context.Context, items []contract.VRFItem) []contract.VRFResult
 }
 
-// Publisher publishes to gossip; *bus.Conn implements it.
+// Publisher passes messages to gossip without blocking; *publisher.Publisher implements it.
 type Publisher interface {
-	Publish(ctx context.Context, messages []bus.StreamMessage) []error
+	Publish(topic contract.GossipTopic, messages ...[]byte)
 }
 
 // Participant has what taking part in the protocol requires.
@@ -71,7 +68,7 @@ func (s *Service) Run(ctx context.Context, node Participant) error {
 		if err != nil {
 			s.deps.Log.Error("beacon protocol failed", telemetry.KeyErr, err)
 		}
-		s.publish(ctx, node, effects.Publish)
+		node.publish(effects.Publish)
 		if len(effects.Sign) > 0 {
 			group.Spawn(func() { s.sign(ctx, node, effects.Sign) })
 		}
@@ -122,7 +119,7 @@ func (s *Service) sign(ctx context.Context, node Participant, requests []beacon.
 		}
 		messages = append(messages, effects.Publish...)
 	}
-	s.publish(ctx, node, messages)
+	node.publish(messages)
 }
 
 // collect returns the signatures or VRF proofs of each request's messages; nil if any of them is missing.
@@ -216,26 +213,14 @@ var topics = map[string]contract.GossipTopic{
 	beacon.TopicWeakCoin:  contract.TopicWeakCoin,
 }
 
-// publish sends messages to gossip, with their hashes as IDs. A failure is only logged, and costs a vote.
-func (s *Service) publish(ctx context.Context, node Participant, messages []beacon.Message) {
-	stored := make([]bus.StreamMessage, 0, len(messages))
+// publish passes messages to gossip.
+func (p Participant) publish(messages []beacon.Message) {
+	byTopic := make(map[string][][]byte)
 	for _, m := range messages {
-		out, err := contract.GossipOut(topics[m.Topic]).Outgoing(m.Bytes)
-		if err != nil {
-			s.deps.Log.Error("encoding beacon message failed", telemetry.KeyTopic, m.Topic, telemetry.KeyErr, err)
-			continue
-		}
-		hash := wire.Sum([]byte(m.Topic), m.Bytes)
-		stored = append(stored, bus.StreamMessage{ID: "beacon-" + hex.EncodeToString(hash[:]), Outgoing: out})
+		byTopic[m.Topic] = append(byTopic[m.Topic], m.Bytes)
 	}
-	if len(stored) == 0 {
-		return
+	for topic, bodies := range byTopic {
+		p.Publisher.Publish(topics[topic], bodies...)
 	}
-	for _, err := range node.Publisher.Publish(ctx, stored) {
-		if err != nil {
-			s.deps.Log.Warn("beacon message not published", telemetry.KeyErr, err)
-			continue
-		}
-		node.Metrics.published.Inc()
-	}
+	p.Metrics.published.Add(float64(len(messages)))
 }

@@ -1,7 +1,6 @@
 package blocks_test
 
 import (
-	"context"
 	"testing"
 	"time"
 
@@ -10,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/eligibility"
@@ -208,16 +207,7 @@ func TestWorker_PublishesCertifyMessages(t *testing.T) {
 	w := newWorld(t)
 	w.empty(w.genesis + 1)
 	_, c := w.certified(w.genesis + 1)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	out := make(chan []byte, 16)
-	go func() {
-		_ = bus.Consume(ctx, w.gossip, contract.GossipOut(contract.TopicCertify), bus.ConsumerConfig{Durable: "test"},
-			func(_ context.Context, d bus.Delivery[[]byte]) error {
-				out <- d.Message
-				return nil
-			})
-	}()
+	out := natstest.Published(t, w.gossip, contract.TopicCertify)
 	for range w.smeshers {
 		var m wire.CertifyMessage
 		require.NoError(t, codec.Decode(<-out, &m))

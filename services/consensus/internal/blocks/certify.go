@@ -2,12 +2,9 @@ package blocks
 
 import (
 	"context"
-	"encoding/hex"
-	"errors"
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -120,7 +117,7 @@ func (w *Worker) sign(ctx context.Context, messages []wire.CertifyMessage) []wir
 
 // publishCertify publishes the messages that the local certifier accepts.
 func (w *Worker) publishCertify(ctx context.Context, messages []wire.CertifyMessage) error {
-	var outgoing []bus.StreamMessage
+	var outgoing [][]byte
 	for i := range messages {
 		raw := codec.MustEncode(&messages[i])
 		result, err := w.deps.Engine.Certificates.Certify(ctx, raw)
@@ -132,16 +129,12 @@ func (w *Worker) publishCertify(ctx context.Context, messages []wire.CertifyMess
 				telemetry.KeyReason, result.Rule, "detail", result.Detail)
 			continue
 		}
-		out, err := contract.GossipOut(contract.TopicCertify).Outgoing(raw)
-		if err != nil {
-			return err
-		}
-		sum := wire.Sum(raw)
-		outgoing = append(outgoing, bus.StreamMessage{ID: "certify." + hex.EncodeToString(sum[:]), Outgoing: out})
+		outgoing = append(outgoing, raw)
 	}
 	if len(outgoing) == 0 {
 		return nil
 	}
 	w.deps.Metrics.published(len(outgoing))
-	return errors.Join(w.deps.Bus.Publish(ctx, outgoing)...)
+	w.deps.Publisher.Publish(contract.TopicCertify, outgoing...)
+	return nil
 }

@@ -3,13 +3,13 @@ package blocks_test
 import (
 	"context"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -103,20 +103,9 @@ func TestWorker_PublishesNoInvalidCertifyMessage(t *testing.T) {
 	w.spoiled = ids[0]
 	w.mu.Unlock()
 	w.empty(w.genesis + 1)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	var published []wire.NodeID
-	err := bus.Consume(ctx, w.gossip, contract.GossipOut(contract.TopicCertify), bus.ConsumerConfig{Durable: "test"},
-		func(_ context.Context, d bus.Delivery[[]byte]) error {
-			defer cancel()
-			var m wire.CertifyMessage
-			err := codec.Decode(d.Message, &m)
-			published = append(published, m.SmesherID)
-			return err
-		})
-	require.NoError(t, err)
-	require.NotEmpty(t, published)
-	require.Equal(t, ids[1], published[0])
+	var first wire.CertifyMessage
+	require.NoError(t, codec.Decode(<-natstest.Published(t, w.gossip, contract.TopicCertify), &first))
+	require.Equal(t, ids[1], first.SmesherID)
 }
 
 func TestEngine_NextMessageStoresACertificateAfterAFailure(t *testing.T) {

@@ -28,6 +28,7 @@ type Deps struct {
 	Bus        *bus.Conn
 	Engine     *engine.Engine
 	Keys       hare.Keys
+	Publisher  hare.Publisher
 	Proposals  *hare.Proposals
 	HareLayers *hare.Layers
 	Log        *slog.Logger

@@ -31,6 +31,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
+	"github.com/smeshery/smeshery/services/consensus/internal/publisher"
 	"github.com/smeshery/smeshery/services/consensus/internal/signer"
 )
 
@@ -105,7 +106,7 @@ func newWorld(t testing.TB) *world {
 	w.url = storetest.URL(t, db.Schema(), neighbour(t, "activation"), neighbour(t, "state"))
 	w.rows = storetest.Open(t, w.url, "")
 	var err error
-	w.server, err = bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: t.TempDir()})
+	w.server, err = bus.StartServer(bus.ServerConfig{Name: "test"})
 	require.NoError(t, err)
 	t.Cleanup(w.server.Stop)
 	w.gossip = w.connect(contract.GossipService)
@@ -235,7 +236,7 @@ func (w *world) start() {
 	w.db = storetest.Open(w.t, w.url, "consensus")
 	conn := w.connect(contract.ConsensusService)
 	log, now := slog.New(slog.DiscardHandler), func() time.Time { return time.Unix(0, w.now.Load()) }
-	tables := db.Postgres(w.db, nil, func(...contract.Outgoing) {})
+	tables := db.Postgres(w.db, nil, func() {})
 	var err error
 	w.engine, err = engine.Open(w.t.Context(), w.params, engine.Deps{
 		DB: tables, Bus: conn, Log: log, Now: now, Costs: engine.NewCosts(prometheus.NewRegistry()),
@@ -245,9 +246,11 @@ func (w *world) start() {
 	require.NoError(w.t, w.keys.Refresh(w.t.Context()))
 	w.proposals, w.hareLayers = hare.NewProposals(w.params.Tortoise.Zdist, w.genesis), new(hare.Layers)
 	w.registry = prometheus.NewRegistry()
+	out := publisher.New(conn, log, publisher.NewMetrics(nil))
+	w.t.Cleanup(out.Stop)
 	w.worker = blocks.New(w.params, blocks.Deps{
 		DB: tables, Bus: conn, Engine: w.engine, Keys: w.keys, Proposals: w.proposals, HareLayers: w.hareLayers,
-		Log: log, Listening: w.listening.Load, Metrics: blocks.NewMetrics(w.registry),
+		Log: log, Listening: w.listening.Load, Metrics: blocks.NewMetrics(w.registry), Publisher: out,
 		Missing: func(blocks []wire.BlockID) {
 			w.mu.Lock()
 			defer w.mu.Unlock()

@@ -16,7 +16,7 @@ type Fence func(ctx context.Context, tx pgx.Tx) error
 
 // Postgres returns the tables in a database. A process without replicas needs no fence. notify is
 // called for new rows in the outbox; without it there is no outbox, and messages are dropped.
-func Postgres(pool *store.DB, fence Fence, notify func(...contract.Outgoing)) Tables {
+func Postgres(pool *store.DB, fence Fence, notify func()) Tables {
 	return &postgres{queries: queries{pool}, pool: pool, fence: fence, notify: notify}
 }
 
@@ -27,7 +27,7 @@ type postgres struct {
 	queries
 	pool   *store.DB
 	fence  Fence
-	notify func(...contract.Outgoing)
+	notify func()
 }
 
 // queries runs statements on a pool or in a transaction.
@@ -55,8 +55,8 @@ func (p *postgres) Write(ctx context.Context, f func(Queries) error) error {
 		}
 		return p.fence(ctx, tx)
 	})
-	if len(t.emitted) > 0 { // also after an error: a commit may succeed without a reply
-		p.notify(t.emitted...)
+	if t.hasEmitted { // also after an error: a commit may succeed without a reply
+		p.notify()
 	}
 	return err
 }
@@ -64,9 +64,9 @@ func (p *postgres) Write(ctx context.Context, f func(Queries) error) error {
 // transaction is one of Write.
 type transaction struct {
 	queries
-	tx      pgx.Tx
-	outbox  bool
-	emitted []contract.Outgoing
+	tx         pgx.Tx
+	outbox     bool
+	hasEmitted bool
 }
 
 // Emit implements Queries.
@@ -74,6 +74,6 @@ func (t *transaction) Emit(ctx context.Context, messages ...contract.Outgoing) e
 	if !t.outbox || len(messages) == 0 {
 		return nil
 	}
-	t.emitted = append(t.emitted, messages...)
+	t.hasEmitted = true
 	return outbox.AddTx(ctx, t.tx, messages...)
 }

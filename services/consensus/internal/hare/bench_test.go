@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -54,10 +53,7 @@ func (c *crowd) Sign(_ context.Context, items []contract.SignItem) []contract.Si
 	return out
 }
 
-func (c *crowd) Publish(_ context.Context, batch []bus.StreamMessage) []error {
-	c.sent <- len(batch)
-	return make([]error, len(batch))
-}
+func (c *crowd) Publish(_ contract.GossipTopic, messages ...[]byte) { c.sent <- len(messages) }
 
 func cpuSeconds() float64 {
 	var u syscall.Rusage

@@ -101,7 +101,6 @@ type slot struct {
 
 type published struct {
 	topic contract.GossipTopic
-	id    string
 	body  []byte
 	at    time.Time
 }

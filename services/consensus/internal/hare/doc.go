@@ -3,7 +3,7 @@
 // passes outputs on (spec 05 §4–§11).
 //
 //	OnLayer ─┐                              ┌─▶ Keys: proofs, signatures ──┐
-//	Handle ──┼─▶ mailbox ─▶ Driver (cores) ─┼─▶ Publisher: gossip.round.*  │
+//	Handle ──┼─▶ mailbox ─▶ Driver (cores) ─┼─▶ Publisher: gossip.send.*   │
 //	rounds ──┘      ▲                       ├─▶ Node: coin, malfeasance    │
 //	                │                       └─▶ Results: the layer's block │
 //	                └──────────────── results ◀────────────────────────────┘

@@ -10,7 +10,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
@@ -54,9 +53,9 @@ type Keys interface {
 	Prove(context.Context, []contract.VRFItem) []contract.VRFResult
 }
 
-// Publisher publishes to streams; *bus.Conn implements it.
+// Publisher passes messages to gossip without blocking; *publisher.Publisher implements it.
 type Publisher interface {
-	Publish(context.Context, []bus.StreamMessage) []error
+	Publish(topic contract.GossipTopic, messages ...[]byte)
 }
 
 // Results receives the proposals that hare agreed on. Enqueue does not block.

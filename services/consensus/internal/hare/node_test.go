@@ -4,13 +4,11 @@ import (
 	"context"
 	"crypto/ed25519"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/codec"
 	protocol "github.com/smeshery/smeshery/pkg/hare"
@@ -83,16 +81,11 @@ func sign(id identity, prefix, body []byte) wire.EdSignature {
 	return wire.EdSignature(ed25519.Sign(ed25519.NewKeyFromSeed(id.seed[:]), message))
 }
 
-// Store implements hare.Publisher: it delivers to all other nodes, with a latency.
-func (n *node) Publish(_ context.Context, batch []bus.StreamMessage) []error {
+// Publish implements hare.Publisher: it delivers to all other nodes, with a latency.
+func (n *node) Publish(topic contract.GossipTopic, batch ...[]byte) {
 	n.mu.Lock()
-	for _, m := range batch {
-		topic := contract.GossipTopic(m.Subject[strings.LastIndexByte(m.Subject, '.')+1:])
-		var body []byte
-		if err := contract.GossipOut(topic).Form.Decode(m.Body, &body); err != nil {
-			panic(err)
-		}
-		n.published = append(n.published, published{topic, m.ID, body, time.Now()})
+	for _, body := range batch {
+		n.published = append(n.published, published{topic, body, time.Now()})
 	}
 	isolated, fresh := n.isolated, n.published[len(n.published)-len(batch):]
 	n.mu.Unlock()
@@ -109,7 +102,6 @@ func (n *node) Publish(_ context.Context, batch []bus.StreamMessage) []error {
 			}
 		})
 	}
-	return make([]error, len(batch))
 }
 
 // Enqueue implements hare.Results.

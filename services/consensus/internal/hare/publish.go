@@ -3,13 +3,10 @@ package hare
 import (
 	"bytes"
 	"context"
-	"encoding/hex"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	protocol "github.com/smeshery/smeshery/pkg/hare"
@@ -159,34 +156,21 @@ func (d *Driver) publish() {
 	}
 }
 
+// publishBatch publishes messages, which have one topic. It verifies their signatures: peers never receive an invalid
+// one, and the round does not wait for the verification.
 func (d *Driver) publishBatch(messages []outgoing) {
 	end := d.deps.BeginStep("publishing hare's messages")
 	defer end()
-	batch := d.encode(messages)
-	if err := errors.Join(d.deps.Publisher.Publish(d.ctx, batch)...); err != nil {
-		d.deps.Log.Warn("publishing hare messages failed", "messages", len(batch), telemetry.KeyErr, err)
-	}
-}
-
-// encode encodes messages, with their hash as the id. It verifies their signatures: peers
-// never receive an invalid one, and the round does not wait for the verification.
-func (d *Driver) encode(messages []outgoing) []bus.StreamMessage {
-	batch := make([]bus.StreamMessage, 0, len(messages))
+	verified := make([][]byte, 0, len(messages))
 	for i := range messages {
 		m := &messages[i]
 		if !d.deps.Node.VerifyHare(m.Sender, m.body, m.Signature) {
 			d.deps.Log.Error("activation returned an invalid signature", telemetry.KeySmesher, m.Sender)
 			continue
 		}
-		out, err := contract.GossipOut(m.topic).Outgoing(m.message)
-		if err != nil {
-			d.deps.Log.Error("encoding hare message failed", telemetry.KeyErr, err)
-			continue
-		}
-		sum := wire.Sum([]byte(m.topic), m.message)
-		batch = append(batch, bus.StreamMessage{ID: string(m.topic) + "." + hex.EncodeToString(sum[:]), Outgoing: out})
+		verified = append(verified, m.message)
 	}
-	return batch
+	d.deps.Publisher.Publish(messages[0].topic, verified...)
 }
 
 // signedAs reports whether a signature belongs to the message.

@@ -62,7 +62,9 @@ type Deps struct {
 	Select Select
 	// Accept validates and stores a local proposal like one of a peer: an invalid one is
 	// not published.
-	Accept  func(ctx context.Context, raw []byte) (validation.Result, error)
+	Accept func(ctx context.Context, raw []byte) (validation.Result, error)
+	// Publish passes proposals to gossip. It must not block.
+	Publish func(proposals [][]byte)
 	Log     *slog.Logger
 	Metrics *Metrics
 	// Preparing observes the seconds in which an active set was chosen and stored.

@@ -216,14 +216,11 @@ func (b *Builder) acceptOne(ctx context.Context, w *pendingProposal) (err error)
 	}
 }
 
-// publish adds proposals to the outbox, and then their events.
+// publish passes proposals to gossip, and then stores their events.
 func (b *Builder) publish(ctx context.Context, layer wire.LayerID, proposals []*pendingProposal) error {
-	var gossip, created []contract.Outgoing
+	b.deps.Publish(slicesx.Map(proposals, func(w **pendingProposal) []byte { return (*w).raw }))
+	var created []contract.Outgoing
 	for _, w := range proposals {
-		message, err := contract.GossipOut(contract.TopicProposal).Outgoing(w.raw)
-		if err != nil {
-			return err
-		}
 		id := w.proposal.ID()
 		event, err := events.New(contract.ConsensusService, b.deps.Now(), id.String()+"-created", &events.Proposal{
 			Status: events.ProposalCreated, ID: id, Node: w.proposal.SmesherID, Layer: layer, Body: w.raw,
@@ -231,12 +228,10 @@ func (b *Builder) publish(ctx context.Context, layer wire.LayerID, proposals []*
 		if err != nil {
 			return err
 		}
-		gossip = append(gossip, message)
 		created = append(created, event)
 	}
-	out := slices.Concat(gossip, created)
-	if err := b.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.Emit(ctx, out...) }); err != nil {
-		return fmt.Errorf("publish proposals of layer %d: %w", layer, err)
+	if err := b.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.Emit(ctx, created...) }); err != nil {
+		return fmt.Errorf("store the events of the proposals of layer %d: %w", layer, err)
 	}
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
@@ -29,6 +28,9 @@ import (
 // world is a node with identities that hold an ATX for each of the first epochs
 // (Node, Signer).
 type world struct {
+	gossipMu sync.Mutex
+	gossiped [][]byte
+
 	tb     testing.TB
 	params network.Params
 	db     *store.DB
@@ -87,10 +89,15 @@ func (w *world) activate(id wire.NodeID, target wire.EpochID, received time.Dura
 
 func (w *world) builder(standalone bool) *Builder {
 	return New(w.params, Deps{
-		DB: db.Postgres(w.db, nil, func(...contract.Outgoing) {}), Node: w, Signer: w,
+		DB: db.Postgres(w.db, nil, func() {}), Node: w, Signer: w,
 		Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry()),
 		Now: func() time.Time { return w.now }, Standalone: standalone,
 		Preparing: prometheus.ObserverFunc(func(float64) {}),
+		Publish: func(proposals [][]byte) {
+			w.gossipMu.Lock()
+			defer w.gossipMu.Unlock()
+			w.gossiped = append(w.gossiped, proposals...)
+		},
 		Accept: func(context.Context, []byte) (validation.Result, error) {
 			return validation.Result{Action: validation.Accept}, nil
 		},
@@ -184,13 +191,9 @@ func (w *world) Prove(_ context.Context, items []contract.VRFItem) []contract.VR
 // proposals reads the published proposals.
 func (w *world) proposals() (out []*wire.Proposal) {
 	w.tb.Helper()
-	rows, err := w.db.Query(w.tb.Context(), "SELECT body FROM outbox WHERE subject = $1 ORDER BY id",
-		contract.GossipOut(contract.TopicProposal).Subject())
-	require.NoError(w.tb, err)
-	bodies, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
-	require.NoError(w.tb, err)
-	for _, body := range bodies {
-		require.NoError(w.tb, contract.GossipOut(contract.TopicProposal).Form.Decode(body, &body))
+	w.gossipMu.Lock()
+	defer w.gossipMu.Unlock()
+	for _, body := range w.gossiped {
 		p := new(wire.Proposal)
 		require.NoError(w.tb, codec.Decode(body, p))
 		out = append(out, p)

@@ -27,7 +27,7 @@ func (oneIdentity) HeldIdentities(context.Context) ([]activation.HeldIdentity, e
 
 // Only its place assigns a result to an item.
 func TestSigner_DropsAReplyOfAnotherLength(t *testing.T) {
-	memory, q := bus.NewMemory(func(contract.Outgoing) {}), bus.Queue{Length: 4}
+	memory, q := bus.NewMemory(), bus.Queue{Length: 4}
 	holder := connect(t, memory, contract.ActivationService)
 	_, err := bus.Serve(t.Context(), holder, contract.Sign("a"), q,
 		func(context.Context, contract.SignRequest) (contract.SignReply, error) {
@@ -49,7 +49,7 @@ func TestSigner_DropsAReplyOfAnotherLength(t *testing.T) {
 
 func TestSigner_AsksOnlyWithinTheTrustWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		memory := bus.NewMemory(nil)
+		memory := bus.NewMemory()
 		_, err := bus.Serve(t.Context(), connect(t, memory, contract.ActivationService), contract.Sign("a"),
 			bus.Queue{Length: 4}, func(context.Context, contract.SignRequest) (contract.SignReply, error) {
 				return contract.SignReply{Results: []contract.SignResult{{Outcome: contract.Signed}}}, nil
@@ -82,7 +82,7 @@ func (m moving) HeldIdentities(context.Context) ([]activation.HeldIdentity, erro
 
 func TestSigner_LeavesAFrozenHolderForItsSuccessor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		memory := bus.NewMemory(nil)
+		memory := bus.NewMemory()
 		for holder, takes := range map[string]time.Duration{"a": time.Hour, "b": 0} {
 			_, err := bus.Serve(t.Context(), connect(t, memory, contract.ActivationService), contract.Sign(holder),
 				bus.Queue{Length: 4},

@@ -157,7 +157,7 @@ func inWorld(t *testing.T, limit int64, test func(t *testing.T, w *world)) {
 			t: t, network: &peertest.Network{Latency: 10 * time.Millisecond},
 			owner: &owner{stored: make(map[wire.Hash32]string)}, outcomes: make(map[contract.FetchOutcome]int),
 		}
-		memory := bus.NewMemory(func(contract.Outgoing) {})
+		memory := bus.NewMemory()
 		connect := func(service string) *bus.Conn {
 			c, err := memory.Connect(service, bus.Deps{})
 			require.NoError(t, err)

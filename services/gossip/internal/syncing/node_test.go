@@ -92,7 +92,7 @@ func (n *node) connect(keep func(wire.Hash32, object) bool, lie *peertest.Lie) *
 // start runs the node until stop is called or the test ends.
 func (n *node) start() {
 	ctx, cancel := context.WithCancel(context.Background())
-	memory := bus.NewMemory(func(contract.Outgoing) {})
+	memory := bus.NewMemory()
 	services := make(map[string]*bus.Conn)
 	connect := func(service string) *bus.Conn {
 		if services[service] == nil {

@@ -58,9 +58,6 @@ func (s *Snapshot) HasOtherProtocol(server string, role pb.WorkerRole) bool {
 	})
 }
 
-// NATSError returns why NATS does not store messages on all of its servers; empty if it does.
-func (s *Snapshot) NATSError() string { return service(s.Status, nats).GetError() }
-
 func service(status *pb.Status, name string) *pb.Service {
 	for _, s := range status.GetServices() {
 		if s.Name == name {

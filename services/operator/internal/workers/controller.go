@@ -172,14 +172,7 @@ func (p *pass) apply(ctx context.Context) error {
 
 // nodeProblem returns what these few resources report instead of thousands of identities.
 func (p *pass) nodeProblem() error {
-	if err := cmp.Or(cluster.Unavailable(p.snapshot.Available()), p.checkCertificates()); err != nil {
-		return err
-	}
-	if why := p.snapshot.NATSError(); why != "" {
-		return cluster.Problem("NATSDegraded",
-			"%v; restore the NATS servers: the node publishes only while more than half of them are running", why)
-	}
-	return nil
+	return cmp.Or(cluster.Unavailable(p.snapshot.Available()), p.checkCertificates())
 }
 
 // rounded returns bytes in whole GiB, or MiB if they are few, so that a status is readable and rarely changes.

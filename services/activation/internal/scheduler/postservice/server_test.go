@@ -74,7 +74,7 @@ func start(t *testing.T, change func(*Config)) *world {
 	url := storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
 	w.clock = storetest.Clock(t, url)
 	w.db = storetest.Open(t, url, "activation")
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: server}, bus.Deps{})

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -232,15 +233,15 @@ func TestRegossip_RepeatsATXs(t *testing.T) {
 	require.NoError(t, <-ended)
 }
 
-func TestRegossipLost_RepeatsTheATXsFromBeforeTheStream(t *testing.T) {
+func TestRegossip_RepeatsAllATXsAtTheStart(t *testing.T) {
 	n := testNetwork()
 	n.RegossipATXInterval = 2 * time.Hour
 	w := newSite(t, n, 3, 300).start(t, newDB(t), nil, nil)
 	w.drive(t, func() bool { return w.published(t) == 3 })
-	require.NoError(t, w.RegossipLost(t.Context(), 24*time.Hour))
-	require.EqualValues(t, 3, w.published(t))
-	require.NoError(t, w.RegossipLost(t.Context(), 0))
-	require.EqualValues(t, 6, w.published(t))
+	running, ctx := actor.NewGroup(t.Context())
+	defer running.Stop()
+	running.Go(func() error { return w.Regossip(ctx) })
+	require.Eventually(t, func() bool { return w.published(t) == 6 }, time.Minute, time.Millisecond)
 }
 
 // The memory of an identity that waits.

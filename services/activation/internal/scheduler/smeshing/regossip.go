@@ -15,8 +15,8 @@ import (
 // regossipShards is the number of groups into which the identities are divided. They take turns, to spread the load.
 const regossipShards = 16
 
-// Regossip publishes the ATXs of the current epoch again, each identity's once per interval (spec
-// 04 §5.14), until ctx ends.
+// Regossip publishes the ATXs of the current epoch again until ctx ends: all at the start, and then each identity's
+// once per interval (spec 04 §5.14).
 func (s *Smesher) Regossip(ctx context.Context) error {
 	interval := s.cfg.Network.RegossipATXInterval
 	if interval <= 0 {
@@ -24,6 +24,9 @@ func (s *Smesher) Regossip(ctx context.Context) error {
 	}
 	pause := interval / regossipShards
 	due := s.now().Add(pause)
+	if err := s.regossipAll(ctx); err != nil && ctx.Err() == nil {
+		s.deps.Log.Warn("regossip of ATXs failed", "err", err)
+	}
 	for turn := 0; s.deps.Clock.Sleep(ctx, due) == nil; turn++ {
 		if now := s.now(); now.Sub(due) > interval {
 			due = now // the machine was suspended, or its clock was set, so the missed turns are skipped
@@ -50,15 +53,10 @@ func (s *Smesher) regossipShard(ctx context.Context, shard int, now time.Time) e
 	return s.gossipBlobs(ctx, statement("epoch_blobs"), ids, int64(s.calendar.EpochAt(now)))
 }
 
-// RegossipLost publishes the local ATXs of the current epoch again that are older than gossip's stream. The next turn
-// of Regossip may come only after their epoch. It needs no leases, which a replica that starts does not have yet.
-func (s *Smesher) RegossipLost(ctx context.Context, streamAge time.Duration) error {
-	if s.cfg.Network.RegossipATXInterval <= 0 {
-		return nil
-	}
-	now := s.now()
-	created := now.Add(-streamAge)
-	return s.gossipBlobs(ctx, statement("epoch_blobs_before"), int64(s.calendar.EpochAt(now)), created.UnixNano())
+// regossipAll adds the current epoch's ATXs of all identities to the outbox, because gossip may have ended with this
+// process before a peer had them. It needs no leases, which a replica that starts does not have yet.
+func (s *Smesher) regossipAll(ctx context.Context) error {
+	return s.gossipBlobs(ctx, statement("all_epoch_blobs"), int64(s.calendar.EpochAt(s.now())))
 }
 
 // gossipBlobs adds the ATXs that a query returns to the outbox.

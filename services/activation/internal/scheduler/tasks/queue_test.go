@@ -37,7 +37,7 @@ func queue(t *testing.T, cfg Config) *testQueue {
 	clock := storetest.Clock(t, url)
 	cfg.Now, cfg.Timer = clock.Now, clock.Timer
 	d := storetest.Open(t, url, schema.Name)
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: server}, bus.Deps{})

@@ -39,7 +39,7 @@ type cluster struct {
 }
 
 func newCluster(t *testing.T) *cluster {
-	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	server, err := bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	secret := keyfile.TransferSecret(filepath.Join(t.TempDir(), "secret"))

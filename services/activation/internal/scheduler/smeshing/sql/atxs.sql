@@ -5,13 +5,12 @@ SELECT vrf_nonce FROM atxs WHERE id = $1
 -- It selects the bytes of a stored ATX, or NULL if it has none.
 SELECT blob FROM atxs LEFT JOIN atx_blobs USING (seq) WHERE id = $1
 
--- name: epoch_blobs_before
+-- name: all_epoch_blobs
 -- The ATX of a halted identity may conflict with that of another node.
 SELECT blob
 FROM signing_records AS own, atxs_of(own.node_id) AS atx
 JOIN atx_blobs USING (seq)
 WHERE atx.publish_epoch = $1::bigint
-  AND atx.received <= $2::bigint
   AND NOT own.stopped
 
 -- name: epoch_blobs
