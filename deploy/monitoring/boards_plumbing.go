@@ -42,7 +42,7 @@ func addQueues(b *dashboard.DashboardBuilder) {
 
 // callers are the services that send requests.
 func callers() []string {
-	return []string{"activation", "api_gateway", "consensus", "gossip", "post_worker"}
+	return []string{"activation", "api_gateway", "consensus", "gossip"}
 }
 
 // servers are the services that handle requests.

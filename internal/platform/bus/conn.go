@@ -24,8 +24,6 @@ type Config struct {
 	Service string
 	// Server is an embedded server of this process; with it, URL is ignored.
 	Server *Server
-	// Proxy replaces the server, and all other settings for NATS; optional. The connection closes it.
-	Proxy Proxy
 	// URL is one or more comma-separated nats:// or tls:// addresses. Beyond loopback they require verified TLS,
 	// unless one ends with ?tls=disable.
 	URL string
@@ -62,8 +60,6 @@ type Conn struct {
 	log     *slog.Logger
 	metrics *metrics
 	startup startup
-	// proxied is set if the link is a Proxy, whose messages need no pieces.
-	proxied bool
 	// repeats has the functions that make up for lost notifications after a reconnect.
 	repeats sync.Map
 	// denied is notified when the server has denied a subscription, and closed when the client has ended.
@@ -83,10 +79,6 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 	c, err := newConn(cfg, deps)
 	if err != nil {
 		return nil, err
-	}
-	if cfg.Proxy != nil {
-		c.connectProxy(cfg.Proxy)
-		return c, nil
 	}
 	c.link = natsTransport{c}
 	cfg.Service = c.account.Service // whose key and inbox it uses

@@ -52,7 +52,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 
 // exchange sends a request of any size, and returns the body of its reply.
 func (c *Conn) exchange(ctx context.Context, owner string, m *nats.Msg, urgent bool) ([]byte, error) {
-	if len(m.Data) > MaxInline && !c.proxied {
+	if len(m.Data) > MaxInline {
 		withdraw, err := c.offerBody(owner, m, func() {})
 		if err != nil {
 			return nil, err

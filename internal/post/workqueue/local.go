@@ -53,7 +53,7 @@ type Backend struct {
 type backend struct {
 	Backend
 	// running ends when activation stops.
-	running context.Context
+	running context.Context //nolint:containedctx // it cancels calls that have contexts of their own
 	// calls counts those that are open.
 	calls *semaphore.Weighted
 	// slots has a semaphore for each method.
