@@ -198,8 +198,10 @@ func (w *workload) timesOf(disk *Disk, d *demand) (_ DiskTimes, cpuBound bool) {
 
 	const noDeviations = 0
 	expected := max(startDelay+d.secondsWithAllCores(noDeviations, disk.Rate, w.scanRate), coresBusy+lastRead)
-	// The safe estimate counts on only a share (safeLoad) of the cores.
-	safe := max(startDelay+d.secondsWithAllCores(safeDeviations, disk.Rate, w.scanRate), coresBusy/safeLoad+lastRead)
+	// The safe estimate counts on only a share (safeLoad) of the cores. The last proof may then need a further pass.
+	deviationOfOne := math.Sqrt(d.weighted.variance / float64(len(disk.Units)))
+	safeForCores := coresBusy/safeLoad + lastRead + secondsFor(safeDeviations*deviationOfOne, disk.Rate)
+	safe := max(startDelay+d.secondsWithAllCores(safeDeviations, disk.Rate, w.scanRate), safeForCores)
 	times := Times{Expected: duration(expected), Safe: duration(safe)}
 	return DiskTimes{Times: times, Reading: duration(d.reading)}, coresBusy > d.reading
 }
