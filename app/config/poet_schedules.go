@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 )
 
 const (

@@ -7,35 +7,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// TaskKind is a kind of work for post-workers.
-type TaskKind uint8
-
-// Values of TaskKind.
-const (
-	// PostInit initializes an identity's PoST data, changes its size, or moves it: PostInitInput, PostData.
-	PostInit TaskKind = 1
-	// PostProve makes a PoST proof: PostProveInput, PostProveResult.
-	PostProve TaskKind = 2
-	// K2Pow solves one nonce group's proof of work: K2PowInput, K2PowResult.
-	K2Pow TaskKind = 3
-	// PostDelete permanently deletes an identity's PoST data: no input, PostData of what was
-	// deleted.
-	PostDelete TaskKind = 5
-	// PostCheck compares a sample of an identity's labels with computed ones, and fails at a wrong
-	// one: PostCheckInput, PostData. The result of such a failure is a PostRepairInput.
-	PostCheck TaskKind = 6
-	// PostRepair rewrites the wrong labels of some files: PostRepairInput, PostRepairResult.
-	PostRepair TaskKind = 7
-	// PostRehearse measures the disk of an identity and the cores of its worker: no input, ProofCost. The result is
-	// empty if that was not possible.
-	PostRehearse TaskKind = 8
-	// PostHide hides the label files of an unused copy while the used copy is verified, and then puts them back or
-	// deletes them: PostHideInput, PostData. Its worker sends a HiddenRequest before each step.
-	PostHide TaskKind = 9
-	// PostChecksum reads all labels of a copy: PostChecksumInput, Checksums.
-	PostChecksum TaskKind = 10
-)
-
 // TaskOutcome is how an attempt ended.
 type TaskOutcome uint8
 
@@ -87,7 +58,7 @@ const MaxDisks = 256
 // Fields implements protobuf.Message.
 func (m *AcquireRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "disks", MaxCount: 256}, &m.Disks, protobuf.String)
-	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "kinds", MaxCount: 64}, &m.Kinds)
+	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "kinds", MaxLen: 64, MaxCount: 64}, &m.Kinds, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max"}, &m.Max, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "without_engine"}, &m.WithoutEngine, protobuf.Bool)
 	protobuf.Repeated(c, protobuf.Field{Number: 7, Name: "copying", MaxCount: 1024}, &m.Copying, protobuf.String)
@@ -132,7 +103,7 @@ type Task struct {
 func (m *Task) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "attempt"}, &m.Attempt, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "kind"}, &m.Kind, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "kind"}, &m.Kind, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "node"}, &m.Node, protobuf.ID)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "timeout"}, &m.Timeout, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "input", MaxLen: 4194304}, &m.Input, protobuf.Bytes)
@@ -826,7 +797,7 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Map(c, protobuf.Field{Number: 4, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "stopped"}, &m.Stopped, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "delegates"}, &m.Delegates, protobuf.Bool)
-	protobuf.Packed(c, protobuf.Field{Number: 7, Name: "idle", MaxCount: 64}, &m.Idle)
+	protobuf.Repeated(c, protobuf.Field{Number: 7, Name: "idle", MaxLen: 64, MaxCount: 64}, &m.Idle, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "label_server"}, &m.LabelServer, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "refusal", MaxLen: 512}, &m.Refusal, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "link_rate"}, &m.LinkRate, protobuf.Uint)
@@ -854,7 +825,7 @@ func (m *ReportRequest) Fields(c *protobuf.Coder) {
 	protobuf.Map(c, protobuf.Field{Number: 5, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "stopped"}, &m.Stopped, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "delegates"}, &m.Delegates, protobuf.Bool)
-	protobuf.Packed(c, protobuf.Field{Number: 8, Name: "idle", MaxCount: 64}, &m.Idle)
+	protobuf.Repeated(c, protobuf.Field{Number: 8, Name: "idle", MaxLen: 64, MaxCount: 64}, &m.Idle, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 9, Name: "copy_addresses", MaxCount: 16}, &m.CopyAddresses, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "refusal", MaxLen: 512}, &m.Refusal, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "link_rate"}, &m.LinkRate, protobuf.Uint)

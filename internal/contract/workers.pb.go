@@ -23,7 +23,7 @@ const MaxNoticeEntries = 4096
 
 // Fields implements protobuf.Message.
 func (m *WorkerNotice) Fields(c *protobuf.Coder) {
-	protobuf.Packed(c, protobuf.Field{Number: 1, Name: "work", MaxCount: 64}, &m.Work)
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "work", MaxLen: 64, MaxCount: 64}, &m.Work, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "disk_requested"}, &m.DiskRequested, protobuf.Bool)
 	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "solutions", MaxCount: 4096}, &m.Solutions, protobuf.Nested)
 	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "log_levels", MaxCount: 4096}, &m.LogLevels, protobuf.Nested)

@@ -15,7 +15,7 @@ import (
 // Files of statements are plain SQL, so they cannot name the constant.
 func TestWorkerTimeout_MatchesTheStatements(t *testing.T) {
 	silence := regexp.MustCompile(`seen\)? [<>]=? clock\.\w+\(\) - interval '(\d+) s`)
-	for _, dir := range []string{"../domain/read/activation", "../../services/activation/internal/scheduler/tasks"} {
+	for _, dir := range []string{"../domain/read/activation", "../../services/activation/internal/scheduler/storage"} {
 		files, err := filepath.Glob(dir + "/sql/*.sql")
 		require.NoError(t, err)
 		found := 0

@@ -10,13 +10,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
-const (
-	// maxProofs is how many proofs a worker holds. Only its scheduler knows which is next, so it takes all of them.
-	maxProofs = 8000
-	// maxChores is how many tasks of each other kind a worker holds, however many of them wait.
-	maxChores = 2 * contract.MaxDisks
-)
-
 // lane is a limit for tasks of a kind: initializing data takes days and must not delay proofs.
 type lane struct {
 	kind contract.TaskKind
@@ -46,19 +39,12 @@ func (s *Service) wakeLanes() {
 }
 
 // newLanes returns a lane for each kind of task that the worker accepts.
-func newLanes(kinds []contract.TaskKind) []*lane {
-	all := []*lane{
-		{kind: contract.PostInit, maxJobs: maxChores},
-		{kind: contract.PostDelete, maxJobs: maxChores, perDevice: 1},
-		{kind: contract.PostProve, maxJobs: maxProofs},
-		{kind: contract.K2Pow, maxJobs: 1}, // one task uses all threads
-		{kind: contract.PostCheck, maxJobs: maxChores, perDevice: 1},
-		{kind: contract.PostRepair, maxJobs: maxChores, perDevice: 1},
-		{kind: contract.PostHide, maxJobs: maxChores, perDevice: 2}, // one reads while another waits for its verdict
-		{kind: contract.PostChecksum, maxJobs: maxChores, perDevice: 1},
-		{kind: contract.PostRehearse, maxJobs: contract.MaxDisks}, // all at once, as for proofs: disks may share a bus
+func newLanes(kinds []contract.TaskKind) (lanes []*lane) {
+	for _, kind := range slices.Compact(slices.Sorted(slices.Values(kinds))) {
+		traits := kind.Traits()
+		lanes = append(lanes, &lane{kind: kind, maxJobs: traits.MaxJobs, perDevice: traits.PerDevice})
 	}
-	return slices.DeleteFunc(all, func(l *lane) bool { return !slices.Contains(kinds, l.kind) })
+	return lanes
 }
 
 // runLane acquires and runs tasks while the lane has free slots, until ctx ends. The jobs run under background, so that

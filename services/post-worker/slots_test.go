@@ -16,6 +16,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
+var maxJobs = contract.PostHide.Traits().MaxJobs
+
 // endlessProof reads until it is cancelled.
 type endlessProof struct {
 	postdata.Work
@@ -112,7 +114,7 @@ func TestOffer_AnOperatorsCheckLeavesItsDeviceToSamples(t *testing.T) {
 	disks := s.disks.list()
 	input := protobuf.MustMarshal(&contract.PostCheckInput{PerMillion: 10})
 	check := &job{mount: mount{disk: disks[0]}, task: &contract.Task{Kind: contract.PostCheck, Input: input}}
-	free := s.offerOf(&lane{kind: contract.PostCheck, maxJobs: maxChores, perDevice: 1}, []*job{check})
+	free := s.offerOf(&lane{kind: contract.PostCheck, maxJobs: maxJobs, perDevice: 1}, []*job{check})
 	require.Equal(t, disks, free.disks)
 	require.Len(t, free.request.Checking, 2)
 }
@@ -120,8 +122,8 @@ func TestOffer_AnOperatorsCheckLeavesItsDeviceToSamples(t *testing.T) {
 func TestHide_OnManyDisksMakesFewRequests(t *testing.T) {
 	s := &Service{cfg: Config{Heartbeat: time.Second}, running: newRunning()}
 	require.Equal(t, time.Second, s.verdictPause())
-	for id := range uint64(maxChores) {
+	for id := range uint64(maxJobs) {
 		s.running.add(&job{task: &contract.Task{ID: id, Kind: contract.PostHide}})
 	}
-	require.LessOrEqual(t, maxChores/s.verdictPause().Seconds(), 20.0)
+	require.LessOrEqual(t, float64(maxJobs)/s.verdictPause().Seconds(), 20.0)
 }

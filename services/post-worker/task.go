@@ -216,7 +216,7 @@ func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message,
 	case contract.PostChecksum:
 		return s.checksum(ctx, j)
 	}
-	return nil, fmt.Errorf("unknown kind %d", j.task.Kind)
+	return nil, fmt.Errorf("unknown kind %q", j.task.Kind)
 }
 
 // inDir does the part of a task that uses an identity's directory. If its disk hangs, the task ends without it, and so

@@ -486,7 +486,7 @@ func TestTasks_PanicIsRetried(t *testing.T) {
 
 func TestNew_ReportsAllProblems(t *testing.T) {
 	_, err := New(Config{
-		Proving: settings.Proving{Nonces: 3}, MaxFileSize: 5, Kinds: []contract.TaskKind{contract.PostInit, 99},
+		Proving: settings.Proving{Nonces: 3}, MaxFileSize: 5, Kinds: []contract.TaskKind{contract.PostInit, "Dig"},
 	}, Deps{})
 	for _, what := range []string{
 		"network", "nonces", "max file size", "99 is unknown", "needs a disk", "deps",

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // chooseCopy picks the copy that the identity uses: the best complete copy, or else the partial copy with the most
@@ -98,7 +98,7 @@ func (p *Plan) releaseUnusedHome() {
 	if everHadLabels || p.OpenInit().Running {
 		return
 	}
-	p.Location = read.Location{}
+	p.Location = farm.Location{}
 	p.Home = nil
 }
 

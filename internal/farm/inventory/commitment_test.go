@@ -6,12 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // imported returns an identity without a proof, whose small old attempt was found before its real data.
-func imported(workerOfLarge string) (_ *Farm, _ *read.Dataset, large *read.Copy) {
+func imported(workerOfLarge string) (_ *Farm, _ *farm.Dataset, large *farm.Copy) {
 	f, h := claimed()
 	h.FullUnits = 0
 	f.Disks[1].Place.Worker, f.Disks[1].Place.Disk = workerOfLarge, "b"
@@ -23,17 +23,17 @@ func imported(workerOfLarge string) (_ *Farm, _ *read.Dataset, large *read.Copy)
 }
 
 func TestDecide_SmallerAttemptDoesNotFixTheCommitment(t *testing.T) {
-	for state, change := range map[string]func(*Farm, *read.Dataset){
-		"at hand":         func(*Farm, *read.Dataset) {},
-		"unmounted":       func(f *Farm, _ *read.Dataset) { f.Disks[1].Mounted = false },
-		"away":            func(f *Farm, _ *read.Dataset) { f.Disks[1].Seen = time.Time{} },
-		"unfinished":      func(_ *Farm, h *read.Dataset) { h.Copies[1].Complete = false },
-		"unprovable":      func(_ *Farm, h *read.Dataset) { h.Copies[1].Unprovable = true },
-		"drained":         func(f *Farm, _ *read.Dataset) { f.Disks[1].Draining = true },
-		"small drained":   func(f *Farm, _ *read.Dataset) { f.Disks[0].Draining = true },
-		"small moved":     func(_ *Farm, h *read.Dataset) { h.PlacedOn, h.FullUnits = "home", 1 },
-		"small finished":  func(_ *Farm, h *read.Dataset) { h.FullUnits = 1 },
-		"away in a drain": func(f *Farm, _ *read.Dataset) { f.Disks[1].Draining, f.Disks[1].Mounted = true, false },
+	for state, change := range map[string]func(*Farm, *farm.Dataset){
+		"at hand":         func(*Farm, *farm.Dataset) {},
+		"unmounted":       func(f *Farm, _ *farm.Dataset) { f.Disks[1].Mounted = false },
+		"away":            func(f *Farm, _ *farm.Dataset) { f.Disks[1].Seen = time.Time{} },
+		"unfinished":      func(_ *Farm, h *farm.Dataset) { h.Copies[1].Complete = false },
+		"unprovable":      func(_ *Farm, h *farm.Dataset) { h.Copies[1].Unprovable = true },
+		"drained":         func(f *Farm, _ *farm.Dataset) { f.Disks[1].Draining = true },
+		"small drained":   func(f *Farm, _ *farm.Dataset) { f.Disks[0].Draining = true },
+		"small moved":     func(_ *Farm, h *farm.Dataset) { h.PlacedOn, h.FullUnits = "home", 1 },
+		"small finished":  func(_ *Farm, h *farm.Dataset) { h.FullUnits = 1 },
+		"away in a drain": func(f *Farm, _ *farm.Dataset) { f.Disks[1].Draining, f.Disks[1].Mounted = true, false },
 	} {
 		for _, worker := range []string{"home", "other"} {
 			t.Run(state+" on "+worker, func(t *testing.T) {
@@ -48,7 +48,7 @@ func TestDecide_SmallerAttemptDoesNotFixTheCommitment(t *testing.T) {
 	}
 }
 
-func requireNoProofOfSmallCopy(t *testing.T, f *Farm, h *read.Dataset) {
+func requireNoProofOfSmallCopy(t *testing.T, f *Farm, h *farm.Dataset) {
 	t.Helper()
 	small := h.Copies[0]
 	for range 3 {
@@ -67,7 +67,7 @@ func TestAttack_LargerClaimGetsOnlyATrial(t *testing.T) {
 	f, h, large := imported("other")
 	p := f.Decide(h)
 	require.Equal(t, "home", p.Disk)
-	require.Equal(t, []read.Location{large.Location}, p.Trials)
+	require.Equal(t, []farm.Location{large.Location}, p.Trials)
 	require.Equal(t, large.Bytes, p.RivalBytesOn(large.Disk))
 	require.Zero(t, p.RivalBytesOn("home"))
 
@@ -77,12 +77,12 @@ func TestAttack_LargerClaimGetsOnlyATrial(t *testing.T) {
 }
 
 func TestAttack_LargerClaimDelaysOnlyTheFirstProofOfImportedData(t *testing.T) {
-	for state, change := range map[string]func(*Farm, *read.Dataset){
-		"bound":    func(_ *Farm, h *read.Dataset) { h.Bound = h.Commitment },
-		"proved":   func(_ *Farm, h *read.Dataset) { h.Copies[0].HasProved = true },
-		"new":      func(_ *Farm, h *read.Dataset) { h.BeganHere = true },
-		"one unit": func(_ *Farm, h *read.Dataset) { h.Copies[1].Units = 1 },
-		"given up": func(_ *Farm, h *read.Dataset) { h.Copies = h.Copies[:1] },
+	for state, change := range map[string]func(*Farm, *farm.Dataset){
+		"bound":    func(_ *Farm, h *farm.Dataset) { h.Bound = h.Commitment },
+		"proved":   func(_ *Farm, h *farm.Dataset) { h.Copies[0].HasProved = true },
+		"new":      func(_ *Farm, h *farm.Dataset) { h.BeganHere = true },
+		"one unit": func(_ *Farm, h *farm.Dataset) { h.Copies[1].Units = 1 },
+		"given up": func(_ *Farm, h *farm.Dataset) { h.Copies = h.Copies[:1] },
 	} {
 		f, h, _ := imported("other")
 		h.Choice = f.Decide(h).Choice
@@ -122,11 +122,11 @@ func TestRivalBytesOn_CountsEveryRival(t *testing.T) {
 }
 
 func TestAttack_AdviceOnEveryRivalNamesRevocation(t *testing.T) {
-	for state, change := range map[string]func(*read.Disk, *read.Copy){
-		"on trial":   func(*read.Disk, *read.Copy) {},
-		"unmounted":  func(d *read.Disk, _ *read.Copy) { d.Mounted = false },
-		"unfinished": func(_ *read.Disk, c *read.Copy) { c.Complete = false },
-		"unreadable": func(_ *read.Disk, c *read.Copy) { c.Complete, c.Invalid = false, true },
+	for state, change := range map[string]func(*farm.Disk, *farm.Copy){
+		"on trial":   func(*farm.Disk, *farm.Copy) {},
+		"unmounted":  func(d *farm.Disk, _ *farm.Copy) { d.Mounted = false },
+		"unfinished": func(_ *farm.Disk, c *farm.Copy) { c.Complete = false },
+		"unreadable": func(_ *farm.Disk, c *farm.Copy) { c.Complete, c.Invalid = false, true },
 	} {
 		f, h, large := imported("other")
 		change(&f.Disks[1], large)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // Checksums show that two files differ, but not where, or which of them is right. So a repair of the used copy reads
@@ -16,7 +16,7 @@ func (p *Plan) chooseComparison() {
 	if differing == nil || p.hasWork() {
 		return
 	}
-	p.Work = read.Work{Kind: contract.PostRepair, Target: p.Location, Source: asSource(differing.Location)}
+	p.Work = farm.Work{Kind: contract.PostRepair, Target: p.Location, Source: asSource(differing.Location)}
 	p.Suspects = differing.Suspects
 }
 
@@ -25,7 +25,7 @@ func (c *Copy) awaitsComparison() bool { return len(c.Suspects) > 0 && c.IsRedun
 // needOfDiffering is needOf for a redundant copy with suspect files.
 func (p *Plan) needOfDiffering(c *Copy) (_ Need, because string) {
 	const differs = "some of its files differed from the active copy"
-	hasFailed := func(task read.CopyTask) bool { return task.Kind == contract.PostRepair && task.Failed }
+	hasFailed := func(task farm.CopyTask) bool { return task.Kind == contract.PostRepair && task.Failed }
 	switch {
 	case !c.Reachable:
 		return Unverifiable, differs + ", and must be compared; " + bringBackAdvice

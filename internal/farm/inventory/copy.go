@@ -2,15 +2,15 @@ package inventory
 
 import (
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // Copy is a directory with labels, together with its disk.
 type Copy struct {
-	*read.Copy
+	*farm.Copy
 	// On is its disk, and never nil.
-	On *read.Disk
+	On *farm.Disk
 	// Reachable is set if a running worker can read it.
 	Reachable bool
 	// Leaving is set if the identity must not stay on it, because of a drain or a move.
@@ -30,7 +30,7 @@ func (c *Copy) isVerified() bool { return c.Verified != nil }
 func (c *Copy) hasAllFiles(units uint32) bool { return c.Complete && c.Units >= units }
 
 // asSource returns a location in the form of Work.Source, which has no place.
-func asSource(at read.Location) read.Location { return read.Location{Disk: at.Disk, Dir: at.Dir} }
+func asSource(at farm.Location) farm.Location { return farm.Location{Disk: at.Disk, Dir: at.Dir} }
 
 // isReplica reports whether a copy is not the used copy, but has the same labels, or some of them. A
 // claim is no replica.
@@ -75,9 +75,9 @@ func (f *Farm) canRestore(c *Copy, units uint32) bool {
 
 // restoration returns the task that gives a copy all labels of a size: a repair if it has all files, and otherwise an
 // initialization, which adds the missing files.
-func restoration(c *Copy, units uint32) read.Work {
+func restoration(c *Copy, units uint32) farm.Work {
 	if c.hasAllFiles(units) {
-		return read.Work{Kind: contract.PostRepair, Target: c.Location}
+		return farm.Work{Kind: contract.PostRepair, Target: c.Location}
 	}
-	return read.Work{Kind: contract.PostInit, Units: units, Target: c.Location}
+	return farm.Work{Kind: contract.PostInit, Units: units, Target: c.Location}
 }

@@ -4,13 +4,13 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Farm is the disks of all workers at a time.
 type Farm struct {
-	Disks []read.Disk
+	Disks []farm.Disk
 	Now   time.Time
 	// Unit is the size of a unit in bytes.
 	Unit uint64
@@ -21,11 +21,11 @@ type Farm struct {
 // Plan is the decision for one identity.
 type Plan struct {
 	// Observed is the input of the decision.
-	Observed *read.Dataset
+	Observed *farm.Dataset
 	// Choice describes the data that the identity uses from now on. It replaces Observed.Choice.
-	read.Choice
+	farm.Choice
 	// Home is the disk of the choice; nil if the data has no known disk.
-	Home *read.Disk
+	Home *farm.Disk
 	// Used is the chosen copy; nil if there is none.
 	Used *Copy
 	// Copies are all copies of the identity, the oldest first.
@@ -36,11 +36,11 @@ type Plan struct {
 	AwaitsRival bool
 
 	// Work is the task that should be open; the zero value if there is nothing to do.
-	Work read.Work
+	Work farm.Work
 	// Suspects are those of the source, if Work is a repair that compares two copies.
 	Suspects []uint64
 	// Trials are the copies that should make a trial proof, at most one on each worker.
-	Trials []read.Location
+	Trials []farm.Location
 	// ByCopying is set if no labels must be computed: the worker can copy them, or a move has its new copy already.
 	ByCopying bool
 	// AwaitsSource is set if no worker may take the work of a move, because it would compute labels unconfirmed.
@@ -75,11 +75,11 @@ type Plan struct {
 }
 
 // Decide returns the plan for an identity. It changes none of its inputs.
-func (f *Farm) Decide(observed *read.Dataset) *Plan {
+func (f *Farm) Decide(observed *farm.Dataset) *Plan {
 	p := &Plan{
 		Observed: observed,
 		Choice:   observed.Choice,
-		Home:     read.DiskAt(f.Disks, observed.Location),
+		Home:     farm.DiskAt(f.Disks, observed.Location),
 		farm:     f,
 	}
 	for i := range observed.Copies {
@@ -105,34 +105,34 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 	return p
 }
 
-func (f *Farm) withDisk(row *read.Copy) *Copy {
-	disk := read.DiskAt(f.Disks, row.Location)
+func (f *Farm) withDisk(row *farm.Copy) *Copy {
+	disk := farm.DiskAt(f.Disks, row.Location)
 	// The disk was announced after the disks were read, or is known only at another place, where it may be a clone that
 	// lacks this copy. Both count as unavailable.
 	if disk == nil || disk.Place != contract.ParsePlace(row.Place) {
-		disk = new(read.Disk)
+		disk = new(farm.Disk)
 	}
 	return &Copy{Copy: row, On: disk, Reachable: f.isReachable(disk)}
 }
 
 // isReachable reports whether a running worker can read a disk. The disk may be nil.
-func (f *Farm) isReachable(disk *read.Disk) bool {
+func (f *Farm) isReachable(disk *farm.Disk) bool {
 	return disk.Available() && f.isServed(disk)
 }
 
 // isServed reports whether the worker that has announced a disk still runs.
-func (f *Farm) isServed(disk *read.Disk) bool { return f.Now.Sub(disk.Seen) < contract.WorkerTimeout }
+func (f *Farm) isServed(disk *farm.Disk) bool { return disk.IsServedAt(f.Now) }
 
 func (f *Farm) bytes(units uint32) uint64 { return uint64(units) * f.Unit }
 
 // OpenInit returns the identity's waiting or running initialization, or the zero value.
-func (p *Plan) OpenInit() read.CopyTask {
+func (p *Plan) OpenInit() farm.CopyTask {
 	for _, task := range p.Observed.Tasks {
 		if task.Kind == contract.PostInit && task.Ended == nil {
 			return task
 		}
 	}
-	return read.CopyTask{}
+	return farm.CopyTask{}
 }
 
 func (p *Plan) hasCommitment() bool { return !wire.IsZero(p.Commitment) }
@@ -146,4 +146,4 @@ func (p *Plan) hasChosenDisk() bool { return p.Disk != "" }
 // isLeavingHome reports whether the data moves to another disk.
 func (p *Plan) isLeavingHome() bool { return p.Home.MustBeLeft(p.Observed.MoveTo) }
 
-func (p *Plan) hasWork() bool { return p.Work.Kind != 0 }
+func (p *Plan) hasWork() bool { return p.Work.Kind != "" }

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -34,31 +34,31 @@ func TestDecide_AnyRows(t *testing.T) {
 	}
 }
 
-func anyRows(r *rand.Rand) (*Farm, *read.Dataset) {
+func anyRows(r *rand.Rand) (*Farm, *farm.Dataset) {
 	f := &Farm{Now: time.Unix(1e9, 0), Unit: 16}
 	often := func() bool { return r.IntN(4) > 0 }
 	name := func() string { return []string{"", "a", "a", "b", "c"}[r.IntN(5)] }
-	labels := func() read.Labels {
-		return read.Labels{
-			Location: read.Location{Disk: name(), Place: "w:" + name(), Dir: name()}, Complete: often(),
+	labels := func() farm.Labels {
+		return farm.Labels{
+			Location: farm.Location{Disk: name(), Place: "w:" + name(), Dir: name()}, Complete: often(),
 			Commitment: wire.ATXID{byte(r.IntN(2))}, Units: r.Uint32N(3), Growing: r.Uint32N(3),
 		}
 	}
-	h := &read.Dataset{
-		Node: wire.NodeID{1}, ATXUnits: r.Uint32N(3), Step: read.Step(name()), Proving: !often(),
+	h := &farm.Dataset{
+		Node: wire.NodeID{1}, ATXUnits: r.Uint32N(3), HasWorked: name() != "", Proving: !often(),
 		ProofOpen: !often(), MoveTo: []string{"", "", "w", "w:a"}[r.IntN(4)],
-		Choice:  read.Choice{Labels: labels(), Finished: often(), Reinitialize: !often(), FullUnits: r.Uint32N(3)},
+		Choice:  farm.Choice{Labels: labels(), Finished: often(), Reinitialize: !often(), FullUnits: r.Uint32N(3)},
 		Options: contract.IdentityOptions{Units: r.Uint32N(3), Shrink: often(), Deletable: r.Uint64N(40)},
-		Tasks: []read.CopyTask{{
-			Work: read.Work{Kind: contract.PostInit, Units: r.Uint32N(3), Target: labels().Location}, Running: often(),
+		Tasks: []farm.CopyTask{{
+			Work: farm.Work{Kind: contract.PostInit, Units: r.Uint32N(3), Target: labels().Location}, Running: often(),
 		}},
 	}
 	for id := range int64(3) {
-		f.Disks = append(f.Disks, read.Disk{
+		f.Disks = append(f.Disks, farm.Disk{
 			Name: name(), Place: contract.Place{Worker: "w", Disk: name()}, Mounted: often(), Listed: often(),
 			Draining: !often(), Capacity: r.Uint64N(99), Seen: f.Now.Add(-time.Duration(r.IntN(16)) * time.Second),
 		})
-		c := read.Copy{Labels: labels(), Bytes: r.Uint64N(48), Extent: r.Uint64N(48), Preferred: !often()}
+		c := farm.Copy{Labels: labels(), Bytes: r.Uint64N(48), Extent: r.Uint64N(48), Preferred: !often()}
 		c.ID, c.SpareFor, c.Deletable = 1+id, r.Int64N(4), r.Uint64N(96)
 		c.Invalid = !c.Complete && often()
 		if often() {

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	it "github.com/smeshery/smeshery/internal/farm/inventory/inventorytest"
 )
@@ -32,19 +32,19 @@ func newLiar(t *testing.T, seed uint64, events it.Events) *liar {
 func (l *liar) isAbsent() bool { return l.seed%2 == 0 }
 
 // announce replaces its claim. TestAttack_FirstClaimLosesToAProof covers data that has never had a worker.
-func (l *liar) announce(m *model, h *read.Dataset) {
+func (l *liar) announce(m *model, h *farm.Dataset) {
 	if l.isAbsent() {
 		return
 	}
-	disk := read.Disk{Name: liarsDisk, Place: liarsPlace, Mounted: true, Listed: true, Seen: m.farm.Now}
+	disk := farm.Disk{Name: liarsDisk, Place: liarsPlace, Mounted: true, Listed: true, Seen: m.farm.Now}
 	disk.Capacity, disk.Status.Free = 1<<30, 1<<30
-	m.farm.Disks = slices.DeleteFunc(m.farm.Disks, func(d read.Disk) bool { return d.Name == liarsDisk })
+	m.farm.Disks = slices.DeleteFunc(m.farm.Disks, func(d farm.Disk) bool { return d.Name == liarsDisk })
 	m.farm.Disks = append(m.farm.Disks, disk)
-	h.Copies = slices.DeleteFunc(h.Copies, func(c read.Copy) bool { return c.Disk == liarsDisk })
+	h.Copies = slices.DeleteFunc(h.Copies, func(c farm.Copy) bool { return c.Disk == liarsDisk })
 	if h.Disk == "" && !h.Finished {
 		return
 	}
-	claim := read.Copy{ID: -1, Verified: new(m.farm.Now), Labels: read.Labels{
+	claim := farm.Copy{ID: -1, Verified: new(m.farm.Now), Labels: farm.Labels{
 		Location: disk.Location(), Commitment: commitment, Units: 1 + l.Uint32N(it.MaxUnits), Complete: l.IntN(4) > 0,
 	}}
 	claim.Dir = "9/claim"
@@ -54,13 +54,13 @@ func (l *liar) announce(m *model, h *read.Dataset) {
 }
 
 // check requires that the plan is the same as without the liar's claim.
-func (l *liar) check(farm *inventory.Farm, p *inventory.Plan) {
+func (l *liar) check(planner *inventory.Farm, p *inventory.Plan) {
 	if l.isAbsent() {
 		return
 	}
 	truth := *p.Observed
-	truth.Copies = slices.DeleteFunc(slices.Clone(truth.Copies), func(c read.Copy) bool { return c.Disk == liarsDisk })
-	expected := farm.Decide(&truth)
+	truth.Copies = slices.DeleteFunc(slices.Clone(truth.Copies), func(c farm.Copy) bool { return c.Disk == liarsDisk })
+	expected := planner.Decide(&truth)
 	if expected.UnavailableReason != "" || !expected.Complete && expected.Work.Units == 0 {
 		// The reason may name the claim, where that stops no proof and no initialization.
 		require.False(l.t, expected.UnavailableReason != "" && p.UnavailableReason == "", "hidden loss: %d", l.seed)

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	it "github.com/smeshery/smeshery/internal/farm/inventory/inventorytest"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
@@ -66,7 +66,7 @@ type model struct {
 	liar     *liar
 	folders  []it.Folder
 	farm     inventory.Farm
-	datasets [it.Identities]read.Dataset
+	datasets [it.Identities]farm.Dataset
 	drains   map[string]bool
 	// written counts the changes of each directory, and stamps has that count for each copy.
 	written  map[string]int
@@ -76,11 +76,11 @@ type model struct {
 	computed []it.Computed
 }
 
-func (m *model) of(id wire.NodeID) *read.Dataset { return &m.datasets[id[0]-1] }
+func (m *model) of(id wire.NodeID) *farm.Dataset { return &m.datasets[id[0]-1] }
 func (m *model) Folders() []it.Folder            { return slices.Clone(m.folders) }
 func (m *model) Set(h it.Hardware)               { m.Hardware = h }
 
-func (m *model) Status() (*inventory.Farm, []read.Dataset) {
+func (m *model) Status() (*inventory.Farm, []farm.Dataset) {
 	farm, all := m.farm, m.datasets
 	farm.Disks = slices.Clone(farm.Disks)
 	for i := range all {
@@ -101,7 +101,7 @@ func (m *model) SetDefault(units uint32) {
 func (m *model) Restore() {
 	m.farm, m.drains = inventory.Farm{Now: time.Unix(1e9, 0), Unit: it.Unit}, make(map[string]bool)
 	for n := range m.datasets {
-		m.datasets[n] = read.Dataset{Node: it.Node(n), Bound: commitment, ATXUnits: 1, Step: read.StepWaitPoet}
+		m.datasets[n] = farm.Dataset{Node: it.Node(n), Bound: commitment, ATXUnits: 1, HasWorked: true}
 	}
 }
 
@@ -123,7 +123,7 @@ func (m *model) Dump() (restore func()) {
 }
 
 // adopt follows a request for an identity.
-func (m *model) adopt(h *read.Dataset) {
+func (m *model) adopt(h *farm.Dataset) {
 	if p := m.farm.Decide(h); p.AwaitsAdoption() {
 		p.Used.Adopted = true
 	}
@@ -165,19 +165,19 @@ func (m *model) Prune(r contract.PruneRequest) {
 func (m *model) confirm(deletions []contract.Deletion) {
 	for _, deletion := range deletions {
 		copies := m.of(deletion.Node).Copies
-		confirmed := slices.IndexFunc(copies, func(c read.Copy) bool { return c.ID == deletion.Copy })
+		confirmed := slices.IndexFunc(copies, func(c farm.Copy) bool { return c.ID == deletion.Copy })
 		copies[confirmed].Deletable = deletion.Bytes
 	}
 }
 
 func (m *model) Initialize(id wire.NodeID) {
 	h := m.of(id)
-	if d := read.DiskAt(m.farm.Disks, h.Location); !d.Available() || d.Seen != m.farm.Now {
-		h.Location, h.MovedTo = read.Location{}, ""
+	if d := farm.DiskAt(m.farm.Disks, h.Location); !d.Available() || d.Seen != m.farm.Now {
+		h.Location, h.MovedTo = farm.Location{}, ""
 	}
 	m.ids++
 	h.Reinitialize = true
-	h.Tasks = []read.CopyTask{{ID: m.ids, Work: read.Work{Kind: contract.PostInit, Units: h.Units}}}
+	h.Tasks = []farm.CopyTask{{ID: m.ids, Work: farm.Work{Kind: contract.PostInit, Units: h.Units}}}
 }
 
 func dirOf(f *it.Folder) string { return strconv.Itoa(f.Disk) + "/" + f.Name }
@@ -208,7 +208,7 @@ func (m *model) Write(f it.Folder, rot bool) {
 
 // announce stores what a running worker sees at a place.
 func (m *model) announce(disk int) {
-	row := read.Disk{Name: m.Secret[disk], Place: it.Place(disk), Mounted: true, Listed: true, Seen: m.farm.Now}
+	row := farm.Disk{Name: m.Secret[disk], Place: it.Place(disk), Mounted: true, Listed: true, Seen: m.farm.Now}
 	row.Status.Path = strconv.Itoa(disk)
 	if !m.Full[disk] {
 		row.Capacity, row.Status.Free = 1<<30, 1<<30
@@ -231,7 +231,7 @@ func (m *model) announce(disk int) {
 	here := row.Location()
 	for i := range m.datasets {
 		h := &m.datasets[i]
-		h.Copies = slices.DeleteFunc(h.Copies, func(c read.Copy) bool {
+		h.Copies = slices.DeleteFunc(h.Copies, func(c farm.Copy) bool {
 			return here.Covers(c.Location) && m.at(c.Dir) == nil
 		})
 	}
@@ -242,20 +242,20 @@ func (m *model) announce(disk int) {
 	}
 }
 
-func (m *model) put(at read.Location, f *it.Folder) *read.Copy {
+func (m *model) put(at farm.Location, f *it.Folder) *farm.Copy {
 	h := m.of(f.Node)
 	at.Dir = dirOf(f)
-	i := slices.IndexFunc(h.Copies, func(c read.Copy) bool { return c.Location == at })
+	i := slices.IndexFunc(h.Copies, func(c farm.Copy) bool { return c.Location == at })
 	if i < 0 {
 		m.ids++
-		i, h.Copies = len(h.Copies), append(h.Copies, read.Copy{ID: m.ids})
+		i, h.Copies = len(h.Copies), append(h.Copies, farm.Copy{ID: m.ids})
 	}
 	c := &h.Copies[i]
 	if m.stamps[c.ID] != m.written[at.Dir] {
 		m.stamps[c.ID], c.Verified, c.Due, c.Preferred = m.written[at.Dir], nil, true, false
 		forgetVerifications(h, c)
 	}
-	c.Labels, c.Bytes, c.Extent = read.Labels{Location: at}, f.Beyond(0), 0
+	c.Labels, c.Bytes, c.Extent = farm.Labels{Location: at}, f.Beyond(0), 0
 	if c.Invalid = f.Count(it.Wrong) > 0 && f.Count(it.Good) == 0; !c.Invalid {
 		c.Commitment, c.Units, c.Growing, c.Complete = commitment, f.Units, f.Growing, f.Count(it.Absent) == 0
 	}
@@ -267,7 +267,7 @@ func (m *model) put(at read.Location, f *it.Folder) *read.Copy {
 	return c
 }
 
-func forgetVerifications(h *read.Dataset, changed *read.Copy) {
+func forgetVerifications(h *farm.Dataset, changed *farm.Copy) {
 	changed.SpareFor, changed.Deletable = 0, 0
 	for i := range h.Copies {
 		if h.Copies[i].SpareFor == changed.ID {
@@ -277,7 +277,7 @@ func forgetVerifications(h *read.Dataset, changed *read.Copy) {
 }
 
 // verify does the whole verification that the plan asks for, and reports whether there was one.
-func (m *model) verify(h *read.Dataset) bool {
+func (m *model) verify(h *farm.Dataset) bool {
 	p := m.farm.Decide(h)
 	if p.Verifying == nil || p.Disk == liarsDisk || p.Verifying.Disk == liarsDisk {
 		return false
@@ -294,7 +294,7 @@ func (m *model) verify(h *read.Dataset) bool {
 		return true
 	}
 	m.Delete(*m.at(unused.Dir))
-	h.Copies = slices.DeleteFunc(h.Copies, func(c read.Copy) bool { return c.ID == unused.ID })
+	h.Copies = slices.DeleteFunc(h.Copies, func(c farm.Copy) bool { return c.ID == unused.ID })
 	return true
 }
 
@@ -310,8 +310,8 @@ func (m *model) differences(unused, used *inventory.Copy) (files []uint64) {
 }
 
 // compare does a repair whose source has suspect files, and reports whether the task is one.
-func (m *model) compare(h *read.Dataset, t *read.CopyTask) bool {
-	i := slices.IndexFunc(h.Copies, func(c read.Copy) bool { return t.Source.Covers(c.Location) && c.Suspects != nil })
+func (m *model) compare(h *farm.Dataset, t *farm.CopyTask) bool {
+	i := slices.IndexFunc(h.Copies, func(c farm.Copy) bool { return t.Source.Covers(c.Location) && c.Suspects != nil })
 	if i < 0 || t.Kind != contract.PostRepair {
 		return false
 	}
@@ -329,7 +329,7 @@ func (m *model) compare(h *read.Dataset, t *read.CopyTask) bool {
 	return true
 }
 
-func (m *model) decide(h *read.Dataset) {
+func (m *model) decide(h *farm.Dataset) {
 	p := m.farm.Decide(h)
 	tasks := p.Tasks(0)
 	m.liar.check(&m.farm, p)
@@ -344,7 +344,7 @@ func (m *model) decide(h *read.Dataset) {
 	if p.ConfirmationSpent {
 		h.Options.Shrink = false
 	}
-	h.Tasks = slices.DeleteFunc(h.Tasks, func(t read.CopyTask) bool { return slices.Contains(tasks.Cancel, t.ID) })
+	h.Tasks = slices.DeleteFunc(h.Tasks, func(t farm.CopyTask) bool { return slices.Contains(tasks.Cancel, t.ID) })
 	for i := range h.Tasks {
 		if t := &h.Tasks[i]; t.ID == tasks.Update {
 			t.Work, t.Running = p.Work, t.Running && !tasks.Restart
@@ -352,11 +352,11 @@ func (m *model) decide(h *read.Dataset) {
 	}
 	for _, trial := range tasks.Trials {
 		m.ids++
-		h.Tasks = append(h.Tasks, read.CopyTask{ID: m.ids, Work: trial})
+		h.Tasks = append(h.Tasks, farm.CopyTask{ID: m.ids, Work: trial})
 	}
 	if tasks.Submit {
 		m.ids++
-		h.Tasks = append(h.Tasks, read.CopyTask{ID: m.ids, Work: p.Work})
+		h.Tasks = append(h.Tasks, farm.CopyTask{ID: m.ids, Work: p.Work})
 	} else if len(tasks.Cancel) > 0 {
 		m.decide(h)
 	}
@@ -388,13 +388,13 @@ func (m *model) Run(tasks, files int) []it.Computed {
 	return m.computed
 }
 
-func (m *model) reaches(at read.Location) bool {
+func (m *model) reaches(at farm.Location) bool {
 	isReal := at.Disk != "" && at.Disk != liarsDisk
 	return isReal && m.Reachable(it.DiskOf(at.Place)) && m.Secret[it.DiskOf(at.Place)] == at.Disk
 }
 
-func (m *model) sample(h *read.Dataset) bool {
-	i := slices.IndexFunc(h.Copies, func(c read.Copy) bool { return c.Due && c.Complete && m.reaches(c.Location) })
+func (m *model) sample(h *farm.Dataset) bool {
+	i := slices.IndexFunc(h.Copies, func(c farm.Copy) bool { return c.Due && c.Complete && m.reaches(c.Location) })
 	if i < 0 {
 		return false
 	}
@@ -414,7 +414,7 @@ func (m *model) Prove(id wire.NodeID) bool {
 	return h.Complete && m.reaches(h.Location) && m.prove(h, h.Location)
 }
 
-func (m *model) prove(h *read.Dataset, at read.Location) bool {
+func (m *model) prove(h *farm.Dataset, at farm.Location) bool {
 	f := m.at(at.Dir)
 	if c := m.put(at, f); f.Count(it.Wrong) > f.Count(it.Good) {
 		c.Verified, c.Preferred, c.Unprovable, c.Failure = nil, false, true, "no proof"
@@ -429,9 +429,9 @@ func (m *model) prove(h *read.Dataset, at read.Location) bool {
 }
 
 // try makes one trial proof, and reports whether there was one.
-func (m *model) try(h *read.Dataset) bool {
+func (m *model) try(h *farm.Dataset) bool {
 	for i, t := range h.Tasks {
-		backsOff := slices.ContainsFunc(h.Copies, func(c read.Copy) bool {
+		backsOff := slices.ContainsFunc(h.Copies, func(c farm.Copy) bool {
 			return c.Location == t.Target && c.Unprovable
 		})
 		if t.Kind == contract.PostProve && m.reaches(t.Target) && !backsOff {
@@ -444,8 +444,8 @@ func (m *model) try(h *read.Dataset) bool {
 }
 
 // work continues the identity's task, and reports whether that has ended.
-func (m *model) work(h *read.Dataset) bool {
-	i := slices.IndexFunc(h.Tasks, func(t read.CopyTask) bool { return t.Kind != contract.PostProve })
+func (m *model) work(h *farm.Dataset) bool {
+	i := slices.IndexFunc(h.Tasks, func(t farm.CopyTask) bool { return t.Kind != contract.PostProve })
 	if i < 0 || !m.take(h, &h.Tasks[i]) {
 		return false
 	}
@@ -475,7 +475,7 @@ func (m *model) work(h *read.Dataset) bool {
 	return true
 }
 
-func (m *model) take(h *read.Dataset, t *read.CopyTask) bool {
+func (m *model) take(h *farm.Dataset, t *farm.CopyTask) bool {
 	mayRun := h.UnavailableReason == ""
 	if m.drains[h.Disk] || h.Disk != "" && h.MoveTo != "" {
 		mayRun = t.Source.Disk != "" || h.MayCompute
@@ -488,14 +488,14 @@ func (m *model) take(h *read.Dataset, t *read.CopyTask) bool {
 		return false
 	}
 	if t.Target.Disk == "" {
-		own := slices.DeleteFunc(slices.Clone(m.farm.Disks), func(d read.Disk) bool { return !m.reaches(d.Location()) })
-		demand := read.Demand{Units: t.Units, At: h.Location, MoveTo: h.MoveTo}
-		to := demand.Target(own, m.farm.Disks, it.Unit, m.farm.Now)
-		if to == nil || !m.reaches(to.Location()) {
+		request := farm.Request{Units: t.Units, At: h.Location, MoveTo: h.MoveTo, SourceDisk: t.Source.Disk}
+		state := &farm.State{Disks: m.farm.Disks, Now: m.farm.Now, Unit: it.Unit, Requests: []farm.Request{request}}
+		to := farm.Place(state).Placements[0]
+		if !to.HasDisk() || !m.reaches(to.Location()) {
 			return false
 		}
 		t.Target = to.Location()
-		h.PlacedOn = to.Place.Worker
+		h.PlacedOn = contract.ParsePlace(to.Place).Worker
 		if h.Disk == "" {
 			h.Location = t.Target
 		}
@@ -504,7 +504,7 @@ func (m *model) take(h *read.Dataset, t *read.CopyTask) bool {
 }
 
 // fill writes the files of an initialization or a repair, and reports whether all are there.
-func (m *model) fill(t *read.CopyTask, f *it.Folder) bool {
+func (m *model) fill(t *farm.CopyTask, f *it.Folder) bool {
 	units, from := cmp.Or(t.Units, f.Units), m.at(t.Source.Dir)
 	if t.Kind == contract.PostInit && (units != f.Units || t.Deletable > 0 || f.Beyond(units) == 0) {
 		clear(f.Files[units*it.FilesPerUnit:])

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // A move gives data a full replica on another disk, because its disk is drained or an operator has named another place.
@@ -16,8 +16,8 @@ import (
 
 // route is a way to get that replica.
 type route struct {
-	// work has no target if the disk is chosen only when a worker takes the task.
-	work read.Work
+	// work has no target if package farm is to choose the disk.
+	work farm.Work
 	// source is the copy that supplies the labels; nil if they must be computed.
 	source *Copy
 }
@@ -46,7 +46,7 @@ func (p *Plan) canReturnTo(c *Copy) bool {
 
 // explainFallback tells operators about an identity that is not on the disk to which they have moved it.
 func (p *Plan) explainFallback() {
-	movedTo := read.DiskAt(p.farm.Disks, read.Location{Disk: p.Observed.MovedTo})
+	movedTo := farm.DiskAt(p.farm.Disks, farm.Location{Disk: p.Observed.MovedTo})
 	hasFallenBack := movedTo != nil && movedTo.Name != p.Disk && !movedTo.Draining
 	if !hasFallenBack || p.Change != "" {
 		return
@@ -112,7 +112,7 @@ func (p *Plan) planMove() {
 
 // HasWritableDiskAt reports whether labels may be written to any disk that matches a placement.
 func (f *Farm) HasWritableDiskAt(placement string) bool {
-	return slices.ContainsFunc(f.Disks, func(d read.Disk) bool { return d.Place.Matches(placement) && d.Writable() })
+	return slices.ContainsFunc(f.Disks, func(d farm.Disk) bool { return d.Place.Matches(placement) && d.Writable() })
 }
 
 // arrivedReplica returns a full replica on which the identity may stay; nil if there is none. Its worker may lie. So a
@@ -129,7 +129,7 @@ func (p *Plan) arrivedReplica() *Copy {
 }
 
 // failedTrials returns the copies on which a proof that the node has asked of them has failed, or has timed out.
-func (p *Plan) failedTrials() (failed []read.Location) {
+func (p *Plan) failedTrials() (failed []farm.Location) {
 	for _, task := range p.Observed.Tasks {
 		if task.Kind == contract.PostProve && task.Failed {
 			failed = append(failed, task.Target)
@@ -147,7 +147,7 @@ func (p *Plan) isOnRemainingDisk(c *Copy) bool { return !c.Leaving && c.On.Expec
 // isOnProtectedDisk reports whether a copy is on a system disk to which the move must not write.
 func (p *Plan) isOnProtectedDisk(c *Copy) bool {
 	destination := cmp.Or(p.Observed.MoveTo, p.Home.DrainTo)
-	return c.On.Status.System && !read.AllowedBy(destination, p.farm.Disks)(c.On)
+	return c.On.Status.System && !farm.AllowedBy(destination, p.farm.Disks)(c.On)
 }
 
 // bestRoute prefers finishing a replica to starting a new one. A replica that is not dependable is finished only if its
@@ -165,11 +165,11 @@ func (p *Plan) bestRoute() route {
 		return route{work: restoration(replica, p.Units), source: p.bestSource(max(replica.Units, p.Units))}
 	}
 
-	newReplica := route{work: read.Work{Kind: contract.PostInit, Units: p.Units}, source: source}
+	newReplica := route{work: farm.Work{Kind: contract.PostInit, Units: p.Units}, source: source}
 	// A worker may have just begun a replica whose directory no scan has found yet.
 	task := p.OpenInit()
 	justBegun := task.Running && task.Target.Dir == ""
-	target := read.DiskAt(p.farm.Disks, task.Target)
+	target := farm.DiskAt(p.farm.Disks, task.Target)
 	if justBegun && target.Writable() && !target.MustBeLeft(p.Observed.MoveTo) {
 		newReplica.work.Target = task.Target
 	}
@@ -177,18 +177,25 @@ func (p *Plan) bestRoute() route {
 }
 
 // Destination returns the disk that has the new copy of a move, or has begun to receive it; nil if there is none yet.
-func (p *Plan) Destination() *read.Disk {
+func (p *Plan) Destination() *farm.Disk {
 	if arrived := p.arrivedReplica(); arrived != nil {
 		return arrived.On
 	}
-	return read.DiskAt(p.farm.Disks, p.Work.Target)
+	return farm.DiskAt(p.farm.Disks, p.Work.Target)
 }
 
-// Demand returns what a new copy of the data requires of a disk.
-func (p *Plan) Demand() *read.Demand {
-	demand := &read.Demand{Units: p.Units, At: p.Location, MoveTo: p.Observed.MoveTo}
-	for _, failed := range p.failedTrials() {
-		demand.Avoid = append(demand.Avoid, workerOf(failed))
+// Request returns the move as package farm places it.
+func (p *Plan) Request() farm.Request {
+	request := farm.Request{
+		Node: p.Observed.Node, Units: p.Units, MoveTo: p.Observed.MoveTo, PlacedOn: p.Observed.PlacedOn,
+		At: p.Location, Target: p.Work.Target, SourceDisk: p.Work.Source.Disk,
+		DataUnits: p.Units, Complete: p.Complete, Finished: p.Finished,
 	}
-	return demand
+	if arrived := p.arrivedReplica(); arrived != nil {
+		request.Target = arrived.Location
+	}
+	for _, failed := range p.failedTrials() {
+		request.Avoid = append(request.Avoid, workerOf(failed))
+	}
+	return request
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -30,7 +30,7 @@ const (
 
 // Removal returns what keeps one of the farm's disks from being removed. plans must have all identities with data on
 // that disk.
-func (f *Farm) Removal(disk *read.Disk, plans []*Plan) Removal {
+func (f *Farm) Removal(disk *farm.Disk, plans []*Plan) Removal {
 	removal := Removal{Obstacle: worstObstacle(disk, plans)}
 	for _, p := range plans {
 		removal.Left += p.bytesLeftOn(disk)
@@ -56,7 +56,7 @@ func (f *Farm) Removal(disk *read.Disk, plans []*Plan) Removal {
 }
 
 // borrowerOf describes a needed copy on another disk that has files on this one; empty if there is none.
-func borrowerOf(disk *read.Disk, plans []*Plan) string {
+func borrowerOf(disk *farm.Disk, plans []*Plan) string {
 	for _, p := range plans {
 		for _, c := range p.Copies {
 			if c.borrowsFrom(disk) && c.Need == Needed {
@@ -69,7 +69,7 @@ func borrowerOf(disk *read.Disk, plans []*Plan) string {
 }
 
 // neighbourOnDevice describes another disk on the same physical device that has needed data; empty if there is none.
-func (f *Farm) neighbourOnDevice(disk *read.Disk, plans []*Plan) string {
+func (f *Farm) neighbourOnDevice(disk *farm.Disk, plans []*Plan) string {
 	for i := range f.Disks {
 		other := &f.Disks[i]
 		if other.Name == disk.Name || !other.Mounted || !disk.DrainTakes(other) {
@@ -88,7 +88,7 @@ func (f *Farm) neighbourOnDevice(disk *read.Disk, plans []*Plan) string {
 }
 
 // mayHaveUnknownData reports whether the scan of a disk is missing, incomplete or outdated.
-func (f *Farm) mayHaveUnknownData(disk *read.Disk) bool {
+func (f *Farm) mayHaveUnknownData(disk *farm.Disk) bool {
 	fullyScanned := disk.Listed && disk.Status.Warning == ""
 	// A worker that runs without the disk has given it up on purpose, so the last scan stands.
 	workerLost := disk.Available() && !f.isReachable(disk) && !disk.WorkerRuns
@@ -96,7 +96,7 @@ func (f *Farm) mayHaveUnknownData(disk *read.Disk) bool {
 }
 
 // bytesLeftOn returns how much of the identity's data still has to leave a disk.
-func (p *Plan) bytesLeftOn(disk *read.Disk) uint64 {
+func (p *Plan) bytesLeftOn(disk *farm.Disk) uint64 {
 	var left uint64
 	for _, c := range p.neededCopiesOn(disk) {
 		if c.Need == AwaitsVerification {
@@ -125,7 +125,7 @@ func (p *Plan) bytesLeftOn(disk *read.Disk) uint64 {
 
 // worstObstacle describes one needed copy on a disk that no move takes away; empty if there is none. A used copy is
 // worse than any other.
-func worstObstacle(disk *read.Disk, plans []*Plan) string {
+func worstObstacle(disk *farm.Disk, plans []*Plan) string {
 	var used, other string
 	for _, p := range plans {
 		if p.AwaitsSource && p.Home == disk {
@@ -161,7 +161,7 @@ func (p *Plan) wayOff(c *Copy) string {
 	return "; " + byHandAdvice
 }
 
-func (p *Plan) neededCopiesOn(disk *read.Disk) (needed []*Copy) {
+func (p *Plan) neededCopiesOn(disk *farm.Disk) (needed []*Copy) {
 	for _, c := range p.Copies {
 		if c.On == disk && c.Need != Spare {
 			needed = append(needed, c)

@@ -8,7 +8,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // planResize gives complete data the requested size, or says what that waits for.
@@ -75,8 +75,8 @@ func (p *Plan) planGrowth(requested uint32) {
 	p.copyFromReplica(hasFurtherLabels)
 }
 
-func (p *Plan) resizeTo(units uint32) read.Work {
-	return read.Work{Kind: contract.PostInit, Units: units, Target: p.Location, Deletable: p.confirmedBytes()}
+func (p *Plan) resizeTo(units uint32) farm.Work {
+	return farm.Work{Kind: contract.PostInit, Units: units, Target: p.Location, Deletable: p.confirmedBytes()}
 }
 
 // planSwitchToLargerReplica avoids computing labels that a replica already has. Such a replica is tested, waited for or

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/shell"
 )
 
@@ -66,7 +66,7 @@ func (p *Plan) commandFor(subcommand string) string {
 	return fmt.Sprintf(`"smeshery identity %s %.10s"`, subcommand, p.Observed.Node.String())
 }
 
-func drainCommand(disk *read.Disk) string {
+func drainCommand(disk *farm.Disk) string {
 	command := "smeshery disk drain " + shell.Quote(disk.Place.String())
 	if disk.DrainTo != "" {
 		command += " --to " + shell.Quote(disk.DrainTo)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // A copy is spare only if the used copy was verified while this one was out of reach (docs/design/storage.md). Names
@@ -112,7 +112,7 @@ func mayBeSameFiles(c, used *Copy) bool {
 }
 
 // borrowsFrom reports whether some files of a copy are mounted from another disk.
-func (c *Copy) borrowsFrom(disk *read.Disk) bool {
+func (c *Copy) borrowsFrom(disk *farm.Disk) bool {
 	return slices.Contains(c.Borrowed, disk.Status.FileSystem)
 }
 
@@ -193,7 +193,7 @@ func (p *Plan) isNearProof() bool {
 	return p.Observed.ProofOpen || next.Sub(p.farm.Now).Abs() < margin
 }
 
-func (p *Plan) continueVerification(open *read.Verification) {
+func (p *Plan) continueVerification(open *farm.Verification) {
 	unused := p.best(func(c *Copy) bool { return c.ID == open.Unused })
 	used := p.best(func(c *Copy) bool { return c.ID == open.Used })
 	usedHasLostFiles := used == nil || used.Reachable && !used.Complete

@@ -5,12 +5,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 func TestRemoval_ACopyWithoutADecisionKeepsItsDisk(t *testing.T) {
-	disk := new(read.Disk)
-	undecided := &Copy{Copy: new(read.Copy), On: disk}
+	disk := new(farm.Disk)
+	undecided := &Copy{Copy: new(farm.Copy), On: disk}
 	plan := &Plan{Copies: []*Copy{undecided}}
 	require.Positive(t, plan.bytesLeftOn(disk))
 	require.False(t, undecided.IsRedundant())

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // failureBackoff is the time after which work that has failed is tried again.
@@ -18,7 +18,7 @@ type Tasks struct {
 	// Submit asks for a new task with the plan's Work.
 	Submit bool
 	// Trials are the trial proofs to submit.
-	Trials []read.Work
+	Trials []farm.Work
 	// Update is the id of an open task that gets the plan's Work; 0 is none.
 	Update int64
 	// Restart is set if the worker of the updated task must stop.
@@ -30,7 +30,7 @@ type Tasks struct {
 func (p *Plan) Tasks(gracePeriod time.Duration) Tasks {
 	changes := Tasks{Submit: p.hasWork() && !p.submitsNoNewTask && p.shouldSubmit(&p.Work, gracePeriod)}
 	for _, at := range p.Trials {
-		trial := read.Work{Kind: contract.PostProve, Target: at}
+		trial := farm.Work{Kind: contract.PostProve, Target: at}
 		if p.shouldSubmit(&trial, gracePeriod) {
 			changes.Trials = append(changes.Trials, trial)
 		}
@@ -53,7 +53,7 @@ func (p *Plan) Tasks(gracePeriod time.Duration) Tasks {
 
 // shouldSubmit reports whether the work needs a new task now. A task of the same kind prevents that while it is open,
 // and for a while after it has ended.
-func (p *Plan) shouldSubmit(work *read.Work, gracePeriod time.Duration) bool {
+func (p *Plan) shouldSubmit(work *farm.Work, gracePeriod time.Duration) bool {
 	for _, task := range p.Observed.Tasks {
 		isTrialElsewhere := task.Kind == contract.PostProve && workerOf(task.Target) != workerOf(work.Target)
 		if task.Kind != work.Kind || isTrialElsewhere {
@@ -72,7 +72,7 @@ func (p *Plan) shouldSubmit(work *read.Work, gracePeriod time.Duration) bool {
 }
 
 // wouldRepeat reports whether the work is the same as an earlier task of its kind.
-func wouldRepeat(work *read.Work, task *read.CopyTask) bool {
+func wouldRepeat(work *farm.Work, task *farm.CopyTask) bool {
 	sameSize := task.Units == work.Units && task.Deletable == work.Deletable
 	sameTarget := work.Target.Disk == "" || task.Target.Covers(work.Target)
 	return sameSize && sameTarget && task.Source == work.Source
@@ -81,7 +81,7 @@ func wouldRepeat(work *read.Work, task *read.CopyTask) bool {
 // isLeftToFinish reports whether an open task is left alone, whatever the plan is. That holds for the sample of a
 // complete copy, for the proof of a verification, and for an initialization whose result a scan has found before the
 // worker could report it.
-func (p *Plan) isLeftToFinish(task *read.CopyTask) bool {
+func (p *Plan) isLeftToFinish(task *farm.CopyTask) bool {
 	if p.Verifying != nil && task.ID == p.Observed.Verification.StageTask {
 		return true
 	}
@@ -99,7 +99,7 @@ func (p *Plan) isLeftToFinish(task *read.CopyTask) bool {
 }
 
 // canReuseTask reports whether an open task can become the plan's work. Only an initialization can change its copies.
-func (p *Plan) canReuseTask(task *read.CopyTask) bool {
+func (p *Plan) canReuseTask(task *farm.CopyTask) bool {
 	if task.Kind != p.Work.Kind || task.Units != p.Work.Units {
 		return false
 	}
@@ -107,7 +107,7 @@ func (p *Plan) canReuseTask(task *read.CopyTask) bool {
 }
 
 // needsRestart reports whether the worker of a reused task would do the wrong thing if it continued.
-func (p *Plan) needsRestart(task *read.CopyTask) bool {
+func (p *Plan) needsRestart(task *farm.CopyTask) bool {
 	otherTarget := !task.Target.Covers(p.Work.Target)
 	otherConfirmation := task.Deletable != p.Work.Deletable
 	otherSupply := (p.ByCopying || p.AwaitsSource) && task.Source != p.Work.Source

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -16,11 +16,11 @@ import (
 // maxFailedTrials ends the trials of a worker that names one directory after another.
 const maxFailedTrials = 4
 
-func workerOf(at read.Location) string { return contract.ParsePlace(at.Place).Worker }
+func workerOf(at farm.Location) string { return contract.ParsePlace(at.Place).Worker }
 
 // isHeldWith reports whether a copy is on the worker of a location, or on its disk. A disk that was carried to another
 // worker is recognized by its secret.
-func (c *Copy) isHeldWith(at read.Location) bool {
+func (c *Copy) isHeldWith(at farm.Location) bool {
 	return c.Disk == at.Disk || workerOf(c.Location) == workerOf(at)
 }
 
@@ -32,7 +32,7 @@ func (p *Plan) canProve() bool { return p.Complete && p.Used.isAtHand() && !p.Us
 // isUnassigned reports whether the data has no worker to lose, or the node has no use for the data yet.
 func (p *Plan) isUnassigned() bool {
 	isNew := !p.hasChosenDisk() && !p.Finished
-	return isNew || p.Observed.Step == ""
+	return isNew || !p.Observed.HasWorked
 }
 
 // usableWithoutTrial returns the test for the copies that the identity may use at once.
@@ -144,7 +144,7 @@ func (p *Plan) canBeTried(c *Copy) bool {
 }
 
 // countOnWorker returns how many of some locations are on the worker of a copy.
-func (c *Copy) countOnWorker(all []read.Location) (count int) {
+func (c *Copy) countOnWorker(all []farm.Location) (count int) {
 	for _, at := range all {
 		if workerOf(at) == workerOf(c.Location) {
 			count++

@@ -2,7 +2,8 @@ package inventory
 
 import (
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -27,11 +28,11 @@ func (p *Plan) chooseWork() {
 		// Lost labels are computed again only on an operator's request.
 	case !p.Complete:
 		// The identity submits this initialization itself. The plan only directs it to the chosen copy.
-		p.Work = read.Work{Kind: contract.PostInit, Units: p.OpenInit().Units, Target: p.Location}
+		p.Work = farm.Work{Kind: contract.PostInit, Units: p.OpenInit().Units, Target: p.Location}
 		p.submitsNoNewTask = true
 		p.adviseOnUnfinished()
 	case len(p.Used.Wrong) > 0:
-		p.Work = read.Work{Kind: contract.PostRepair, Target: p.Location}
+		p.Work = farm.Work{Kind: contract.PostRepair, Target: p.Location}
 		p.copyFromReplica((*Copy).isVerified)
 	case p.isActive():
 		p.planResize()
@@ -44,7 +45,7 @@ func (p *Plan) wasComplete() bool { return p.Finished || !wire.IsZero(p.Observed
 
 // adviseOnUnfinished names the next step for an unfinished copy that the identity does not complete by itself.
 func (p *Plan) adviseOnUnfinished() {
-	isBeingInitialized := p.Reinitialize || p.OpenInit().Kind != 0
+	isBeingInitialized := p.Reinitialize || p.OpenInit().Kind != ""
 	if p.Used != nil && p.wasComplete() && !isBeingInitialized {
 		p.Change = "its copy on " + p.Place + " is unfinished; " +
 			"unless it has another, run " + p.commandFor("initialize")
@@ -61,9 +62,9 @@ func (p *Plan) canReinitializeInPlace() bool {
 
 // planReinitialization completes the used copy. That copy may be larger than the lost data, and must not shrink.
 func (p *Plan) planReinitialization() {
-	p.Work = read.Work{Kind: contract.PostInit, Units: max(p.OpenInit().Units, p.Units), Target: p.Location}
+	p.Work = farm.Work{Kind: contract.PostInit, Units: max(p.OpenInit().Units, p.Units), Target: p.Location}
 	p.submitsNoNewTask = !p.isActive() || !p.hasRightCommitment(p.Used)
-	if p.Used.Invalid && p.OpenInit().Kind == 0 {
+	if p.Used.Invalid && p.OpenInit().Kind == "" {
 		p.Change = "its initialization could not use the files in " + p.Dir + "; rename that directory, " +
 			"and run " + p.commandFor("initialize") + " again"
 	}
@@ -71,14 +72,12 @@ func (p *Plan) planReinitialization() {
 
 // identityBelongsHere reports whether the identity works on this node, or may do so again.
 func (p *Plan) identityBelongsHere() bool {
-	hasWorkedHere := p.Observed.Step != ""
-	retired := read.Step(p.Observed.Signing.State()) == read.StepRetired
-	return hasWorkedHere && !retired
+	return p.Observed.HasWorked && p.Observed.Signing.State() != signing.Retired
 }
 
 // isActive reports whether the identity works on this node now.
 func (p *Plan) isActive() bool {
-	return p.identityBelongsHere() && p.Observed.Signing.State().Works() && p.Observed.Step != read.StepStopped
+	return p.identityBelongsHere() && p.Observed.Signing.State().Works() && !p.Observed.IsStopped
 }
 
 // copyFromReplica lets the work on the used copy take labels from the largest useful replica.

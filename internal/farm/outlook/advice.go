@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 )
 
 // Advice has changes of which each one alone makes a gap fit. Zero values are changes that do not.
@@ -140,7 +140,7 @@ func (a *adviser) takeLargest(count int) (taken, rest []proof) {
 func (a *adviser) gapAfterMove(c change) *gap {
 	moved, rest := a.takeLargest(c.move)
 	if c.to == "" {
-		return a.newGap(rest, a.Window)
+		return a.newGap(a.inGapOrder(rest), a.Window)
 	}
 	state := &schedule.State{Option: c.to}
 	publish := moved[0].publish
@@ -156,5 +156,5 @@ func (a *adviser) gapAfterMove(c change) *gap {
 	if !c.atTarget {
 		window = a.Window
 	}
-	return a.newGap(rest, window)
+	return a.newGap(a.inGapOrder(rest), window)
 }

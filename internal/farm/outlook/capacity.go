@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 )
 
 // Capacity returns for each disk how many identities like added it can get, so that no gap of an ordinary epoch becomes
@@ -15,15 +15,18 @@ func (n *Node) Capacity(disks []Disk, added Identity, limits []int) []int {
 	counts := slices.Clone(limits)
 	added.slowness = 1
 	for _, s := range n.servers(disks) {
-		if !s.isGrowing(counts) {
-			continue
-		}
-		wasLate := s.with(added, make([]int, len(disks))).lateDevices()
-		for reduced := true; reduced; {
-			reduced = s.reduce(counts, wasLate, s.with(added, counts).lateDevices())
+		if s.isGrowing(counts) {
+			s.fit(added, counts, s.with(added, make([]int, len(disks))).lateDevices())
 		}
 	}
 	return counts
+}
+
+// fit lowers the counts of new identities until they make no device late.
+func (s *server) fit(added Identity, counts []int, wasLate []bool) {
+	for reduced := true; reduced; {
+		reduced = s.isGrowing(counts) && s.reduce(counts, wasLate, s.with(added, counts).lateDevices())
+	}
 }
 
 // isGrowing reports whether any disk of the server gets identities.
@@ -120,8 +123,9 @@ func (s *server) lateDevices() (late []bool) {
 func (s *server) leastMargins() []time.Duration {
 	least := slices.Repeat([]time.Duration{forecast.Never}, len(s.devices))
 	proofs, windows := s.nextProofs()
+	ordered := s.inGapOrder(proofs)
 	for _, w := range windows {
-		for i, margin := range s.newGap(proofs, w).estimate(s.cpu, s.nonces).margins {
+		for i, margin := range s.newGap(ordered, w).estimate(s.cpu, s.nonces).margins {
 			least[i] = min(least[i], margin)
 		}
 	}

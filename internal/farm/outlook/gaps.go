@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -68,8 +69,9 @@ func (s *server) nextProofs() (proofs []proof, windows []schedule.Window) {
 // in which it proves.
 func (s *server) forecast() {
 	proofs, windows := s.nextProofs()
+	ordered := s.inGapOrder(proofs)
 	for _, w := range windows {
-		g := s.newGap(proofs, w)
+		g := s.newGap(ordered, w)
 		result := g.estimate(s.cpu, s.nonces)
 		a := newAdviser(g, proofs, result)
 		for n, d := range s.devices {
@@ -119,14 +121,21 @@ type gap struct {
 	starts []time.Time
 }
 
-// newGap collects the proofs of a window, and the proofs that can delay them.
-func (s *server) newGap(proofs []proof, window schedule.Window) *gap {
-	latestDeadlineFirst := func(a, b proof) int {
-		return cmp.Or(b.Closes.Compare(a.Closes), cmp.Compare(b.Read, a.Read), cmp.Compare(a.Task, b.Task))
+// inGapOrder returns the proofs as newGap needs them, with the latest deadline first.
+func (s *server) inGapOrder(proofs []proof) []proof {
+	all := s.withEpochBefore(proofs)
+	sorted := make([]*proof, len(all)) // a stable sort of the large values would take most of a forecast's time
+	for i := range all {
+		sorted[i] = &all[i]
 	}
-	proofs = s.withEpochBefore(proofs)
-	slices.SortStableFunc(proofs, latestDeadlineFirst)
+	slices.SortStableFunc(sorted, func(a, b *proof) int {
+		return cmp.Or(b.Closes.Compare(a.Closes), cmp.Compare(b.Read, a.Read), cmp.Compare(a.Task, b.Task))
+	})
+	return slicesx.Map(sorted, func(p **proof) proof { return **p })
+}
 
+// newGap collects the proofs of a window, and the proofs that can delay them. proofs is a result of inGapOrder.
+func (s *server) newGap(proofs []proof, window schedule.Window) *gap {
 	g := &gap{server: s, Window: window, own: make([][]proof, len(s.devices)), rivals: s.rivalsOf(proofs, &window)}
 	lastStart := s.now
 	for _, p := range proofs {

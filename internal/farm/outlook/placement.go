@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 )
 
 // Addition is one more identity on a disk.
@@ -34,6 +34,13 @@ type plannedWorker struct {
 	server  *server
 	wasLate []bool
 	isLate  map[Addition]bool
+
+	// A forecast for each of thousands of additions would take minutes. So one forecast covers many: room has how many
+	// identities like roomFor each disk can get, all together, and used how many of those it has got since.
+	roomFor    Addition
+	room, used []int
+	// isNearlyFull has the additions that got no room, and so need a forecast of their own.
+	isNearlyFull map[Addition]bool
 }
 
 // NewPlacement returns a Placement that calls disksOf at most once for each storage worker, and owns the result.
@@ -46,6 +53,9 @@ func (p *Placement) find(a Addition) (_ *plannedWorker, disk int) {
 	w := p.workers[a.Worker]
 	if w == nil {
 		w = &plannedWorker{disks: p.disksOf(a.Worker), isLate: make(map[Addition]bool)}
+		w.room = make([]int, len(w.disks))
+		w.used = make([]int, len(w.disks))
+		w.isNearlyFull = make(map[Addition]bool)
 		p.workers[a.Worker] = w
 	}
 	return w, slices.IndexFunc(w.disks, func(d Disk) bool { return d.Name == a.Disk })
@@ -58,11 +68,55 @@ func (p *Placement) IsLate(a Addition) bool {
 	if isLate, isKnown := w.isLate[a]; isKnown || disk < 0 {
 		return isLate
 	}
+	if w.hasRoom(a, disk) {
+		return false
+	}
 	if w.server == nil {
 		w.server = p.node.servers(w.disks)[0]
 	}
-	w.isLate[a] = w.isLateWith(a.identity(), disk)
+	if !w.isNearlyFull[a] {
+		w.findRoom(a)
+	}
+	w.isLate[a] = !w.hasRoom(a, disk) && w.isLateWith(a.identity(), disk)
 	return w.isLate[a]
+}
+
+func (w *plannedWorker) hasRoom(a Addition, disk int) bool {
+	return w.used[disk] < w.room[disk] && a.Units <= w.roomFor.Units && a.Schedule == w.roomFor.Schedule
+}
+
+// findRoom tries twice as many identities on each disk as it has used of its last room, and one more.
+func (w *plannedWorker) findRoom(a Addition) {
+	on := func(disk int) Addition {
+		a.Disk = w.disks[disk].Name
+		return a
+	}
+	w.roomFor = a
+	for disk := range w.disks {
+		w.room[disk] = 0
+		if !w.isNearlyFull[on(disk)] {
+			w.room[disk] = 2*w.used[disk] + 1
+		}
+	}
+	clear(w.used)
+	w.server.fit(a.identity(), w.room, w.lateBefore())
+	for disk, room := range w.room {
+		w.isNearlyFull[on(disk)] = room == 0
+	}
+}
+
+// lateBefore reports for each device whether it is late without further additions.
+func (w *plannedWorker) lateBefore() []bool {
+	if w.wasLate == nil {
+		w.wasLate = w.server.with(Identity{}, make([]int, len(w.disks))).lateDevices()
+	}
+	return w.wasLate
+}
+
+// IsKnownLate reports whether IsLate is known to be true without a new forecast.
+func (p *Placement) IsKnownLate(a Addition) bool {
+	w := p.workers[a.Worker]
+	return w != nil && w.isLate[a]
 }
 
 func (w *plannedWorker) isLateWith(added Identity, disk int) bool {
@@ -73,11 +127,9 @@ func (w *plannedWorker) isLateWith(added Identity, disk int) bool {
 	if isLate[own] || !slices.Contains(isLate, true) {
 		return isLate[own]
 	}
-	if w.wasLate == nil {
-		w.wasLate = w.server.with(added, make([]int, len(w.disks))).lateDevices()
-	}
+	wasLate := w.lateBefore()
 	for i := range isLate {
-		if isLate[i] && !w.wasLate[i] {
+		if isLate[i] && !wasLate[i] {
 			return true
 		}
 	}
@@ -91,8 +143,17 @@ func (p *Placement) Add(a Addition) {
 		return
 	}
 	w.disks[disk].Identities = append(w.disks[disk].Identities, a.identity())
+	isLate, isKnown := w.isLate[a]
+	switch {
+	case w.hasRoom(a, disk):
+		w.used[disk]++
+	case isKnown && !isLate:
+		clear(w.room)
+	default: // it may have made further devices late
+		clear(w.room)
+		w.wasLate = nil
+	}
 	w.server = nil
-	w.wasLate = nil
 	// More data makes no late proof earlier, so those results stay.
 	maps.DeleteFunc(w.isLate, func(_ Addition, isLate bool) bool { return !isLate })
 }

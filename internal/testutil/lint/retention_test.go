@@ -24,9 +24,10 @@ var testedRetention = map[string][]string{
 		"services/activation/internal/scheduler/tasks:held_proofs",
 	},
 	"TestDisks_OfLostWorkerStayWithMainnetsTimes": {
-		"services/activation/internal/scheduler/tasks:disks", "services/activation/internal/scheduler/tasks:workers",
+		"services/activation/internal/scheduler/storage:disks",
+		"services/activation/internal/scheduler/storage:workers",
 	},
-	"TestCosts_OutliveTheirTasksForAYearOfMainnet": {"services/activation/internal/scheduler/tasks:proof_costs"},
+	"TestCosts_OutliveTheirTasksForAYearOfMainnet": {"services/activation/internal/scheduler/storage:proof_costs"},
 	"TestSlowRange_IsNotReadAgainInAGapOfMainnet":  {"internal/post/postdata:slowTTL"},
 	"TestPrune_KeepsWhatClientsNeedWithMainnetsTimes": {
 		"services/poet:prune", "services/poet/internal/worker:Prune", "services/poet/internal/db:rounds",
@@ -85,7 +86,7 @@ var untimedRetention = map[string][]string{
 	},
 	"It deletes a copy that an operator has named, whatever its age.": {
 		"api/smeshery/v1:PruneData", "internal/contract:PruneData", "services/api-gateway/internal/actions:PruneData",
-		"services/activation/internal/scheduler/tasks:Prune",
+		"services/activation/internal/scheduler/storage:Prune",
 	},
 	"It bounds a size, and not an age.": {
 		"pkg/mempool:prune", "services/consensus/internal/db:evictActiveSets",
@@ -95,7 +96,7 @@ var untimedRetention = map[string][]string{
 		"internal/platform/connlimit:evict", "internal/platform/connlimit:evictLargest",
 		"pkg/peer/catchup:Purge", "services/gossip/p2p:Prune",
 		"services/gossip/p2p:expire", "services/api-gateway/internal/console:sessionTTL",
-		"services/activation/internal/scheduler/tasks:disk_requests",
+		"services/activation/internal/scheduler/storage:disk_requests",
 	},
 }
 

@@ -21,7 +21,7 @@ func under(dir string, tops []string) bool {
 }
 
 func isPure(dir string) bool {
-	return strings.HasPrefix(dir, "pkg/") || dir == "internal/farm/forecast"
+	return strings.HasPrefix(dir, "pkg/") || dir == "internal/farm" || dir == "internal/farm/forecast"
 }
 
 func TestPurePackages_NoIO(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	it "github.com/smeshery/smeshery/internal/farm/inventory/inventorytest"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -50,8 +51,8 @@ func TestSequences(t *testing.T) {
 	t.Log(events)
 }
 
-// farm lets workers take tasks and compute labels only during Run, so that the files can be checked in between.
-type farm struct {
+// testFarm lets workers take tasks and compute labels only during Run, so that the files can be checked in between.
+type testFarm struct {
 	harness.Waiter
 	*activationtest.Queue
 	*farmDisks
@@ -68,12 +69,12 @@ type farm struct {
 	idle              map[string]bool
 }
 
-func newFarm(t *testing.T) *farm {
-	f := &farm{farmDisks: newFarmDisks(t), idle: make(map[string]bool)}
+func newFarm(t *testing.T) *testFarm {
+	f := &testFarm{farmDisks: newFarmDisks(t), idle: make(map[string]bool)}
 	f.Waiter = harness.Waiter{Test: t, Interval: 5 * time.Millisecond, Timeout: time.Minute}
 	verifier, err := post.NewVerifier(atx.PostParams(&f.network), pow, 1)
 	require.NoError(t, err)
-	f.server, err = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	f.server, err = bus.StartServer(bus.ServerConfig{})
 	require.NoError(t, err)
 	t.Cleanup(f.server.Stop)
 	f.bus, err = bus.Connect(bus.Config{Service: contract.ActivationService, Server: f.server}, bus.Deps{})
@@ -90,7 +91,7 @@ func newFarm(t *testing.T) *farm {
 	return f
 }
 
-func (f *farm) exec(sql string, args ...any) {
+func (f *testFarm) exec(sql string, args ...any) {
 	_, err := f.DB.Exec(f.t.Context(), sql, args...)
 	require.NoError(f.t, err)
 }
@@ -98,7 +99,7 @@ func (f *farm) exec(sql string, args ...any) {
 // rationedQueue assigns only as many tasks as Run allows.
 type rationedQueue struct {
 	workqueue.Queue
-	farm *farm
+	farm *testFarm
 }
 
 // Acquire is not cancelled by a worker that stops, so that each assigned task is counted.
@@ -120,7 +121,7 @@ func (q rationedQueue) Acquire(
 }
 
 // continuesVerification reports whether hidden files may wait for a task of a kind. Run must not return before that.
-func (f *farm) continuesVerification(ctx context.Context, kind contract.TaskKind) bool {
+func (f *testFarm) continuesVerification(ctx context.Context, kind contract.TaskKind) bool {
 	isHiding, err := store.Query[bool](ctx, f.DB,
 		"SELECT EXISTS (SELECT FROM tasks WHERE kind = 'PostHide' AND state = 'running')").One()
 	return err == nil && isHiding && (kind == contract.PostChecksum || kind == contract.PostProve)
@@ -128,7 +129,7 @@ func (f *farm) continuesVerification(ctx context.Context, kind contract.TaskKind
 
 // rationed is an engine whose batches are files. It fails when Run allows no more.
 type rationed struct {
-	*farm
+	*testFarm
 	worker int
 }
 
@@ -155,7 +156,7 @@ var farmKinds = []contract.TaskKind{
 	contract.PostChecksum,
 }
 
-func (f *farm) start(worker int) (stop func()) {
+func (f *testFarm) start(worker int) (stop func()) {
 	certDir := f.t.TempDir() // a registry stores the credentials of its node's own worker
 	_, err := enrollment.Open(certDir, bytes.Repeat([]byte{byte(worker)}, ed25519.SeedSize), time.Now)
 	require.NoError(f.t, err)
@@ -181,7 +182,7 @@ func (f *farm) start(worker int) (stop func()) {
 	return stop
 }
 
-func (f *farm) Set(h it.Hardware) {
+func (f *testFarm) Set(h it.Hardware) {
 	f.mu.Lock()
 	f.plug(h)
 	f.mu.Unlock()
@@ -195,14 +196,14 @@ func (f *farm) Set(h it.Hardware) {
 	}
 }
 
-func (f *farm) Write(folder it.Folder, rot bool) {
+func (f *testFarm) Write(folder it.Folder, rot bool) {
 	f.write(folder, rot)
 	if rot {
 		f.exec("UPDATE copies SET sampled_at = sampled_at - interval '25 hours'")
 	}
 }
 
-func (f *farm) Status() (*inventory.Farm, []read.Dataset) {
+func (f *testFarm) Status() (*inventory.Farm, []farm.Dataset) {
 	disks, now, e1 := read.DisksNow(f.t.Context(), f.DB)
 	datasets, e2 := read.Datasets(f.t.Context(), f.DB, identities)
 	require.NoError(f.t, errors.Join(e1, e2))
@@ -210,7 +211,7 @@ func (f *farm) Status() (*inventory.Farm, []read.Dataset) {
 }
 
 // informed reports whether the inventory has what is on the disks of the running workers, and they have no task.
-func (f *farm) informed() bool {
+func (f *testFarm) informed() bool {
 	known, err := store.Query[string](f.t.Context(), f.DB, `
 		WITH d AS (SELECT * FROM disks WHERE present AND worker IN (SELECT name FROM workers))
 		SELECT concat_ws(' ', place, name, nullif(status->>'error', ''), (coalesce(status->>'free', '0') = '0')::text)
@@ -225,7 +226,7 @@ func (f *farm) informed() bool {
 	return slices.Equal(known, f.listing())
 }
 
-func (f *farm) Run(tasks, files int) []it.Computed {
+func (f *testFarm) Run(tasks, files int) []it.Computed {
 	f.Await("the inventory is wrong", f.informed)
 	f.exec(`UPDATE disks SET seen = least(seen, now() - interval '1 min')
 			WHERE worker NOT IN (SELECT name FROM workers);
@@ -243,7 +244,7 @@ func (f *farm) Run(tasks, files int) []it.Computed {
 	return f.computed
 }
 
-func (f *farm) reconcile() {
+func (f *testFarm) reconcile() {
 	r := &activationtest.Requests{Held: identities, Units: f.units}
 	for again := true; again; {
 		require.NoError(f.t, f.Reconcile(f.t.Context(), r))
@@ -255,7 +256,7 @@ func (f *farm) reconcile() {
 }
 
 // round has all workers ask for tasks, and reports whether one got any.
-func (f *farm) round() (worked bool) {
+func (f *testFarm) round() (worked bool) {
 	f.mu.Lock()
 	before := f.settled
 	clear(f.idle)
@@ -281,7 +282,7 @@ func (f *farm) round() (worked bool) {
 	return worked
 }
 
-func (f *farm) Prove(id wire.NodeID) bool {
+func (f *testFarm) Prove(id wire.NodeID) bool {
 	task, err := f.Submit(f.t.Context(), contract.PostProve, id, nil, time.Hour, true)
 	require.NoError(f.t, err)
 	f.Run(100, 0)
@@ -292,21 +293,27 @@ func (f *farm) Prove(id wire.NodeID) bool {
 	return done
 }
 
-func (f *farm) Configure(id wire.NodeID, o contract.IdentityOptions) { f.SaveOptions(f.t, id, &o) }
+func (f *testFarm) Configure(id wire.NodeID, o contract.IdentityOptions) { f.SaveOptions(f.t, id, &o) }
 
-func (f *farm) SetDefault(units uint32)       { f.units = units }
-func (f *farm) Drain(r contract.DrainRequest) { require.NoError(f.t, f.Queue.Drain(f.t.Context(), r)) }
-func (f *farm) Move(r contract.MoveRequest)   { require.NoError(f.t, f.Queue.Move(f.t.Context(), r)) }
-func (f *farm) Prune(r contract.PruneRequest) { require.NoError(f.t, f.Queue.Prune(f.t.Context(), r)) }
-func (f *farm) Initialize(id wire.NodeID)     { require.NoError(f.t, f.Reinitialize(f.t.Context(), id)) }
+func (f *testFarm) SetDefault(units uint32) { f.units = units }
+func (f *testFarm) Drain(r contract.DrainRequest) {
+	require.NoError(f.t, f.Queue.Drain(f.t.Context(), r))
+}
+func (f *testFarm) Move(r contract.MoveRequest) { require.NoError(f.t, f.Queue.Move(f.t.Context(), r)) }
+func (f *testFarm) Prune(r contract.PruneRequest) {
+	require.NoError(f.t, f.Queue.Prune(f.t.Context(), r))
+}
+func (f *testFarm) Initialize(id wire.NodeID) {
+	require.NoError(f.t, f.Reinitialize(f.t.Context(), id))
+}
 
-func (f *farm) SetSigning(id wire.NodeID, r signing.Reason) {
+func (f *testFarm) SetSigning(id wire.NodeID, r signing.Reason) {
 	f.exec(`INSERT INTO signing_records (node_id, marks, reason) VALUES ($1, '', $2)
 		ON CONFLICT (node_id) DO UPDATE SET reason = $2`, id[:], r.String())
 }
 
 // Restore also restarts the workers, which would otherwise repeat their announcements only after minutes.
-func (f *farm) Restore() {
+func (f *testFarm) Restore() {
 	was, off := f.hardware, f.hardware
 	off.Killed = [...]bool{true, true}
 	f.Set(off)
@@ -320,7 +327,7 @@ var dumpedTables = []string{
 	"disks", "copies", "post_data", "tasks", "verifications", "drains", "identity_options", "initializations",
 }
 
-func (f *farm) Dump() (restore func()) {
+func (f *testFarm) Dump() (restore func()) {
 	rows := make(map[string]string)
 	for _, table := range dumpedTables {
 		dumped, err := store.Query[string](f.t.Context(), f.DB,

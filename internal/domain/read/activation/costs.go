@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -33,24 +34,15 @@ func CostsOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Cost, erro
 		IntoNamed((*Cost).columns).All()
 }
 
-// Measured is what is known of the speed of a disk.
-type Measured struct {
-	// Costs are its last rehearsals and proofs, the newest first. At is the time of the newest.
-	Costs []contract.ProofCost
-	At    time.Time
-	// Provers has the identity of each cost.
-	Provers []wire.NodeID
-}
-
 // Measurements reads the recent costs of disks, by their names in the queue. Without names it reads all disks.
-func Measurements(ctx context.Context, q store.Querier, names ...string) (map[string]Measured, error) {
+func Measurements(ctx context.Context, q store.Querier, names ...string) (map[string]farm.Measured, error) {
 	costs := statement("costs_of_disks") + statement("costs")
 	query := store.Query[Cost](ctx, q, statement("all_measured_disks")+costs)
 	if len(names) > 0 {
 		query = store.Query[Cost](ctx, q, statement("measured_disks_by_name")+costs, names)
 	}
 	rows, err := query.IntoNamed((*Cost).columns).All()
-	all := make(map[string]Measured)
+	all := make(map[string]farm.Measured)
 	for _, c := range rows {
 		disk, ok := all[c.Disk]
 		// The newest cost of a disk comes first.

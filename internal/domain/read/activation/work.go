@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -19,11 +20,12 @@ type Task struct {
 	// Worker is empty unless it runs; Disk is the disk of the identity's data, Units its size.
 	Worker, Disk string
 	Units        uint32
-	// Dir is the directory that was requested for new data.
-	Dir string
-	// Reserved, IsRecovery and MoveTo are as in Demand. MovingTo is the disk that has begun to receive the data.
+	// The farm.Placement of an open PostInit. Its zero value means that the task has not been placed yet.
+	PlacedDisk, PlacedPlace string
+	PlacedUnits             uint32
+	Obstacle                farm.Obstacle
+	// IsRecovery and MoveTo are as in farm.Request. MovingTo is the disk that has begun to receive the data.
 	MoveTo     string
-	Reserved   uint32
 	IsRecovery bool
 	// HasSource is set if it copies labels. A move without a source waits, unless it MayCompute.
 	HasSource, MayCompute bool
@@ -50,7 +52,7 @@ func RecentTasks(ctx context.Context, q store.Querier) ([]Task, error) {
 
 // TasksOf reads an identity's newest tasks of each kind, the open ones first.
 func TasksOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Task, error) {
-	return store.Query[Task](ctx, q, statement("tasks_of")+statement("tasks"), id).All()
+	return store.Query[Task](ctx, q, statement("tasks_of")+statement("tasks"), id, contract.TaskKinds()).All()
 }
 
 // Worker is a post-worker's last report.

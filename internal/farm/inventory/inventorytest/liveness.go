@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -31,22 +31,22 @@ func (s *sequence) finishAllWork() {
 
 // unfinishedWork describes something that was requested and is not done; empty if there is nothing.
 func (s *sequence) unfinishedWork() string {
-	farm, plans := s.plans()
+	planner, plans := s.plans()
 	for _, p := range plans {
 		if what := unfinishedWorkOf(p); what != "" {
 			return fmt.Sprintf("the %s of %s", what, p.Observed.Node)
 		}
 	}
-	for i := range farm.Disks {
-		if d := &farm.Disks[i]; d.Draining && d.Mounted {
-			return fmt.Sprintf("the drain of %s: %+v", d.Place, farm.Removal(d, plans))
+	for i := range planner.Disks {
+		if d := &planner.Disks[i]; d.Draining && d.Mounted {
+			return fmt.Sprintf("the drain of %s: %+v", d.Place, planner.Removal(d, plans))
 		}
 	}
 	return ""
 }
 
 func unfinishedWorkOf(p *inventory.Plan) string {
-	isReal := func(at activation.Location) bool { return DiskOf(at.Place) < Disks }
+	isReal := func(at farm.Location) bool { return DiskOf(at.Place) < Disks }
 	awaitsDeletion := func(c *inventory.Copy) bool {
 		return c.Deletable > 0 && c.IsRedundant() && c.Reachable && isReal(c.Location)
 	}
@@ -59,7 +59,7 @@ func unfinishedWorkOf(p *inventory.Plan) string {
 		return "" // a retired identity needs no data
 	case !p.Complete:
 		return "initialization"
-	case p.Work.Kind != 0:
+	case p.Work.Kind != "":
 		return p.Work.Kind.String()
 	case slices.ContainsFunc(p.Trials, isReal):
 		return "trial"
@@ -90,23 +90,23 @@ func mustRename(p *inventory.Plan) bool { return strings.Contains(p.Change, "ren
 
 // unblockDrains does the same for the disks.
 func (s *sequence) unblockDrains() {
-	farm, plans := s.plans()
-	free := slices.IndexFunc(farm.Disks, func(d activation.Disk) bool {
+	planner, plans := s.plans()
+	free := slices.IndexFunc(planner.Disks, func(d farm.Disk) bool {
 		return d.Writable() && DiskOf(d.Place.String()) < Disks
 	})
-	for i := range farm.Disks {
-		d := &farm.Disks[i]
+	for i := range planner.Disks {
+		d := &planner.Disks[i]
 		if !d.Draining || !d.Mounted {
 			continue
 		}
-		if free < 0 { // the status asks for free space, and the farm has no empty bay
+		if free < 0 { // the status asks for free space, and the planner has no empty bay
 			s.note("cancel drain", d.Place)
 			s.Drain(contract.DrainRequest{Disks: []string{d.Name}, Cancel: true})
 			return
 		}
-		if obstacle := farm.Removal(d, plans).Obstacle; strings.Contains(obstacle, "by hand") {
-			from := activation.Location{Place: d.Place.String(), Dir: strings.Fields(obstacle)[0]}
-			s.moveByHand(find(s.Folders(), from), DiskOf(farm.Disks[free].Place.String()))
+		if obstacle := planner.Removal(d, plans).Obstacle; strings.Contains(obstacle, "by hand") {
+			from := farm.Location{Place: d.Place.String(), Dir: strings.Fields(obstacle)[0]}
+			s.moveByHand(find(s.Folders(), from), DiskOf(planner.Disks[free].Place.String()))
 		}
 	}
 }

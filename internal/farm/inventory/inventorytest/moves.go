@@ -20,7 +20,7 @@ func (s *sequence) planOf(id wire.NodeID) *inventory.Plan {
 func (s *sequence) rests(p *inventory.Plan) bool {
 	used := find(s.Folders(), p.Location)
 	isSound := p.Complete && used.good() && s.hardware.Reachable(used.Disk)
-	return isSound && p.Change == "" && p.Work.Kind == 0
+	return isSound && p.Change == "" && p.Work.Kind == ""
 }
 
 // soleRestingFolder returns a random directory, and whether it is the only one of a resting identity.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -111,7 +111,7 @@ func (s *sequence) plans() (*inventory.Farm, []*inventory.Plan) {
 }
 
 // find returns the directory at a location, or the zero value.
-func find(all []Folder, at activation.Location) Folder {
+func find(all []Folder, at farm.Location) Folder {
 	for _, f := range all {
 		if Place(f.Disk).String() == at.Place && f.Name == path.Base(at.Dir) {
 			return f
@@ -133,7 +133,7 @@ func (s *sequence) run(tasks, files int) {
 	computed := s.Run(tasks, files)
 	after := s.Folders()
 	for _, was := range before {
-		is := find(after, activation.Location{Place: Place(was.Disk).String(), Dir: was.Name})
+		is := find(after, farm.Location{Place: Place(was.Disk).String(), Dir: was.Name})
 		if is.Name == "" && s.pruned[was.key()] {
 			s.checkPruned(was, before, after)
 			continue
@@ -199,7 +199,7 @@ func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before,
 // isContested reports whether another worker makes a trial proof. If it wins, the unproved copies of the home become
 // claims, for which no growth waits (docs/design/storage.md).
 func isContested(p *inventory.Plan, worker int) bool {
-	return slices.ContainsFunc(p.Trials, func(at activation.Location) bool {
+	return slices.ContainsFunc(p.Trials, func(at farm.Location) bool {
 		disk := DiskOf(at.Place)
 		return disk < Disks && WorkerOf(disk) == worker && worker != WorkerOf(DiskOf(p.Place))
 	})

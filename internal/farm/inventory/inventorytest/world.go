@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -105,7 +105,7 @@ type World interface {
 	// and some computed files.
 	Run(tasks, files int) []Computed
 	// Status returns the rows from which the gateway gives advice.
-	Status() (*inventory.Farm, []activation.Dataset)
+	Status() (*inventory.Farm, []farm.Dataset)
 	Prove(id wire.NodeID) bool
 
 	Configure(id wire.NodeID, o contract.IdentityOptions)

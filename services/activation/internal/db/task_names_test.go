@@ -30,7 +30,7 @@ func requireNamedTasks(t *testing.T, conn *pgx.Conn) {
 		Error string
 	}
 	rows, err := store.Query[row](t.Context(), conn,
-		"SELECT kind, state, error FROM tasks WHERE kind = ANY (enum_range(NULL::task_kind)) ORDER BY id").All()
+		"SELECT kind, state, error FROM tasks WHERE state = ANY (enum_range(NULL::task_state)) ORDER BY id").All()
 	require.NoError(t, err)
 	require.Equal(t, []row{
 		{contract.PostInit, contract.TaskStateWaiting, "cancelled"},

@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
 )
 
 // Data is compared with what is requested every changesInterval, or more rarely with many identities. After requests,
@@ -30,8 +30,8 @@ func (s *Scheduler) followChanges(ctx context.Context) {
 	}
 }
 
-func (s *Scheduler) requests() *tasks.Requests {
-	return &tasks.Requests{
+func (s *Scheduler) requests() *storage.Requests {
+	return &storage.Requests{
 		Held:  slices.Collect(maps.Keys(s.deps.Keys.Terms())),
 		Units: s.cfg.Units, SupervisedUnits: cmp.Or(s.smesher.DataOptions().Units, s.cfg.Units),
 		Supervised: *cmp.Or(s.supervised(), new(wire.NodeID)),

@@ -4,8 +4,9 @@
 //	smeshing      a worker for each identity that this process holds
 //	  ├─ poets    registrations, certificates and proofs of PoET servers
 //	  ├─ schedules   which PoET schedule each identity has
-//	  └─ tasks    the queue of PoST work, taken by post-workers over the bus
-//	       └─ postservice   and by post-services that connect to the node
+//	  └─ storage  the inventory of disks and PoST data, and the tasks that follow from it
+//	       ├─ placement   the disk that each initialization gets
+//	       └─ tasks       the queue of PoST work, for post-workers and for post-services (package postservice)
 //
 // This package connects them, and applies what operators set (package settings): whether identities
 // smesh, their coinbase, and the options of their PoST data. The supervised identity has the key file local.key. As in

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
 )
 
 // minFileSize is the least size of label files in bytes (spec 02 §4.2).
@@ -58,7 +58,7 @@ func (s *Scheduler) requestData(ctx context.Context, r contract.DataRequest) (co
 		return contract.None{}, s.tasks.CheckData(ctx, r.Node, r.Check)
 	}
 	err := s.tasks.Reinitialize(ctx, r.Node)
-	if errors.Is(err, tasks.ErrComplete) || errors.Is(err, tasks.ErrCommitment) {
+	if errors.Is(err, storage.ErrComplete) || errors.Is(err, storage.ErrCommitment) {
 		err = bus.Errorf(bus.Conflict, "%v", err)
 	}
 	return contract.None{}, err

@@ -27,6 +27,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/schedules"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/workerlistener"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
@@ -77,9 +78,9 @@ type Deps struct {
 type Scheduler struct {
 	cfg       *config.Config
 	deps      Deps
-	tasks     *tasks.Queue
+	tasks     *storage.Controller
 	backend   workqueue.Backend
-	provider  *tasks.Provider
+	provider  *storage.Provider
 	poets     *poets.Servers
 	schedules *schedules.Store
 	coinbases *coinbases.Mirror
@@ -98,15 +99,13 @@ type Scheduler struct {
 // New returns a Scheduler; it does no I/O.
 func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 	s := &Scheduler{cfg: cfg, deps: deps}
-	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Pool.Local(), tasks.Config{
-		WorkerTimeout: cfg.WorkerTimeout, Activation: cfg.Activation, Timer: cfg.LeaseTimer(),
+	queue := storage.New(deps.DB, deps.Bus, deps.Posts.Pool.Local(), storage.Config{
+		Queue: tasks.Config{WorkerTimeout: cfg.WorkerTimeout, Timer: cfg.LeaseTimer(), Paused: deps.ClockWrong},
 		Epoch: cfg.Network.LayerDuration * time.Duration(cfg.Network.LayersPerEpoch),
-		Now:   deps.Clock.Now, Registration: s.registration, Paused: deps.ClockWrong, NotifyOutbox: deps.NotifyOutbox,
-		Outlook: &outlook.Node{Network: &cfg.Network, Schedules: cfg.Schedules},
+		Now:   deps.Clock.Now, Activation: cfg.Activation, Registration: s.registration,
+		NotifyOutbox: deps.NotifyOutbox,
+		Outlook:      &outlook.Node{Network: &cfg.Network, Schedules: cfg.Schedules},
 	}, deps.Log, deps.Registry)
-	if err != nil {
-		return nil, err
-	}
 	s.tasks = queue
 	s.coinbases = coinbases.NewMirror(deps.DB, cfg.Identities, cfg.Network.HRP, deps.Log)
 	s.storage = workerlistener.New(cfg, workerlistener.Deps{
@@ -118,8 +117,9 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 		Calls: metric.CounterVec(deps.Registry, "smeshery_activation_queue_calls_total",
 			"Calls from workers to the task queue, by response code.", "method", "code"),
 	}
-	s.provider = &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
+	s.provider = &storage.Provider{Controller: queue, Now: deps.Clock.Now}
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
+	var err error
 	s.poets, err = poets.New(cfg.Schedules.All, poets.Config{
 		PoetClient: cfg.Poet, Certifier: cfg.Certifier, RequestTimeout: cfg.Network.Poet.RequestTimeout,
 		Registrations: 64, PowWorkers: int64(runtime.GOMAXPROCS(0) / 2),

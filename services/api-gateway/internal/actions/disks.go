@@ -11,7 +11,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
@@ -131,7 +131,7 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 }
 
 // capacityOf returns what GetCapacity would offer an IdentitySet on the disk.
-func capacityOf(snapshot *monitor.Snapshot, disk *activation.Disk, r *pb.FillDiskRequest) (*pb.DiskCapacity, error) {
+func capacityOf(snapshot *monitor.Snapshot, disk *farm.Disk, r *pb.FillDiskRequest) (*pb.DiskCapacity, error) {
 	place := disk.Place.String()
 	capacity, err := snapshot.Capacity(&pb.GetCapacityRequest{Units: r.Units, Schedule: r.Schedule, Placement: place})
 	if err != nil {
@@ -200,7 +200,7 @@ func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.C
 		return nil, refused("%.512s is still mounted, so its worker would announce it again; unmount it first, "+
 			"or remove it from the worker's --disk", r.Disk)
 	}
-	datasets, err := s.Monitor.Datasets(ctx, []*activation.Disk{disk})
+	datasets, err := s.Monitor.Datasets(ctx, []*farm.Disk{disk})
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
 
@@ -91,18 +91,18 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 }
 
 func (s *Server) previewDrain(
-	ctx context.Context, r *pb.DrainDiskRequest, snapshot *monitor.Snapshot, disks []*activation.Disk,
+	ctx context.Context, r *pb.DrainDiskRequest, snapshot *monitor.Snapshot, disks []*farm.Disk,
 	options contract.DrainRequest,
 ) (*monitor.Moves, *deletions, error) {
-	datasets, err := s.Monitor.Datasets(ctx, disks)
+	data, err := s.Monitor.MoveInput(ctx, disks)
 	if err != nil {
 		return nil, nil, err
 	}
-	deleted, err := planOldCopies(r, snapshot, datasets, monitor.CopiesOn(disks))
+	deleted, err := planOldCopies(r, snapshot, data.Datasets, monitor.CopiesOn(disks))
 	if err != nil {
 		return nil, nil, err
 	}
-	moves, err := snapshot.PlanDrain(disks, options, datasets)
+	moves, err := snapshot.PlanDrain(disks, options, data)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -118,7 +118,7 @@ func describeDrain(moves *monitor.Moves, deleted *deletions) *pb.DrainDiskRespon
 }
 
 // disksToDrain returns the disks of a request, and their name for the audit.
-func disksToDrain(snapshot *monitor.Snapshot, r *pb.DrainDiskRequest) (_ []*activation.Disk, subject string, _ error) {
+func disksToDrain(snapshot *monitor.Snapshot, r *pb.DrainDiskRequest) (_ []*farm.Disk, subject string, _ error) {
 	if r.Worker != "" {
 		disks := snapshot.DisksOf(r.Worker)
 		if len(disks) == 0 {
@@ -135,11 +135,11 @@ func disksToDrain(snapshot *monitor.Snapshot, r *pb.DrainDiskRequest) (_ []*acti
 	if err != nil {
 		return nil, "", err
 	}
-	return []*activation.Disk{disk}, fmt.Sprintf("disk %.512q", disk.Place), nil
+	return []*farm.Disk{disk}, fmt.Sprintf("disk %.512q", disk.Place), nil
 }
 
 // findRealDisk refuses a place at which no disk has been mounted yet.
-func findRealDisk(snapshot *monitor.Snapshot, text string, choices ...monitor.DiskChoice) (*activation.Disk, error) {
+func findRealDisk(snapshot *monitor.Snapshot, text string, choices ...monitor.DiskChoice) (*farm.Disk, error) {
 	disk, err := snapshot.FindDisk(text, choices...)
 	if err == nil && disk.Name == "" {
 		return nil, status.Errorf(codes.NotFound, "no disk is known at %.80q: %s", text, disk.Status.Error)
@@ -148,7 +148,7 @@ func findRealDisk(snapshot *monitor.Snapshot, text string, choices ...monitor.Di
 }
 
 // drain sends one request for all disks, so that no identity moves from one of them to another.
-func (s *Server) drain(ctx context.Context, disks []*activation.Disk, options contract.DrainRequest) error {
+func (s *Server) drain(ctx context.Context, disks []*farm.Disk, options contract.DrainRequest) error {
 	for _, disk := range disks {
 		options.Disks = append(options.Disks, disk.Name)
 	}
@@ -189,16 +189,16 @@ func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest
 		return s.apply(ctx, change, r.DryRun, "Cancel the move of "+selection, send(s, contract.MoveData(), move))
 	}
 
-	datasets, err := s.Monitor.Datasets(ctx, nil, idsOf(identities)...)
+	data, err := s.Monitor.MoveInput(ctx, nil, idsOf(identities)...)
 	if err != nil {
 		return nil, err
 	}
-	deleted, err := planOldCopies(r, snapshot, datasets, monitor.CopiesLeftFor(r.Destination))
+	deleted, err := planOldCopies(r, snapshot, data.Datasets, monitor.CopiesLeftFor(r.Destination))
 	if err != nil {
 		return nil, err
 	}
 	move.Deletions = deleted.copies
-	moves, staying := snapshot.PlanMove(datasets, &move)
+	moves, staying := snapshot.PlanMove(data, &move)
 	if err := cmp.Or(checkAllFit(moves, r.Destination), checkComputationConfirmed(r, moves)); err != nil {
 		return nil, err
 	}

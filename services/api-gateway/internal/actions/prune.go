@@ -10,7 +10,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
 
@@ -93,7 +93,7 @@ type moveRequest interface {
 
 // planOldCopies returns what a move deletes. It fails if that is more than the request confirms.
 func planOldCopies(
-	r moveRequest, snapshot *monitor.Snapshot, datasets []activation.Dataset, old monitor.CopyChoice,
+	r moveRequest, snapshot *monitor.Snapshot, datasets []farm.Dataset, old monitor.CopyChoice,
 ) (*deletions, error) {
 	if !r.GetDelete() {
 		return &deletions{effects: []string{describeKeeping(datasets)}}, nil
@@ -104,7 +104,7 @@ func planOldCopies(
 }
 
 // describeKeeping says what a move without a confirmation deletes. It withdraws only the confirmations of used copies.
-func describeKeeping(datasets []activation.Dataset) string {
+func describeKeeping(datasets []farm.Dataset) string {
 	confirmed := 0
 	for i := range datasets {
 		for _, c := range datasets[i].Copies {
@@ -128,7 +128,7 @@ func (s *Server) planPrune(
 	if err != nil {
 		return nil, nil, err
 	}
-	var datasets []activation.Dataset
+	var datasets []farm.Dataset
 	if len(r.Identities) == 0 {
 		datasets, err = s.Monitor.Datasets(ctx, disks)
 	} else {
@@ -147,7 +147,7 @@ func (s *Server) planPrune(
 
 func (s *Server) datasetsOf(
 	ctx context.Context, snapshot *monitor.Snapshot, patterns []string,
-) ([]activation.Dataset, error) {
+) ([]farm.Dataset, error) {
 	identities, err := snapshot.FindAll(patterns)
 	if err != nil {
 		return nil, err

@@ -5,12 +5,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 func TestMove_WithoutDeleteNamesEarlierConfirmations(t *testing.T) {
-	moving := activation.Dataset{Copies: []activation.Copy{{Used: true, Deletable: 1}}}
-	moved := activation.Dataset{Copies: []activation.Copy{{Deletable: 1}, {Used: true}}}
-	require.Contains(t, describeKeeping([]activation.Dataset{moving}), "Nothing is deleted")
-	require.Contains(t, describeKeeping([]activation.Dataset{moving, moved}), "1 unused copy")
+	moving := farm.Dataset{Copies: []farm.Copy{{Used: true, Deletable: 1}}}
+	moved := farm.Dataset{Copies: []farm.Copy{{Deletable: 1}, {Used: true}}}
+	require.Contains(t, describeKeeping([]farm.Dataset{moving}), "Nothing is deleted")
+	require.Contains(t, describeKeeping([]farm.Dataset{moving, moved}), "1 unused copy")
 }

@@ -7,7 +7,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
 
@@ -29,20 +29,20 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 		return nil, refused(
 			"%.512s is still mounted; mount the new disk in its place, or specify another disk with --with", old.Place)
 	}
-	var added []activation.Disk
+	var added []farm.Disk
 	if isInPlace && snapshot.SuccessorOf(old) == nil {
-		added = append(added, activation.Disk{
+		added = append(added, farm.Disk{
 			Name: "successor", Place: old.Place, Mounted: true, Listed: true, Seen: s.Node.Now(),
 			Worker: old.Worker, Status: preview.Status, Capacity: preview.Status.FreeForData,
 		})
 	}
-	disks := []*activation.Disk{old}
+	disks := []*farm.Disk{old}
 	options := contract.DrainRequest{Destination: cmp.Or(r.Destination, old.Place.String()), Rate: r.Rate}
-	datasets, err := s.Monitor.Datasets(ctx, disks)
+	data, err := s.Monitor.MoveInput(ctx, disks)
 	if err != nil {
 		return nil, err
 	}
-	moves, err := snapshot.PlanDrain(disks, options, datasets, added...)
+	moves, err := snapshot.PlanDrain(disks, options, data, added...)
 	if err = cmp.Or(err, checkAllFit(moves, options.Destination)); err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 
 func (s *Server) findReplaced(
 	ctx context.Context, r *pb.ReplaceDiskRequest,
-) (*monitor.Snapshot, *activation.Disk, error) {
+) (*monitor.Snapshot, *farm.Disk, error) {
 	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return nil, nil, err

@@ -11,7 +11,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 )

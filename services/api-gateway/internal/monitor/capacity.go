@@ -10,8 +10,9 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -35,7 +36,7 @@ func (v *FarmView) Capacity(r *pb.GetCapacityRequest) (*pb.Capacity, error) {
 	future := v.newFutureFarm(r.Units)
 	disks := v.usableDisks()
 	inputs := v.rows.forecastInputs(disks)
-	isAllowed := activation.AllowedBy(r.Placement, v.rows.disks)
+	isAllowed := farm.AllowedBy(r.Placement, v.rows.disks)
 	bySpace := make([]int, len(disks))
 	for i, disk := range disks {
 		inputs[i].Identities = future.identities[disk.row.Name]
@@ -47,7 +48,7 @@ func (v *FarmView) Capacity(r *pb.GetCapacityRequest) (*pb.Capacity, error) {
 	added := outlook.Identity{Units: r.Units, State: schedule.State{Option: r.Schedule}}
 
 	out := new(pb.Capacity)
-	var open []*activation.Disk
+	var open []*farm.Disk
 	for i, count := range model.Capacity(inputs, added, bySpace) {
 		row := disks[i].row
 		if count > 0 && row.Listed { // only the scan shows whether it has data that waits for its keys
@@ -67,7 +68,7 @@ func (v *FarmView) Capacity(r *pb.GetCapacityRequest) (*pb.Capacity, error) {
 // futureFarm is the farm when all its identities have their data.
 type futureFarm struct {
 	*FarmView
-	planned []activation.Disk
+	planned []farm.Disk
 	// identities are by the name of their disk.
 	identities map[string][]outlook.Identity
 	// unproven has the places of the identities that have never made a proof, by storage worker.
@@ -88,6 +89,7 @@ func (v *FarmView) newFutureFarm(assumedUnits uint32) *futureFarm {
 			f.add(task.Node, task.Units, target)
 		}
 	}
+	var untasked []farm.Request
 	for i := range v.rows.details {
 		details := &v.rows.details[i]
 		step := v.stepOf(details.Node)
@@ -98,25 +100,32 @@ func (v *FarmView) newFutureFarm(assumedUnits uint32) *futureFarm {
 		if disk := v.disks[details.Disk]; disk != nil {
 			f.add(details.Node, units, disk.row)
 		} else if !step.Remote || details.Options.Units > 0 {
-			f.place(details, units)
+			untasked = append(untasked, farm.Request{
+				Node: details.Node, Units: units, Placement: details.Options.Placement,
+				Schedule: v.rows.scheduled[details.Node].Option,
+			})
 		}
 	}
+	f.place(untasked)
 	return f
 }
 
-// place adds an identity that has no disk yet. It has no task either until the node is synced.
-func (f *futureFarm) place(details *activation.LocalDetails, units uint32) {
-	demand := activation.Demand{Units: units, Placement: details.Options.Placement}
-	target := demand.Target(f.planned, f.planned, f.rows.unitBytes(), f.rows.now)
-	if target == nil { // a worker must not get further identities by withdrawing the disk for this one
-		f.add(details.Node, units, &activation.Disk{Place: contract.ParsePlace(demand.Placement)})
-		return
+// place adds the identities that have no placement yet. They have no task either until the node is synced.
+func (f *futureFarm) place(requests []farm.Request) {
+	state := &farm.State{Requests: requests, Measured: f.rows.measured, Provers: f.identities}
+	for i, placement := range f.rows.dryRun(state, f.planned).Placements {
+		request := &requests[i]
+		if !placement.HasDisk() { // a worker must not get further identities by withdrawing the disk for this one
+			f.add(request.Node, request.Units, &farm.Disk{Place: contract.ParsePlace(request.Placement)})
+			continue
+		}
+		target := farm.DiskAt(f.planned, placement.Location())
+		farm.Reserve(f.planned, target, uint64(request.Units))
+		f.add(request.Node, request.Units, target)
 	}
-	activation.Reserve(f.planned, target, uint64(units))
-	f.add(details.Node, units, target)
 }
 
-func (f *futureFarm) add(id wire.NodeID, units uint32, disk *activation.Disk) {
+func (f *futureFarm) add(id wire.NodeID, units uint32, disk *farm.Disk) {
 	identity := outlook.Identity{Node: id, Units: units, State: f.rows.scheduled[id].State}
 	f.identities[disk.Name] = append(f.identities[disk.Name], identity)
 	if f.awaitsFirstProof(id) {
@@ -135,28 +144,28 @@ func (v *FarmView) awaitsFirstProof(id wire.NodeID) bool {
 }
 
 // takeFreeSpace returns for how many identities a disk has free space, which other disks then cannot share.
-func (f *futureFarm) takeFreeSpace(row *activation.Disk, r *pb.GetCapacityRequest) int {
+func (f *futureFarm) takeFreeSpace(row *farm.Disk, r *pb.GetCapacityRequest) int {
 	if f.hasKeylessData(row) {
 		return 0
 	}
-	disk := activation.DiskAt(f.planned, row.Location())
+	disk := farm.DiskAt(f.planned, row.Location())
 	freeUnits := disk.FreeForData(f.rows.unitBytes()) / f.rows.unitBytes()
 	share := maxCapacityOfWorker / len(f.DisksOf(row.Place.Worker))
 	count := min(freeUnits/uint64(r.Units), maxCapacityOfDisk, uint64(share))
-	activation.Reserve(f.planned, disk, count*uint64(r.Units))
+	farm.Reserve(f.planned, disk, count*uint64(r.Units))
 	return int(count)
 }
 
 // hasKeylessData reports whether a disk may need its time for identities whose keys are not imported or restored yet.
-func (v *FarmView) hasKeylessData(row *activation.Disk) bool {
+func (v *FarmView) hasKeylessData(row *farm.Disk) bool {
 	place := placeOf(row)
 	return slices.ContainsFunc(v.copies, func(c *pb.Copy) bool { return c.State == copyKeyless && c.Place == place })
 }
 
 // offer returns the places that should get one identity now, the emptiest first. A disk gets its next identity after
 // the first proof of the last one, which shows that its free space was real, and how fast it reads.
-func (f *futureFarm) offer(open []*activation.Disk) (places []string) {
-	slices.SortStableFunc(open, func(a, b *activation.Disk) int { return cmp.Compare(a.Units, b.Units) })
+func (f *futureFarm) offer(open []*farm.Disk) (places []string) {
+	slices.SortStableFunc(open, func(a, b *farm.Disk) int { return cmp.Compare(a.Units, b.Units) })
 	for _, disk := range open {
 		unproven := f.unproven[disk.Place.Worker]
 		isValid := contract.ValidPlacement(disk.Place.String()) // the worker has chosen the name

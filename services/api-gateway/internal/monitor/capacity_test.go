@@ -10,6 +10,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -20,11 +21,11 @@ func emptyDisks(workers, disks int, bytes uint64) *farmRows {
 	clear(f.scheduled)
 	for i := range workers * disks {
 		place := contract.Place{Worker: fmt.Sprint("rack", i/disks), Disk: fmt.Sprint("d", i%disks)}
-		f.disks = append(f.disks, activation.Disk{
+		f.disks = append(f.disks, farm.Disk{
 			Name: place.String(), Place: place, Worker: place.Worker, Mounted: true, Seen: f.now, Capacity: bytes,
 			Listed: true,
 		})
-		f.measured[place.String()] = activation.Measured{
+		f.measured[place.String()] = farm.Measured{
 			Costs: []contract.ProofCost{{ReadRate: 2e8, HashRate: 500, ScanRate: 4e9, Cores: 32}},
 		}
 	}
@@ -50,7 +51,7 @@ func makeFirstProofs(f *farmRows) {
 	for i := range f.steps {
 		if details := &f.details[i]; details.Disk == "" {
 			details.Disk = details.Options.Placement
-			activation.DiskAt(f.disks, activation.Location{Disk: details.Disk}).Units += 16
+			farm.DiskAt(f.disks, farm.Location{Disk: details.Disk}).Units += 16
 			f.steps[i].Step, f.steps[i].Publish, f.steps[i].Units = activation.StepWaitWindow, 31, 16
 		}
 	}
@@ -84,7 +85,7 @@ func TestCapacity_WorkerThatNeverProvesGetsFewIdentities(t *testing.T) {
 func TestCapacity_LeavesDisksToKeysThatMayComeBack(t *testing.T) {
 	f := emptyDisks(1, 3, 20e12)
 	clear(f.keys) // as before a restore
-	f.datasets = []activation.Dataset{{Node: wire.NodeID{9}, Copies: []activation.Copy{f.copyOn(0)}}}
+	f.datasets = []farm.Dataset{{Node: wire.NodeID{9}, Copies: []farm.Copy{f.copyOn(0)}}}
 	f.disks[1].Listed = false
 	require.Equal(t, []string{"rack0:d2"}, followOffer(t, f).Next)
 }

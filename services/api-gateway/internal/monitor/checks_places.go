@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
@@ -19,7 +20,7 @@ type place struct {
 	text string
 	// worker is the name of its storage worker. disk is set if the problem concerns only that disk of the worker.
 	worker string
-	disk   *activation.Disk
+	disk   *farm.Disk
 	// name is set if the place has an error, whose class may be unknown.
 	name  string
 	class errclass.Class
@@ -124,12 +125,12 @@ func (v *FarmView) unavailableDisks() (places []place) {
 	return places
 }
 
-func (v *FarmView) workerReportsError(disk *activation.Disk) bool {
+func (v *FarmView) workerReportsError(disk *farm.Disk) bool {
 	return disk != nil && disk.Status.Error != "" && v.rows.isWorkerUp(disk.Seen)
 }
 
 // isNeeded reports whether an identity depends on a disk. The clone of such a disk counts only if it has identities.
-func (v *FarmView) isNeeded(row *activation.Disk) bool {
+func (v *FarmView) isNeeded(row *farm.Disk) bool {
 	disk := v.disks[row.Name]
 	if disk == nil || !disk.needed {
 		return false

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
@@ -87,19 +88,22 @@ func (v *FarmView) whyUnschedulable(task *activation.Task) (string, errclass.Cla
 	if err := v.CheckPlacement(placement); err != nil && needsFirstDisk {
 		return err.Error(), errclass.Unknown
 	}
-	if disk := v.readOnlyTargetOf(task); disk != nil {
-		return whyNotWritable(disk, task)
-	}
-	farm := v.rows.farmOf(v.plannedDisks)
-	if fitsOnlyOnOwnDevice(v.demandOf(task), farm) {
+	noSpace := "no eligible disk has free space for " + english.Plural(int(task.Units), "unit", "")
+	disk := v.placedDisk(task)
+	switch {
+	case task.Obstacle == farm.SameDevice:
 		return sameDeviceHint, errclass.Unknown
+	case task.Obstacle == farm.ReadOnly && disk != nil:
+		return whyNotWritable(disk, task)
+	case task.Obstacle == farm.SystemDisk && disk != nil:
+		return fmt.Sprintf(`%s; the system disk %s is used only if you specify it, as with "smeshery identity move"`,
+			noSpace, placeOf(disk)), errclass.Unknown
+	default:
+		return noSpace, errclass.Unknown
 	}
-	hint := systemDiskHint(task.Units, farm)
-	return fmt.Sprintf("no eligible disk has free space for %s%s", english.Plural(int(task.Units), "unit", ""), hint),
-		errclass.Unknown
 }
 
-func whyNotWritable(disk *activation.Disk, task *activation.Task) (string, errclass.Class) {
+func whyNotWritable(disk *farm.Disk, task *activation.Task) (string, errclass.Class) {
 	note := placeOf(disk) + " has free space for it, but its worker cannot write there"
 	switch {
 	case disk.Status.Warning != "": // such as a missing confirmation
@@ -108,15 +112,6 @@ func whyNotWritable(disk *activation.Disk, task *activation.Task) (string, errcl
 		note += "; the last error was: " + task.Error
 	}
 	return note, errclass.NotWritable
-}
-
-// readOnlyTargetOf returns the disk that an unschedulable task would get if all disks could be written; nil if none.
-func (v *FarmView) readOnlyTargetOf(task *activation.Task) *activation.Disk {
-	disks := slices.Clone(v.plannedDisks)
-	for i := range disks {
-		disks[i].Status.ReadOnly = false
-	}
-	return v.demandOf(task).Target(disks, disks, v.rows.unitBytes(), v.rows.now)
 }
 
 // hasNoWorker reports whether a task has waited too long for a worker.

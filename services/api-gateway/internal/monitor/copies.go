@@ -11,7 +11,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/shell"
@@ -39,8 +39,8 @@ func IsFaulty(dataCopy *pb.Copy) bool {
 // addPlans decides the same plans as activation does for these rows, and shows them: how the data of each identity
 // changes, which copies are unused or damaged, and how far each drain is.
 func (v *FarmView) addPlans() {
-	farm := v.rows.farmOf(v.rows.disks)
-	plans := slicesx.Map(v.rows.datasets, farm.Decide)
+	planner := v.rows.farmOf(v.rows.disks)
+	plans := slicesx.Map(v.rows.datasets, planner.Decide)
 	for _, plan := range plans {
 		v.addChange(plan)
 		v.addCopies(plan)
@@ -49,7 +49,7 @@ func (v *FarmView) addPlans() {
 	slices.SortStableFunc(v.copies, func(a, b *pb.Copy) int { // spare copies come last
 		return cmp.Or(trueFirst(!a.Spare, !b.Spare), sortorder.NaturalCompare(a.Place, b.Place))
 	})
-	v.addDrains(farm, plans)
+	v.addDrains(planner, plans)
 }
 
 func (v *FarmView) addChange(plan *inventory.Plan) {
@@ -92,14 +92,14 @@ func (v *FarmView) markDisksWithLargerCopies(plan *inventory.Plan) {
 }
 
 // addDrains shows for each draining disk how many of its bytes are safe on other disks, and what blocks the rest.
-func (v *FarmView) addDrains(farm *inventory.Farm, plans []*inventory.Plan) {
+func (v *FarmView) addDrains(planner *inventory.Farm, plans []*inventory.Plan) {
 	for i, disk := range v.work.Disks {
 		row := &v.rows.disks[i]
 		if !row.Draining {
 			continue
 		}
-		removal := farm.Removal(row, plans)
-		total := max(row.DrainUnits*farm.Unit, removal.Left)
+		removal := planner.Removal(row, plans)
+		total := max(row.DrainUnits*planner.Unit, removal.Left)
 		disk.Drain = &pb.Progress{Done: total - removal.Left, Total: total}
 		disk.DrainObstacle = plainText(removal.Obstacle)
 		disk.DrainVerifying = uint32(removal.Verifying)
@@ -112,7 +112,7 @@ func (v *FarmView) addDrains(farm *inventory.Farm, plans []*inventory.Plan) {
 }
 
 // bytesLeavingPerSecond returns the current speed of all moves off a disk.
-func (r *farmRows) bytesLeavingPerSecond(disk *activation.Disk) (speed float64) {
+func (r *farmRows) bytesLeavingPerSecond(disk *farm.Disk) (speed float64) {
 	for _, task := range r.openTasks(contract.PostInit) {
 		if task.Disk == disk.Name && r.isRunning(task) {
 			speed += task.PerSecond * post.LabelSize

@@ -37,7 +37,7 @@ func TestCost_NeverExceedsWhatAnEpochPays(t *testing.T) {
 func TestCost_NoneForAMoveThatFails(t *testing.T) {
 	failing := func(kind contract.TaskKind, moveTo string) scope {
 		s := newStory()
-		s.lasting(func(f *farm) {
+		s.lasting(func(f *mainnetFarm) {
 			f.disks[1].Status.Free = 1 << 50
 			task := f.addTask(kind, f.steps[0].Node, midRound, false)
 			task.MoveTo = moveTo

@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
@@ -24,12 +25,12 @@ type Prunable struct {
 type CopyChoice func(*inventory.Plan, *inventory.Copy) bool
 
 // CopiesOn selects all copies on some disks.
-func CopiesOn(disks []*activation.Disk) CopyChoice {
+func CopiesOn(disks []*farm.Disk) CopyChoice {
 	return func(_ *inventory.Plan, c *inventory.Copy) bool { return slices.Contains(disks, c.On) }
 }
 
 // UnusedCopiesOn selects the copies on some disks that no identity uses.
-func UnusedCopiesOn(disks []*activation.Disk) CopyChoice {
+func UnusedCopiesOn(disks []*farm.Disk) CopyChoice {
 	return func(p *inventory.Plan, c *inventory.Copy) bool { return c != p.Used && slices.Contains(disks, c.On) }
 }
 
@@ -44,9 +45,9 @@ func CopiesLeftFor(destination string) CopyChoice {
 
 // PlanPrune is the dry run of deleting some copies, the used ones after a move. kept has the reason for each of them
 // that cannot be deleted.
-func (v *FarmView) PlanPrune(datasets []activation.Dataset, isChosen CopyChoice) (found []Prunable, kept []string) {
-	farm := v.rows.farmOf(v.rows.disks)
-	for _, plan := range slicesx.Map(datasets, farm.Decide) {
+func (v *FarmView) PlanPrune(datasets []farm.Dataset, isChosen CopyChoice) (found []Prunable, kept []string) {
+	planner := v.rows.farmOf(v.rows.disks)
+	for _, plan := range slicesx.Map(datasets, planner.Decide) {
 		for _, c := range plan.Copies {
 			if c.Bytes == 0 || !isChosen(plan, c) {
 				continue
@@ -86,25 +87,25 @@ func whyKept(plan *inventory.Plan, c *inventory.Copy) string {
 }
 
 // IsInUse reports whether an identity that works on this node proves from a disk, or waits for it.
-func (v *FarmView) IsInUse(disk *activation.Disk) bool {
+func (v *FarmView) IsInUse(disk *farm.Disk) bool {
 	return disk.Identities > 0 && v.isNeeded(disk)
 }
 
 // IsServed reports whether a running worker has a disk mounted.
-func (v *FarmView) IsServed(disk *activation.Disk) bool {
+func (v *FarmView) IsServed(disk *farm.Disk) bool {
 	return disk.Mounted && v.rows.isWorkerUp(disk.Seen)
 }
 
 // MayHaveOnlyCopies reports whether a disk may have labels or keys that no other disk has.
-func (v *FarmView) MayHaveOnlyCopies(disk *activation.Disk, datasets []activation.Dataset) bool {
-	farm := v.rows.farmOf(v.rows.disks)
-	return disk.Name != "" && farm.Removal(disk, slicesx.Map(datasets, farm.Decide)).Left > 0
+func (v *FarmView) MayHaveOnlyCopies(disk *farm.Disk, datasets []farm.Dataset) bool {
+	planner := v.rows.farmOf(v.rows.disks)
+	return disk.Name != "" && planner.Removal(disk, slicesx.Map(datasets, planner.Decide)).Left > 0
 }
 
 // RivalBytesOn returns the size of the labels on some disks that keep smaller data from making a first proof.
-func (v *FarmView) RivalBytesOn(disks ...*activation.Disk) (bytes uint64) {
-	farm := v.rows.farmOf(v.rows.disks)
-	for _, plan := range slicesx.Map(v.rows.datasets, farm.Decide) {
+func (v *FarmView) RivalBytesOn(disks ...*farm.Disk) (bytes uint64) {
+	planner := v.rows.farmOf(v.rows.disks)
+	for _, plan := range slicesx.Map(v.rows.datasets, planner.Decide) {
 		for _, disk := range disks {
 			bytes += plan.RivalBytesOn(disk.Name)
 		}
@@ -113,11 +114,11 @@ func (v *FarmView) RivalBytesOn(disks ...*activation.Disk) (bytes uint64) {
 }
 
 // SuccessorOf returns the disk that is mounted in the place of another; nil if there is none.
-func (v *FarmView) SuccessorOf(disk *activation.Disk) *activation.Disk {
+func (v *FarmView) SuccessorOf(disk *farm.Disk) *farm.Disk {
 	return v.rows.successorOf(disk)
 }
 
-func (r *farmRows) successorOf(disk *activation.Disk) *activation.Disk {
+func (r *farmRows) successorOf(disk *farm.Disk) *farm.Disk {
 	for i := range r.disks {
 		if other := &r.disks[i]; other != disk && other.Place == disk.Place && other.Mounted {
 			return other
@@ -127,10 +128,10 @@ func (r *farmRows) successorOf(disk *activation.Disk) *activation.Disk {
 }
 
 // IdentitiesOn returns the identities that work on this node, and have their data on some disks.
-func (v *FarmView) IdentitiesOn(disks []*activation.Disk) (found []*activation.IdentityStep) {
+func (v *FarmView) IdentitiesOn(disks []*farm.Disk) (found []*activation.IdentityStep) {
 	for i, identity := range v.identities {
 		storage := identity.GetStorage()
-		hasIt := func(disk *activation.Disk) bool {
+		hasIt := func(disk *farm.Disk) bool {
 			return workerName(disk.Place.Worker) == storage.GetStorageWorker() && disk.Place.Disk == storage.GetDisk()
 		}
 		if step := &v.rows.steps[i]; worksHere(step.Step) && slices.ContainsFunc(disks, hasIt) {

@@ -11,6 +11,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
@@ -18,7 +19,7 @@ import (
 // diskView is the message of a disk, with its row and with what follows from the other rows.
 type diskView struct {
 	*pb.Disk
-	row *activation.Disk
+	row *farm.Disk
 	// needed is set if an identity cannot prove all its data without the disk.
 	needed bool
 	// smeshing are the identities that have complete data on the disk, and work on ATXs.
@@ -34,7 +35,7 @@ func (d *diskView) isDraining() bool { return d != nil && d.row.Draining }
 // addDisks describes all disks, and indexes them by name.
 func (v *FarmView) addDisks() {
 	v.disks = make(map[string]*diskView, len(v.rows.disks))
-	v.served = make(map[string][]*activation.Disk, len(v.rows.disks))
+	v.served = make(map[string][]*farm.Disk, len(v.rows.disks))
 	for _, row := range v.selectDisks(v.IsServed) {
 		v.served[row.Name] = append(v.served[row.Name], row)
 	}
@@ -54,7 +55,7 @@ func (v *FarmView) addDisks() {
 }
 
 // describeDisk converts the row of a disk. It adds the two errors that the disk's worker does not report itself.
-func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
+func (r *farmRows) describeDisk(row *farm.Disk) *pb.Disk {
 	reported := &row.Status
 	disk := &pb.Disk{
 		Place:         placeOf(row),
@@ -104,7 +105,7 @@ func (r *farmRows) isSilent(name string) (isSilent bool) {
 }
 
 // whyUnreported returns what the node knows about the worker of a disk whose reports have ended.
-func (r *farmRows) whyUnreported(row *activation.Disk) (string, errclass.Class) {
+func (r *farmRows) whyUnreported(row *farm.Disk) (string, errclass.Class) {
 	unreported := "has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"
 	switch {
 	case slices.Contains(r.revoked, row.Place.Worker):
@@ -117,7 +118,7 @@ func (r *farmRows) whyUnreported(row *activation.Disk) (string, errclass.Class) 
 }
 
 // errorClassOf returns the class of the error that describeDisk gives a disk.
-func (r *farmRows) errorClassOf(row *activation.Disk) errclass.Class {
+func (r *farmRows) errorClassOf(row *farm.Disk) errclass.Class {
 	isAbsent := !row.Mounted && row.Status.Error == ""
 	switch {
 	case isAbsent && r.successorOf(row) != nil:
@@ -136,7 +137,7 @@ func describeDrive(d *contract.Drive) *pb.Drive {
 }
 
 // cloneWarning names another place at which a disk with the same name is mounted; empty if there is none.
-func (v *FarmView) cloneWarning(disk *activation.Disk) string {
+func (v *FarmView) cloneWarning(disk *farm.Disk) string {
 	for _, other := range v.served[disk.Name] {
 		if other.Place != disk.Place {
 			return fmt.Sprintf(`%s has the same "disk" file as %s; if one of them is a copy, delete that file there`,
@@ -175,7 +176,7 @@ func withWorker(worker, name string) string {
 	return contract.Place{Worker: worker, Disk: name}.String()
 }
 
-func placeOf(d *activation.Disk) string { return placeName(d.Place.String()) }
+func placeOf(d *farm.Disk) string { return placeName(d.Place.String()) }
 
 // placeName returns WORKER:DISK as operators see it.
 func placeName(text string) string {

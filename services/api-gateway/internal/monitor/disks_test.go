@@ -10,6 +10,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -20,7 +21,7 @@ func onDisks() *farmRows {
 	f.tasks, f.details, f.disks = nil, nil, nil
 	for i, name := range []string{"a", "b"} {
 		f.details = append(f.details, activation.LocalDetails{Node: wire.NodeID{byte(i)}, Disk: name})
-		f.disks = append(f.disks, activation.Disk{
+		f.disks = append(f.disks, farm.Disk{
 			Name: name, Place: contract.Place{Worker: "rack1", Disk: name}, Mounted: true, Seen: f.now,
 			Identities: 1, Units: 4, Capacity: 8 * f.unitBytes(),
 		})
@@ -29,16 +30,16 @@ func onDisks() *farmRows {
 }
 
 func TestDisks_UnavailableOneIsAProblem(t *testing.T) {
-	require.Empty(t, newFarmView(onDisks()).problems)
-	for detail, change := range map[string]func(*activation.Disk){
-		"rack1:b (it hangs)":  func(d *activation.Disk) { d.Status.Error = "it hangs" },
-		"has not reported it": func(d *activation.Disk) { d.Seen = d.Seen.Add(-30 * time.Second) },
-		"no disk is mounted":  func(d *activation.Disk) { d.Mounted = false },
+	require.Empty(t, placedView(onDisks()).problems)
+	for detail, change := range map[string]func(*farm.Disk){
+		"rack1:b (it hangs)":  func(d *farm.Disk) { d.Status.Error = "it hangs" },
+		"has not reported it": func(d *farm.Disk) { d.Seen = d.Seen.Add(-30 * time.Second) },
+		"no disk is mounted":  func(d *farm.Disk) { d.Mounted = false },
 	} {
 		t.Run(detail, func(t *testing.T) {
 			f := onDisks()
 			change(&f.disks[1])
-			found := newFarmView(f).problems
+			found := placedView(f).problems
 			require.Len(t, found, 1)
 			require.Equal(t, "DiskUnavailable", found[0].Name)
 			require.Contains(t, found[0].detail, detail)
@@ -47,21 +48,21 @@ func TestDisks_UnavailableOneIsAProblem(t *testing.T) {
 	}
 	f := onDisks()
 	f.disks[1].Seen, f.steps[1].Connected = time.Time{}, true
-	require.Empty(t, newFarmView(f).problems, "its identity has moved to a post-service")
+	require.Empty(t, placedView(f).problems, "its identity has moved to a post-service")
 }
 
 func TestDisks_ShowTheirLastRead(t *testing.T) {
 	f := onDisks()
-	require.Nil(t, newFarmView(f).work.Disks[0].LastRead)
+	require.Nil(t, placedView(f).work.Disks[0].LastRead)
 	f.disks[0].Status.LastRead = uint64(f.now.Unix() - 60)
 	f.disks[1].Status.LastRead = math.MaxUint64
-	disks := newFarmView(f).work.Disks
+	disks := placedView(f).work.Disks
 	require.Equal(t, f.now.Unix()-60, disks[0].LastRead.Seconds)
 	require.Equal(t, f.now.Unix(), disks[1].LastRead.Seconds, "no read lies in the future")
 }
 
 func TestDisks_ListTheirIdentities(t *testing.T) {
-	v := newFarmView(onDisks())
+	v := placedView(onDisks())
 	for placement, count := range map[string]int{"rack1": 2, "b": 1, "rack1:b": 1, "rack2:b": 0} {
 		found, err := v.Matching(&pb.ListIdentitiesRequest{Placement: placement})
 		require.NoError(t, err)
@@ -77,7 +78,7 @@ func TestDisks_DataWithoutFreeSpaceIsAProblemBeforeItsTurn(t *testing.T) {
 		f.steps = append(f.steps, activation.IdentityStep{Node: id, Step: activation.StepInit})
 		f.tasks = append(f.tasks, activation.Task{
 			ID: int64(id[0]), Kind: contract.PostInit, State: contract.TaskStateWaiting, Node: id, Units: 4, Disk: disk,
-			Reserved: 4, Created: f.now.Add(-time.Hour),
+			Created: f.now.Add(-time.Hour),
 		})
 		return &f.tasks[len(f.tasks)-1]
 	}
@@ -86,11 +87,11 @@ func TestDisks_DataWithoutFreeSpaceIsAProblemBeforeItsTurn(t *testing.T) {
 	add("b") // it waits for its turn on the same worker
 	add("")
 	add("")
-	v := newFarmView(f)
+	v := placedView(f)
 	require.Empty(t, v.problems)
 	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize)
 	add("")
-	v = newFarmView(f)
+	v = placedView(f)
 	require.Len(t, v.problems, 1)
 	require.Equal(t, "NoSpaceForData", v.problems[0].Name)
 	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize, "GPU workers would wait in vain")
@@ -98,9 +99,9 @@ func TestDisks_DataWithoutFreeSpaceIsAProblemBeforeItsTurn(t *testing.T) {
 	f.details = append(f.details, activation.LocalDetails{
 		Node: f.steps[len(f.steps)-1].Node, Options: contract.IdentityOptions{Placement: "rakc1"},
 	})
-	require.Contains(t, newFarmView(f).problems[0].detail, `placement "rakc1" matches no`)
+	require.Contains(t, placedView(f).problems[0].detail, `placement "rakc1" matches no`)
 	f.tasks[len(f.tasks)-1].IsRecovery = true
-	require.Contains(t, newFarmView(f).problems[0].detail, "has free space for")
+	require.Contains(t, placedView(f).problems[0].detail, "has free space for")
 }
 
 func TestDisks_ARunningInitializationKeepsGPUWorkers(t *testing.T) {
@@ -109,5 +110,5 @@ func TestDisks_ARunningInitializationKeepsGPUWorkers(t *testing.T) {
 		Kind: contract.PostInit, State: contract.TaskStateRunning, Heartbeat: &f.now, Node: f.steps[0].Node, Units: 4,
 		Disk: "a", Done: f.labels(4),
 	}}
-	require.EqualValues(t, 1, newFarmView(f).Work(0).LabelsToInitialize, "it searches for its VRF nonce")
+	require.EqualValues(t, 1, placedView(f).Work(0).LabelsToInitialize, "it searches for its VRF nonce")
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -19,7 +20,7 @@ const assumedGPULabels = 3.2e6
 
 // route is a move of package forecast, between disks of the node.
 type route struct {
-	from, to *activation.Disk
+	from, to *farm.Disk
 	passes   forecast.Move
 }
 
@@ -69,7 +70,7 @@ func (m *Monitor) DescribeChecking(ctx context.Context, ids []wire.NodeID, share
 	return text, err
 }
 
-func (v *FarmView) describeChecking(datasets []activation.Dataset, share float64, speeds map[string]float64) string {
+func (v *FarmView) describeChecking(datasets []farm.Dataset, share float64, speeds map[string]float64) string {
 	h := v.newHardware()
 	var checks []forecast.Check
 	for i := range datasets {

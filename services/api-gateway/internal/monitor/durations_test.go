@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // hoursIn returns the time that a dry run announces.
@@ -25,7 +26,7 @@ func hoursIn(t *testing.T, text string) float64 {
 }
 
 // fullServer returns a farm with 12 full disks and 12 empty ones, which read 200 MB/s.
-func fullServer() (f *farmRows, data []activation.Dataset) {
+func fullServer() (f *farmRows, data []farm.Dataset) {
 	f = emptyDisks(2, 12, 20e12)
 	for _, measured := range f.measured {
 		measured.Costs[0].ReadRate = 200e6
@@ -44,7 +45,7 @@ func TestDryRun_OfAMoveKnowsDisksAndLink(t *testing.T) {
 	f, data := fullServer()
 	drain := func(rate uint64) string {
 		v := newFarmView(f)
-		moves, err := v.PlanDrain(v.DisksOf("rack0"), contract.DrainRequest{Rate: rate}, data)
+		moves, err := v.PlanDrain(v.DisksOf("rack0"), contract.DrainRequest{Rate: rate}, f.moveInput(data))
 		require.NoError(t, err)
 		return moves.Time
 	}

@@ -15,15 +15,15 @@ func findingOf(name, subject string, class errclass.Class) contract.ProblemFindi
 	return contract.ProblemFinding{Problem: name, Subject: subject, Error: "the error", ErrorClass: string(class)}
 }
 
-func taskFailsWith(class errclass.Class) func(*farm) {
-	return func(f *farm) {
+func taskFailsWith(class errclass.Class) func(*mainnetFarm) {
+	return func(f *mainnetFarm) {
 		fails(&f.tasks[0])
 		f.tasks[0].ErrorClass = class
 	}
 }
 
-func workerIsProbedAs(class errclass.Class) func(*farm) {
-	return func(f *farm) {
+func workerIsProbedAs(class errclass.Class) func(*mainnetFarm) {
+	return func(f *mainnetFarm) {
 		firstWorkerLost(f)
 		f.probed = probeResults{f.workers[0].Name: {text: "the error", class: class}}
 	}
@@ -33,10 +33,10 @@ func TestEvidence_DecidesAboutSimultaneousProblems(t *testing.T) {
 	readOnlyKeys := findingOf("ProcessUnable", "activation: disk", errclass.ReadOnly)
 	readOnlyServer := findingOf("WorkFailing", "activation: renewing failed", errclass.DatabaseReadOnly)
 	type reported = []contract.ProblemFinding
-	nothing := func(*farm) {}
+	nothing := func(*mainnetFarm) {}
 	for name, c := range map[string]struct {
 		reported reported
-		fault    func(*farm)
+		fault    func(*mainnetFarm)
 		atTop    []string
 	}{
 		"a worker's disk fails by itself": {
@@ -46,12 +46,12 @@ func TestEvidence_DecidesAboutSimultaneousProblems(t *testing.T) {
 			reported{readOnlyKeys}, taskFailsWith(errclass.Timeout), []string{"ProcessUnable"},
 		},
 		"NATS makes no file read-only": {
-			reported{readOnlyKeys}, func(f *farm) { f.health.busErr = syscall.ECONNREFUSED },
+			reported{readOnlyKeys}, func(f *mainnetFarm) { f.health.busErr = syscall.ECONNREFUSED },
 			[]string{"NATSDown", "ProcessUnable"},
 		},
 		"a limit of NATS is one problem, also during a reconnect": {
 			reported{findingOf("NATSDeniesAccess", "it is denied", errclass.NATSLimit)},
-			func(f *farm) { f.health.busErr = syscall.ECONNRESET }, []string{"NATSDown"},
+			func(f *mainnetFarm) { f.health.busErr = syscall.ECONNRESET }, []string{"NATSDown"},
 		},
 		"a disk makes a file read-only": {
 			reported{readOnlyKeys, {Problem: "DiskReadOnly"}}, nothing, []string{"DiskReadOnly"},
@@ -97,14 +97,14 @@ func TestEvidence_KnownErrorIsANoticeBeforeItIsDue(t *testing.T) {
 
 func TestEvidence_NewAttemptEndsNoFault(t *testing.T) {
 	s := newStory()
-	retries := func(f *farm) { f.tasks[0].Error = "input/output error" }
+	retries := func(f *mainnetFarm) { f.tasks[0].Error = "input/output error" }
 	s.after(0, taskFailsWith(errclass.IO))
 	require.Equal(t, "TaskFailing", s.after(time.Minute, retries))
 }
 
 func TestEvidence_ReadOnlyDiskIsNotCalledFull(t *testing.T) {
 	s := newStory()
-	s.after(0, func(f *farm) { f.disks[0].Capacity, f.disks[1].Status.ReadOnly = 0, true })
+	s.after(0, func(f *mainnetFarm) { f.disks[0].Capacity, f.disks[1].Status.ReadOnly = 0, true })
 	require.Equal(t, []string{"NoSpaceForData"}, namesOf(s.status.Problems))
 	require.Contains(t, s.status.Problems[0].Detail, "cannot write there")
 	require.Contains(t, s.status.Problems[0].Resolution, errclass.NotWritable.Advice())
@@ -118,7 +118,7 @@ func TestPlainText_KeepsTheAttemptThatMatters(t *testing.T) {
 
 func TestEvidence_NewDataThatFailsLacksNoWorker(t *testing.T) {
 	s := newStory()
-	s.lasting(taskFailsWith(errclass.NoSpace), func(f *farm) {
+	s.lasting(taskFailsWith(errclass.NoSpace), func(f *mainnetFarm) {
 		f.tasks = f.tasks[:1]
 		f.tasks[0].Disk, f.tasks[0].Delayed = "", false
 	})

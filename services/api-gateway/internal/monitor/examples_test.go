@@ -8,7 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
@@ -43,7 +43,7 @@ func TestAdvice_ServiceThatIsDownGetsTheErrorOfItsWork(t *testing.T) {
 func TestAdvice_ForAnUnreportedDiskUsesWhatTheNodeKnows(t *testing.T) {
 	rows := &farmRows{now: time.Now(), revoked: []string{"stolen"}}
 	classOf := func(worker string, runs bool) errclass.Class {
-		disk := &activation.Disk{Place: contract.Place{Worker: worker}, Mounted: true, WorkerRuns: runs}
+		disk := &farm.Disk{Place: contract.Place{Worker: worker}, Mounted: true, WorkerRuns: runs}
 		return rows.errorClassOf(disk)
 	}
 	require.Equal(t, errclass.Silent, classOf("rack", false))

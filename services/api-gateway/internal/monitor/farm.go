@@ -5,8 +5,9 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -42,11 +43,11 @@ type FarmView struct {
 	// disks has the disks by the names that tasks use for them.
 	disks map[string]*diskView
 	// served has all disks with each name that running workers have mounted. More than one are clones.
-	served map[string][]*activation.Disk
+	served map[string][]*farm.Disk
 	// plannedDisks are the disks as they will be when all open PostInit tasks are done.
-	plannedDisks []activation.Disk
+	plannedDisks []farm.Disk
 	// unwritten has those tasks by the planned disk to which they write.
-	unwritten map[*activation.Disk][]*activation.Task
+	unwritten map[*farm.Disk][]*activation.Task
 	// devices have the forecasts for the proofs on the disks.
 	devices []*outlook.Device
 
@@ -64,7 +65,7 @@ func newFarmView(rows *farmRows) *FarmView {
 	v.addSchedules()
 	v.addActivity()
 	v.addWork()
-	v.simulatePlacement()
+	v.addPlacements()
 	v.addPlans()
 	v.addMachines()
 	v.runHealthChecks()

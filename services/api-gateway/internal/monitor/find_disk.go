@@ -7,43 +7,44 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // DiskChoice says which disk is meant where several have the same place, such as a missing disk and its replacement.
-type DiskChoice func(*activation.Disk) bool
+type DiskChoice func(*farm.Disk) bool
 
 // AwaitsDrain chooses a missing disk that still has identities, unless it is drained already. A missing disk without
 // any may only be the earlier name of a read-only disk that is still there.
-func AwaitsDrain(disk *activation.Disk) bool {
+func AwaitsDrain(disk *farm.Disk) bool {
 	return IsMissed(disk) && !disk.Draining
 }
 
 // IsMissed chooses a missing disk that still has identities, and not one that was replaced there earlier.
-func IsMissed(disk *activation.Disk) bool { return !disk.Mounted && disk.Identities > 0 }
+func IsMissed(disk *farm.Disk) bool { return !disk.Mounted && disk.Identities > 0 }
 
 // IsMissing chooses a disk that is not mounted.
-func IsMissing(disk *activation.Disk) bool { return !disk.Mounted }
+func IsMissing(disk *farm.Disk) bool { return !disk.Mounted }
 
 // IsMounted chooses the disk that is there now.
-func IsMounted(disk *activation.Disk) bool { return disk.Mounted }
+func IsMounted(disk *farm.Disk) bool { return disk.Mounted }
 
 // IsDraining chooses a disk that is drained.
-func IsDraining(disk *activation.Disk) bool { return disk.Draining }
+func IsDraining(disk *farm.Disk) bool { return disk.Draining }
 
 // FindDisk returns the disk that an operator names, as WORKER:DISK or as DISK. Its Name is empty for a place at which
 // no disk has been mounted yet. Of several disks at that place it returns the first that a choice accepts.
-func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*activation.Disk, error) {
+func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*farm.Disk, error) {
 	// The node's own disks are listed without a worker. Such a place means that disk, even if others have its name.
-	found := v.selectDisks(func(disk *activation.Disk) bool {
+	found := v.selectDisks(func(disk *farm.Disk) bool {
 		return disk.Place.String() == text || placeOf(disk) == text
 	})
 	if len(found) == 0 {
-		found = v.selectDisks(func(disk *activation.Disk) bool { return disk.Place.Disk == text })
+		found = v.selectDisks(func(disk *farm.Disk) bool { return disk.Place.Disk == text })
 	}
 	if len(found) == 0 {
 		return nil, diskNotFound(text)
 	}
-	if slices.ContainsFunc(found, func(disk *activation.Disk) bool { return disk.Place != found[0].Place }) {
+	if slices.ContainsFunc(found, func(disk *farm.Disk) bool { return disk.Place != found[0].Place }) {
 		return nil, status.Errorf(codes.InvalidArgument, "several disks have the name %.80q; use WORKER:DISK", text)
 	}
 	if name := found[0].Place.Worker; slices.Contains(v.rows.namesInUseTwice(), name) {
@@ -58,8 +59,8 @@ func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*activation.Dis
 }
 
 // FindDisks returns all disks that a text names: WORKER:DISK, a storage worker, or all disks with a name.
-func (v *FarmView) FindDisks(text string) ([]*activation.Disk, error) {
-	found := v.selectDisks(func(disk *activation.Disk) bool { return text != "" && disk.Place.Matches(text) })
+func (v *FarmView) FindDisks(text string) ([]*farm.Disk, error) {
+	found := v.selectDisks(func(disk *farm.Disk) bool { return text != "" && disk.Place.Matches(text) })
 	if len(found) == 0 {
 		return nil, diskNotFound(text)
 	}
@@ -67,8 +68,8 @@ func (v *FarmView) FindDisks(text string) ([]*activation.Disk, error) {
 }
 
 // DisksOf returns the disks of a storage worker.
-func (v *FarmView) DisksOf(worker string) []*activation.Disk {
-	return v.selectDisks(func(disk *activation.Disk) bool { return disk.Place.Worker == worker && disk.Name != "" })
+func (v *FarmView) DisksOf(worker string) []*farm.Disk {
+	return v.selectDisks(func(disk *farm.Disk) bool { return disk.Place.Worker == worker && disk.Name != "" })
 }
 
 // IsWorkerRunning reports whether any process reports under the name of a storage worker.
@@ -78,7 +79,7 @@ func (v *FarmView) IsWorkerRunning(name string) bool {
 	})
 }
 
-func (v *FarmView) selectDisks(matches func(*activation.Disk) bool) (found []*activation.Disk) {
+func (v *FarmView) selectDisks(matches func(*farm.Disk) bool) (found []*farm.Disk) {
 	for i := range v.rows.disks {
 		if disk := &v.rows.disks[i]; matches(disk) {
 			found = append(found, disk)

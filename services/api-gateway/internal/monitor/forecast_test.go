@@ -9,7 +9,8 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -20,7 +21,7 @@ func fullDisk(at time.Duration) *farmRows {
 	f.now, f.steps, f.details, f.tasks = mainnet.RoundEnds(30).Add(at), nil, nil, nil
 	f.schedules.All[0].PoETs = []string{"https://default.example"}
 	f.disks[0].Place = contract.Place{Worker: "rack1", Disk: "a"}
-	f.measured = map[string]activation.Measured{"disk": {
+	f.measured = map[string]farm.Measured{"disk": {
 		At: f.now, Costs: []contract.ProofCost{{ReadRate: 2e8, HashRate: 500, ScanRate: 4e9, Cores: 4}},
 	}}
 	for i := range byte(16) {

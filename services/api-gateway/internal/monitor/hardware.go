@@ -8,7 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 )
@@ -38,7 +38,7 @@ func (h *hardware) assume(text string) {
 }
 
 // device returns the physical device of a disk. A disk without data has no measured speed, so it gets assumedRate.
-func (h *hardware) device(disk *activation.Disk, assumedRate float64, assumption string) *forecast.Device {
+func (h *hardware) device(disk *farm.Disk, assumedRate float64, assumption string) *forecast.Device {
 	key := selector{worker: disk.Place.Worker, device: cmp.Or(disk.Status.Device, disk.Name)}
 	if known := h.devices[key]; known != nil {
 		return known
@@ -61,7 +61,7 @@ func (h *hardware) device(disk *activation.Disk, assumedRate float64, assumption
 }
 
 // deviceWithData is device for a disk that is read.
-func (h *hardware) deviceWithData(disk *activation.Disk) *forecast.Device {
+func (h *hardware) deviceWithData(disk *farm.Disk) *forecast.Device {
 	speed := humanize.SI(forecast.AssumedReadRate, "B/s")
 	return h.device(disk, forecast.AssumedReadRate, speed+" for disks that were not measured")
 }

@@ -12,7 +12,8 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -41,7 +42,7 @@ type player struct {
 var everyLayer = []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}
 
 // playedDisks include a missing disk with its replacement at the same place, and a clone on another machine.
-var playedDisks = []activation.Disk{
+var playedDisks = []farm.Disk{
 	{Name: "replacement", Place: contract.Place{Worker: "a", Disk: "1"}, Mounted: true},
 	{Name: "missing", Place: contract.Place{Worker: "a", Disk: "1"}},
 	{Name: "cloned", Place: contract.Place{Worker: "a", Disk: "2"}, Mounted: true},

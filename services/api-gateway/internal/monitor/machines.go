@@ -10,6 +10,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // Machine is all workers and disks that report under one name.
@@ -64,7 +65,7 @@ func (v *FarmView) addMachines() {
 }
 
 // addToMachine also gives the disk the income of its identities in the current epoch.
-func (v *FarmView) addToMachine(machine *Machine, disk *Disk, row *activation.Disk) {
+func (v *FarmView) addToMachine(machine *Machine, disk *Disk, row *farm.Disk) {
 	epoch := v.rows.earnings.epoch
 	if machine.Storage == nil {
 		machine.Storage = &pb.StorageWorker{Name: disk.StorageWorker, Income: sumIncomes(epoch, nil)}

@@ -12,7 +12,8 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/health"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -42,15 +43,15 @@ func farmSchedules() schedule.Set {
 	return set
 }
 
-// farm is what the monitor reads at a time.
-type farm struct {
+// mainnetFarm is what the monitor reads at a time.
+type mainnetFarm struct {
 	*farmRows
 	health nodeHealth
 }
 
-func farmAt(now time.Time) *farm {
+func farmAt(now time.Time) *mainnetFarm {
 	layer := farmNetwork.Clock().LayerAt(now)
-	f := &farm{
+	f := &mainnetFarm{
 		farmRows: &farmRows{
 			network: &farmNetwork, schedules: farmSchedules(), now: now, earnings: new(earnings),
 			keys: make(map[wire.NodeID]bool), scheduled: make(map[wire.NodeID]activation.IdentitySchedule),
@@ -67,13 +68,13 @@ func farmAt(now time.Time) *farm {
 	f.health.peers.Network = contract.NetworkView{
 		Consensus: contract.ConsensusReply{Current: layer, LastVotable: layer + 100_000}, Voting: 0.99,
 	}
-	f.measured = make(map[string]activation.Measured)
+	f.measured = make(map[string]farm.Measured)
 	for d := range farmDisks {
 		disk := fmt.Sprint("disk", d)
 		f.rehearse(disk, diskRate)
 		report := contract.WorkerReport{Name: disk, Idle: []contract.TaskKind{contract.PostProve}}
 		f.workers = append(f.workers, activation.Worker{WorkerReport: report, Seen: now})
-		f.disks = append(f.disks, activation.Disk{
+		f.disks = append(f.disks, farm.Disk{
 			Name: disk, Place: contract.Place{Worker: fmt.Sprint("rack", d), Disk: "a"}, Mounted: true, Seen: now,
 			Worker: disk, Capacity: 1 << 50, Status: contract.DiskStatus{Device: "sda"},
 		})
@@ -87,12 +88,12 @@ func farmAt(now time.Time) *farm {
 	return f
 }
 
-func (f *farm) rehearse(disk string, rate uint64) {
+func (f *mainnetFarm) rehearse(disk string, rate uint64) {
 	cost := contract.ProofCost{ReadRate: rate, HashRate: 500, ScanRate: 4e9, Cores: 32}
-	f.measured[disk] = activation.Measured{At: f.now.Add(-12 * time.Hour), Costs: []contract.ProofCost{cost}}
+	f.measured[disk] = farm.Measured{At: f.now.Add(-12 * time.Hour), Costs: []contract.ProofCost{cost}}
 }
 
-func (f *farm) add(disk string, step activation.Step) *activation.IdentityStep {
+func (f *mainnetFarm) add(disk string, step activation.Step) *activation.IdentityStep {
 	id := wire.NodeID{byte(len(f.steps))}
 	f.addKey(id)
 	f.details = append(f.details, activation.LocalDetails{Node: id, Disk: disk, Signing: signing.Guarded})
@@ -100,7 +101,7 @@ func (f *farm) add(disk string, step activation.Step) *activation.IdentityStep {
 	return &f.steps[len(f.steps)-1]
 }
 
-func (f *farm) addTask(kind contract.TaskKind, id wire.NodeID, created time.Time, taken bool) *activation.Task {
+func (f *mainnetFarm) addTask(kind contract.TaskKind, id wire.NodeID, created time.Time, taken bool) *activation.Task {
 	t := activation.Task{
 		ID: int64(len(f.tasks) + 1), Kind: kind, State: contract.TaskStateWaiting, Node: id,
 		Disk:  f.details[id[0]].Disk,
@@ -114,7 +115,7 @@ func (f *farm) addTask(kind contract.TaskKind, id wire.NodeID, created time.Time
 }
 
 // addSmeshing adds an identity whose proof has a turn on its disk.
-func (f *farm) addSmeshing(disk string, of schedule.Schedule, turn int) {
+func (f *mainnetFarm) addSmeshing(disk string, of schedule.Schedule, turn int) {
 	c, s := of.Calendar(&farmNetwork), f.add(disk, activation.StepWaitPoet)
 	f.scheduled[s.Node] = activation.IdentitySchedule{State: schedule.State{Option: of.Name}}
 	for s.Units, s.Publish = farmUnits, 28; !f.now.Before(c.WindowOpens(s.Publish + 1)); {
@@ -142,7 +143,7 @@ func (f *farm) addSmeshing(disk string, of schedule.Schedule, turn int) {
 }
 
 // addWaiting adds new identities, of which one has the GPUs, and other tasks that wait for a slot.
-func (f *farm) addWaiting() {
+func (f *mainnetFarm) addWaiting() {
 	began := mainnet.EpochStart(20)
 	for i, disk := range []string{"disk0", "disk1", "disk1", ""} {
 		t := f.addTask(contract.PostInit, f.add(disk, activation.StepInit).Node, began, i < 2)
@@ -157,8 +158,8 @@ func (f *farm) addWaiting() {
 }
 
 // alertsOf returns the problems that a monitor finds in a farm, and those of which an operator is notified.
-func alertsOf(m *Monitor, f *farm) (found, due []string) {
-	m.health, m.farm = f.health, newFarmView(f.farmRows)
+func alertsOf(m *Monitor, f *mainnetFarm) (found, due []string) {
+	m.health, m.farm = f.health, placedView(f.farmRows)
 	_, alerts := m.status(f.now)
 	for _, a := range alerts {
 		found = append(found, a.Alert)
@@ -209,9 +210,9 @@ func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
 func TestMainnet_AWorkerReportsWhyATaskWaits(t *testing.T) {
 	f := farmAt(midRound)
 	check := &f.tasks[len(f.tasks)-2]
-	require.Equal(t, forTurn, newFarmView(f.farmRows).describeTask(check).WaitsFor)
+	require.Equal(t, forTurn, placedView(f.farmRows).describeTask(check).WaitsFor)
 	f.workers[0].Idle = append(f.workers[0].Idle, check.Kind)
-	v := newFarmView(f.farmRows)
+	v := placedView(f.farmRows)
 	require.Equal(t, forWorker, v.describeTask(check).WaitsFor)
 	require.Equal(t, "PostCheck", v.found(problems.TaskWithoutWorker).Subject)
 }

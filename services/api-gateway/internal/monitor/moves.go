@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/dustin/go-humanize"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
@@ -74,56 +75,56 @@ func (m *Moves) Effects() []string {
 	return slices.Concat(effects, Listed(m.Arrived), Listed(m.PassedOver), Listed(m.Adopted))
 }
 
-// PlanDrain is the dry run of draining some disks. It ignores new data that waits for a disk, because moves go first.
-// added are disks that the node does not know yet.
+// PlanDrain is the dry run of draining some disks. added are disks that the node does not know yet.
 func (v *FarmView) PlanDrain(
-	disks []*activation.Disk, options contract.DrainRequest, datasets []activation.Dataset, added ...activation.Disk,
+	disks []*farm.Disk, options contract.DrainRequest, data *MoveInput, added ...farm.Disk,
 ) (*Moves, error) {
-	farm := v.rows.farmOf(append(v.rows.schedulableDisks(), added...)) // a copy, which we may change
-	var sources []*activation.Disk
+	planner := v.rows.farmOf(append(v.rows.schedulableDisks(), added...)) // a copy, which we may change
+	var sources []*farm.Disk
 	for _, disk := range disks {
 		if warning := v.cloneWarning(disk); warning != "" {
 			return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", warning)
 		}
-		source := activation.DiskAt(farm.Disks, disk.Location())
+		source := farm.DiskAt(planner.Disks, disk.Location())
 		source.Draining = true
 		source.DrainTo = options.Destination
 		source.KeepsDevice = options.KeepDevice
 		sources = append(sources, source)
 	}
-	datasets = slices.Clone(datasets)
+	datasets := slices.Clone(data.Datasets)
 	for i := range datasets {
 		datasets[i].MayCompute = true // the dry run shows what happens after a confirmation
 	}
-	adopted := adoptUsedCopies(farm, datasets)
-	plans := slicesx.Map(datasets, farm.Decide)
+	adopted := adoptUsedCopies(planner, datasets)
+	plans := slicesx.Map(datasets, planner.Decide)
 	leaving := slices.DeleteFunc(slices.Clone(plans), func(p *inventory.Plan) bool {
 		return !slices.Contains(sources, p.Home)
 	})
-	moves := v.countMoves(farm, leaving, moveOptions{rate: options.Rate, compares: true})
+	moves := v.countMoves(planner, data.Queue, leaving, moveOptions{rate: options.Rate, compares: true})
 	moves.Adopted = adopted
 	for _, source := range sources {
-		moves.Obstacle = cmp.Or(moves.Obstacle, farm.Removal(source, plans).Obstacle)
+		moves.Obstacle = cmp.Or(moves.Obstacle, planner.Removal(source, plans).Obstacle)
 	}
 	return moves, nil
 }
 
 // PlanMove is the dry run of moving identities to a placement. staying counts those that are there already, or have no
 // data yet.
-func (v *FarmView) PlanMove(datasets []activation.Dataset, r *contract.MoveRequest) (_ *Moves, staying int) {
-	farm := v.rows.farmOf(v.rows.schedulableDisks())
+func (v *FarmView) PlanMove(data *MoveInput, r *contract.MoveRequest) (_ *Moves, staying int) {
+	datasets := slices.Clone(data.Datasets)
+	planner := v.rows.farmOf(v.rows.schedulableDisks())
 	var leaving []*inventory.Plan
 	for i := range datasets {
 		datasets[i].MoveTo = r.Destination
 	}
-	adopted := adoptUsedCopies(farm, datasets)
+	adopted := adoptUsedCopies(planner, datasets)
 	for i := range datasets {
-		if plan := farm.Decide(&datasets[i]); plan.Home.MustBeLeft(r.Destination) {
+		if plan := planner.Decide(&datasets[i]); plan.Home.MustBeLeft(r.Destination) {
 			leaving = append(leaving, plan)
 		}
 	}
 	options := moveOptions{rate: r.Rate, compares: len(r.Deletions) > 0}
-	moves := v.countMoves(farm, leaving, options)
+	moves := v.countMoves(planner, data.Queue, leaving, options)
 	moves.Adopted = adopted
 	return moves, len(datasets) - len(leaving)
 }
@@ -134,38 +135,44 @@ type moveOptions struct {
 	compares bool
 }
 
-// countMoves places the data of plans that leave their homes, one after another.
-func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, options moveOptions) *Moves {
+// countMoves places the data of plans that leave their homes, beside the initializations that are open already.
+func (v *FarmView) countMoves(
+	planner *inventory.Farm, queue *farm.State, plans []*inventory.Plan, options moveOptions,
+) *Moves {
+	// If another disk has a full copy already, the move needs no task, and only ByCopying is set.
+	staysPut := func(p *inventory.Plan) bool { return !needsTask(p) && !p.ByCopying }
+	plans = slices.DeleteFunc(slices.Clone(plans), staysPut)
+	state := v.withMoves(queue, plans)
+	result := v.rows.dryRun(state, planner.Disks)
+	first := len(state.Requests) - len(plans)
+
 	moves := new(Moves)
-	targets := v.newMoveTargets(farm, plans)
 	var routes []route
-	for _, plan := range plans {
-		// If another disk has a full copy already, the move needs no task, and only ByCopying is set.
-		if !needsTask(plan) && !plan.ByCopying {
-			continue
-		}
+	for i, plan := range plans {
 		moves.nameExistingCopy(plan)
-		bytes := uint64(plan.Units) * farm.Unit
-		target := targets.reserve(plan)
+		bytes := uint64(plan.Units) * planner.Unit
+		placement := &result.Placements[first+i]
+		target := plan.Destination()
+		if target == nil && placement.HasDisk() {
+			target = farm.DiskAt(planner.Disks, placement.Location())
+		}
+		if result.Late[first+i] && !slices.Contains(moves.Late, placeOf(target)) {
+			moves.Late = append(moves.Late, placeOf(target))
+		}
 		switch {
 		case target == nil:
-			moves.WithoutSpace++
-			if fitsOnlyOnOwnDevice(plan.Demand(), farm) {
-				moves.FitsOnlyOnOwnDevice = true
-				moves.Obstacle = sameDeviceHint
-			}
+			moves.addWithoutSpace(placement.Obstacle)
 		case plan.ByCopying && plan.Complete: // incomplete data needs computing, even if a part is copied
 			moves.Copied++
 			if plan.Work.Kind == contract.PostInit {
 				moves.CopiedBytes += bytes
 			}
-			routes = append(routes, routeOf(farm, plan, target, options))
+			routes = append(routes, routeOf(planner, plan, target, options))
 		default:
 			moves.Computed = append(moves.Computed, plan.Observed.Node)
 			moves.ComputedBytes += bytes
 		}
 	}
-	moves.Late = targets.late
 	if len(routes) > 0 {
 		moves.Time = v.describeRoutes("Copying and verifying", routes, options.rate)
 	}
@@ -173,8 +180,8 @@ func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, opt
 }
 
 // routeOf returns the passes of a move whose labels need not be computed.
-func routeOf(farm *inventory.Farm, plan *inventory.Plan, target *activation.Disk, options moveOptions) route {
-	source := cmp.Or(activation.DiskAt(farm.Disks, plan.Work.Source), plan.Home)
+func routeOf(planner *inventory.Farm, plan *inventory.Plan, target *farm.Disk, options moveOptions) route {
+	source := cmp.Or(farm.DiskAt(planner.Disks, plan.Work.Source), plan.Home)
 	return route{from: source, to: target, passes: forecast.Move{
 		Units:    plan.Units,
 		Copies:   plan.Work.Kind == contract.PostInit,
@@ -183,16 +190,42 @@ func routeOf(farm *inventory.Farm, plan *inventory.Plan, target *activation.Disk
 	}}
 }
 
-func needsTask(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }
+func needsTask(plan *inventory.Plan) bool { return plan.Work.Kind != "" }
 
-// fitsOnlyOnOwnDevice reports whether data that has found no free space would find it if its drain kept the physical
-// device.
-func fitsOnlyOnOwnDevice(demand *activation.Demand, farm *inventory.Farm) bool {
-	disks := slices.Clone(farm.Disks)
-	home := activation.DiskAt(disks, demand.At)
-	if home == nil || !home.Draining {
-		return false
+// withMoves returns the queue with a request for each plan at its end. It leaves out the new data that waits for a
+// disk, because moves go first.
+func (v *FarmView) withMoves(queue *farm.State, plans []*inventory.Plan) *farm.State {
+	isMoving := make(map[wire.NodeID]bool)
+	for _, plan := range plans {
+		isMoving[plan.Observed.Node] = true
 	}
-	home.KeepsDevice = true
-	return demand.Target(disks, disks, farm.Unit, farm.Now) != nil
+	state := *queue
+	state.Requests = slices.DeleteFunc(slices.Clone(queue.Requests), func(r farm.Request) bool {
+		return isMoving[r.Node] || r.At.Disk == "" && r.Priority() == farm.PriorityNewLabels
+	})
+	for _, plan := range plans {
+		request := plan.Request()
+		request.Schedule = v.rows.scheduled[request.Node].Option
+		state.Requests = append(state.Requests, request)
+	}
+	return &state
+}
+
+func (m *Moves) addWithoutSpace(obstacle farm.Obstacle) {
+	m.WithoutSpace++
+	if obstacle == farm.SameDevice {
+		m.FitsOnlyOnOwnDevice = true
+		m.Obstacle = sameDeviceHint
+	}
+}
+
+// describeLateProofs warns of the disks at some places.
+func describeLateProofs(places []string) string {
+	const maxNamed = 3
+	named := strings.Join(places[:min(len(places), maxNamed)], ", ")
+	if len(places) > maxNamed {
+		named += fmt.Sprintf(" and %d more", len(places)-maxNamed)
+	}
+	return "According to the forecast, proofs would be late with this data on " + named + ", so some identities may " +
+		"earn only in every other epoch. To avoid that, choose another destination, or add disks or PoET schedules."
 }

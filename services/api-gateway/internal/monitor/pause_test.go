@@ -14,27 +14,27 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func stateStands(f *farm) {
+func stateStands(f *mainnetFarm) {
 	f.health.lastBlock -= 2 * problems.StateLag
 	f.health.layers.Applied = f.health.lastBlock
 }
 
-func withoutATXs(f *farm) {
+func withoutATXs(f *mainnetFarm) {
 	stateStands(f)
 	f.health.chain = chain{lacksATXs: true, lacksNextATXs: true, lacksBallots: true, waitsAtEmptyLayer: true}
 	f.health.peers.Network.Voting = 0
 }
 
-func nobodyRegistered(f *farm) {
+func nobodyRegistered(f *mainnetFarm) {
 	for i := range f.steps {
 		f.steps[i].Step = activation.StepWaitWindow
 	}
 	f.tasks = nil
 }
 
-func serversSilent(f *farm) { f.health.peers.Network.Consensus.BootstrapFailing = true }
+func serversSilent(f *mainnetFarm) { f.health.peers.Network.Consensus.BootstrapFailing = true }
 
-func withoutBeacon(f *farm) {
+func withoutBeacon(f *mainnetFarm) {
 	votes(0, 0.99)(f)
 	serversSilent(f)
 	f.health.signs.Beacon = false
@@ -42,8 +42,8 @@ func withoutBeacon(f *farm) {
 }
 
 // votes stops the blocks. The rest of the weight is local.
-func votes(voting, absent float64) func(*farm) {
-	return func(f *farm) {
+func votes(voting, absent float64) func(*mainnetFarm) {
+	return func(f *mainnetFarm) {
 		stateStands(f)
 		f.health.peers.Network.Voting = voting
 		f.health.peers.Network.Absent = absent
@@ -51,21 +51,21 @@ func votes(voting, absent float64) func(*farm) {
 	}
 }
 
-func pausedTooLong(f *farm) {
+func pausedTooLong(f *mainnetFarm) {
 	withoutATXs(f)
 	f.health.peers.Network.Consensus.LastVotable = f.health.layers.Current - 1
 }
 
-func contradictsTrustedLayer(f *farm) { f.health.peers.Network.Consensus.Forked = 77 }
+func contradictsTrustedLayer(f *mainnetFarm) { f.health.peers.Network.Consensus.Forked = 77 }
 
-func forkedPeers(forked, compared uint32) func(*farm) {
-	return func(f *farm) {
+func forkedPeers(forked, compared uint32) func(*mainnetFarm) {
+	return func(f *mainnetFarm) {
 		f.health.peers.Network.ForkedPeers = forked
 		f.health.peers.Network.ComparedPeers = compared
 	}
 }
 
-func awaitsTrustedLayer(f *farm) {
+func awaitsTrustedLayer(f *mainnetFarm) {
 	f.health.peers.Synced = false
 	f.health.peers.Network.Consensus.TrustError = "connection refused"
 }
@@ -76,13 +76,13 @@ func (s *story) reportsOf(names ...string) *story {
 }
 
 // settled returns the status when all delays have passed.
-func (s *story) settled(faults ...func(*farm)) string {
+func (s *story) settled(faults ...func(*mainnetFarm)) string {
 	s.after(0, faults...)
 	return s.after(oneLayer, faults...)
 }
 
 func TestPause_IsOneWarningWithItsCauseAndItsEnd(t *testing.T) {
-	type faults = []func(*farm)
+	type faults = []func(*mainnetFarm)
 	epochText := new(pauseEvidence{params: &farmNetwork}).epochText
 	for name, c := range map[string]struct {
 		faults         faults
@@ -115,24 +115,26 @@ func TestPause_IsOneWarningWithItsCauseAndItsEnd(t *testing.T) {
 }
 
 func TestPause_IsNotClaimedByANodeThatIsCutOffOrBroken(t *testing.T) {
-	type faults = []func(*farm)
+	type faults = []func(*mainnetFarm)
 	for shown, all := range map[string]map[string]faults{
 		"NodeIsolated": {
-			"no peers":            {withoutATXs, func(f *farm) { f.health.peers.Peers = 0 }},
+			"no peers":            {withoutATXs, func(f *mainnetFarm) { f.health.peers.Peers = 0 }},
 			"no other node votes": {votes(0, 0.9)},
 		},
-		"NotSynced":   {"behind": {withoutATXs, func(f *farm) { f.health.peers.Synced = false }}},
-		"ServiceDown": {"no state": {withoutATXs, func(f *farm) { f.health.signs.State = nil }}},
+		"NotSynced":   {"behind": {withoutATXs, func(f *mainnetFarm) { f.health.peers.Synced = false }}},
+		"ServiceDown": {"no state": {withoutATXs, func(f *mainnetFarm) { f.health.signs.State = nil }}},
 		"LayersBehind": {
 			"the local weight is missing": {votes(0.3, 0.1)},
-			"the tortoise hangs":          {votes(0.25, 0.5), func(f *farm) { f.health.layers.Processed -= 20 }},
-			"ATXs are not listed yet": {withoutATXs, func(f *farm) {
+			"the tortoise hangs":          {votes(0.25, 0.5), func(f *mainnetFarm) { f.health.layers.Processed -= 20 }},
+			"ATXs are not listed yet": {withoutATXs, func(f *mainnetFarm) {
 				f.health.peers.Listed = false
 				f.health.chain.waitsAtEmptyLayer = false
 			}},
 		},
-		"BeaconMissing":    {"others have a beacon": {serversSilent, func(f *farm) { f.health.signs.Beacon = false }}},
-		"StatusIncomplete": {"old rows": {withoutATXs, func(f *farm) { f.health.rowsErr = io.EOF }}},
+		"BeaconMissing": {
+			"others have a beacon": {serversSilent, func(f *mainnetFarm) { f.health.signs.Beacon = false }},
+		},
+		"StatusIncomplete": {"old rows": {withoutATXs, func(f *mainnetFarm) { f.health.rowsErr = io.EOF }}},
 	} {
 		for name, faults := range all {
 			t.Run(name, func(t *testing.T) {
@@ -151,7 +153,7 @@ func TestPause_HidesNoSecondFault(t *testing.T) {
 }
 
 func TestPause_IsAnnouncedWhenTheGapHasPassedWithoutAnATX(t *testing.T) {
-	noNextATXs := func(f *farm) { f.health.chain.lacksNextATXs = true }
+	noNextATXs := func(f *mainnetFarm) { f.health.chain.lacksNextATXs = true }
 	s := newStory()
 	require.Empty(t, s.settled(noNextATXs, nobodyRegistered))
 	s.now = mainnet.EpochStart(31).Add(-time.Hour)
@@ -168,7 +170,7 @@ func TestPause_LastsUntilBlocksReturnButNotForEver(t *testing.T) {
 	s.after(time.Hour)
 	require.Equal(t, "LayersBehind", s.settled(stateStands), "that pause is over")
 
-	afterBlackout := func(f *farm) { f.health.chain.waitsAtEmptyLayer = true }
+	afterBlackout := func(f *mainnetFarm) { f.health.chain.waitsAtEmptyLayer = true }
 	s = newStory()
 	require.Equal(t, "NetworkPaused", s.settled(stateStands, afterBlackout))
 	s.after(healingEpochs*epochDuration(&farmNetwork)+oneLayer, stateStands, afterBlackout)
@@ -227,18 +229,18 @@ func TestTrustedLayer_NodeSaysWhyItWaits(t *testing.T) {
 	require.Equal(t, "connection refused", s.status.Problems[0].Detail)
 
 	s = newStory()
-	refuted := func(f *farm) { f.health.peers.Network.Consensus.TrustRefuted = true }
+	refuted := func(f *mainnetFarm) { f.health.peers.Network.Consensus.TrustRefuted = true }
 	require.Equal(t, "TrustedLayerMissing", s.after(0, awaitsTrustedLayer, refuted))
 	require.Contains(t, s.status.Problems[0].Summary, "hash differs from the trusted-layer setting")
 }
 
 func TestTrustedLayer_IsOfferedOnlyByANodeWithoutDoubt(t *testing.T) {
 	verified := bootstrap.TrustedLayer{Layer: 70, Hash: wire.Hash32{7}}
-	hasVerified := func(f *farm) { f.health.chain.verified = verified }
+	hasVerified := func(f *mainnetFarm) { f.health.chain.verified = verified }
 	s := newStory()
 	s.after(0, hasVerified)
 	require.Equal(t, verified.String(), s.status.TrustedLayer)
-	for _, doubt := range []func(*farm){contradictsTrustedLayer, awaitsTrustedLayer} {
+	for _, doubt := range []func(*mainnetFarm){contradictsTrustedLayer, awaitsTrustedLayer} {
 		s.after(0, hasVerified, doubt)
 		require.Empty(t, s.status.TrustedLayer)
 	}

@@ -18,8 +18,9 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/health"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -56,7 +57,7 @@ func healthy() *farmRows {
 	first := &f.tasks[0]
 	first.State, first.Heartbeat, first.PerSecond = contract.TaskStateRunning, &f.now, (256<<30)/(4*time.Hour).Seconds()
 	first.Done, first.Advanced = 1<<30, &f.now
-	f.disks = []activation.Disk{{Name: "disk", Mounted: true, Seen: f.now.Add(forecast.Never)}}
+	f.disks = []farm.Disk{{Name: "disk", Mounted: true, Seen: f.now.Add(forecast.Never)}}
 	return f
 }
 
@@ -68,28 +69,28 @@ func TestProblems_NoneWhileGPUsServeAnotherIdentity(t *testing.T) {
 		task.Kind, task.State, task.Heartbeat = contract.PostInit, contract.TaskStateRunning, &f.now
 		task.Done, task.Total, task.Advanced = 0, 2, &task.Created
 	}
-	require.Equal(t, "TaskStalled", newFarmView(f).problems[0].Name)
+	require.Equal(t, "TaskStalled", placedView(f).problems[0].Name)
 	f.tasks[0].Done, f.tasks[0].Advanced = 1, &f.now
-	require.Empty(t, newFarmView(f).problems)
+	require.Empty(t, placedView(f).problems)
 }
 
 func TestTasks_HaveAnETA(t *testing.T) {
 	f := healthy()
-	v := newFarmView(f)
+	v := placedView(f)
 	require.Empty(t, v.problems)
 	require.WithinDuration(t, f.now.Add(400*time.Minute), v.queue[1].Progress.Eta.AsTime(), 10*time.Minute,
 		"a proof reads five sixths of its data")
 	require.WithinDuration(t, f.now.Add(10*time.Hour), v.queue[1].Deadline.AsTime(), 0)
 
 	f.tasks[0].PerSecond /= 2
-	v = newFarmView(f)
+	v = placedView(f)
 	require.EqualValues(t, 1, v.work.Late)
 	require.Equal(t, "1.key", v.queue[0].IdentityName)
 
 	f.tasks[0].Kind, f.tasks[1].Kind, f.tasks[1].Disk, f.tasks[0].PerSecond =
 		contract.PostInit, contract.PostInit, "", 1e-9
 	f.disks = nil
-	v = newFarmView(f)
+	v = placedView(f)
 	require.EqualValues(t, 2, v.work.Late)
 	require.Empty(t, v.problems, "new data only joins a later round")
 }
@@ -147,7 +148,7 @@ func TestProblems_OfIdentities(t *testing.T) {
 		t.Run(summary, func(t *testing.T) {
 			f := healthy()
 			change(f)
-			found := newFarmView(f).problems
+			found := placedView(f).problems
 			require.Len(t, found, 1, summary)
 			require.Contains(t, found[0].String(), summary)
 			require.NotEmpty(t, found[0].Resolution, summary)
@@ -238,16 +239,16 @@ func TestProblems_NoneBecauseAnIdentityListens(t *testing.T) {
 	f.tasks, f.steps, f.now = nil, f.steps[:1], mainnet.RoundStart(31).Add(-time.Hour)
 	f.steps[0].Step, f.steps[0].Message = activation.StepPublish, "the identity is not currently signing"
 	f.earnings.recentLosses = map[wire.NodeID]loss{{}: {mainnet.Clock.LayerAt(f.now) - 5, notSigned}}
-	require.Len(t, newFarmView(f).problems, 3)
+	require.Len(t, placedView(f).problems, 3)
 	d := &f.details[0]
 	d.Signing = signing.Imported
-	require.Empty(t, newFarmView(f).problems)
+	require.Empty(t, placedView(f).problems)
 	d.Signing, d.SigningSince = signing.Guarded, f.now.Add(-time.Minute)
-	require.Empty(t, newFarmView(f).problems)
+	require.Empty(t, placedView(f).problems)
 	d.SigningSince = f.now.Add(-6 * time.Minute)
-	require.Len(t, newFarmView(f).problems, 2, "by now its ATX must be signed")
+	require.Len(t, placedView(f).problems, 2, "by now its ATX must be signed")
 	d.Signing, f.now = signing.Imported, mainnet.PublishEnds(30).Add(-time.Hour)
-	require.Equal(t, "ATXAtRisk", newFarmView(f).problems[0].Name)
+	require.Equal(t, "ATXAtRisk", placedView(f).problems[0].Name)
 }
 
 func TestProblems_OnlyATXsThatThisNodeCouldHavePublishedAreMissed(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 )
 
@@ -15,7 +16,7 @@ const rebootTime = time.Hour
 
 // addDueProofs adds the next proofs of a disk to the busy period of its machine. The proofs of a dead disk must not
 // hold up its repair. But they do count while only the worker is away, which may be back in a moment.
-func (v *FarmView) addDueProofs(machine *pb.StorageWorker, row *activation.Disk) {
+func (v *FarmView) addDueProofs(machine *pb.StorageWorker, row *farm.Disk) {
 	if !row.Available() || !v.isNeeded(row) {
 		return
 	}

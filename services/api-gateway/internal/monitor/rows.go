@@ -11,8 +11,10 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -42,7 +44,7 @@ type farmRows struct {
 
 	tasks   []activation.Task
 	workers []activation.Worker
-	disks   []activation.Disk
+	disks   []farm.Disk
 	// revoked has the revoked servers, and stopped the workers that were stopped in order. They are read only if some
 	// disk has no running worker.
 	revoked []string
@@ -50,9 +52,9 @@ type farmRows struct {
 	// probed has what the gateway has last found at the addresses of silent workers. It is not from the database.
 	probed probeResults
 	// measured has the speeds of the disks, by name.
-	measured map[string]activation.Measured
+	measured map[string]farm.Measured
 	// datasets has only the data that needs a decision, or whose key is missing.
-	datasets []activation.Dataset
+	datasets []farm.Dataset
 }
 
 func (r *farmRows) read(ctx context.Context, q store.Querier) (err error) {
@@ -110,7 +112,7 @@ func (r *farmRows) readWork(ctx context.Context, q store.Querier) (err error) {
 	if r.disks, err = activation.Disks(ctx, q, nil); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(r.disks, func(disk activation.Disk) bool { return !disk.WorkerRuns }) {
+	if slices.ContainsFunc(r.disks, func(disk farm.Disk) bool { return !disk.WorkerRuns }) {
 		if r.revoked, err = activation.RevokedServers(ctx, q); err != nil {
 			return err
 		}
@@ -177,7 +179,17 @@ func (r *farmRows) labels(units uint32) uint64 { return uint64(units) * r.networ
 func (r *farmRows) unitBytes() uint64 { return r.labels(1) * post.LabelSize }
 
 // farmOf returns the input with which package inventory decides about the data on some disks.
-func (r *farmRows) farmOf(disks []activation.Disk) *inventory.Farm {
+func (r *farmRows) farmOf(disks []farm.Disk) *inventory.Farm {
 	epoch := r.network.LayerDuration * time.Duration(r.network.LayersPerEpoch)
 	return &inventory.Farm{Disks: disks, Now: r.now, Unit: r.unitBytes(), Epoch: epoch}
+}
+
+// dryRun places the requests of a state on some disks, which may differ from the real ones.
+func (r *farmRows) dryRun(state *farm.State, disks []farm.Disk) farm.Result {
+	assumed := *state
+	assumed.Disks = disks
+	assumed.Now = r.now
+	assumed.Unit = r.unitBytes()
+	assumed.Outlook = &outlook.Node{Network: r.network, Schedules: r.schedules}
+	return farm.Place(&assumed)
 }

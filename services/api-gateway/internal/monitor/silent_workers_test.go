@@ -14,7 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/post/transfer"
 )
 
-func firstWorkerStopped(f *farm) {
+func firstWorkerStopped(f *mainnetFarm) {
 	firstWorkerLost(f)
 	worker := f.workers[0]
 	worker.Stopped = true
@@ -32,7 +32,7 @@ func TestStoppedWorker_IsTheCauseOfItsUnavailableDisk(t *testing.T) {
 
 func TestStoppedWorker_IsNoProblemWithoutANeededDisk(t *testing.T) {
 	s := newStory()
-	s.lasting(func(f *farm) {
+	s.lasting(func(f *mainnetFarm) {
 		stopped := activation.Worker{Seen: midRound.Add(-time.Hour)}
 		stopped.Name, stopped.Place, stopped.Stopped = "old-process", "emptied", true
 		f.stopped = []activation.Worker{stopped}
@@ -56,7 +56,7 @@ func TestLostWorker_HasTheResultOfItsProbe(t *testing.T) {
 		{evidence: "reports no error", advice: errclass.Silent},
 	} {
 		s := newStory()
-		s.lasting(firstWorkerLost, func(f *farm) {
+		s.lasting(firstWorkerLost, func(f *mainnetFarm) {
 			f.probed = probeResults{f.workers[0].Name: describeProbe(c.reply, c.err)}
 		})
 		require.Equal(t, []string{"WorkerLost"}, namesOf(s.status.Problems))

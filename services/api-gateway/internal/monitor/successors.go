@@ -3,7 +3,7 @@ package monitor
 import (
 	"fmt"
 
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 )
 
@@ -38,9 +38,9 @@ func describeSuccessor(plan *inventory.Plan, deleted *inventory.Copy) string {
 }
 
 // adoptUsedCopies changes datasets as a drain or a move does, and describes the copies that it adopts.
-func adoptUsedCopies(farm *inventory.Farm, datasets []activation.Dataset) (effects []string) {
+func adoptUsedCopies(planner *inventory.Farm, datasets []farm.Dataset) (effects []string) {
 	for i := range datasets {
-		plan := farm.Decide(&datasets[i])
+		plan := planner.Decide(&datasets[i])
 		if !plan.AwaitsAdoption() {
 			continue
 		}

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 )
 
 // withFoundCopy returns a farm whose first identity also has a copy in the recycle bin of the second disk.
@@ -22,7 +22,8 @@ func withFoundCopy() *farmRows {
 
 func TestPlanDrain_NamesTheCopyThatItPassesOver(t *testing.T) {
 	f := withFoundCopy()
-	moves, err := newFarmView(f).PlanDrain([]*activation.Disk{&f.disks[0]}, contract.DrainRequest{}, f.datasets[:1])
+	moves, err := newFarmView(f).PlanDrain([]*farm.Disk{&f.disks[0]}, contract.DrainRequest{},
+		f.moveInput(f.datasets[:1]))
 	require.NoError(t, err)
 	require.Empty(t, moves.Arrived)
 	require.Len(t, moves.PassedOver, 1)
@@ -31,12 +32,12 @@ func TestPlanDrain_NamesTheCopyThatItPassesOver(t *testing.T) {
 
 func TestPlans_NameTheCopyThatTheyRelyOn(t *testing.T) {
 	f := withFoundCopy()
-	unused := []*activation.Disk{&f.disks[1]}
+	unused := []*farm.Disk{&f.disks[1]}
 	found, _ := newFarmView(f).PlanPrune(f.datasets[:1], UnusedCopiesOn(unused))
 	require.Len(t, found, 1)
 	require.Regexp(t, "uses its copy in .*/data, which the node did not write", found[0].Text)
 
-	moves, err := newFarmView(f).PlanDrain(unused, contract.DrainRequest{}, f.datasets[:1])
+	moves, err := newFarmView(f).PlanDrain(unused, contract.DrainRequest{}, f.moveInput(f.datasets[:1]))
 	require.NoError(t, err)
 	require.True(t, moves.NeedsConfirmation())
 	require.Regexp(t, "will stay on .*/data, which the node did not write", moves.Adopted[0])

@@ -12,15 +12,15 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
-func databaseDown(f *farm) { f.health.databaseErr = io.EOF }
+func databaseDown(f *mainnetFarm) { f.health.databaseErr = io.EOF }
 
-func natsDown(f *farm) { f.health.busErr = io.EOF }
+func natsDown(f *mainnetFarm) { f.health.busErr = io.EOF }
 
-func consensusDown(f *farm) { f.health.signs.Consensus = new(midRound.Add(-time.Hour)) }
+func consensusDown(f *mainnetFarm) { f.health.signs.Consensus = new(midRound.Add(-time.Hour)) }
 
-func isolated(f *farm) { f.health.peers.Peers = 0 }
+func isolated(f *mainnetFarm) { f.health.peers.Peers = 0 }
 
-func firstWorkerLost(f *farm) {
+func firstWorkerLost(f *mainnetFarm) {
 	f.workers[0].Seen = midRound.Add(-time.Hour)
 	f.workers[0].Place = f.disks[0].Place.Worker
 	f.disks[0].Seen = f.workers[0].Seen
@@ -29,24 +29,24 @@ func firstWorkerLost(f *farm) {
 var stepFails = stuckIn(activation.StepProve, 30, "it failed")
 
 // lasting lets some faults begin now, and returns the status after they have lasted for a quarter of an hour.
-func (s *story) lasting(faults ...func(*farm)) string {
+func (s *story) lasting(faults ...func(*mainnetFarm)) string {
 	s.after(time.Second, faults...)
 	return s.after(15*time.Minute, faults...)
 }
 
 func TestPairs_OfOtherObjectsAreBothAtTheTopInAnyOrder(t *testing.T) {
 	for _, pair := range []struct {
-		faults []func(*farm)
+		faults []func(*mainnetFarm)
 		top    []string
 	}{
-		{[]func(*farm){databaseDown, lacksData(0)}, []string{"DatabaseDown", "PostDataUnavailable"}},
-		{[]func(*farm){databaseDown, firstDiskFails}, []string{"DatabaseDown", "DiskUnavailable"}},
-		{[]func(*farm){natsDown, lacksData(0)}, []string{"NATSDown", "PostDataUnavailable"}},
-		{[]func(*farm){consensusDown, firstWorkerLost}, []string{"ServiceDown", "WorkerLost"}},
-		{[]func(*farm){firstWorkerLost, lacksData(0)}, []string{"WorkerLost", "PostDataUnavailable"}},
-		{[]func(*farm){isolated, firstDiskFails}, []string{"NodeIsolated", "DiskUnavailable"}},
+		{[]func(*mainnetFarm){databaseDown, lacksData(0)}, []string{"DatabaseDown", "PostDataUnavailable"}},
+		{[]func(*mainnetFarm){databaseDown, firstDiskFails}, []string{"DatabaseDown", "DiskUnavailable"}},
+		{[]func(*mainnetFarm){natsDown, lacksData(0)}, []string{"NATSDown", "PostDataUnavailable"}},
+		{[]func(*mainnetFarm){consensusDown, firstWorkerLost}, []string{"ServiceDown", "WorkerLost"}},
+		{[]func(*mainnetFarm){firstWorkerLost, lacksData(0)}, []string{"WorkerLost", "PostDataUnavailable"}},
+		{[]func(*mainnetFarm){isolated, firstDiskFails}, []string{"NodeIsolated", "DiskUnavailable"}},
 	} {
-		for _, first := range [][]func(*farm){pair.faults[:1], pair.faults[1:], pair.faults} {
+		for _, first := range [][]func(*mainnetFarm){pair.faults[:1], pair.faults[1:], pair.faults} {
 			s := newStory()
 			s.lasting(first...)
 			shown := s.lasting(pair.faults...)
@@ -71,9 +71,9 @@ func TestPairs_OlderProblemStaysAtTheTop(t *testing.T) {
 
 func TestPairs_OnsetCountsForEachIdentity(t *testing.T) {
 	s := newStory()
-	older := []func(*farm){lacksData(1), missedATX(0, 31)}
+	older := []func(*mainnetFarm){lacksData(1), missedATX(0, 31)}
 	s.lasting(older...)
-	all := slices.Concat(older, []func(*farm){lacksData(0), missedATX(1, 31)})
+	all := slices.Concat(older, []func(*mainnetFarm){lacksData(0), missedATX(1, 31)})
 	require.Equal(t, "PostDataUnavailable(ATXMissed) ATXMissed", s.lasting(all...))
 }
 
@@ -109,7 +109,7 @@ func TestOnset_SurvivesAClockThatIsSetBack(t *testing.T) {
 func TestOnset_AnotherCauseTakesOver(t *testing.T) {
 	s := newStory()
 	require.Equal(t, "NodeIsolated(StepFailing)", s.lasting(isolated, stepFails))
-	behind := func(f *farm) { f.health.peers.Synced = false }
+	behind := func(f *mainnetFarm) { f.health.peers.Synced = false }
 	for range 20 {
 		s.after(10*time.Second, behind, stepFails)
 		require.NotContains(t, namesOf(s.status.Problems), "StepFailing")

@@ -29,14 +29,14 @@ type story struct {
 func newStory() *story { return &story{Monitor: mainnetMonitor(), now: midRound} }
 
 // after returns the status after some time with some faults, in the form "cause(consequence) | notice".
-func (s *story) after(passed time.Duration, faults ...func(*farm)) string {
+func (s *story) after(passed time.Duration, faults ...func(*mainnetFarm)) string {
 	s.now = s.now.Add(passed)
 	f := farmAt(s.now)
 	for _, fault := range faults {
 		fault(f)
 	}
 	s.reports.add(s.now, contract.ActivationService, contract.ProblemReport{Findings: s.reported, Pending: s.pending})
-	s.health, s.farm = f.health, newFarmView(f.farmRows)
+	s.health, s.farm = f.health, placedView(f.farmRows)
 	s.status, s.alerts = s.Monitor.status(s.now)
 	if len(s.status.Notices) == 0 {
 		return outline(s.status.Problems)
@@ -59,24 +59,24 @@ func outline(all []*pb.Problem) string {
 // onSecondDisk is the first identity of disk1.
 const onSecondDisk = 2 * perGap
 
-func lacksData(identity int) func(*farm) {
-	return func(f *farm) { f.steps[identity].Unavailable = true }
+func lacksData(identity int) func(*mainnetFarm) {
+	return func(f *mainnetFarm) { f.steps[identity].Unavailable = true }
 }
 
-func missedATX(identity byte, epoch wire.EpochID) func(*farm) {
-	return func(f *farm) {
+func missedATX(identity byte, epoch wire.EpochID) func(*mainnetFarm) {
+	return func(f *mainnetFarm) {
 		incident := activation.Incident{Event: activation.IncidentMissed, Node: wire.NodeID{identity}, Epoch: epoch}
 		f.incidents = append(f.incidents, incident)
 	}
 }
 
-func firstDiskFails(f *farm) { f.disks[0].Status.Error = "input/output error" }
+func firstDiskFails(f *mainnetFarm) { f.disks[0].Status.Error = "input/output error" }
 
-func noBlocks(f *farm) { f.health.lastBlock -= 2 * problems.BlockLag }
+func noBlocks(f *mainnetFarm) { f.health.lastBlock -= 2 * problems.BlockLag }
 
 func TestTree_CauseExplainsOnlyItsOwnIdentities(t *testing.T) {
 	s := newStory()
-	faults := []func(*farm){firstDiskFails, lacksData(0), lacksData(onSecondDisk), missedATX(0, 31)}
+	faults := []func(*mainnetFarm){firstDiskFails, lacksData(0), lacksData(onSecondDisk), missedATX(0, 31)}
 	s.after(0, faults...)
 	later := s.after(time.Hour, faults...)
 	require.Regexp(t, `^DiskUnavailable\(PostDataUnavailable .*ATXMissed.*\) PostDataUnavailable$`, later)
@@ -87,7 +87,7 @@ func TestTree_IdentitiesStopTheLayersOnlyOfAStandaloneNetwork(t *testing.T) {
 	s := newStory()
 	s.after(0, lacksData(0), noBlocks)
 	require.Equal(t, "PostDataUnavailable LayersBehind", s.after(time.Minute, lacksData(0), noBlocks))
-	standalone := func(f *farm) { f.standalone = true }
+	standalone := func(f *mainnetFarm) { f.standalone = true }
 	require.Equal(t, "PostDataUnavailable(LayersBehind)", s.after(time.Minute, lacksData(0), noBlocks, standalone))
 }
 
@@ -106,7 +106,7 @@ func TestTree_CauseComesFirstAlthoughItsDelayIsLonger(t *testing.T) {
 
 func TestTree_FailingTaskIsNoMissingWorker(t *testing.T) {
 	s := newStory()
-	fullDisk := func(f *farm) { fails(&f.tasks[0]) }
+	fullDisk := func(f *mainnetFarm) { fails(&f.tasks[0]) }
 	s.after(0, fullDisk)
 	require.Equal(t, "TaskFailing", s.after(time.Minute, fullDisk))
 	require.Contains(t, s.status.Problems[0].Detail, "input/output error")
@@ -126,7 +126,7 @@ func TestTree_FailingWorkYieldsToItsOwnProblem(t *testing.T) {
 
 func TestNotices_BecomeProblemsAfterTheirDelay(t *testing.T) {
 	s := newStory()
-	noPeers := func(f *farm) { f.health.peers.Peers = 0 }
+	noPeers := func(f *mainnetFarm) { f.health.peers.Peers = 0 }
 	require.Equal(t, "| NodeIsolated", s.after(0, noPeers))
 	require.False(t, s.status.Notices[0].Critical)
 	require.Zero(t, exported(s.Monitor))
@@ -167,7 +167,7 @@ func TestEndedCause_OfThePresentEndsSoon(t *testing.T) {
 func TestEndedCause_RestartExplainsLostLayersButNoLostEpoch(t *testing.T) {
 	s := newStory()
 	s.noteStart()
-	lostLayer := func(f *farm) { f.earnings.recentLosses = map[wire.NodeID]loss{{1}: {1, nodeDown}} }
+	lostLayer := func(f *mainnetFarm) { f.earnings.recentLosses = map[wire.NodeID]loss{{1}: {1, nodeDown}} }
 	require.Equal(t, "ATXMissed | EligibilitiesLost", s.after(time.Second, lostLayer, missedATX(0, 31)))
 }
 
@@ -182,7 +182,7 @@ func TestEndedCause_HidesNoLastingFault(t *testing.T) {
 func TestEndedCause_ExplainsNoOtherFault(t *testing.T) {
 	s := newStory()
 	s.after(0, lacksData(0), incident(activation.IncidentTask))
-	faults := []func(*farm){incident(activation.IncidentTask), stuckIn(activation.StepProve, 30, "it failed")}
+	faults := []func(*mainnetFarm){incident(activation.IncidentTask), stuckIn(activation.StepProve, 30, "it failed")}
 	s.after(time.Second, faults...)
 	require.Equal(t, "StepFailing | TaskFailed", s.after(2*time.Minute, faults...))
 }
@@ -190,7 +190,7 @@ func TestEndedCause_ExplainsNoOtherFault(t *testing.T) {
 func TestNotices_HideNoUrgentConsequence(t *testing.T) {
 	s := newStory()
 	s.now = gapCloses.Add(-time.Minute)
-	noPeers := func(f *farm) { f.health.peers.Peers = 0 }
+	noPeers := func(f *mainnetFarm) { f.health.peers.Peers = 0 }
 	require.Equal(t, "NodeIsolated(ATXAtRisk)", s.after(0, noPeers, stuckIn(activation.StepRegister, 31, "")))
 }
 
@@ -198,18 +198,18 @@ func TestTree_WorkerExplainsNoFaultOfTheNode(t *testing.T) {
 	s := newStory()
 	lie := contract.ProblemReport{Replica: "liar", Findings: []contract.ProblemFinding{{Problem: "DiskFull"}}}
 	s.reports.add(s.now, contract.PostWorkerService, lie)
-	require.Equal(t, "DiskFull DatabaseDown", s.after(0, func(f *farm) { f.health.databaseErr = io.EOF }))
+	require.Equal(t, "DiskFull DatabaseDown", s.after(0, func(f *mainnetFarm) { f.health.databaseErr = io.EOF }))
 }
 
 func TestTree_ClockThatJumpsRaisesNothingBeforeItsCause(t *testing.T) {
 	s := newStory()
 	require.Empty(t, s.after(0))
-	doubted := func(f *farm) {
+	doubted := func(f *mainnetFarm) {
 		f.health.peers.Synced, f.health.peers.ClockDoubted = false, true
 		f.workers[0].Seen = midRound
 	}
 	require.Equal(t, "| NotSynced", s.after(time.Hour, doubted))
-	contradicted := func(f *farm) { f.health.peers.ClockOffset = -time.Hour }
+	contradicted := func(f *mainnetFarm) { f.health.peers.ClockOffset = -time.Hour }
 	require.Equal(t, "ClockWrong", s.after(time.Second, doubted, contradicted))
 }
 
@@ -221,13 +221,13 @@ func TestAdvice_FitsHowTheNodeIsRun(t *testing.T) {
 	} {
 		s := newStory()
 		s.process.Setup = setup
-		s.after(0, func(f *farm) { f.health.databaseErr = io.EOF })
+		s.after(0, func(f *mainnetFarm) { f.health.databaseErr = io.EOF })
 		require.Contains(t, s.status.Problems[0].Resolution, advice)
 	}
 }
 
 func TestCost_CountsOnlyTheIdentitiesConcerned(t *testing.T) {
-	v := newFarmView(healthy())
+	v := placedView(healthy())
 	for _, identity := range v.identities {
 		identity.Income = []*pb.Income{
 			{Epoch: 29, Lost: 7 * rewards.SMH}, {Epoch: 30, Expected: 9 * rewards.SMH, Lost: rewards.SMH},

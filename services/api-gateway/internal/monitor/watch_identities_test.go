@@ -11,7 +11,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -44,7 +44,7 @@ func initializing(count int) *farmRows {
 func TestWatchIdentities_SendsOnlyChanges(t *testing.T) {
 	f, sent := initializing(10_000), make(sentIdentities)
 	update := func() (messages []*pb.IdentityChanges) {
-		changed, removed := sent.update(newFarmView(f))
+		changed, removed := sent.update(placedView(f))
 		require.NoError(t, sendChanges(func(m *pb.IdentityChanges) error {
 			messages = append(messages, m)
 			return nil
@@ -72,8 +72,8 @@ func TestWatchIdentities_SendsOnlyChanges(t *testing.T) {
 
 func BenchmarkWatchIdentities_Update(b *testing.B) {
 	f, sent := initializing(10_000), make(sentIdentities)
-	sent.update(newFarmView(f))
-	v := newFarmView(f)
+	sent.update(placedView(f))
+	v := placedView(f)
 	for b.Loop() {
 		sent.update(v)
 	}
@@ -83,7 +83,7 @@ func TestDetails_HaveTheSigningState(t *testing.T) {
 	for _, reason := range signing.Reasons() {
 		f := initializing(1)
 		f.details[0].Signing = reason
-		s := newFarmView(f).identities[0].Signing
+		s := placedView(f).identities[0].Signing
 		require.Contains(t, []string{"active", fmt.Sprintf("%s (%s)", reason.State(), reason)}, s.Text())
 		require.Equal(t, reason.Message(), s.Message)
 	}

@@ -128,10 +128,10 @@ func (v *FarmView) describeTask(row *activation.Task) *pb.Task {
 
 // estimateTotal returns the size of a task whose worker has not reported a size yet; 0 is unknown.
 func (r *farmRows) estimateTotal(task *activation.Task) uint64 {
-	switch task.Kind {
-	case contract.PostInit, contract.PostCheck, contract.PostHide, contract.PostChecksum:
+	switch {
+	case task.Kind.Traits().CountsLabels:
 		return r.labels(task.Units)
-	case contract.PostProve:
+	case task.Kind == contract.PostProve:
 		return r.labels(task.Units) * post.LabelSize
 	default:
 		return 0

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"

@@ -39,7 +39,7 @@ SELECT 'worker-' || rack, jsonb_build_object('name', 'worker-' || rack, 'place',
 	'devices', ARRAY['[GPU] AMD/gfx1100', '[CPU] 48 of 64 cores'], 'temperatures', jsonb_build_object('CPU 0', 55 + n % 11, 'GPU 0', 66 + n % 13)), now() + '1 day'
 FROM farm WHERE n % 1250 = 0;
 INSERT INTO activation.tasks (kind, node_id, key, input, deadline)
-SELECT CASE step WHEN 'proving' THEN 'PostProve' ELSE 'PostInit' END::activation.task_kind, id, '', '', CASE step WHEN 'proving' THEN now() + '4 days' ELSE 'infinity' END
+SELECT CASE step WHEN 'proving' THEN 'PostProve' ELSE 'PostInit' END, id, '', '', CASE step WHEN 'proving' THEN now() + '4 days' ELSE 'infinity' END
 FROM farm WHERE step <> 'waiting_for_window' ORDER BY n;
 UPDATE activation.tasks SET state = 'running', worker = 'worker-' || rack, heartbeat = now() + '1 day', advanced_at = now() + '1 day',
 	total = farm.units::bigint << CASE kind WHEN 'PostInit' THEN 32 ELSE 36 END,

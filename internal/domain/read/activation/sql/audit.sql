@@ -14,12 +14,12 @@ FROM (SELECT id FROM activation.audit WHERE event = 'action_result' ORDER BY id 
 -- name: incidents
 -- The windows are for how long an incident is a problem. A failed check stays until another one replaces it,
 -- or the data is repaired.
-SELECT DISTINCT ON (node_id) 'refused' AS event, node_id AS node, kind, NULL::activation.task_kind AS task_kind,
+SELECT DISTINCT ON (node_id) 'refused' AS event, node_id AS node, kind, '' AS task_kind,
 	detail AS text, 0::bigint AS epoch, '' AS error_class, '' AS disk
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
 WHERE at > clock.now() - interval '10 min'
 UNION ALL
-SELECT 'missed', node_id, 0, NULL, 'no ATX for epoch ' || epoch, epoch, '', ''
+SELECT 'missed', node_id, 0, '', 'no ATX for epoch ' || epoch, epoch, '', ''
 FROM activation.missed_epochs AS m
 -- Nothing is left to fix if the network stood still, or if the identity is new on this node.
 WHERE epoch >= $1::bigint AND EXISTS (
@@ -37,7 +37,7 @@ WHERE state = 'failed' AND (ended_at > clock.now() - interval '15 min' OR kind =
 	AND NOT (kind = 'PostCheck' AND EXISTS (
 		SELECT FROM activation.tasks WHERE kind = 'PostRepair' AND node_id = t.node_id AND state = 'completed' AND ended_at > t.ended_at))
 UNION ALL
-SELECT 'lease', decode(substr(name, 10), 'hex'), 0, NULL, 'no process holds its lease', 0, '', ''
+SELECT 'lease', decode(substr(name, 10), 'hex'), 0, '', 'no process holds its lease', 0, '', ''
 FROM activation.lease
 JOIN activation.lease_holders USING (holder)
 WHERE coalesce(released_at, expires_at) < clock.now() - interval '10 s' AND name LIKE 'identity/%'

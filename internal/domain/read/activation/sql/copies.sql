@@ -73,7 +73,8 @@ SELECT node_id,
 	coalesce(o.units, 0) AS requested_units,
 	o.shrink IS TRUE AS shrink,
 	coalesce(o.deletable, 0) AS deletable,
-	coalesce(p.step, '') AS step,
+	p.step IS NOT NULL AS has_worked,
+	(p.step = 'stopped') IS TRUE AS is_stopped,
 	coalesce(r.reason, 'no_history') AS signing,
 	EXISTS (
 		SELECT FROM activation.tasks

@@ -62,11 +62,6 @@ SELECT d.name, d.worker, d.present, d.status, d.capacity, d.stored,
 	coalesce(placed.units, 0)::bigint AS units,
 	coalesce(unused.units, 0)::bigint AS unused_units,
 	coalesce(unused.bytes, 0)::bigint AS unused_bytes,
-	d.name IN (
-		SELECT target_disk
-		FROM activation.tasks
-		WHERE kind = 'PostInit' AND state = 'running' AND target_disk IS NOT NULL
-	) AS is_being_written,
 	drain.disk IS NOT NULL AS draining,
 	coalesce(drain.units, 0) AS drain_units,
 	coalesce(drain.destination, '') AS drain_to,
@@ -90,7 +85,7 @@ LIMIT 10000
 -- name: tasks_of
 -- Continued by tasks.
 WITH chosen AS (
-	SELECT t.* FROM unnest(enum_range(NULL::activation.task_kind)) AS k (kind),
+	SELECT t.* FROM unnest($2::text[]) AS k (kind),
 	LATERAL (SELECT * FROM activation.tasks WHERE kind = k.kind AND node_id = $1 ORDER BY created_at DESC LIMIT 4) AS t
 )
 
@@ -110,13 +105,16 @@ LEFT JOIN activation.post_services AS p USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
 
 -- name: tasks
-SELECT t.id, t.kind, t.state, t.dir, t.done, t.total, t.error, t.error_class,
+SELECT t.id, t.kind, t.state, t.done, t.total, t.error, t.error_class,
 	t.node_id AS node,
 	coalesce(t.worker, '') AS worker,
 	coalesce(CASE WHEN t.kind <> 'PostInit' THEN t.target_disk END, s.disk, '') AS disk,
 	coalesce(nullif(t.target_disk, s.disk), '') AS moving_to,
 	coalesce(nullif(t.units, 0), nullif(s.units, 0), i.units, 0) AS units,
-	coalesce(greatest(s.units, s.growing), 0) AS reserved,
+	coalesce(p.disk, '') AS placed_disk,
+	coalesce(p.place, '') AS placed_place,
+	coalesce(p.units, 0) AS placed_units,
+	coalesce(p.obstacle, '') AS obstacle,
 	s.reinitialize IS TRUE AND s.commitment IS NOT NULL AS is_recovery,
 	coalesce(s.move_to, '') AS move_to,
 	t.source_disk <> '' AS has_source,
@@ -134,6 +132,7 @@ SELECT t.id, t.kind, t.state, t.dir, t.done, t.total, t.error, t.error_class,
 FROM chosen AS t
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
+LEFT JOIN activation.placements AS p ON p.task = t.id AND t.state IN ('waiting', 'running')
 LEFT JOIN (SELECT worker, unnest(tasks) AS id, heartbeat FROM activation.held_proofs) AS h
 	ON h.worker = t.worker AND h.id = t.id
 ORDER BY t.ended_at DESC, t.deadline, t.id

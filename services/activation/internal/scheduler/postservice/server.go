@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
@@ -61,8 +62,8 @@ type Identity struct {
 
 // Deps are the dependencies of a Server; Queue, Verifier, Log and Holder are required.
 type Deps struct {
-	Queue    *tasks.Queue
-	Verifier tasks.Verifier
+	Queue    *storage.Controller
+	Verifier storage.Verifier
 	Log      *slog.Logger
 	Registry prometheus.Registerer
 	// Holder names the heartbeat of this process, with which its registrations expire.

@@ -36,6 +36,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
@@ -50,8 +51,8 @@ var pow = powtest.Shared
 type world struct {
 	*Server
 	db       *store.DB
-	queue    *tasks.Queue
-	provider *tasks.Provider
+	queue    *storage.Controller
+	provider *storage.Provider
 	id       wire.NodeID
 	dir      string
 	meta     *post.Metadata
@@ -83,10 +84,11 @@ func start(t *testing.T, change func(*Config)) *world {
 	log := slog.New(slog.DiscardHandler)
 	verifier, err := post.NewVerifier(params, pow, 2)
 	require.NoError(t, err)
-	queueConfig := tasks.Config{Poll: 20 * time.Millisecond, Now: w.clock.Now, Timer: w.clock.Timer}
-	w.queue, err = tasks.New(w.db, conn, verifier, queueConfig, log, nil)
-	require.NoError(t, err)
-	w.provider = &tasks.Provider{Queue: w.queue, Now: w.clock.Now}
+	queueConfig := storage.Config{
+		Queue: tasks.Config{Poll: 20 * time.Millisecond, Timer: w.clock.Timer}, Now: w.clock.Now,
+	}
+	w.queue = storage.New(w.db, conn, verifier, queueConfig, log, nil)
+	w.provider = &storage.Provider{Controller: w.queue, Now: w.clock.Now}
 	cfg := Config{Connections: roomy, Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
 	if change != nil {
 		change(&cfg)
@@ -324,7 +326,7 @@ func TestProofs_InvalidAreRejected(t *testing.T) {
 		c.change(r)
 		s.reply(t, r)
 		got := <-pending
-		require.ErrorIs(t, got.err, tasks.ErrTask, name)
+		require.ErrorIs(t, got.err, storage.ErrTask, name)
 		require.ErrorContains(t, got.err, c.says, name)
 	}
 	// The connection survives all of that, and the next try succeeds.

@@ -11,9 +11,10 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -63,7 +64,7 @@ type divider struct {
 }
 
 // newDivider returns a divider for all identities, with the measurements of their disks.
-func (s *Store) newDivider(all []identity, measured map[string]read.Measured) *divider {
+func (s *Store) newDivider(all []identity, measured map[string]farm.Measured) *divider {
 	d := &divider{
 		Store: s, now: s.Now(), usable: s.Set.Usable(), model: forecast.New(s.Network.Post),
 		node: &outlook.Node{Network: s.Network, Schedules: s.Set}, paces: make(map[string]outlook.Pace),

@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/farmsim"
@@ -47,7 +47,7 @@ type simulation struct {
 
 	mu       sync.Mutex
 	all      []identity
-	measured map[string]read.Measured
+	measured map[string]farm.Measured
 	divided  time.Time
 	// published has the epochs of each identity's ATXs; least is the least time from a proof to the end of its gap.
 	published [][]wire.EpochID
@@ -71,7 +71,7 @@ func newSimulation(lateGap time.Duration) *simulation {
 	s := &simulation{
 		Store:    Store{Network: &n, Set: schedule.Only(&n, "https://default.example"), Now: time.Now},
 		Calendar: atx.CalendarOf(&n), server: farmsim.NewServer(n.Post, cores32),
-		measured: make(map[string]read.Measured), least: forecast.Never,
+		measured: make(map[string]farm.Measured), least: forecast.Never,
 	}
 	late := schedule.Schedule{Name: "late", PoetParams: n.Poet, PoETs: []string{"https://late.example"}}
 	late.PhaseShift, late.CycleGap = 288*time.Hour, lateGap
@@ -188,7 +188,7 @@ func (s *simulation) record(d *simulatedDisk, c *postdata.Cost) {
 			costs = append(costs, c)
 		}
 	}
-	s.measured[d.Name] = read.Measured{Costs: costs}
+	s.measured[d.Name] = farm.Measured{Costs: costs}
 }
 
 // watch rehearses between gaps, and forecasts after each rehearsal and every third hour of a gap.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -21,16 +21,16 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
-// farm is on mainnet, with a second schedule two days after the default one.
-type farm struct {
+// testFarm is on mainnet, with a second schedule two days after the default one.
+type testFarm struct {
 	Store
 	t   *testing.T
 	now time.Time
 }
 
-func newFarm(t *testing.T, hour time.Duration) *farm {
+func newFarm(t *testing.T, hour time.Duration) *testFarm {
 	n := network.Mainnet()
-	f := &farm{t: t, now: atx.CalendarOf(&n).EpochStart(30).Add(hour * time.Hour)}
+	f := &testFarm{t: t, now: atx.CalendarOf(&n).EpochStart(30).Add(hour * time.Hour)}
 	f.Store = Store{
 		DB:      storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}}),
 		Network: &n, Set: schedule.Only(&n, "https://default.example"), Now: func() time.Time { return f.now },
@@ -41,13 +41,13 @@ func newFarm(t *testing.T, hour time.Duration) *farm {
 	return f
 }
 
-func (f *farm) exec(sql string, args ...any) {
+func (f *testFarm) exec(sql string, args ...any) {
 	_, err := f.DB.Exec(f.t.Context(), sql, args...)
 	require.NoError(f.t, err)
 }
 
 // disk adds identities of 1 TiB.
-func (f *farm) disk(name byte, count int) (ids []wire.NodeID) {
+func (f *testFarm) disk(name byte, count int) (ids []wire.NodeID) {
 	for i := range count {
 		id := wire.NodeID{name, byte(i)}
 		f.exec("INSERT INTO steps (node_id, name, step) VALUES ($1, '', 'waiting_for_window')", id[:])
@@ -59,7 +59,7 @@ func (f *farm) disk(name byte, count int) (ids []wire.NodeID) {
 }
 
 // register gives identities challenges for the current epoch.
-func (f *farm) register(name string, ids []wire.NodeID) {
+func (f *testFarm) register(name string, ids []wire.NodeID) {
 	s, _ := f.Set.Named(name)
 	for _, id := range ids {
 		f.exec(`INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning)
@@ -73,7 +73,7 @@ func (f *farm) register(name string, ids []wire.NodeID) {
 }
 
 // late counts the identities whose next schedule is the late one.
-func (f *farm) late(ids []wire.NodeID) (count int) {
+func (f *testFarm) late(ids []wire.NodeID) (count int) {
 	all, err := read.Schedules(f.t.Context(), f.DB)
 	require.NoError(f.t, err)
 	for _, id := range ids {
@@ -84,7 +84,7 @@ func (f *farm) late(ids []wire.NodeID) (count int) {
 	return count
 }
 
-func (f *farm) divide() []contract.ScheduleChange {
+func (f *testFarm) divide() []contract.ScheduleChange {
 	changes, err := f.Divide(f.t.Context(), nil)
 	require.NoError(f.t, err)
 	return changes

@@ -12,7 +12,7 @@ import (
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/domain/records"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"

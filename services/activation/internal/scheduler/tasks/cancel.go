@@ -12,23 +12,25 @@ import (
 
 // Cancel cancels the initializations and proofs of identities. Workers learn of it with their next heartbeat.
 func (q *Queue) Cancel(ctx context.Context, nodes ...wire.NodeID) error {
-	kinds := kindsWith(func(spec kindSpec) bool { return spec.stopsWithIdentity })
-	defer q.notifyWaiters()
-	return cancelKinds(ctx, q.db, nodes, kinds...)
+	kinds := contract.TaskKindsWith(func(t contract.TaskTraits) bool { return t.StopsWithIdentity })
+	defer q.NotifyWaiters()
+	return CancelKinds(ctx, q.db, nodes, kinds...)
 }
 
 // CancelInit cancels the initializations of identities. Their labels stay on the disks.
 func (q *Queue) CancelInit(ctx context.Context, nodes ...wire.NodeID) error {
-	defer q.notifyWaiters()
-	return cancelKinds(ctx, q.db, nodes, contract.PostInit)
+	defer q.NotifyWaiters()
+	return CancelKinds(ctx, q.db, nodes, contract.PostInit)
 }
 
-func cancelKinds(ctx context.Context, db store.Execer, nodes []wire.NodeID, kinds ...contract.TaskKind) error {
+// CancelKinds cancels the open tasks of some kinds for some identities.
+func CancelKinds(ctx context.Context, db store.Execer, nodes []wire.NodeID, kinds ...contract.TaskKind) error {
 	return store.Exec(ctx, db, statement("select_open_of_identities")+statement("cancel"),
-		pgx.StrictNamedArgs{"node_ids": nodes, "kinds": kindNames(kinds...)})
+		pgx.StrictNamedArgs{"node_ids": nodes, "kinds": kinds})
 }
 
-func cancelTasks(ctx context.Context, db store.Execer, ids []int64) error {
+// CancelIDs cancels the open tasks with some ids.
+func CancelIDs(ctx context.Context, db store.Execer, ids []int64) error {
 	if len(ids) == 0 {
 		return nil
 	}

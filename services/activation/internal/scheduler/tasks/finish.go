@@ -2,121 +2,104 @@ package tasks
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
-// maxDelay bounds how long a worker can keep a task from the others by a retry.
-const maxDelay = time.Minute
+// MaxDelay bounds how long a worker can keep a task from the others by a retry.
+const MaxDelay = time.Minute
 
-// finishReport is a FinishRequest with the public names of its sender, and with the outcome of its verification.
-type finishReport struct {
+// Report is the end of an attempt, with the public names of its sender.
+type Report struct {
 	*contract.FinishRequest
-	workerName, diskName string
-	// remote is set for the post-services of this process.
-	remote bool
-	// invalid is why the result is rejected; nil if it is valid.
-	invalid error
-	// These describe the data for which the result was verified.
-	verifiedUnits      uint32
-	verifiedCommitment wire.ATXID
+	WorkerName, DiskName string
+	// Remote is set for the post-services of this process.
+	Remote bool
+	// Invalid is why the result is rejected; nil if it is valid.
+	Invalid error
 }
 
-// isCurrentAttempt reports whether the report ends the attempt that is running.
-func (r *finishReport) isCurrentAttempt(t *task) bool {
-	return t.isAssignedTo(r.workerName) && t.attempt == r.Attempt
+// IsCurrentAttempt reports whether the report ends the attempt that is running.
+func (r *Report) IsCurrentAttempt(t *Task) bool {
+	return t.IsAssignedTo(r.WorkerName) && t.Attempt == r.Attempt
 }
 
-// mayFinish reports whether the sender may end the task. That usually takes the current attempt. A result about PoST
+// MayFinish reports whether the sender may end the task. That usually takes the current attempt. A result about PoST
 // data must also come from the disk with that data, or from a post-service.
-func (r *finishReport) mayFinish(t *task) bool {
-	if r.Outcome != contract.TaskDone || !t.kind.OnDisk() {
-		return r.isCurrentAttempt(t)
+func (r *Report) MayFinish(t *Task) bool {
+	if r.Outcome != contract.TaskDone || !t.Kind.OnDisk() {
+		return r.IsCurrentAttempt(t)
 	}
-	hasDisk := r.diskName != "" && r.diskName == t.location.Disk
-	if !hasDisk && !r.remote {
+	hasDisk := r.DiskName != "" && r.DiskName == t.Location.Disk
+	if !hasDisk && !r.Remote {
 		return false
 	}
-	if specOf(t.kind).acceptsLateResult && !t.targeted {
-		return t.state != contract.TaskStateCompleted
+	if t.Kind.Traits().AcceptsLateResult && !t.Targeted {
+		return t.State != contract.TaskStateCompleted
 	}
-	return r.isCurrentAttempt(t)
+	return r.IsCurrentAttempt(t)
 }
 
-// reason returns why the attempt has no usable result.
-func (r *finishReport) reason() string {
-	if r.invalid != nil {
-		return fmt.Sprintf("worker %s returned an invalid result: %v", r.workerName, r.invalid)
+// Reason returns why the attempt has no usable result.
+func (r *Report) Reason() string {
+	if r.Invalid != nil {
+		return fmt.Sprintf("worker %s returned an invalid result: %v", r.WorkerName, r.Invalid)
 	}
 	return r.Text
 }
 
-// Finish ends an attempt of a worker. Its result is verified, and stored in the transaction that completes the task.
-// After an invalid result the task waits again, and the error is BadRequest.
-func (q *Queue) Finish(ctx context.Context, sender contract.Worker, r contract.FinishRequest) error {
-	report := &finishReport{FinishRequest: &r, workerName: sender.Process(), diskName: sender.DiskName(r.Disk)}
-	if r.Outcome != contract.TaskDone {
-		return q.endAttempt(ctx, report)
-	}
-
-	// The verification is slow, so it runs outside the transaction. endAttempt checks the sender again.
-	t, err := lockTask(ctx, q.db, r.ID)
+// End applies a report to its task, and returns the task as it was before. The caller adds what follows from the
+// result to the same transaction, and calls Queue.Ended after the commit.
+func End(ctx context.Context, tx pgx.Tx, r *Report) (*Task, Event, error) {
+	t, err := LockWithIdentity(ctx, tx, r.ID)
 	if err != nil {
-		return err
+		return nil, "", err
 	}
-	if !report.mayFinish(t) {
-		return errSuperseded
+	if !r.MayFinish(t) {
+		return nil, "", ErrSuperseded
 	}
-	err = specOf(t.kind).verify(q, t, r.Result)
-	if isWorkersFault(err) {
-		report.invalid = err
-		return q.rejectResult(ctx, t, report)
+	args := pgx.StrictNamedArgs{"id": t.ID, "error": Sanitize(r.Reason()), "error_class": errclass.Named(r.ErrorClass)}
+	apply := func(transition Transition) error {
+		return store.Exec(ctx, tx, transition.Of(statement("select_by_id")), args)
 	}
-	if err != nil {
-		return fmt.Errorf("verify result: %w", err)
+	switch {
+	case r.Invalid != nil && !r.IsCurrentAttempt(t): // a late proof must not disturb the worker that has the task now
+		return t, EventInvalid, nil
+	case r.Invalid != nil: // other workers go first
+		args["suspect"] = r.WorkerName
+		if t.Kind.OnDisk() {
+			args["suspect"] = r.DiskName // workers that share the disk would return the same result
+		}
+		return t, EventInvalid, apply(Reject)
+	case r.Outcome == contract.TaskDone:
+		args = pgx.StrictNamedArgs{"id": t.ID, "result": r.Result}
+		return t, EventDone, apply(Complete)
+	case r.Outcome == contract.TaskFailed:
+		return t, EventFailed, apply(Fail)
+	case r.Outcome == contract.TaskRetry:
+		args["delay_ms"] = min(BoundedCount(r.Delay), MaxDelay.Milliseconds())
+		return t, EventRetry, apply(Retry)
+	default:
+		return nil, "", bus.Errorf(bus.BadRequest, "unknown outcome %d", r.Outcome)
 	}
-	report.verifiedUnits = t.units
-	report.verifiedCommitment = t.commitment
-	return q.endAttempt(ctx, report)
 }
 
-func (q *Queue) rejectResult(ctx context.Context, t *task, report *finishReport) error {
-	if err := q.endAttempt(ctx, report); err != nil {
-		return err
+// Ended counts the end of an attempt, and notifies whoever waits for the task.
+func (q *Queue) Ended(t *Task, event Event, result []byte) {
+	q.Count(t.Kind, event)
+	if event == EventRetry || event == EventInvalid {
+		q.NotifyWorkers(t.Kind)
 	}
-	q.log.Error("invalid result of a worker refused", "kind", t.kind.String(), "smesher", t.node,
-		"worker", report.workerName, "disk", report.diskName, "err", report.invalid)
-	return bus.Errorf(bus.BadRequest, "result of %s: %v", t.kind, report.invalid)
-}
-
-// endAttempt stores a report and its consequences in one reconciliation. It then notifies whoever waits for the task.
-func (q *Queue) endAttempt(ctx context.Context, report *finishReport) error {
-	var c *completion
-	_, err := q.reconcile(ctx, func(tx *reconciliation) error {
-		c = &completion{tx: tx, report: report}
-		return c.run(ctx)
-	})
-	if errors.Is(err, bus.Conflict) || errors.Is(err, bus.BadRequest) {
-		return err // the worker acts on these replies
-	}
-	if err != nil {
-		return fmt.Errorf("finish task: %w", err)
-	}
-
-	kind := c.task.kind
-	q.metrics.count(kind, c.event)
-	if c.event == eventRetry || c.event == eventInvalid {
-		q.notifyWorkers(kind)
-	}
-	if kind == contract.K2Pow && c.event == eventDone {
-		q.notifySolved(c.task, report.Result)
+	if t.Kind == contract.K2Pow && event == EventDone {
+		q.notifySolved(t, result)
 	} else {
-		q.notifyWaiters()
+		q.NotifyWaiters()
 	}
-	return nil
 }

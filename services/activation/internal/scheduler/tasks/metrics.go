@@ -10,28 +10,26 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
-// event is something that happens to a task, as the metrics name it.
-type event string
+// Event is something that happens to a task, as the metrics name it.
+type Event string
 
+// The events.
 const (
-	eventTaken   event = "taken"
-	eventDone    event = "done"
-	eventFailed  event = "failed"
-	eventRetry   event = "retry"
-	eventInvalid event = "invalid"
-	eventLost    event = "lost"
-	eventLate    event = "late"
+	eventTaken   Event = "taken"
+	EventDone    Event = "done"
+	EventFailed  Event = "failed"
+	EventRetry   Event = "retry"
+	EventInvalid Event = "invalid"
+	eventLost    Event = "lost"
+	eventLate    Event = "late"
 )
 
 type metrics struct {
-	events      *prometheus.CounterVec
-	open        *prometheus.GaugeVec
-	age         *prometheus.GaugeVec
-	done        *prometheus.GaugeVec
-	total       *prometheus.GaugeVec
-	unavailable prometheus.Gauge
-	// otherSize is set by Reconcile.
-	otherSize prometheus.Gauge
+	events *prometheus.CounterVec
+	open   *prometheus.GaugeVec
+	age    *prometheus.GaugeVec
+	done   *prometheus.GaugeVec
+	total  *prometheus.GaugeVec
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
@@ -47,14 +45,9 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			"Progress of unfinished tasks, in labels, or in bytes to read for proofs.", "kind"),
 		total: metric.GaugeVec(r, "smeshery_activation_tasks_total_units",
 			"Total size of unfinished tasks that have started, in the same units.", "kind"),
-		unavailable: metric.Gauge(r, "smeshery_activation_post_data_unavailable",
-			"Identities whose PoST data is missing or damaged."),
-		otherSize: metric.Gauge(r, "smeshery_activation_post_data_other_size",
-			"Identities whose PoST data is larger than requested or smaller than before, "+
-				"and that need a size to be chosen."),
 	}
 	// Each series starts at 0, so that an alert sees its first event.
-	all := []event{eventTaken, eventDone, eventFailed, eventRetry, eventInvalid, eventLost, eventLate}
+	all := []Event{eventTaken, EventDone, EventFailed, EventRetry, EventInvalid, eventLost, eventLate}
 	for _, kind := range contract.TaskKinds() {
 		for _, event := range all {
 			m.events.WithLabelValues(kind.String(), string(event))
@@ -63,18 +56,12 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	return m
 }
 
-func (m *metrics) count(kind contract.TaskKind, what event) {
+func (m *metrics) count(kind contract.TaskKind, what Event) {
 	m.events.WithLabelValues(kind.String(), string(what)).Inc()
 }
 
-func (m *metrics) countTaken(taken ...assignment) {
-	for i := range taken {
-		m.count(taken[i].task.Kind, eventTaken)
-		if taken[i].workerLost {
-			m.count(taken[i].task.Kind, eventLost)
-		}
-	}
-}
+// Count counts an event in the metrics.
+func (q *Queue) Count(kind contract.TaskKind, what Event) { q.metrics.count(kind, what) }
 
 // openTasks sums up the open tasks of one kind in one state. Age is the age of the oldest task, in seconds.
 type openTasks struct {
@@ -102,7 +89,7 @@ func (m *metrics) setOpen(kind contract.TaskKind, rows []openTasks) {
 	m.total.WithLabelValues(kind.String()).Set(total)
 }
 
-// updateGauges counts the open tasks and the unavailable data. It also notes when to reap again.
+// updateGauges counts the open tasks. It also notes when to reap again.
 func (q *Queue) updateGauges(ctx context.Context) error {
 	open, err := store.Query[openTasks](ctx, q.db, statement("count_open")).All()
 	if err != nil {
@@ -112,11 +99,5 @@ func (q *Queue) updateGauges(ctx context.Context) error {
 		q.metrics.setOpen(kind, open)
 	}
 	q.reapPause.Store(int64(q.pauseWith(open)))
-
-	unavailable, err := store.Query[float64](ctx, q.db, statement("count_unavailable")).One()
-	if err != nil {
-		return err
-	}
-	q.metrics.unavailable.Set(unavailable)
 	return nil
 }

@@ -98,8 +98,8 @@ func (q *Queue) Notify(notice contract.WorkerNotice) {
 	}
 }
 
-// notifyWorkers notifies the workers of all replicas that there may be tasks of a kind, best-effort.
-func (q *Queue) notifyWorkers(kind contract.TaskKind) {
+// NotifyWorkers notifies the workers of all replicas that there may be tasks of a kind, best-effort.
+func (q *Queue) NotifyWorkers(kind contract.TaskKind) {
 	if err := bus.Notify(q.bus, contract.Work(kind.String()), contract.None{}); err != nil {
 		q.log.Debug("workers not notified", "kind", kind.String(), "err", err)
 	}

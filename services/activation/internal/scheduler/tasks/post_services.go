@@ -39,7 +39,7 @@ func (q *Queue) Connect(ctx context.Context, c *Connection) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("register post-service: %w", err)
 	}
-	q.notifyWaiters()
+	q.NotifyWaiters()
 	return tag.RowsAffected() == 1, nil
 }
 
@@ -64,24 +64,23 @@ func (q *Queue) Disconnect(ctx context.Context, c *Connection) error {
 func (q *Queue) AcquireRemote(ctx context.Context, worker string, nodes []wire.NodeID) ([]contract.Task, error) {
 	sql := statement("select_for_post_services") + statement("take_remote")
 	args := pgx.StrictNamedArgs{"worker": worker, "node_ids": nodes, "timeout_ms": q.cfg.WorkerTimeout.Milliseconds()}
-	taken, err := store.Query[assignment](ctx, q.db, sql, args).IntoNamed((*assignment).columns).All()
+	taken, err := store.Query[Assignment](ctx, q.db, sql, args).IntoNamed((*Assignment).columns).All()
 	if err != nil {
 		return nil, err
 	}
-	q.metrics.countTaken(taken...)
-	return slicesx.Map(taken, (*assignment).forWorker), nil
+	return slicesx.Map(taken, q.HandOut), nil
 }
 
 // OpenProofs returns the open proofs of identities that have data both at a post-service and on a disk of the node.
 // Both may prove at once, and the first proof is stored. So these tasks are not assigned: their Attempt is 0, and
 // FinishRemote accepts only a proof for them.
 func (q *Queue) OpenProofs(ctx context.Context, nodes []wire.NodeID) ([]contract.Task, error) {
-	open, err := store.Query[assignment](ctx, q.db, statement("open_proofs"), nodes).
-		IntoNamed((*assignment).columns).All()
-	return slicesx.Map(open, (*assignment).forWorker), err
+	open, err := store.Query[Assignment](ctx, q.db, statement("open_proofs"), nodes).
+		IntoNamed((*Assignment).columns).All()
+	return slicesx.Map(open, (*Assignment).forWorker), err
 }
 
-// FinishRemote ends a task of AcquireRemote or OpenProofs. The caller has verified the proof.
-func (q *Queue) FinishRemote(ctx context.Context, worker string, r contract.FinishRequest) error {
-	return q.endAttempt(ctx, &finishReport{FinishRequest: &r, workerName: worker, remote: true})
+// Proving returns the identities with an open proof.
+func (q *Queue) Proving(ctx context.Context) (map[wire.NodeID]bool, error) {
+	return store.Set[wire.NodeID](ctx, q.db, statement("proving_identities"))
 }

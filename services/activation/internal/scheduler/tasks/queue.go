@@ -2,7 +2,6 @@ package tasks
 
 import (
 	"cmp"
-	"context"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -10,14 +9,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Config of a queue. Zero values take the defaults.
@@ -27,37 +22,21 @@ type Config struct {
 	WorkerTimeout time.Duration
 	// Poll is how often waiters check without a notification; default 1 s.
 	Poll time.Duration
-	settings.Activation
-	// Epoch is the time between two registrations of an identity; default 14 days. Now returns the time that they
-	// refer to; default time.Now.
-	Epoch time.Duration
-	Now   func() time.Time
+	// PowDifficulty is that of the network, for one unit.
+	PowDifficulty [32]byte
 	// Timer paces the heartbeats and the search for expired tasks; nil is the machine's. A test moves it together with
 	// the time of its database.
 	Timer clock.Timer
-	// Registration returns when one of an identity's registrations closes; by default now.
-	Registration func(context.Context, store.Querier, wire.NodeID) (time.Time, error)
-	// Outlook, if set, keeps new copies off the disks on which proofs would be late.
-	Outlook *outlook.Node
 	// Paused, if set, reports whether the clock is wrong, so that no task may be ended or deleted for its age.
 	Paused func() bool
-	// NotifyOutbox is optional.
-	NotifyOutbox func()
 }
 
 func (c *Config) setDefaults() {
 	c.WorkerTimeout = cmp.Or(c.WorkerTimeout, contract.WorkerTimeout)
 	c.Poll = cmp.Or(c.Poll, time.Second)
-	c.Epoch = cmp.Or(c.Epoch, 14*24*time.Hour)
-	if c.Now == nil {
-		c.Now = time.Now
-	}
-	if c.Registration == nil {
-		c.Registration = func(context.Context, store.Querier, wire.NodeID) (time.Time, error) { return c.Now(), nil }
-	}
 }
 
-// Queue assigns tasks to workers and stores their results. It implements workqueue.Queue.
+// Queue assigns tasks to workers and stores their results.
 type Queue struct {
 	db      *store.DB
 	bus     *bus.Conn
@@ -67,7 +46,6 @@ type Queue struct {
 	waiters *waiters
 
 	followers followers
-	verifier  Verifier
 	// reapPause is a time.Duration, which follows from the last count of open tasks.
 	reapPause atomic.Int64
 }
@@ -83,14 +61,12 @@ type Status struct {
 }
 
 // New returns a queue on activation's tables. registry may be nil.
-func New(
-	db *store.DB, conn *bus.Conn, verifier Verifier, cfg Config, log *slog.Logger, registry prometheus.Registerer,
-) (*Queue, error) {
+func New(db *store.DB, conn *bus.Conn, cfg Config, log *slog.Logger, registry prometheus.Registerer) *Queue {
 	cfg.setDefaults()
 	return &Queue{
-		db: db, bus: conn, log: log, cfg: cfg, metrics: newMetrics(registry), waiters: newWaiters(), verifier: verifier,
+		db: db, bus: conn, log: log, cfg: cfg, metrics: newMetrics(registry), waiters: newWaiters(),
 		followers: followers{all: make(map[*follower]struct{})},
-	}, nil
+	}
 }
 
 // WorkerTimeout returns Config.WorkerTimeout.
@@ -99,6 +75,5 @@ func (q *Queue) WorkerTimeout() time.Duration { return q.cfg.WorkerTimeout }
 // Timer returns Config.Timer.
 func (q *Queue) Timer() clock.Timer { return q.cfg.Timer }
 
-func (q *Queue) labelsPerUnit() uint64 { return q.verifier.Params().LabelsPerUnit }
-
-func (q *Queue) unitBytes() uint64 { return q.labelsPerUnit() * post.LabelSize }
+// Poll returns Config.Poll.
+func (q *Queue) Poll() time.Duration { return q.cfg.Poll }

@@ -72,7 +72,7 @@ func (q *Queue) failLateTasks(ctx context.Context) error {
 	for _, kind := range late {
 		q.metrics.count(kind, eventLate)
 	}
-	q.notifyWaiters()
+	q.NotifyWaiters()
 	return nil
 }
 
@@ -84,15 +84,15 @@ func (q *Queue) failInitsWithWrongCommitment(ctx context.Context) error {
 			"error_class": errclass.Unknown,
 		})
 	if failed.RowsAffected() > 0 {
-		q.notifyWaiters()
+		q.NotifyWaiters()
 	}
 	return err
 }
 
 func (q *Queue) deleteOldTasks(ctx context.Context) error {
-	kept := kindsWith(func(spec kindSpec) bool { return spec.keptForever })
+	kept := contract.TaskKindsWith(func(t contract.TaskTraits) bool { return t.KeptForever })
 	return store.Exec(ctx, q.db, statement("delete_old_tasks"),
-		pgx.StrictNamedArgs{"retention_ms": retention.Milliseconds(), "kept_kinds": kindNames(kept...)})
+		pgx.StrictNamedArgs{"retention_ms": retention.Milliseconds(), "kept_kinds": kept})
 }
 
 // RequeueAll requeues all running tasks. Call it at a start that no worker can have survived, so that their timeout is

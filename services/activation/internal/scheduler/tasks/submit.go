@@ -11,28 +11,30 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/tracing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// submission is the request for a task.
-type submission struct {
-	kind  contract.TaskKind
-	node  wire.NodeID
-	input []byte
-	// timeout is how long the result is needed; 0 is for ever.
-	timeout time.Duration
-	// repeatCompleted repeats a task that has completed with the same input.
-	repeatCompleted bool
-	// phase places an initialization's PoET registrations in the epoch; nil keeps the last phase. See phaseOf.
-	phase *int64
-	// due is the time until the cycle gap of a proof ends; 0 is none.
-	due time.Duration
-	// work targets the task at a certain copy; nil is the used copy.
-	work *read.Work
+// Submission is the request for a task.
+type Submission struct {
+	Kind  contract.TaskKind
+	Node  wire.NodeID
+	Input []byte
+	// Key tells the tasks of one kind and identity apart.
+	Key []byte
+	// Timeout is how long the result is needed; 0 is for ever.
+	Timeout time.Duration
+	// RepeatCompleted repeats a task that has completed with the same input.
+	RepeatCompleted bool
+	// Phase places an initialization's PoET registrations in the epoch; nil keeps the last phase.
+	Phase *int64
+	// Due is the time until the cycle gap of a proof ends; 0 is none.
+	Due time.Duration
+	// Work targets the task at a certain copy; nil is the used copy.
+	Work *farm.Work
 }
 
 // submitted is the locked row of a submission, which is new or existed before.
@@ -46,32 +48,12 @@ type submitted struct {
 	Now      time.Time
 }
 
-// Submit adds a task, or returns the existing task. timeout is how long its result is needed, 0 for ever. A failed or
-// cancelled task is repeated. With repeatCompleted, a completed task is repeated too.
-func (q *Queue) Submit(
-	ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration,
-	repeatCompleted bool,
-) (Status, error) {
-	return q.enqueue(ctx, &submission{
-		kind: kind, node: node, input: input, timeout: timeout, repeatCompleted: repeatCompleted,
-	})
-}
-
-// enqueue stores a submission, and notifies the workers.
-func (q *Queue) enqueue(ctx context.Context, s *submission) (Status, error) {
-	status, err := q.storeSubmission(ctx, s)
-	if err == nil && status.State == contract.TaskStateWaiting {
-		q.notifyWorkers(s.kind)
-	}
-	return status, err
-}
-
-// storeSubmission stores a submission in a transaction of its own.
-func (q *Queue) storeSubmission(ctx context.Context, s *submission) (Status, error) {
+// StoreSubmission stores a submission in a transaction of its own. It notifies nobody.
+func (q *Queue) StoreSubmission(ctx context.Context, s *Submission) (Status, error) {
 	var status Status
 	var storeErr error
 	err := store.RetryTx(ctx, q.db, func(tx pgx.Tx) error {
-		status, storeErr = s.store(ctx, tx)
+		status, storeErr = s.Store(ctx, tx)
 		if errors.Is(storeErr, bus.Conflict) {
 			return nil // commit, because the running task still gets the newer times
 		}
@@ -83,19 +65,19 @@ func (q *Queue) storeSubmission(ctx context.Context, s *submission) (Status, err
 	return status, cmp.Or(err, storeErr)
 }
 
-// store makes sure that the task exists, and that it waits unless it is running or already has the requested result.
+// Store makes sure that the task exists, and that it waits unless it is running or already has the requested result.
 // The error is Conflict if the task is running with another input.
-func (s *submission) store(ctx context.Context, tx pgx.Tx) (Status, error) {
+func (s *Submission) Store(ctx context.Context, tx pgx.Tx) (Status, error) {
 	row, err := s.insertOrLock(ctx, tx)
 	if err != nil {
 		return Status{}, fmt.Errorf("submit task: %w", err)
 	}
 	running := row.State == contract.TaskStateRunning
-	hasResult := row.State == contract.TaskStateCompleted && row.SameInput && !s.repeatCompleted
+	hasResult := row.State == contract.TaskStateCompleted && row.SameInput && !s.RepeatCompleted
 	switch {
 	case running && !row.SameInput:
 		return row.Status, bus.Errorf(bus.Conflict, "%s of identity %s is running with different settings",
-			s.kind, s.node)
+			s.Kind, s.Node)
 	case running, hasResult:
 		return row.Status, nil
 	case row.State == contract.TaskStateWaiting:
@@ -107,26 +89,26 @@ func (s *submission) store(ctx context.Context, tx pgx.Tx) (Status, error) {
 	return Status{ID: row.ID, State: contract.TaskStateWaiting}, s.updateWaiting(ctx, tx, &row)
 }
 
-func (s *submission) insertOrLock(ctx context.Context, tx pgx.Tx) (submitted, error) {
+func (s *Submission) insertOrLock(ctx context.Context, tx pgx.Tx) (submitted, error) {
 	args, err := s.inputArgs()
 	if err != nil {
 		return submitted{}, err
 	}
-	args["kind"] = s.kind
-	args["node_id"] = s.node
-	args["key"] = notNull(s.key())
+	args["kind"] = s.Kind
+	args["node_id"] = s.Node
+	args["key"] = notNull(s.Key)
 	args["traceparent"] = tracing.Traceparent(ctx)
-	args["phase"] = s.phase
+	args["phase"] = s.Phase
 	args["timeout_ms"] = s.timeoutMillis()
-	args["due_ms"] = s.due.Milliseconds()
+	args["due_ms"] = s.Due.Milliseconds()
 	return store.Query[submitted](ctx, tx, statement("insert_or_lock"), args).One()
 }
 
 // resubmit makes an ended task wait again. A failed or cancelled task resumes with a new deadline, and a completed task
 // that is repeated starts from the beginning. A completed task that only gets another input keeps its age and progress.
-func (s *submission) resubmit(ctx context.Context, tx pgx.Tx, row *submitted) error {
+func (s *Submission) resubmit(ctx context.Context, tx pgx.Tx, row *submitted) error {
 	resumes := row.State != contract.TaskStateCompleted
-	repeats := !resumes && s.repeatCompleted
+	repeats := !resumes && s.RepeatCompleted
 	if resumes {
 		row.Deadline = s.deadline(row.Now)
 	}
@@ -134,7 +116,7 @@ func (s *submission) resubmit(ctx context.Context, tx pgx.Tx, row *submitted) er
 		row.Done = 0
 	}
 	countsAsNew := resumes || repeats
-	if countsAsNew && !specOf(s.kind).keepsAge {
+	if countsAsNew && !s.Kind.Traits().KeepsAge {
 		row.CreatedAt = row.Now
 	}
 	return store.Exec(ctx, tx, statement("select_by_id")+statement("resubmit"), pgx.StrictNamedArgs{
@@ -143,7 +125,7 @@ func (s *submission) resubmit(ctx context.Context, tx pgx.Tx, row *submitted) er
 }
 
 // updateWaiting gives a waiting task the submission's input (what to compute) and its work (on which copy).
-func (s *submission) updateWaiting(ctx context.Context, tx pgx.Tx, row *submitted) error {
+func (s *Submission) updateWaiting(ctx context.Context, tx pgx.Tx, row *submitted) error {
 	// set_input also clears the permission to delete labels, which must not carry over from an earlier submission.
 	if !row.SameInput || row.Deletable > 0 {
 		args, err := s.inputArgs()
@@ -155,51 +137,44 @@ func (s *submission) updateWaiting(ctx context.Context, tx pgx.Tx, row *submitte
 			return err
 		}
 	}
-	if s.work == nil { // the submission names no copy, so there is no target to store
+	if s.Work == nil { // the submission names no copy, so there is no target to store
 		return nil
 	}
-	return restartWithWork(ctx, tx, int64(row.ID), s.work)
+	return RestartWithWork(ctx, tx, int64(row.ID), s.Work)
 }
 
 // inputArgs returns the input as arguments of a statement. The size and the directory of an initialization also have
 // columns of their own, so that tasks can be placed without decoding them.
-func (s *submission) inputArgs() (pgx.StrictNamedArgs, error) {
+func (s *Submission) inputArgs() (pgx.StrictNamedArgs, error) {
 	var options contract.PostInitInput
-	if s.kind == contract.PostInit {
-		if err := protobuf.Unmarshal(s.input, &options); err != nil {
+	if s.Kind == contract.PostInit {
+		if err := protobuf.Unmarshal(s.Input, &options); err != nil {
 			return nil, fmt.Errorf("input of task: %w", err)
 		}
 	}
-	return pgx.StrictNamedArgs{"input": notNull(s.input), "units": options.Units, "dir": sanitize(options.Dir)}, nil
-}
-
-func (s *submission) key() []byte {
-	if keyOf := specOf(s.kind).key; keyOf != nil {
-		return keyOf(s)
-	}
-	return nil
+	return pgx.StrictNamedArgs{"input": notNull(s.Input), "units": options.Units, "dir": Sanitize(options.Dir)}, nil
 }
 
 // timeoutMillis never rounds a timeout down to 0, which would mean for ever.
-func (s *submission) timeoutMillis() int64 {
-	if s.timeout <= 0 {
+func (s *Submission) timeoutMillis() int64 {
+	if s.Timeout <= 0 {
 		return 0
 	}
-	return max(s.timeout.Milliseconds(), 1)
+	return max(s.Timeout.Milliseconds(), 1)
 }
 
-func (s *submission) deadline(now time.Time) *time.Time {
-	if s.timeout <= 0 {
+func (s *Submission) deadline(now time.Time) *time.Time {
+	if s.Timeout <= 0 {
 		return nil
 	}
-	return new(now.Add(s.timeout))
+	return new(now.Add(s.Timeout))
 }
 
 // notNull keeps pgx from storing nil as NULL.
 func notNull(value []byte) []byte { return append([]byte{}, value...) }
 
-// setWork changes the target, the source and the permission to delete of an open task. Its worker continues.
-func setWork(ctx context.Context, tx pgx.Tx, id int64, work *read.Work) error {
+// SetWork changes the target, the source and the permission to delete of an open task. Its worker continues.
+func SetWork(ctx context.Context, tx pgx.Tx, id int64, work *farm.Work) error {
 	return store.Exec(ctx, tx, statement("set_work"), pgx.StrictNamedArgs{
 		"id":           id,
 		"target_disk":  work.Target.Disk,
@@ -211,10 +186,19 @@ func setWork(ctx context.Context, tx pgx.Tx, id int64, work *read.Work) error {
 	})
 }
 
-// restartWithWork is like setWork, but takes the task from its worker.
-func restartWithWork(ctx context.Context, tx pgx.Tx, id int64, work *read.Work) error {
-	if err := setWork(ctx, tx, id, work); err != nil {
+// RestartWithWork is like SetWork, but takes the task from its worker.
+func RestartWithWork(ctx context.Context, tx pgx.Tx, id int64, work *farm.Work) error {
+	if err := SetWork(ctx, tx, id, work); err != nil {
 		return err
 	}
 	return store.Exec(ctx, tx, statement("select_by_id")+statement("restart"), pgx.StrictNamedArgs{"id": id})
+}
+
+// redirectTrials gives the challenge of an ATX to the trials that have begun before it was known.
+func (s *Submission) redirectTrials(ctx context.Context, tx pgx.Tx, proof Status) error {
+	if s.Kind != contract.PostProve {
+		return nil
+	}
+	return store.Exec(ctx, tx, statement("select_outdated_trials")+statement("replace"),
+		pgx.StrictNamedArgs{"proof_id": proof.ID})
 }

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
 var (
@@ -24,9 +26,9 @@ type documentedTransition struct {
 	to   string
 }
 
-// documentedTransitions reads the table in doc.go.
+// documentedTransitions reads the table in transitions.go.
 func documentedTransitions(t *testing.T) map[string]documentedTransition {
-	doc, err := os.ReadFile("doc.go")
+	doc, err := os.ReadFile("transitions.go")
 	require.NoError(t, err)
 	expand := strings.NewReplacer("open", strings.Join(openStates, ","), "ended", strings.Join(endedStates, ","))
 	rows := regexp.MustCompile(`(?m)^//\t(\w+) +(\S+) +(\w+)`).FindAllStringSubmatch(string(doc), -1)
@@ -46,17 +48,17 @@ func TestTransitions_DoWhatTheDocumentationSays(t *testing.T) {
 			FROM unnest(enum_range(NULL::task_state)) AS s`
 		selectAll = "WITH chosen AS (SELECT *, false AS worker_lost, '' AS disk, '' AS place FROM tasks)"
 	)
-	q := queue(t, Config{})
+	pool := storetest.Open(t, storetest.URL(t, schema), schema.Name)
 	args := pgx.NamedArgs{
-		"worker": "w", "error": "", "error_class": "", "delay_ms": 0, "done": 0, "created_at": q.clock.Now(),
+		"worker": "w", "error": "", "error_class": "", "delay_ms": 0, "done": 0, "created_at": time.Now(),
 	}
 	for name, documented := range documentedTransitions(t) {
 		t.Run(name, func(t *testing.T) {
-			q.exec(t, taskInEachState)
-			changed, err := q.db.Exec(t.Context(), selectAll+statement(name), args)
+			require.NoError(t, store.Exec(t.Context(), pool, taskInEachState))
+			changed, err := pool.Exec(t.Context(), selectAll+statement(name), args)
 			require.NoError(t, err)
 			require.EqualValues(t, len(documented.from), changed.RowsAffected())
-			after, err := store.Map[string, string](t.Context(), q.db, "SELECT encode(key, 'escape'), state FROM tasks")
+			after, err := store.Map[string, string](t.Context(), pool, "SELECT encode(key, 'escape'), state FROM tasks")
 			require.NoError(t, err)
 			for _, before := range documented.from {
 				require.Equal(t, documented.to, after[before], before)

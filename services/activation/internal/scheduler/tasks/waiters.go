@@ -80,8 +80,11 @@ func (q *Queue) Await(ctx context.Context, id uint64) (Status, error) {
 	}
 }
 
-// notifyWaiters notifies waiters of this and other processes.
-func (q *Queue) notifyWaiters() {
+// Waiters returns the number of tasks for which callers of this process wait.
+func (q *Queue) Waiters() int { return q.waiters.count() }
+
+// NotifyWaiters notifies waiters of this and other processes.
+func (q *Queue) NotifyWaiters() {
 	q.waiters.notified.Notify()
 	if err := bus.Notify(q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks),
 		contract.None{}); err != nil {

@@ -25,7 +25,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
 )
 
 var quiet = slog.New(slog.DiscardHandler)
@@ -63,8 +63,7 @@ func (c *cluster) start(dir string) replica {
 	cfg.TransferSecret = c.secret
 	verifier, err := post.NewVerifier(atx.PostParams(new(network.Fastnet())), powtest.Shared, 1)
 	require.NoError(c.t, err)
-	queue, err := tasks.New(c.db, conn, verifier, tasks.Config{}, quiet, nil)
-	require.NoError(c.t, err)
+	queue := storage.New(c.db, conn, verifier, storage.Config{}, quiet, nil)
 	isCutOff := new(atomic.Bool)
 	listener := New(cfg, Deps{
 		DB: c.db, Bus: conn, Queue: queue, Notify: queue.Notify, IsCutOff: isCutOff.Load, Log: quiet,

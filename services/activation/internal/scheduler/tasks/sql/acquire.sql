@@ -10,8 +10,8 @@ WITH chosen AS (
 			coalesce(t.target_place, data.place, '') AS place,
 			coalesce(t.target_dir, data.dir, '') AS dir
 	) AS copy
-	WHERE t.kind = ANY (@kinds::text[]::task_kind[])
-		AND t.kind <> 'PostInit' -- see inits.sql
+	WHERE t.kind = ANY (@kinds::text[])
+		AND t.kind <> 'PostInit' -- see package placement
 		AND (t.kind <> 'K2Pow' OR t.requested_by = @server)
 		AND t.not_before <= clock.clock_timestamp()
 		AND t.deadline > clock.clock_timestamp()
@@ -119,3 +119,10 @@ WITH sent AS (
 SELECT id
 FROM sent
 WHERE (id, attempt) NOT IN (SELECT id, attempt FROM assigned)
+
+-- name: select_with_target
+WITH chosen AS (
+	SELECT id, state = 'running' AS worker_lost, target_disk AS disk, target_place AS place, target_dir AS dir
+	FROM tasks
+	WHERE id = @id
+)

@@ -65,7 +65,7 @@ WITH heartbeats AS (
 )
 DELETE FROM tasks
 WHERE state IN ('completed', 'failed', 'cancelled')
-	AND kind <> ALL (@kept_kinds::text[]::task_kind[])
+	AND kind <> ALL (@kept_kinds::text[])
 	AND ended_at < clock.clock_timestamp() - @retention_ms::bigint * interval '1 millisecond'
 	AND deadline < clock.clock_timestamp()
 	-- A move must remember the workers that have failed its trial proof, or they could hold it up again.

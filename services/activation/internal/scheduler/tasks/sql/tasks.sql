@@ -9,7 +9,7 @@ WITH chosen AS (
 	SELECT id
 	FROM tasks
 	WHERE node_id = ANY (@node_ids::bytea[])
-		AND kind = ANY (@kinds::text[]::task_kind[])
+		AND kind = ANY (@kinds::text[])
 		AND state IN ('waiting', 'running')
 )
 
@@ -72,19 +72,6 @@ WHERE kind = 'PostProve'
 	AND state IN ('waiting', 'running')
 	AND target_disk IS NULL
 
--- name: awaited_proof
--- The proof that an ATX still needs. An initial proof has no deadline, and its challenge is not fresh.
-SELECT input, greatest(due - clock.clock_timestamp(), interval '0') AS due
-FROM tasks
-WHERE kind = 'PostProve'
-	AND node_id = $1
-	AND state IN ('waiting', 'running', 'failed')
-	AND target_disk IS NULL
-	AND deadline > clock.clock_timestamp()
-	AND deadline <> 'infinity'
-ORDER BY id DESC
-LIMIT 1
-
 -- name: is_challenge_being_proved
 -- The proof of a lost worker is still running, and does not count.
 SELECT EXISTS (
@@ -111,25 +98,6 @@ WITH chosen AS (
 	FOR UPDATE OF trial
 )
 
--- name: select_trials_of_challenge
-WITH chosen AS (
-	SELECT id
-	FROM tasks
-	WHERE kind = 'PostProve'
-		AND node_id = @node_id
-		AND input = @input
-		AND target_disk IS NOT NULL
-)
-
--- name: select_proof_of_challenge
-WITH chosen AS (
-	SELECT id
-	FROM tasks
-	WHERE kind = 'PostProve'
-		AND node_id = @node_id
-		AND key = @input
-)
-
 -- name: count_open
 SELECT kind, state,
 	count(*) AS open,
@@ -139,3 +107,9 @@ SELECT kind, state,
 FROM tasks
 WHERE state IN ('waiting', 'running')
 GROUP BY kind, state
+
+-- name: lock_identity_of_task
+-- A K2Pow changes no copy, and an identity has many of them at once.
+SELECT FROM post_data
+WHERE node_id = (SELECT node_id FROM tasks WHERE id = $1 AND kind <> 'K2Pow')
+FOR UPDATE

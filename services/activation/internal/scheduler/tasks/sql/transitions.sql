@@ -1,4 +1,4 @@
--- Only the statements of this file change the state of a task. doc.go has them as a table.
+-- Only the statements of this file change the state of a task. transitions.go has them as a table.
 --
 -- A transition is the second half of a statement. The first half is a selection, whose name begins with select_, and
 -- which defines "chosen". States are compared as text here, so that Postgres finds the chosen tasks by their ids, and
@@ -92,7 +92,7 @@ WHERE t.id = chosen.id
 UPDATE tasks AS t
 SET state = 'waiting', error = '', error_class = '', ended_at = NULL, result = NULL, not_before = '-infinity',
 	deadline = coalesce(@deadline::timestamptz, 'infinity'), created_at = @created_at, done = @done,
-	target_disk = NULL, target_place = NULL, target_dir = NULL, source_disk = '', source_dir = ''
+	target_disk = NULL, target_place = NULL, target_dir = NULL, source_disk = '', source_dir = '', returned_by = '{}'
 FROM chosen
 WHERE t.id = chosen.id
 	AND t.state::text IN ('completed', 'failed', 'cancelled')

@@ -1,0 +1,9 @@
+package placement
+
+import (
+	"testing"
+
+	"github.com/smeshery/smeshery/internal/testutil/leaktest"
+)
+
+func TestMain(m *testing.M) { leaktest.Main(m) }
