@@ -27,18 +27,22 @@ const (
 )
 
 // drain empties one server to another, with the real passes: a copy, a trial proof, and a comparison that reads
-// both copies. The schedulers of both servers are real. The queue and the inventory are modelled here.
+// both copies. The placement and the schedulers of both servers are real. The inventory is modelled here.
 type drain struct {
 	sources []*source
 	targets []*target
 	units   uint32
 	bytes   float64
-	// proofs counts those for ATXs, and late those that have missed their gap.
-	proofs, late atomic.Int32
+	gap     time.Duration
+	// proofs counts those for ATXs.
+	proofs atomic.Int32
 
 	mu sync.Mutex
 	// linkFree is when the link has sent all that it was given.
 	linkFree time.Time
+	placedAt time.Time
+	// leastMargin is the least time that a proof for an ATX has left of its gap.
+	leastMargin time.Duration
 }
 
 type source struct {
@@ -49,33 +53,40 @@ type source struct {
 
 type target struct {
 	*Disk
-	// copies counts the copies that occupy it, and inGap its identities of each schedule. The drain's mutex guards
-	// all numbers.
-	units, copies int
-	inGap         [schedules]int
+	// copies counts the copies that occupy it. The drain's mutex guards it.
+	copies int
 }
 
 type identity struct {
-	seed uint64
+	seed     uint64
+	schedule int
+	// placed is the disk that it is to get, and target the disk to which its copy has begun. The drain's mutex guards
+	// both, and isCopied.
+	placed, target *target
+	isCopied       bool
+
 	home atomic.Pointer[Disk]
 	// nextGap is in the past while the proof for an ATX is open.
 	nextGap atomic.Pointer[time.Time]
 }
 
 // simulate runs a test of a drain in virtual time, in which all its waits take place.
-func simulate(t *testing.T, disks, perDisk int, test func(*testing.T, *drain)) {
-	synctest.Test(t, func(t *testing.T) { test(t, newDrain(disks, perDisk)) })
+// The seed decides the luck of all proofs.
+func simulate(t *testing.T, disks, perDisk int, seed uint64, test func(*testing.T, *drain)) {
+	synctest.Test(t, func(t *testing.T) { test(t, newDrain(disks, perDisk, seed)) })
 }
 
-func newDrain(disks, perDisk int) *drain {
+func newDrain(disks, perDisk int, seed uint64) *drain {
 	from := NewServer(network.Mainnet().Post, cores32)
 	to := NewServer(network.Mainnet().Post, cores32)
-	d := &drain{units: uint32(unitsPerDisk / perDisk)}
+	// One identity of 20 TB fits into no real gap, so it gets the time until its ATX is due.
+	gaps := map[int]time.Duration{1: 96 * time.Hour, 4: 24 * time.Hour, 16: 12 * time.Hour}
+	d := &drain{units: uint32(unitsPerDisk / perDisk), gap: gaps[perDisk], leastMargin: gaps[perDisk]}
 	d.bytes = from.model.Bytes(d.units)
 	for i := range disks {
 		old := &source{Disk: from.AddDisk(hardDisk), hiding: make(chan struct{}, 2)}
 		for k := range perDisk {
-			id := &identity{seed: uint64(i*perDisk+k) << 8}
+			id := &identity{seed: seed<<32 | uint64(i*perDisk+k)<<8, schedule: k % schedules}
 			id.home.Store(old.Disk)
 			old.identities = append(old.identities, id)
 		}
@@ -86,21 +97,22 @@ func newDrain(disks, perDisk int) *drain {
 }
 
 // run returns the time until the last old copy is deleted. The identities of a disk are divided among four schedules.
-func (d *drain) run(ctx context.Context, firstGap, gap time.Duration) time.Duration {
+func (d *drain) run(ctx context.Context, firstGap time.Duration) time.Duration {
 	began := time.Now()
 	smeshing, ctx := actor.NewGroup(ctx)
 	defer smeshing.Stop()
 	var moves sync.WaitGroup
 	for _, from := range d.sources {
-		for i, id := range from.identities {
-			id.nextGap.Store(new(began.Add(firstGap + time.Duration(i%schedules)*epoch/schedules)))
-			smeshing.Spawn(func() { d.smesh(ctx, id, gap) })
+		for _, id := range from.identities {
+			id.nextGap.Store(new(began.Add(firstGap + time.Duration(id.schedule)*epoch/schedules)))
+			smeshing.Spawn(func() { d.smesh(ctx, id) })
 		}
 		moves.Go(func() {
-			for i, id := range from.identities {
-				to := d.takeTarget(i % schedules)
-				d.copy(ctx, from, to)
-				moves.Go(func() { d.verify(ctx, id, from, to) })
+			stagger(from.identities[0].seed)
+			for range from.identities {
+				id := d.take(from)
+				d.copy(ctx, id, from, id.target)
+				moves.Go(func() { d.verify(ctx, id, from, id.target) })
 			}
 		})
 	}
@@ -108,38 +120,25 @@ func (d *drain) run(ctx context.Context, firstGap, gap time.Duration) time.Durat
 	return time.Since(began)
 }
 
-func (d *drain) smesh(ctx context.Context, id *identity, gap time.Duration) {
+func (d *drain) smesh(ctx context.Context, id *identity) {
 	for round := uint64(1); actor.Sleep(ctx, time.Until(*id.nextGap.Load())) == nil; round++ {
 		opens := time.Now()
-		_, _ = id.home.Load().Prove(ctx, Proof{Seed: id.seed + round, Units: d.units, Deadline: opens.Add(gap)})
+		closes := opens.Add(d.gap)
+		_, _ = id.home.Load().Prove(ctx, Proof{Seed: id.seed + round, Units: d.units, Deadline: closes})
 		d.proofs.Add(1)
-		if time.Since(opens) > gap {
-			d.late.Add(1)
-		}
+		d.mu.Lock()
+		d.leastMargin = min(d.leastMargin, time.Until(closes))
+		d.mu.Unlock()
 		id.nextGap.Store(new(opens.Add(epoch)))
 	}
 }
 
-// takeTarget waits for a disk that no copy occupies, and prefers the emptiest. In place of the forecast that the
-// real placement follows (docs/design/storage.md), a new disk gets no more proofs in a gap than an old disk has had.
-func (d *drain) takeTarget(schedule int) (best *target) {
-	maxInGap := max(1, len(d.sources[0].identities)/schedules)
+// take waits until an identity of a source is placed on a disk that no copy occupies, and begins its copy.
+func (d *drain) take(from *source) *identity {
 	for {
-		d.mu.Lock()
-		for _, to := range d.targets {
-			isFree := to.copies == 0 && to.units < unitsPerDisk && to.inGap[schedule] < maxInGap
-			if isFree && (best == nil || to.units < best.units) {
-				best = to
-			}
+		if id := d.tryToTake(from); id != nil {
+			return id
 		}
-		if best != nil {
-			best.units += int(d.units)
-			best.copies++
-			best.inGap[schedule]++
-			d.mu.Unlock()
-			return best
-		}
-		d.mu.Unlock()
 		time.Sleep(step)
 	}
 }
@@ -154,12 +153,12 @@ func (d *drain) occupy(to *target, copies int) {
 // seeks and two rotations for each sync.
 const stallsPerByte = 0.012/(64<<20) + 2*(0.012+0.008)/(256<<20)
 
-func (d *drain) copy(ctx context.Context, from *source, to *target) {
+func (d *drain) copy(ctx context.Context, id *identity, from *source, to *target) {
 	chore := to.server.Scheduler.NewChore(to.Name, postdata.Copying)
 	defer chore.Release()
-	defer d.occupy(to, -1)
 	for range int(d.bytes / access) {
 		chore.Await(ctx)
+		stagger(id.seed)
 		for !from.server.Scheduler.MaySupply(from.Name) {
 			chore.Release()
 			d.occupy(to, -1)
@@ -172,6 +171,10 @@ func (d *drain) copy(ctx context.Context, from *source, to *target) {
 		useDisks(access/16, to.Disk) // it is read back
 		time.Sleep(seconds(access * stallsPerByte))
 	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	to.copies--
+	id.isCopied = true
 }
 
 // send returns when the link has carried one more access.
@@ -212,13 +215,15 @@ func (d *drain) compare(ctx context.Context, id *identity, from *source, to *tar
 	defer cancel()
 	from.hiding <- struct{}{}
 	defer func() { <-from.hiding }()
+	stagger(id.seed)
 	var reads sync.WaitGroup
-	for _, disk := range []*Disk{from.Disk, to.Disk} { // the new copy is read only once the old one is hidden
+	for i, disk := range []*Disk{from.Disk, to.Disk} { // the new copy is read only once the old one is hidden
 		chore := disk.server.Scheduler.NewChore(disk.Name, postdata.Verifying)
 		chore.Await(ctx)
 		reads.Go(func() {
 			defer chore.Release()
 			for left := d.bytes; left > 0 && ctx.Err() == nil; left -= access {
+				stagger(id.seed + uint64(i))
 				useDisks(access, disk)
 				chore.Await(ctx)
 			}

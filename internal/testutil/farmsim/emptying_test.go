@@ -1,6 +1,7 @@
 package farmsim
 
 import (
+	"flag"
 	"fmt"
 	"sync"
 	"testing"
@@ -11,6 +12,8 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/testutil/needs"
 )
+
+var seed = flag.Uint64("seed", 0, "decides the luck of the proofs in a drain")
 
 // rsync returns the time of one rsync for each disk, if nothing else uses the disks or the link.
 func (d *drain) rsync() time.Duration {
@@ -36,8 +39,6 @@ func (d *drain) dryRun(passes forecast.Move) time.Duration {
 
 func TestDrain_EmptiesAServer(t *testing.T) {
 	const afterADay, inTwoWeeks = 24 * time.Hour, 300 * time.Hour
-	// One identity of 20 TB fits into no real gap, so it gets the time until its ATX is due.
-	gaps := map[int]time.Duration{1: 96 * time.Hour, 4: 24 * time.Hour, 16: 12 * time.Hour}
 	for _, c := range []struct {
 		disks, perDisk int
 		firstGap       time.Duration
@@ -57,22 +58,36 @@ func TestDrain_EmptiesAServer(t *testing.T) {
 			if c.disks > 12 {
 				needs.Time(t)
 			}
-			simulate(t, c.disks, c.perDisk, func(t *testing.T, d *drain) {
-				took := d.run(t.Context(), c.firstGap, gaps[c.perDisk]).Hours()
+			simulate(t, c.disks, c.perDisk, *seed, func(t *testing.T, d *drain) {
+				took := d.run(t.Context(), c.firstGap).Hours()
 				announced := d.dryRun(forecast.Move{Copies: true, Proves: true, Compares: true}).Hours()
 				rsync := d.rsync().Hours()
-				t.Logf("%.0f h, dry run %.0f h, rsync %.0f h, %d proofs", took, announced, rsync, d.proofs.Load())
+				t.Logf("%.0f h, dry run %.0f h, rsync %.0f h, %d proofs with a margin of at least %v",
+					took, announced, rsync, d.proofs.Load(), d.leastMargin)
 				assert.LessOrEqual(t, took, c.timesRsync*rsync)
 				assert.InEpsilon(t, took, announced, 0.25)
-				assert.Zero(t, d.late.Load())
+				assert.Positive(t, d.leastMargin, "a proof has missed its gap")
 				assert.Equal(t, took > c.firstGap.Hours(), d.proofs.Load() > 0)
 			})
 		})
 	}
 }
 
+func TestDrain_IsRepeatable(t *testing.T) {
+	outcome := func(seed uint64) (times [2]time.Duration) {
+		simulate(t, 12, 4, seed, func(t *testing.T, d *drain) {
+			times[0] = d.run(t.Context(), 24*time.Hour)
+			times[1] = d.leastMargin
+		})
+		return times
+	}
+	first := outcome(1)
+	assert.Equal(t, first, outcome(1))
+	assert.NotEqual(t, first, outcome(2))
+}
+
 func TestPrune_TakesOnePassOfADisk(t *testing.T) {
-	simulate(t, 12, 16, func(t *testing.T, d *drain) {
+	simulate(t, 12, 16, *seed, func(t *testing.T, d *drain) {
 		began := time.Now()
 		var comparisons sync.WaitGroup
 		for i, from := range d.sources {

@@ -28,6 +28,7 @@ type Proof struct {
 
 // Prove makes a proof with the server's scheduler. It keeps nothing for a later attempt, like a read-only disk.
 func (d *Disk) Prove(ctx context.Context, p Proof) (postdata.Cost, error) {
+	stagger(p.Seed)
 	s := d.server
 	w := &work{
 		Disk: d, seed: p.Seed, size: s.model.Bytes(p.Units), solved: make(map[uint32]bool),
@@ -41,6 +42,12 @@ func (d *Disk) Prove(ctx context.Context, p Proof) (postdata.Cost, error) {
 		job.Remote = post.MaxNonceGroup + 1
 	}
 	return s.Scheduler.Run(ctx, job, w)
+}
+
+// stagger sleeps for up to a millisecond, which a seed decides. Goroutines that wake at the same instant run in any
+// order. So each calls this with a seed of its own before it touches anything shared, and a simulation is repeatable.
+func stagger(seed uint64) {
+	time.Sleep(1 + time.Duration(rand.NewPCG(seed, seed).Uint64()%uint64(time.Millisecond)))
 }
 
 // work implements postdata.Work.
@@ -80,6 +87,7 @@ func (w *work) Missing(nonces uint32) (groups []uint32) {
 
 // Solve implements postdata.Work.
 func (w *work) Solve(ctx context.Context, group uint32, remote bool) error {
+	stagger(w.seed + 1<<60)
 	solve := w.server.solve
 	purpose := uint32(0)
 	if remote {
@@ -137,6 +145,7 @@ func (w *work) proofAt() float64 {
 
 // Read implements postdata.Work.
 func (w *work) Read(ctx context.Context, turn *postdata.Turn) (found bool, err error) {
+	stagger(w.seed + 2<<60)
 	s := w.server
 	end := min(w.proofAt(), w.size)
 	s.locked(func() {

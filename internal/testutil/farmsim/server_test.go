@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/zeebo/assert"
 
 	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -157,4 +158,42 @@ func TestServer_WithASchedulerForEachProof(t *testing.T) {
 		g.run(t, func() { synctest.Wait(); g.Scheduler = postdata.NewScheduler(32) })
 		require.Greater(t, g.excess(t, 0, 1), 0.4)
 	})
+}
+
+// With 60 disks, the cores are the limit. They allow few nonces, so some proofs need several passes, and a disk with
+// bad luck ends hours after the others.
+func TestServer_RarelyExceedsItsSafeEstimate(t *testing.T) {
+	needs.Time(t)
+	const gaps, disks, perDisk, units = 50, 60, 4, 18
+	load := forecast.Disk{Rate: hardDisk, Units: slices.Repeat([]uint32{units}, perDisk)}
+	safe := forecast.New(network.Mainnet().Post).
+		Best(forecast.Server{CPU: cores32, Disks: slices.Repeat([]forecast.Disk{load}, disks)}).Safe
+	var lateDisks sync.Map
+	for seed := range uint64(gaps) {
+		synctest.Test(t, func(t *testing.T) {
+			server := NewServer(network.Mainnet().Post, cores32)
+			began := time.Now()
+			var proofs sync.WaitGroup
+			for i := range uint64(disks) {
+				disk := server.AddDisk(hardDisk)
+				for k := range uint64(perDisk) {
+					p := Proof{Seed: seed<<32 | (i*perDisk+k)<<8, Units: units, Deadline: began.Add(12 * time.Hour)}
+					proofs.Go(func() {
+						_, err := disk.Prove(t.Context(), p)
+						assert.NoError(t, err)
+						if time.Since(began) > safe {
+							lateDisks.Store(disk, true)
+						}
+					})
+				}
+			}
+			proofs.Wait()
+		})
+	}
+	late := 0
+	for range lateDisks.Range {
+		late++
+	}
+	t.Logf("%d of %d disks ended after the safe estimate of %v", late, gaps*disks, safe)
+	require.LessOrEqual(t, late, 2*gaps*disks/1000)
 }
