@@ -28,20 +28,21 @@ type Entry struct {
 func Read(ctx context.Context, q store.Querier, from uint64, limit int) ([]Entry, error) {
 	entries, err := store.Query[Entry](ctx, q, statement("from"), min(from, math.MaxInt64), limit).
 		Into(func(e *Entry) []any { return []any{&e.Seq, &e.previous, &e.Body} }).All()
-	if err != nil || from == Oldest {
-		return entries, err
+	if err != nil {
+		return nil, err
 	}
-	if len(entries) > 0 {
-		if first := entries[0]; from != first.Seq && from != first.previous+1 {
-			return nil, fmt.Errorf("%w: no stored event follows %d", ErrPositionLost, from-1)
-		}
-		return entries, nil
+	if len(entries) == 0 {
+		return nil, errors.New("the table events.head has no row")
 	}
-	last, err := Last(ctx, q)
-	if err == nil && from > last+1 {
-		return nil, fmt.Errorf("%w: expected event %d, but the feed ends with %d", ErrPositionLost, from-1, last)
+	first := entries[0]
+	continues := from == Oldest || from == first.Seq || from == first.previous+1
+	if !continues {
+		return nil, fmt.Errorf("%w: no stored event follows %d", ErrPositionLost, from-1)
 	}
-	return nil, err
+	if first.Seq == 0 {
+		return nil, nil
+	}
+	return entries, nil
 }
 
 // Last returns the Seq of the newest event; 0 if there never was one.
