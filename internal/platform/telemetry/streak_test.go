@@ -19,8 +19,8 @@ func TestStreak_KnownCauseNeedsFewerAttempts(t *testing.T) {
 		}
 		return s.lasted(now, class)
 	}
-	require.Equal(t, 2*time.Minute, afterThree(time.Minute, errclass.StreamFull))
+	require.Equal(t, 2*time.Minute, afterThree(time.Minute, errclass.IO))
 	require.Zero(t, afterThree(time.Minute, errclass.Timeout))
-	require.Zero(t, afterThree(attemptGap, errclass.StreamFull))
+	require.Zero(t, afterThree(attemptGap, errclass.IO))
 	require.Equal(t, 2*attemptGap, afterThree(attemptGap, errclass.DatabaseReadOnly))
 }
