@@ -49,7 +49,7 @@ type Placer struct {
 	cfg   Config
 
 	changed actor.Signal
-	// hasRequests is set if the last update has found an open initialization.
+	// hasRequests is set unless the last update has found no open initialization.
 	hasRequests atomic.Bool
 }
 
@@ -91,6 +91,7 @@ func (p *Placer) Run(ctx context.Context) {
 
 // Update places all open initializations, and notifies the workers if there are any.
 func (p *Placer) Update(ctx context.Context) error {
+	p.hasRequests.Store(true) // a change that the snapshot misses must cause another update
 	snapshot := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
 	var state *farm.State
 	var stored map[int64]farm.Placement
