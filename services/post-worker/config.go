@@ -175,7 +175,7 @@ func validate(cfg *Config, deps *Deps) error {
 	}
 	for _, k := range cfg.Kinds {
 		if !k.Known() {
-			problems = append(problems, fmt.Errorf("kinds: %d is unknown", k))
+			problems = append(problems, fmt.Errorf("kinds: %q is unknown", k))
 		}
 		if !cfg.mayHaveDisks() && k.OnDisk() {
 			problems = append(problems, fmt.Errorf("kinds: %s needs a disk", k))

@@ -79,7 +79,7 @@ func (busySource) ReadLabels(context.Context, uint64, uint64, []byte) error { re
 
 func TestOffer_ACopyThatWaitsFreesItsDisks(t *testing.T) {
 	s := workerWithDevices("sda")
-	l := newLanes(contract.TaskKinds())[0]
+	l := newLanes([]contract.TaskKind{contract.PostInit})[0]
 	copying := &job{lane: l, task: &contract.Task{WithoutEngine: true, SourceDisk: "from", Disk: "to"}}
 	request := func(others ...*job) contract.AcquireRequest { return s.offerOf(l, append(others, copying)).request }
 	require.False(t, request().WithoutEngine)

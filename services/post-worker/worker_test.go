@@ -489,7 +489,7 @@ func TestNew_ReportsAllProblems(t *testing.T) {
 		Proving: settings.Proving{Nonces: 3}, MaxFileSize: 5, Kinds: []contract.TaskKind{contract.PostInit, "Dig"},
 	}, Deps{})
 	for _, what := range []string{
-		"network", "nonces", "max file size", "99 is unknown", "needs a disk", "deps",
+		"network", "nonces", "max file size", `"Dig" is unknown`, "needs a disk", "deps",
 	} {
 		require.ErrorContains(t, err, what)
 	}
