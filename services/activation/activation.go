@@ -97,9 +97,6 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if len(cfg.Schedules.All) == 0 {
 		cfg.Schedules = schedule.Only(&cfg.Network)
 	}
-	if deps.Queue == nil {
-		deps.Queue = workqueue.NewLocal()
-	}
 	if deps.IsCutOff == nil {
 		deps.IsCutOff = func() bool { return false }
 	}

@@ -1,6 +1,7 @@
 package activation
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -8,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/internal/post/workqueue"
 	"github.com/smeshery/smeshery/services/activation/internal/keys"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler"
@@ -42,7 +44,8 @@ func (s *Service) compose() (err error) {
 		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
 		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
 		Synced: s.synced, HasCurrentATXs: s.hasCurrentATXs, NotifyOutbox: s.outbox.Notify,
-		AwaitsEvidence: s.awaitsEvidence, IsAlone: s.isAlone, Queue: deps.Queue, IsCutOff: deps.IsCutOff,
+		AwaitsEvidence: s.awaitsEvidence, IsAlone: s.isAlone, IsCutOff: deps.IsCutOff,
+		Queue:        cmp.Or(deps.Queue, workqueue.NewLocal()),
 		ClockWrong:   func() bool { return s.gossip.Status().ClockOffset != 0 },
 		ClockDoubted: func() bool { return s.gossip.Status().ClockDoubted },
 	})

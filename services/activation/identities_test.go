@@ -40,7 +40,6 @@ func (w *world) heldBy(t testing.TB) map[string]int {
 func (w *world) startReplica(t testing.TB, holder string) (stop func()) {
 	cfg, deps := w.cfg, w.deps
 	cfg.Replica = holder
-	deps.Queue = nil // each process has its own
 	deps.Registry, deps.Bus = prometheus.NewRegistry(), connect(t, w.server, contract.ActivationService)
 	s, err := New(cfg, deps)
 	require.NoError(t, err)
