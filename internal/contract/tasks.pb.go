@@ -797,10 +797,10 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Map(c, protobuf.Field{Number: 4, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "stopped"}, &m.Stopped, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "delegates"}, &m.Delegates, protobuf.Bool)
-	protobuf.Repeated(c, protobuf.Field{Number: 7, Name: "idle", MaxLen: 64, MaxCount: 64}, &m.Idle, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "label_server"}, &m.LabelServer, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "refusal", MaxLen: 512}, &m.Refusal, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "link_rate"}, &m.LinkRate, protobuf.Uint)
+	protobuf.Repeated(c, protobuf.Field{Number: 16, Name: "idle", MaxLen: 64, MaxCount: 64}, &m.Idle, protobuf.String)
 }
 
 // ReportRequest shows that a worker is running. Most fields are as in WorkerReport.
