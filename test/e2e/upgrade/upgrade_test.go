@@ -45,6 +45,7 @@ var settings = map[string]any{
 // The node stops when its identities have registered with the PoET, so the next ATXs need the work of both releases.
 func TestUpgrade_OfAnEarningNode(t *testing.T) {
 	needs.Suite(t)
+	upgraded := harness.Program(t) // building it must not prolong the stop
 	node, worker, disk := startLastRelease(t)
 	payee := useLastRelease(t, node)
 	epoch := awaitRegistrations(t, node)
@@ -56,7 +57,7 @@ func TestUpgrade_OfAnEarningNode(t *testing.T) {
 	backup := node.Dir + "-backup"
 	run(t, "cp", "-a", node.Dir, backup)
 
-	node.Program = harness.Program(t)
+	node.Program = upgraded
 	node.Start()
 	upgradeRefusedWorker(t, node, worker)
 	node.AwaitPublished(epoch+1, identities)
