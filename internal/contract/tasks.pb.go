@@ -780,8 +780,8 @@ type WorkerReport struct {
 	Stopped bool `json:"stopped,omitzero"`
 	// Delegates is set if its proofs submit K2Pow tasks.
 	Delegates bool `json:"delegates,omitzero"`
-	// Idle are the kinds whose tasks do not wait for this worker: it has asked for more in vain, or takes none.
-	Idle        []TaskKind  `json:"idle,omitzero"`
+	// IdleKinds are those whose tasks do not wait for this worker: it has asked for more in vain, or takes none.
+	IdleKinds   []TaskKind  `json:"idle_kinds,omitzero"`
 	LabelServer LabelServer `json:"label_server,omitzero"`
 	// Refusal is why the node does not accept one of its disks; empty if it accepts all.
 	Refusal string `json:"refusal,omitzero"`
@@ -800,7 +800,7 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "label_server"}, &m.LabelServer, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "refusal", MaxLen: 512}, &m.Refusal, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "link_rate"}, &m.LinkRate, protobuf.Uint)
-	protobuf.Repeated(c, protobuf.Field{Number: 16, Name: "idle", MaxLen: 64, MaxCount: 64}, &m.Idle, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 16, Name: "idle_kinds", MaxLen: 64, MaxCount: 64}, &m.IdleKinds, protobuf.String)
 }
 
 // ReportRequest shows that a worker is running. Most fields are as in WorkerReport.

@@ -102,7 +102,7 @@ func (v *FarmView) hasBusyWorker(task *activation.Task) bool {
 func (r *farmRows) isIdleFor(worker string, kind contract.TaskKind) bool {
 	for i := range r.workers {
 		if r.workers[i].Name == worker {
-			return slices.Contains(r.workers[i].Idle, kind)
+			return slices.Contains(r.workers[i].IdleKinds, kind)
 		}
 	}
 	return false

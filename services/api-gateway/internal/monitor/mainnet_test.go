@@ -72,7 +72,7 @@ func farmAt(now time.Time) *mainnetFarm {
 	for d := range farmDisks {
 		disk := fmt.Sprint("disk", d)
 		f.rehearse(disk, diskRate)
-		report := contract.WorkerReport{Name: disk, Idle: []contract.TaskKind{contract.PostProve}}
+		report := contract.WorkerReport{Name: disk, IdleKinds: []contract.TaskKind{contract.PostProve}}
 		f.workers = append(f.workers, activation.Worker{WorkerReport: report, Seen: now})
 		f.disks = append(f.disks, farm.Disk{
 			Name: disk, Place: contract.Place{Worker: fmt.Sprint("rack", d), Disk: "a"}, Mounted: true, Seen: now,
@@ -211,7 +211,7 @@ func TestMainnet_AWorkerReportsWhyATaskWaits(t *testing.T) {
 	f := farmAt(midRound)
 	check := &f.tasks[len(f.tasks)-2]
 	require.Equal(t, forTurn, placedView(f.farmRows).describeTask(check).WaitsFor)
-	f.workers[0].Idle = append(f.workers[0].Idle, check.Kind)
+	f.workers[0].IdleKinds = append(f.workers[0].IdleKinds, check.Kind)
 	v := placedView(f.farmRows)
 	require.Equal(t, forWorker, v.describeTask(check).WaitsFor)
 	require.Equal(t, "PostCheck", v.found(problems.TaskWithoutWorker).Subject)

@@ -40,13 +40,13 @@ func TestReportWorker_KeepsOnlyLostWorkers(t *testing.T) {
 		q.clock.Advance(time.Minute)
 		process := contract.Worker{Name: r.Place, Secret: r.Name}
 		labels[process.Process()] = r.Name
-		_, e1 := q.Report(t.Context(), process, contract.ReportRequest{Idle: r.Idle, Stopped: r.Stopped})
+		_, e1 := q.Report(t.Context(), process, contract.ReportRequest{Idle: r.IdleKinds, Stopped: r.Stopped})
 		rows, e2 := read.Workers(t.Context(), q.db)
 		require.NoError(t, errors.Join(e1, e2))
-		require.Equal(t, contract.TaskKinds(), rows[0].Idle)
+		require.Equal(t, contract.TaskKinds(), rows[0].IdleKinds)
 		return slicesx.Map(rows, func(w *read.Worker) string { return labels[w.Name] })
 	}
-	report(contract.WorkerReport{Name: "lost", Place: "a", Idle: contract.TaskKinds()})
+	report(contract.WorkerReport{Name: "lost", Place: "a", IdleKinds: contract.TaskKinds()})
 	report(contract.WorkerReport{Name: "crashed", Place: "b"})
 	require.Equal(t, []string{"lost", "restarted"}, report(contract.WorkerReport{Name: "restarted", Place: "b"}))
 	require.Equal(t, []string{"lost"}, report(contract.WorkerReport{Name: "restarted", Place: "b", Stopped: true}))

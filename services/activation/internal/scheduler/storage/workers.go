@@ -20,7 +20,7 @@ func (ctl *Controller) Report(
 		Name: sender.Process(), Place: sender.Name,
 		LabelServer: contract.LabelServer{Key: sender.Key, Addresses: r.CopyAddresses},
 		Devices:     r.Devices, Temperatures: r.Temperatures, LinkRate: r.LinkRate,
-		Stopped: r.Stopped, Delegates: r.Delegates, Idle: r.Idle, Refusal: r.Refusal,
+		Stopped: r.Stopped, Delegates: r.Delegates, IdleKinds: r.Idle, Refusal: r.Refusal,
 	}
 	var batch pgx.Batch
 	if report.Stopped {
