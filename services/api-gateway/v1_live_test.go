@@ -212,9 +212,11 @@ func TestEventsStream_Replay(t *testing.T) {
 	ctx := within(t)
 	consensus := g.Connect(contract.ConsensusService)
 	const n = 300
+	var beacons []events.Body
 	for i := range n {
-		g.publish(t, consensus, fmt.Sprint(i), &events.Beacon{Epoch: wire.EpochID(i)})
+		beacons = append(beacons, &events.Beacon{Epoch: wire.EpochID(i)})
 	}
+	g.publish(t, consensus, "past", beacons...)
 	admin := v1.NewAdminServiceClient(g.conn)
 	follow := func(from uint64) grpc.ServerStreamingClient[v1.Event] {
 		stream, err := admin.EventsStream(metadata.AppendToOutgoingContext(ctx, handlers.FromSequence,
@@ -245,6 +247,7 @@ func TestEventsStream_Replay(t *testing.T) {
 	require.NoError(t, err)
 	_, err = stream.Recv()
 	require.Equal(t, codes.InvalidArgument, status.Code(err))
+	require.ErrorContains(t, err, `is "yesterday"; expected the sequence number of an event, or 0`)
 }
 
 // TestEventsStream_SurvivesRestarts expects that a new gateway loads past events from the

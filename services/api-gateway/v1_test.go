@@ -135,12 +135,16 @@ func (s *step) body(t testing.TB) events.Body {
 	return nil
 }
 
-// publish publishes an event as its service does.
-func (g *gateway) publish(t testing.TB, c *bus.Conn, id string, body events.Body) {
+// publish publishes events as their service does, in one statement.
+func (g *gateway) publish(t testing.TB, c *bus.Conn, id string, bodies ...events.Body) {
 	t.Helper()
-	out, err := events.New(c.Service(), g.Seed.Now(), id, body)
-	require.NoError(t, err)
-	g.write(t, c.Service(), "SELECT events.append(ARRAY[$1::bytea])", out.Body)
+	var encoded [][]byte
+	for i, body := range bodies {
+		out, err := events.New(c.Service(), g.Seed.Now(), fmt.Sprint(id, "/", i), body)
+		require.NoError(t, err)
+		encoded = append(encoded, out.Body)
+	}
+	g.write(t, c.Service(), "SELECT events.append($1)", encoded)
 	require.NoError(t, bus.Notify(c, contract.NewEvents(), contract.None{}))
 }
 

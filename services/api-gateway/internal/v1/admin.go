@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"strconv"
 	"time"
@@ -116,9 +117,10 @@ func fromSequence(ctx context.Context) (uint64, bool, error) {
 	if len(values) == 0 {
 		return 0, false, nil
 	}
-	from, err := strconv.ParseUint(values[len(values)-1], 10, 64)
+	value := values[len(values)-1]
+	from, err := strconv.ParseUint(value, 10, 64)
 	if err != nil {
-		return 0, false, invalid(FromSequence + ": " + err.Error())
+		return 0, false, invalid(fmt.Sprintf("%s is %q; expected the sequence number of an event, or 0", FromSequence, value))
 	}
 	return from, true, nil
 }
