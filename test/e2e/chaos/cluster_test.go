@@ -43,6 +43,8 @@ type launch struct {
 	database string
 	nats     *harness.NATS
 	env      []string
+	// hasPostData gives the second machine a worker too.
+	hasPostData bool
 }
 
 func (w *world) newCluster() *cluster {
@@ -109,7 +111,7 @@ func (c *cluster) startMachines() {
 func (c *cluster) startMachine(i int, with launch) {
 	m := &c.machines[i]
 	targets := "gossip,activation,state,consensus"
-	if i == 0 {
+	if i == 0 || with.hasPostData {
 		targets += ",post-worker"
 	}
 	args := append(harness.MemberArgs(m.config, m.dir, m.listen),

@@ -116,9 +116,9 @@ func restoreReplicas(w *world) {
 func moveReplicasInTurn(w *world) {
 	c := w.newCluster()
 	c.awaitATXs(1)
-	// Both machines should run when the next epoch begins. If the second one misses an ATX of the first one, it sees
-	// that ATX in its sync, and halts before it signs.
-	w.awaitMoment(w.period/2 + 2*layer)
+	// Each machine makes the next proof itself, so both have another ATX when the next epoch begins. They must sign at
+	// the same moment, because a machine that has seen the other's ATX halts first.
+	w.awaitEndOfRegistration()
 	c.moveOneMachine(c.nats)
 	w.requireNoProof(w.t)
 	require.Contains(w.t, c.logOf(1), "different databases")

@@ -79,14 +79,22 @@ func (c *cluster) moveDatabase() { c.replaceDatabase(c.database) }
 func (c *cluster) moveOneMachine(nats *harness.NATS) {
 	c.stopMachines()
 	moved := c.copyDatabase(c.database)
+	// A worker proves only for the queue that it is connected to, so a second ATX needs a second copy of the data. If
+	// the machines share no server, nothing could prevent that ATX.
+	sharesNATS := nats == c.nats
+	if sharesNATS {
+		postData := filepath.Join(c.machines[1].dir, "post")
+		harness.Shell(c.t, `cp -a "$@"`, filepath.Join(c.machines[0].dir, "post"), postData)
+		defer func() { require.NoError(c.t, os.RemoveAll(postData)) }()
+	}
 	c.startMachine(0, launch{database: c.database, nats: c.nats})
 	c.awaitLog(0, "services started")
-	c.startMachine(1, launch{database: moved, nats: nats})
+	c.startMachine(1, launch{database: moved, nats: nats, hasPostData: sharesNATS})
 	c.w.awaitNextEpoch()
 	c.w.awaitNextEpoch()
 	c.w.awaitMoment(c.w.period - layer)
 	c.stopMachine(1)
-	if sharesNoServer := nats != c.nats; sharesNoServer {
+	if !sharesNATS {
 		require.True(c.t, c.hasHaltedIdentities(moved))
 	}
 	c.dropDatabase(moved)
