@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	"errors"
 
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/tortoise"
@@ -27,8 +26,8 @@ func (t *leadership) runPruning(ctx context.Context) {
 	}
 }
 
-// prune deletes old certificates, ballots, active sets and attempts. It needs no fence: the next leader would delete
-// the same rows.
+// prune deletes old certificates, ballots and active sets. It needs no fence: the next leader would delete the same
+// rows.
 func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 	oldest := current - min(current, wire.LayerID(t.cfg.Network.Tortoise.Hdist))
 	if err := t.term.Tables.PruneCertificates(ctx, oldest); err != nil {
@@ -38,8 +37,7 @@ func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 		return err
 	}
 	if epoch := t.cfg.Network.Epoch(current); epoch > wire.EpochID(t.cfg.PruneActiveSetsFrom) {
-		return errors.Join(t.term.Tables.PruneEpochs(ctx, epoch-1),
-			t.term.Tables.PruneAttempts(ctx, t.cfg.Network.FirstLayer(epoch-1)))
+		return t.term.Tables.PruneEpochs(ctx, epoch-1)
 	}
 	return nil
 }
@@ -58,6 +56,10 @@ func (t *leadership) pruneBallots(ctx context.Context) error {
 		return err
 	}
 	oldest := oldestBallots(params, min(settled, t.engine.Status().Verified), retain)
+	// An identity's history shows what became of its eligibilities from these rows and its ballots, so they go first.
+	if err := t.term.Tables.PruneSchedules(ctx, oldest, params.FirstLayer(oldest)); err != nil {
+		return err
+	}
 	pruned, err := t.term.Tables.PruneBallots(ctx, params.FirstLayer(oldest))
 	if pruned && err == nil {
 		t.deps.Log.Info("ballots pruned", "before_epoch", oldest)

@@ -14,17 +14,12 @@ import (
 // oldestRows records the first layer or epoch that pruning keeps.
 type oldestRows struct {
 	db.Tables
-	certificates, attempts wire.LayerID
-	epoch                  wire.EpochID
+	certificates wire.LayerID
+	epoch        wire.EpochID
 }
 
 func (r *oldestRows) PruneCertificates(_ context.Context, oldest wire.LayerID) error {
 	r.certificates = oldest
-	return nil
-}
-
-func (r *oldestRows) PruneAttempts(_ context.Context, oldest wire.LayerID) error {
-	r.attempts = oldest
 	return nil
 }
 
@@ -42,8 +37,7 @@ func TestPruning_WithMainnetsTimes(t *testing.T) {
 		window, last := layer-wire.LayerID(params.Tortoise.WindowSize), params.Epoch(layer)-1
 		require.LessOrEqual(t, rows.certificates, layer-wire.LayerID(params.Tortoise.Hdist), "peers ask for them")
 		require.LessOrEqual(t, rows.epoch, params.Epoch(window), "ballots in the tortoise's window name active sets")
-		require.LessOrEqual(t, rows.epoch, last, "the status has the eligibilities of the last epoch")
-		require.LessOrEqual(t, rows.attempts, params.FirstLayer(last), "and why they were lost")
+		require.LessOrEqual(t, oldestBallots(&params, layer, 2), last, "the status has the last epoch's eligibilities")
 		require.Less(t, oldestBallots(&params, layer, 2), params.Epoch(window), "a start counts them")
 	}
 }

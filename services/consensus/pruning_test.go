@@ -23,8 +23,7 @@ func TestPruning_RetainsWhatNodesNeed(t *testing.T) {
 	pruned := func(current wire.LayerID, oldest wire.EpochID) {
 		n.await("pruning", func() bool {
 			return n.query(`SELECT WHERE (SELECT min(layer) FROM consensus.certificates WHERE blob IS NOT NULL) = $1
-				AND (SELECT min(epoch) FROM consensus.activesets) = $2 AND (SELECT min(epoch)
-				FROM consensus.schedules) = $2`,
+				AND (SELECT min(epoch) FROM consensus.activesets) = $2`,
 				int64(current)-int64(n.params.Tortoise.Hdist), int64(oldest))
 		})
 	}
@@ -38,4 +37,5 @@ func TestPruning_RetainsWhatNodesNeed(t *testing.T) {
 	pruned(end, 5)
 	require.True(t, n.query("SELECT FROM consensus.certificates WHERE layer = $1 AND valid", int64(n.genesis+1)),
 		"hare's outputs stay")
+	require.True(t, n.query("SELECT FROM consensus.schedules WHERE epoch = 2"), "eligibilities stay with the ballots")
 }

@@ -67,3 +67,6 @@ func (r *PoetRound) Text() string {
 	}
 	return text
 }
+
+// MissedWords returns why the identity has missed its ATX, for people; empty if it has not.
+func (e *IdentityEpoch) MissedWords() string { return causeWords.Replace(e.GetMissed()) }

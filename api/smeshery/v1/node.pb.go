@@ -1885,7 +1885,7 @@ func (x *Income) GetLosses() []*LostIncome {
 type LostIncome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A reason of Loss, or one of these. No ATX: registration_missed, no_poet_proof, late_proof, not_published,
-	// data_missing, halted or stopped. Fewer ticks than PoetRound.best_ticks: slower_poet.
+	// data_missing, halted, stopped or node_down. Fewer ticks than PoetRound.best_ticks: slower_poet.
 	Cause         string `protobuf:"bytes,1,opt,name=cause,proto3" json:"cause,omitempty"`
 	Amount        uint64 `protobuf:"varint,2,opt,name=amount,proto3" json:"amount,omitempty"`
 	Identities    uint32 `protobuf:"varint,3,opt,name=identities,proto3" json:"identities,omitempty"`
@@ -3421,6 +3421,8 @@ type IdentityEpoch struct {
 	// Not set if they are not known yet, or were pruned.
 	Eligibilities *Eligibilities `protobuf:"bytes,5,opt,name=eligibilities,proto3" json:"eligibilities,omitempty"`
 	Rewards       uint64         `protobuf:"varint,6,opt,name=rewards,proto3" json:"rewards,omitempty"`
+	// Why the identity has missed its ATX, as in LostIncome.cause; empty if it has not.
+	Missed        string `protobuf:"bytes,7,opt,name=missed,proto3" json:"missed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3495,6 +3497,13 @@ func (x *IdentityEpoch) GetRewards() uint64 {
 		return x.Rewards
 	}
 	return 0
+}
+
+func (x *IdentityEpoch) GetMissed() string {
+	if x != nil {
+		return x.Missed
+	}
+	return ""
 }
 
 // Step is a state that an identity has entered.
@@ -5987,14 +5996,15 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x06nonces\x18\x05 \x01(\rR\x06nonces\x12/\n" +
 	"\x05k2pow\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x05k2pow\x123\n" +
 	"\areading\x18\a \x01(\v2\x19.google.protobuf.DurationR\areading\x12\x18\n" +
-	"\aversion\x18\b \x01(\tR\aversion\"\xd4\x01\n" +
+	"\aversion\x18\b \x01(\tR\aversion\"\xec\x01\n" +
 	"\rIdentityEpoch\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12'\n" +
 	"\x05steps\x18\x02 \x03(\v2\x11.smeshery.v1.StepR\x05steps\x12\x10\n" +
 	"\x03atx\x18\x03 \x01(\tR\x03atx\x12\x16\n" +
 	"\x06weight\x18\x04 \x01(\x04R\x06weight\x12@\n" +
 	"\religibilities\x18\x05 \x01(\v2\x1a.smeshery.v1.EligibilitiesR\religibilities\x12\x18\n" +
-	"\arewards\x18\x06 \x01(\x04R\arewards\"\x82\x01\n" +
+	"\arewards\x18\x06 \x01(\x04R\arewards\x12\x16\n" +
+	"\x06missed\x18\a \x01(\tR\x06missed\"\x82\x01\n" +
 	"\x04Step\x12.\n" +
 	"\x04name\x18\x04 \x01(\x0e2\x1a.smeshery.v1.IdentityStateR\x04name\x120\n" +
 	"\x05began\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05began\x12\x18\n" +

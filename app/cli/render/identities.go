@@ -64,6 +64,9 @@ func History(t *terminal.Table, h *pb.IdentityHistory, current uint32) {
 		} else if e.Atx != "" {
 			title += fmt.Sprintf(": weight %d", e.Weight)
 		}
+		if e.Missed != "" {
+			title += "; ATX missed: " + e.MissedWords()
+		}
 		steps(title, e.Steps)
 	}
 	Tasks(t, h.Tasks)

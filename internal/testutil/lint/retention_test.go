@@ -33,7 +33,7 @@ var testedRetention = map[string][]string{
 		"services/poet:prune", "services/poet/internal/worker:Prune", "services/poet/internal/db:rounds",
 	},
 	"TestPruning_WithMainnetsTimes": {
-		"services/consensus:prune", "services/consensus:pruneBallots", "services/consensus/internal/db:PruneAttempts",
+		"services/consensus:prune", "services/consensus:pruneBallots", "services/consensus/internal/db:PruneSchedules",
 		"services/consensus/internal/db:PruneBallots", "services/consensus/internal/db:PruneCertificates",
 		"services/consensus/internal/db:PruneEpochs", "services/consensus/internal/db:activesets",
 		"services/consensus/internal/db:attempts", "services/consensus/internal/db:ballots",
@@ -80,6 +80,7 @@ var untimedRetention = map[string][]string{
 		"services/api-gateway/internal/monitor:reportTTL",
 	},
 	"It deletes only what is done, repeated or replaced.": {
+		"services/activation/internal/scheduler/smeshing:missed_atxs",
 		"services/activation/internal/db:atxs", "services/activation/internal/db:preserved",
 		"services/activation/internal/scheduler/settings:Expire", "services/consensus/internal/db:executing",
 		"services/state/internal/db:newest", "services/state/internal/db:waiting",

@@ -209,7 +209,6 @@ func (t *Tables) BootstrapSet(_ context.Context, epoch wire.EpochID) (*db.Active
 func (t *Tables) PruneEpochs(_ context.Context, oldest wire.EpochID) error {
 	defer t.lock()()
 	maps.DeleteFunc(t.prepared, func(epoch wire.EpochID, _ db.PreparedSet) bool { return epoch < oldest })
-	maps.DeleteFunc(t.schedules, func(key scheduled, _ db.Schedule) bool { return key.epoch < oldest })
 	for hash, set := range t.sets {
 		if max(set.Epoch, t.named[hash]) < oldest {
 			delete(t.sets, hash)

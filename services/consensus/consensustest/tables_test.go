@@ -109,6 +109,7 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		},
 		func() error { return q.DeleteDocuments(ctx, epoch) },
 		func() error { return q.PruneEpochs(ctx, epoch) },
+		func() error { return q.PruneSchedules(ctx, epoch, 0) },
 	}
 	return writes[d.IntN(len(writes))]()
 }

@@ -27,6 +27,7 @@ INSERT INTO activation.poet_rounds SELECT n, 'poet', 1 FROM past;
 INSERT INTO activation.step_history SELECT own(), n, 'published', '2000-01-01', '' FROM past;
 INSERT INTO activation.interruptions SELECT own(), 'stopped', day, day, day FROM (SELECT date '2000-01-01' - n AS day FROM past) AS days;
 INSERT INTO activation.steps (node_id, name, step) VALUES (own(), 'local.key', 'published');
+INSERT INTO activation.missed_atxs SELECT n, own(), 'stopped' FROM past;
 INSERT INTO activation.missed_epochs VALUES (own(), 20000);
 -- The events that are read lie behind many others.
 INSERT INTO activation.audit (node_id, event, major, detail)
@@ -40,7 +41,8 @@ INSERT INTO consensus.certificates SELECT n, id(n), NULL, true FROM past;
 INSERT INTO consensus.beacons SELECT n, int4send(n) FROM past;
 INSERT INTO consensus.layers SELECT n, true, true, id(n) FROM past;
 INSERT INTO consensus.block_validity SELECT id(n), n, true FROM past;
-INSERT INTO consensus.schedules VALUES (19999, own(), own(), '', '');
+INSERT INTO consensus.schedules SELECT n, own(), id(n), '', '' FROM past;
+INSERT INTO consensus.attempts SELECT n, 'in_time' FROM past;
 
 INSERT INTO gossip.synced_epochs SELECT n, own() FROM past;
 INSERT INTO gossip.witnessed_epochs SELECT n FROM past;

@@ -7,8 +7,8 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/pkg/rewards"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // cost is the income of the identities that some problems concern. Each identity counts once.
@@ -24,13 +24,14 @@ func (v *FarmView) costOf(all []problem, epoch uint32) (c cost) {
 	var current, next uint64
 	concernsAll := slices.ContainsFunc(all, func(p problem) bool { return !p.Partial })
 	endangered := endangeredBy(all)
-	for _, identity := range v.identities {
+	for i, identity := range v.identities {
 		if !concernsAll && !endangered[identity.Id] {
 			continue
 		}
 		c.identities++
-		current += pb.IncomeOf(identity.Income, epoch).WithoutLosses()
-		next += pb.IncomeOf(identity.Income, epoch+1).WithoutLosses()
+		id, entitled := v.rows.steps[i].Node, v.rows.earnings.income.entitled
+		current += entitled[targetOf{id, wire.EpochID(epoch)}]
+		next += entitled[targetOf{id, wire.EpochID(epoch) + 1}]
 		for _, income := range identity.Income {
 			if income.Epoch == epoch {
 				c.lostNow += income.Lost
@@ -39,7 +40,6 @@ func (v *FarmView) costOf(all []problem, epoch uint32) (c cost) {
 			}
 		}
 	}
-	// The share that one identity loses goes to the others. So the better epoch of each would add up to too much.
 	c.atStake = max(current, next)
 	return c
 }

@@ -21,6 +21,8 @@ func TestCost_NeverExceedsWhatAnEpochPays(t *testing.T) {
 			income := next.identities[i].Income[0]
 			income.Epoch++
 			identity.Income = append(identity.Income, income)
+			current.rows.earnings.income.entitled[targetOf{current.rows.steps[i].Node, playedEpoch + 1}] =
+				next.rows.earnings.income.entitled[targetOf{next.rows.steps[i].Node, playedEpoch}]
 		}
 		var members []problem
 		for _, identity := range rapid.SliceOfN(rapid.SampledFrom(current.identities), 1, 20).Draw(t, "concerned") {
@@ -29,8 +31,7 @@ func TestCost_NeverExceedsWhatAnEpochPays(t *testing.T) {
 
 		c := current.costOf(members, playedEpoch)
 		require.LessOrEqual(t, float64(c.atStake), current.subsidy+rounding)
-		require.LessOrEqual(t, c.atStake, max(current.total.WithoutLosses(), next.total.WithoutLosses()))
-		require.LessOrEqual(t, max(c.lostNow, c.lostLater), c.atStake)
+		require.LessOrEqual(t, max(c.lostNow, c.lostLater), c.atStake+rounding)
 	})
 }
 

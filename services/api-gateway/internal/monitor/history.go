@@ -124,6 +124,15 @@ func (h *historyReader) readATXs(ctx context.Context) error {
 		entry.Atx = hex.EncodeToString(row.ID[:])
 		entry.Weight = row.Weight
 	}
+	if err != nil {
+		return err
+	}
+	missed, err := activation.MissedATXs(ctx, h.node.DB, filter.From, filter.To, h.id[:])
+	for _, row := range missed {
+		if entry := h.targetEntry(row.Publish); entry.Atx == "" {
+			entry.Missed = string(row.Cause)
+		}
+	}
 	return err
 }
 

@@ -22,7 +22,9 @@ var issuance = sync.OnceValue(rewards.NewSchedule)
 type income struct {
 	byIdentity map[wire.NodeID][]*pb.Income
 	total      []*pb.Income
-	poets      []*pb.PoetRound
+	// entitled has what each identity would get in the current and in the next epoch if no local identity lost anything.
+	entitled map[targetOf]uint64
+	poets    []*pb.PoetRound
 }
 
 // readIncome computes the income of the last, the current and the next epoch. It adds the epoch after those as soon as
@@ -38,20 +40,24 @@ func (e *earnings) readIncome(ctx context.Context, q store.Querier, farm *farmRo
 		return err
 	}
 	e.setCurrentWeights(rows.atxs)
-	e.income = income{byIdentity: make(map[wire.NodeID][]*pb.Income, len(farm.steps)), poets: rows.describePoets()}
+	e.income = income{
+		byIdentity: make(map[wire.NodeID][]*pb.Income, len(farm.steps)),
+		entitled:   make(map[targetOf]uint64, 2*len(farm.steps)),
+		poets:      rows.describePoets(),
+	}
 	for target := first; target <= afterNext; target++ {
 		weights := rows.weightsIn(target)
-		if err := rows.explainMissedATXs(ctx, q, target, weights); err != nil {
-			return err
-		}
 		if target == afterNext && !slices.ContainsFunc(weights, identityWeight.missedATX) {
 			break
 		}
-		incomes := rows.incomesIn(target, weights)
+		incomes, entitled := rows.incomesIn(target, weights)
 		e.income.total = append(e.income.total, sumIncomes(target, incomes))
 		for i := range incomes {
 			id := farm.steps[i].Node
 			e.income.byIdentity[id] = append(e.income.byIdentity[id], incomes[i])
+			if target == e.epoch || target == e.epoch+1 {
+				e.income.entitled[targetOf{id, target}] = uint64(entitled[i])
+			}
 		}
 	}
 	return nil
@@ -78,7 +84,7 @@ func subsidyOf(n *network.Params, epoch wire.EpochID, after wire.LayerID) float6
 
 // incomesIn returns the income of each identity in a target epoch, in the order of weights. An identity is entitled to
 // the share of the epoch's subsidy that it would have if no local identity had lost any weight.
-func (r *incomeRows) incomesIn(target wire.EpochID, weights []identityWeight) []*pb.Income {
+func (r *incomeRows) incomesIn(target wire.EpochID, weights []identityWeight) (_ []*pb.Income, entitled []float64) {
 	const wholeEpoch = 0
 	subsidy := subsidyOf(r.network, target, wholeEpoch)
 	totalWeight, totalWithLost := r.totalWeights(target, weights)
@@ -87,13 +93,15 @@ func (r *incomeRows) incomesIn(target wire.EpochID, weights []identityWeight) []
 
 	incomes := make([]*pb.Income, len(weights))
 	pending := make([]float64, len(weights))
-	var entitled, totalPending float64
+	entitled = make([]float64, len(weights))
+	var totalEntitled, totalPending float64
 	for i, w := range weights {
 		id := r.steps[i].Node
 		incomes[i] = &pb.Income{Epoch: uint32(target), Paid: paid[id]}
 		pendingWorth := r.splitWorth(incomes[i], id, worthOfWeight*w.weight)
 		addLostIncome(incomes[i], w.cause, uint64(worthOfWeight*w.lost))
-		entitled += worthOfWeight * (w.weight + w.lost)
+		entitled[i] = worthOfWeight * (w.weight + w.lost)
+		totalEntitled += entitled[i]
 
 		// The layers to come divide their subsidy only among the weight that exists.
 		pending[i] = pendingWorth * totalWithLost / totalWeight
@@ -107,11 +115,11 @@ func (r *incomeRows) incomesIn(target wire.EpochID, weights []identityWeight) []
 		incomes[i].Expected = incomes[i].Paid + uint64(pending[i]*payableShare)
 	}
 
-	share := shareReallyLost(sumIncomes(target, incomes), entitled, subsidy)
+	share := shareReallyLost(sumIncomes(target, incomes), totalEntitled, subsidy)
 	for _, each := range incomes {
 		scaleLosses(each, share)
 	}
-	return incomes
+	return incomes, entitled
 }
 
 // totalWeights estimates the weight of the whole network in a target epoch, including the local ATXs that are still to
@@ -176,7 +184,8 @@ func (r *incomeRows) splitWorthByTime(out *pb.Income, id wire.NodeID, worth floa
 
 // rootCause replaces the reason notSigned by halted if the identity was halted in that epoch.
 func (r *incomeRows) rootCause(id wire.NodeID, epoch wire.EpochID, reason outcome) outcome {
-	if reason == notSigned && r.wasInterrupted(id, halted, r.epochStart(epoch), r.epochStart(epoch+1)) {
+	from, to := r.epochStart(epoch), r.epochStart(epoch+1)
+	if reason == notSigned && activation.WasInterrupted(r.interruptions[id], activation.Halted, from, to) {
 		return halted
 	}
 	return reason

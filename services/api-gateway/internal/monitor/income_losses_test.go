@@ -87,14 +87,16 @@ func play(players []player, passed int) playedFarm {
 			activation.LocalDetails{Node: id, Disk: disk.Name, Place: disk.Place.String()})
 		counts[id] = p.eligibilities(passed)
 		weights = append(weights,
-			identityWeight{weight: p.weight, published: p.weight > 0, lost: p.lostWeight, cause: dataMissing})
+			identityWeight{weight: p.weight, published: p.weight > 0, lost: p.lostWeight, cause: halted})
 	}
 
 	rows := &incomeRows{farmRows: farm, earned: earned, networkWeights: []activation.EpochWeight{all}}
-	incomes := rows.incomesIn(playedEpoch, weights)
+	incomes, entitled := rows.incomesIn(playedEpoch, weights)
+	earned.income.entitled = make(map[targetOf]uint64)
 	earned.income.byIdentity = make(map[wire.NodeID][]*pb.Income)
 	for i, step := range farm.steps {
 		earned.income.byIdentity[step.Node] = []*pb.Income{incomes[i]}
+		earned.income.entitled[targetOf{step.Node, playedEpoch}] = uint64(entitled[i])
 	}
 	return playedFarm{newFarmView(farm), sumIncomes(playedEpoch, incomes), subsidyOf(&n, playedEpoch, 0)}
 }

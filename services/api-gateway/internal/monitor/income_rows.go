@@ -25,6 +25,14 @@ type incomeRows struct {
 	poetRounds    []activation.PoetRound
 	atxs          map[wire.NodeID][]activation.LocalATX
 	interruptions map[wire.NodeID][]activation.Interruption
+	// causes has why ATXs were missed.
+	causes map[targetOf]activation.Cause
+}
+
+// targetOf is a target epoch of an identity.
+type targetOf struct {
+	node  wire.NodeID
+	epoch wire.EpochID
 }
 
 // readFrom reads the rows for the income of a target epoch, and of all later epochs.
@@ -45,16 +53,17 @@ func (r *incomeRows) readFrom(ctx context.Context, q store.Querier, first wire.E
 		r.atxs[row.Node] = append(r.atxs[row.Node], row)
 	}
 
-	// An identity registers two epochs before the target, so an interruption matters from then on.
-	interruptions, err := activation.Interruptions(ctx, q, r.epochStart(first-2))
+	missed, err := activation.MissedATXs(ctx, q, first-1, r.earned.epoch+1, nil)
 	if err != nil {
 		return err
 	}
-	r.interruptions = make(map[wire.NodeID][]activation.Interruption)
-	for _, row := range interruptions {
-		r.interruptions[row.Node] = append(r.interruptions[row.Node], row)
+	r.causes = make(map[targetOf]activation.Cause, len(missed))
+	for _, row := range missed {
+		r.causes[targetOf{row.Node, row.Publish + 1}] = row.Cause
 	}
-	return nil
+
+	r.interruptions, err = activation.Interruptions(ctx, q, r.epochStart(first))
+	return err
 }
 
 func (r *incomeRows) epochStart(epoch wire.EpochID) time.Time {
@@ -79,14 +88,6 @@ func (r *incomeRows) lastATX(id wire.NodeID, target wire.EpochID) (last activati
 		}
 	}
 	return last
-}
-
-// wasInterrupted reports whether an identity was interrupted for a cause at any time between from and to.
-func (r *incomeRows) wasInterrupted(id wire.NodeID, cause outcome, from, to time.Time) bool {
-	return slices.ContainsFunc(r.interruptions[id], func(i activation.Interruption) bool {
-		overlaps := i.Began.Before(to) && i.Ended.After(from)
-		return overlaps && outcome(i.Cause) == cause
-	})
 }
 
 // ticksOf returns the network's mean ticks for a target epoch. best is the highest among that mean and the ticks of the

@@ -11,7 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/missed"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -56,8 +58,19 @@ func (s *seeded) step(at time.Time, step activation.Step, publish wire.EpochID, 
 		names, string(step), int64(publish), message, at)
 }
 
+// recordMissedATXs does what an activation does that has always run.
+func (s *seeded) recordMissedATXs(now time.Time) {
+	running := missed.Node{Network: &s.network, Schedules: schedule.Only(&s.network)}
+	found, err := running.Find(s.t.Context(), s.reader, now)
+	require.NoError(s.t, err)
+	for _, m := range found {
+		s.exec("INSERT INTO activation.missed_atxs VALUES ($1, $2, $3)", m.Publish, m.Node, m.Cause)
+	}
+}
+
 // monitorAt returns a monitor that has read the rows.
 func (s *seeded) monitorAt(now time.Time) *Monitor {
+	s.recordMissedATXs(now)
 	deps := node.Deps{DB: s.reader, Now: func() time.Time { return now }}
 	n, err := node.New(node.Config{Network: s.network}, deps)
 	require.NoError(s.t, err)
@@ -188,10 +201,10 @@ func TestIncome_LossesByCause(t *testing.T) {
 	}{
 		{"well", 30, 0.5, 0.25, notSigned}, {"well", 31, 1, 0, ""}, {"well", 32, 1, 0, ""},
 		{"slow", 31, 0.9, 0.1, slowerPoet},
-		{"unregistered", 31, 1, 0, ""}, {"unregistered", 32, 0, 1, registrationMissed},
-		{"late", 31, 1, 0, ""}, {"late", 32, 0, 1, lateProof},
-		{"no data", 31, 0, 0, ""}, {"no data", 32, 0, 1, dataMissing},
-		{"no poet", 32, 0, 1, noPoetProof}, {"down", 32, 0, 1, nodeDown}, {"stopped", 32, 0, 1, stopped},
+		{"unregistered", 31, 1, 0, ""}, {"unregistered", 32, 0, 1, "registration_missed"},
+		{"late", 31, 1, 0, ""}, {"late", 32, 0, 1, "late_proof"},
+		{"no data", 31, 0, 0, ""}, {"no data", 32, 0, 1, "data_missing"},
+		{"no poet", 32, 0, 1, "no_poet_proof"}, {"down", 32, 0, 1, nodeDown}, {"stopped", 32, 0, 1, "stopped"},
 		{"halted", 30, 3.0 / 14, 11.0 / 14, halted}, {"halted", 31, 0, 1, halted},
 		{"new", 30, 0, 0, ""}, {"new", 32, 0, 0, ""},
 	} {
@@ -220,6 +233,21 @@ func TestIncome_LossesByCause(t *testing.T) {
 	m = s.monitorAt(now.Add(2 * 14 * 24 * time.Hour))
 	require.Equal(t, "late proof", incomeOf(t, m, "late", 31).Losses[0].Words())
 	require.Equal(t, "data missing", incomeOf(t, m, "no data", 31).Losses[0].Words())
+}
+
+// In a network of three local identities, what two of them lose goes to the third, so the node loses nothing.
+func TestIncome_AtStakeStaysAfterALoss(t *testing.T) {
+	s := seed(t, network.Mainnet())
+	c := atx.CalendarOf(&s.network)
+	s.publish(29, 16, 1000, "a", "b", "c")
+	s.step(c.RoundEnds(30), activation.StepProve, 30, "", "a", "b", "c")
+	s.publish(30, 16, 1000, "c")
+	for _, now := range []time.Time{c.EpochStart(31).Add(-time.Hour), c.EpochStart(31).Add(time.Hour)} {
+		m := s.monitorAt(now)
+		a, err := m.farm.Find("a")
+		require.NoError(t, err)
+		require.InEpsilon(t, subsidyOf(&s.network, 31, 0)/3, m.earnings.income.entitled[targetOf{a.Node, 31}], 1e-6)
+	}
 }
 
 func TestIncome_SmallChangesAreNotWatched(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/vrf"
@@ -33,15 +34,9 @@ const (
 	votedDown         outcome = "block_voted_down"
 	identityMalicious outcome = "identity_malicious"
 
-	// Weight is lost for one of these reasons. The first three are the causes of an activation.Interruption.
-	halted             outcome = "halted"
-	stopped            outcome = "stopped"
-	dataMissing        outcome = "data_missing"
-	registrationMissed outcome = "registration_missed"
-	noPoetProof        outcome = "no_poet_proof"
-	lateProof          outcome = "late_proof"
-	notPublished       outcome = "not_published"
-	slowerPoet         outcome = "slower_poet"
+	// halted replaces notSigned in the income. Weight is lost for an activation.Cause, or to a slower PoET.
+	halted             = outcome(activation.Halted)
+	slowerPoet outcome = "slower_poet"
 )
 
 // loss is a lost eligibility.

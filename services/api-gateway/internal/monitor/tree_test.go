@@ -228,7 +228,9 @@ func TestAdvice_FitsHowTheNodeIsRun(t *testing.T) {
 
 func TestCost_CountsOnlyTheIdentitiesConcerned(t *testing.T) {
 	v := placedView(healthy())
-	for _, identity := range v.identities {
+	v.rows.earnings.income.entitled = make(map[targetOf]uint64)
+	for i, identity := range v.identities {
+		v.rows.earnings.income.entitled[targetOf{v.rows.steps[i].Node, 30}] = 10 * rewards.SMH
 		identity.Income = []*pb.Income{
 			{Epoch: 29, Lost: 7 * rewards.SMH}, {Epoch: 30, Expected: 9 * rewards.SMH, Lost: rewards.SMH},
 		}

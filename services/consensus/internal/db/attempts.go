@@ -13,7 +13,7 @@ func (q queries) InsertAttempt(ctx context.Context, layer wire.LayerID, outcome 
 	return store.Exec(ctx, q, statement("insert_attempt"), layer, string(outcome))
 }
 
-// PruneAttempts deletes those before a layer.
-func (q queries) PruneAttempts(ctx context.Context, oldest wire.LayerID) error {
-	return store.Exec(ctx, q, statement("prune_attempts"), oldest)
+// PruneSchedules deletes the schedules and the attempts before an epoch, which begins with firstLayer.
+func (q queries) PruneSchedules(ctx context.Context, oldest wire.EpochID, firstLayer wire.LayerID) error {
+	return store.Exec(ctx, q, statement("prune_schedules"), oldest, firstLayer)
 }

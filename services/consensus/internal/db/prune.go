@@ -13,7 +13,7 @@ func (q queries) PruneCertificates(ctx context.Context, oldest wire.LayerID) err
 	return store.Exec(ctx, q, statement("prune_certificates"), oldest)
 }
 
-// PruneEpochs deletes the active sets before an epoch, and the schedules that were made of them.
+// PruneEpochs deletes the active sets before an epoch.
 func (q queries) PruneEpochs(ctx context.Context, oldest wire.EpochID) error {
 	if err := store.Exec(ctx, q, statement("prune_epochs"), oldest); err != nil {
 		return err

@@ -61,7 +61,7 @@ type BallotQueries interface {
 	Proposals(ctx context.Context, layer wire.LayerID) ([][]byte, error)
 	DeleteProposals(ctx context.Context, layer wire.LayerID) error
 	InsertAttempt(ctx context.Context, layer wire.LayerID, outcome consensus.Attempt) error
-	PruneAttempts(ctx context.Context, oldest wire.LayerID) error
+	PruneSchedules(ctx context.Context, oldest wire.EpochID, firstLayer wire.LayerID) error
 }
 
 // LayerQueries read and write the marks of layers, and the validity of their blocks.

@@ -15,23 +15,3 @@ SELECT poet, publish_epoch + 1, ticks
 FROM activation.poet_rounds
 WHERE publish_epoch >= $1::bigint - 1
 ORDER BY publish_epoch DESC, ticks DESC, poet
-
--- name: interruptions
-SELECT node_id, cause, began, least(ended, '9999-01-01') FROM activation.interruptions WHERE ended > $1
-
--- name: last_steps
-SELECT EXISTS (SELECT FROM activation.step_history WHERE node_id = m.node AND publish_epoch BETWEEN 1 AND m.publish) AS begun,
-	coalesce(own.step, '') AS own_step,
-	coalesce(own.failure <> '', false) AS own_failed,
-	coalesce(earlier.step, '') AS earlier_step,
-	coalesce(earlier.failure <> '', false) AS earlier_failed
-FROM unnest($1::bytea[], $2::bigint[], $3::timestamptz[]) WITH ORDINALITY AS m (node, publish, closes, place)
-LEFT JOIN LATERAL (
-	SELECT step, failure FROM activation.step_history
-	WHERE node_id = m.node AND publish_epoch = m.publish ORDER BY began DESC LIMIT 1
-) AS own ON true
-LEFT JOIN LATERAL (
-	SELECT step, failure FROM activation.step_history
-	WHERE node_id = m.node AND publish_epoch = m.publish - 1 AND began < m.closes ORDER BY began DESC LIMIT 1
-) AS earlier ON true
-ORDER BY m.place

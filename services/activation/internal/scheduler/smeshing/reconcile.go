@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/domain/missed"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -51,6 +52,11 @@ func (s *Smesher) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { s.watchSchedules(ctx) })
+
+	// The steps still show what the identities did before this start, so the first record precedes the workers.
+	node := &missed.Node{Network: &s.cfg.Network, Schedules: s.cfg.Schedules, Started: s.now()}
+	s.recordMissedATXs(ctx, node)
+	group.Spawn(func() { s.followMissedATXs(ctx, node) })
 
 	lastRun := s.now()
 	for range s.updates.Every(ctx, s.cfg.Reconcile) {

@@ -72,6 +72,8 @@ type Smesher struct {
 
 	// updates wakes Run.
 	updates actor.Signal
+	// gaveUp is notified when an ATX may have been missed apart from a deadline.
+	gaveUp actor.Signal
 	// supervisor restarts a worker that panics.
 	supervisor actor.Supervisor
 	goroutines actor.Group

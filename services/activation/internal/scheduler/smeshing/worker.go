@@ -97,6 +97,7 @@ func (w *worker) handleFailure(ctx context.Context, failure error) (prepareAgain
 		if err := w.discardChallenge(ctx); err != nil {
 			w.pauseAfterFailedDiscard(ctx, err)
 		}
+		w.gaveUp.Notify()
 		retryAt = w.nextLayer()
 	}
 	_ = w.deps.Clock.Sleep(ctx, retryAt) // the caller checks ctx

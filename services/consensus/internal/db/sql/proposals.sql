@@ -27,8 +27,7 @@ FROM schedules
 WHERE epoch = $1 AND node_id = ANY ($2::bytea[])
 
 -- name: prune_epochs
-WITH prepared AS (DELETE FROM prepared_sets WHERE epoch < $1),
-	scheduled AS (DELETE FROM schedules WHERE epoch < $1)
+WITH prepared AS (DELETE FROM prepared_sets WHERE epoch < $1)
 DELETE FROM activesets WHERE greatest(epoch, named) < $1
 
 -- name: insert_attempt
@@ -36,5 +35,6 @@ DELETE FROM activesets WHERE greatest(epoch, named) < $1
 INSERT INTO attempts (layer, outcome) VALUES ($1, $2)
 ON CONFLICT (layer) DO UPDATE SET outcome = excluded.outcome WHERE attempts.outcome = 'not_synced'
 
--- name: prune_attempts
-DELETE FROM attempts WHERE layer < $1
+-- name: prune_schedules
+WITH scheduled AS (DELETE FROM schedules WHERE epoch < $1)
+DELETE FROM attempts WHERE layer < $2

@@ -27,3 +27,11 @@ ON CONFLICT (node_id) DO UPDATE
 SET step = excluded.step, publish_epoch = 0, until = 0, message = '', message_class = '',
 	since = clock.clock_timestamp()
 WHERE s.step <> excluded.step
+
+-- name: save_missed_atxs
+-- Rows for later epochs come from a clock that was ahead.
+WITH premature AS (DELETE FROM missed_atxs WHERE publish_epoch > @next_epoch)
+INSERT INTO missed_atxs (publish_epoch, node_id, cause)
+SELECT * FROM unnest(@publish_epochs::bigint[], @node_ids::bytea[], @causes::text[])
+ORDER BY 1, 2
+ON CONFLICT DO NOTHING
