@@ -43,7 +43,7 @@ func largeFarm(width int) string {
 	render.Work(t, work)
 	render.Copies(t, work)
 	render.Forecast(t, &pb.Work{Disks: work.Disks[1:]})
-	render.Workers(t, &pb.ListWorkersResponse{Workers: []*pb.StorageWorker{{Name: "rack12"}}})
+	render.Workers(t, &pb.ListWorkersResponse{Workers: []*pb.StorageWorker{{Name: "rack12", State: pb.WorkerSilent}}})
 	render.Schedules(t, &pb.Status{Schedules: []*pb.Schedule{{Name: "default", NextGap: gap}}})
 	render.Coinbases(t, &pb.ListCoinbasesResponse{Coinbases: []*pb.Coinbase{
 		{Address: "standalone1" + strings.Repeat("q", 45), Balance: 1_234_567_000_000_000},

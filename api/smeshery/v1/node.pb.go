@@ -3848,7 +3848,10 @@ type StorageWorker struct {
 	// Empty for the worker of a node in one process.
 	Name    string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Running bool   `protobuf:"varint,2,opt,name=running,proto3" json:"running,omitempty"`
-	Disks   uint32 `protobuf:"varint,3,opt,name=disks,proto3" json:"disks,omitempty"`
+	// running, degraded (some disks are unavailable), silent, revoked, invited (it has not joined yet), or uninvited (it
+	// was admitted again, or its invitation has expired).
+	State string `protobuf:"bytes,24,opt,name=state,proto3" json:"state,omitempty"`
+	Disks uint32 `protobuf:"varint,3,opt,name=disks,proto3" json:"disks,omitempty"`
 	// How many of them have an error.
 	UnavailableDisks uint32 `protobuf:"varint,8,opt,name=unavailable_disks,json=unavailableDisks,proto3" json:"unavailable_disks,omitempty"`
 	// The sums of these fields of Disk.
@@ -3910,6 +3913,13 @@ func (x *StorageWorker) GetRunning() bool {
 		return x.Running
 	}
 	return false
+}
+
+func (x *StorageWorker) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
 }
 
 func (x *StorageWorker) GetDisks() uint32 {
@@ -4174,7 +4184,11 @@ type Task struct {
 	Ended *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=ended,proto3" json:"ended,omitempty"`
 	Error string                 `protobuf:"bytes,11,opt,name=error,proto3" json:"error,omitempty"`
 	// What a waiting task waits for, for people.
-	WaitsFor      string `protobuf:"bytes,12,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	WaitsFor string `protobuf:"bytes,12,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	// What it does, for people. A PostInit that copies labels has the title Copying.
+	Title string `protobuf:"bytes,13,opt,name=title,proto3" json:"title,omitempty"`
+	// The Disk.place on which it works, or to which it writes; empty if none is chosen yet.
+	Disk          string `protobuf:"bytes,14,opt,name=disk,proto3" json:"disk,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4293,6 +4307,20 @@ func (x *Task) GetWaitsFor() string {
 	return ""
 }
 
+func (x *Task) GetTitle() string {
+	if x != nil {
+		return x.Title
+	}
+	return ""
+}
+
+func (x *Task) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
 type Worker struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -4399,7 +4427,8 @@ func (x *Worker) GetBytesPerSecond() float64 {
 // Disk is a disk of a storage worker.
 type Disk struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// WORKER:NAME, or NAME if the worker has none.
+	// WORKER:NAME, or NAME if the worker has none. A missing disk whose place another disk has taken also has a suffix,
+	// as in WORKER:NAME@ID.
 	Place string `protobuf:"bytes,1,opt,name=place,proto3" json:"place,omitempty"`
 	// Why it cannot be used; empty if it can.
 	Error string `protobuf:"bytes,2,opt,name=error,proto3" json:"error,omitempty"`
@@ -4438,7 +4467,7 @@ type Disk struct {
 	Filling *Progress `protobuf:"bytes,23,opt,name=filling,proto3" json:"filling,omitempty"`
 	// Of its identities, in the current epoch.
 	Income *Income `protobuf:"bytes,24,opt,name=income,proto3" json:"income,omitempty"`
-	// It is not mounted, and its successor is listed under the same name.
+	// It is not mounted, and its successor has the same name.
 	Replaced bool `protobuf:"varint,25,opt,name=replaced,proto3" json:"replaced,omitempty"`
 	// How many of its identities cannot use their data.
 	Unusable uint32 `protobuf:"varint,26,opt,name=unusable,proto3" json:"unusable,omitempty"`
@@ -6031,10 +6060,11 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
 	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
 	"\ftotal_copies\x18\f \x01(\rR\vtotalCopies\x12C\n" +
-	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xc1\x03\n" +
+	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkers\"\xd7\x03\n" +
 	"\rStorageWorker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
+	"\x05state\x18\x18 \x01(\tR\x05state\x12\x14\n" +
 	"\x05disks\x18\x03 \x01(\rR\x05disks\x12+\n" +
 	"\x11unavailable_disks\x18\b \x01(\rR\x10unavailableDisks\x12\x1e\n" +
 	"\n" +
@@ -6061,7 +6091,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04note\x18\t \x01(\tR\x04note\"W\n" +
 	"\tK2PowWork\x12\x12\n" +
 	"\x04open\x18\x01 \x01(\rR\x04open\x126\n" +
-	"\bexpected\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\"\xfd\x02\n" +
+	"\bexpected\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\"\xa7\x03\n" +
 	"\x04Task\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
@@ -6075,7 +6105,9 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05ended\x18\n" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\x05ended\x12\x14\n" +
 	"\x05error\x18\v \x01(\tR\x05error\x12\x1b\n" +
-	"\twaits_for\x18\f \x01(\tR\bwaitsFor\"\x91\x03\n" +
+	"\twaits_for\x18\f \x01(\tR\bwaitsFor\x12\x14\n" +
+	"\x05title\x18\r \x01(\tR\x05title\x12\x12\n" +
+	"\x04disk\x18\x0e \x01(\tR\x04disk\"\x91\x03\n" +
 	"\x06Worker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05place\x18\x02 \x01(\tR\x05place\x12G\n" +

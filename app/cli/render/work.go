@@ -21,7 +21,8 @@ import (
 // Tasks writes a row for each PoST task.
 func Tasks(t *terminal.Table, all []*pb.Task) {
 	fmt.Fprintln(t)
-	list := t.List("task", "identity", "state", "progress", "ends", wide("deadline"), wide("late"), wide("error"))
+	list := t.List("task", "identity", "state", "progress", "ends", wide("deadline"), wide("late"), wide("error"),
+		wide("disk"))
 	for _, task := range all {
 		state := task.State
 		if task.WaitsFor != "" {
@@ -31,8 +32,8 @@ func Tasks(t *terminal.Table, all []*pb.Task) {
 		if t.IsFitted() {
 			cell = task.State
 		}
-		list.Row(task.Kind, cmp.Or(task.IdentityName, ShortID(task.Identity)), cell, Percent(task.Progress),
-			Time(cmp.Or(task.Ended, task.Progress.GetEta())), Time(task.Deadline), task.Late, task.Error)
+		list.Row(task.Title, cmp.Or(task.IdentityName, ShortID(task.Identity)), cell, Percent(task.Progress),
+			Time(cmp.Or(task.Ended, task.Progress.GetEta())), Time(task.Deadline), task.Late, task.Error, task.Disk)
 		if task.WaitsFor != "" {
 			list.Remark(state)
 		}

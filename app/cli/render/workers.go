@@ -41,28 +41,14 @@ func storageWorkers(t *terminal.Table, all []*pb.StorageWorker) {
 	list := t.List("worker", "state", "disks", "identities", "data", "free", wide("reboot"))
 	counts := make(map[string]int)
 	for _, worker := range all {
-		state := workerState(worker)
+		state := worker.State
 		counts[state]++
 		list.Row(workerName(worker.Name), state, worker.Disks, worker.Identities,
 			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.FreeForData), rebootText(worker))
-		if state == degraded {
+		if state == pb.WorkerDegraded {
 			list.Remark(fmt.Sprintf("unavailable disks: %d of %d", worker.UnavailableDisks, worker.Disks))
 		}
 		list.Remark(rebootText(worker))
 	}
 	showCounts(t, "storage workers", counts)
-}
-
-// degraded is the state of a worker that runs, but cannot use all of its disks.
-const degraded = "degraded"
-
-func workerState(worker *pb.StorageWorker) string {
-	switch {
-	case !worker.Running:
-		return "silent"
-	case worker.UnavailableDisks > 0:
-		return degraded
-	default:
-		return "running"
-	}
 }

@@ -27,13 +27,13 @@ func TestCause_OfAMissedRegistration(t *testing.T) {
 		started, newest time.Time
 		expected        activation.Cause
 	}{
-		"slow disk":                       {earlier: proving(opens), expected: activation.LateProof},
-		"dead PoET":                       {earlier: failed, expected: activation.NoPoetProof},
-		"down at the deadline":            {proving(opens), closes.Add(minute), opens, activation.NodeDown},
-		"down all the time":               {waiting, closes.Add(minute), waiting.Began, activation.NodeDown},
-		"back just before the deadline":   {proving(closes.Add(-minute)), closes.Add(-2 * minute), opens, activation.NodeDown},
-		"restarted during a slow proof":   {proving(opens), closes.Add(-minute), opens, activation.LateProof},
-		"restarted after it had given up": {proving(opens), closes.Add(time.Hour), closes.Add(minute), activation.LateProof},
+		"slow disk":          {earlier: proving(opens), expected: activation.LateProof},
+		"dead PoET":          {earlier: failed, expected: activation.NoPoetProof},
+		"down at the end":    {proving(opens), closes.Add(minute), opens, activation.NodeDown},
+		"down all the time":  {waiting, closes.Add(minute), waiting.Began, activation.NodeDown},
+		"back too late":      {proving(closes.Add(-minute)), closes.Add(-2 * minute), opens, activation.NodeDown},
+		"restart while slow": {proving(opens), closes.Add(-minute), opens, activation.LateProof},
+		"restart afterwards": {proving(opens), closes.Add(time.Hour), closes.Add(minute), activation.LateProof},
 	} {
 		h := &activation.UnexplainedATX{Publish: 31, Earlier: test.earlier, Newest: test.newest}
 		require.Equal(t, test.expected, causeOf(h, nil, c, test.started), name)

@@ -26,7 +26,9 @@ const PastEpochs = 2
 
 // CanPublish reports whether an identity works on the ATX of a publish epoch, or can still register for it. pending is
 // the publish epoch of its stored challenge, and calendar has the times of its next registration.
-func CanPublish(step *activation.IdentityStep, pending, publish wire.EpochID, calendar atx.Calendar, now time.Time) bool {
+func CanPublish(
+	step *activation.IdentityStep, pending, publish wire.EpochID, calendar atx.Calendar, now time.Time,
+) bool {
 	if publish < calendar.EpochAt(now) {
 		return false
 	}
@@ -87,7 +89,8 @@ func (n *Node) unpublishable(
 		calendars[step.Node] = calendar
 		for publish := n.firstEpoch(now); publish <= calendar.EpochAt(now)+1; publish++ {
 			if !CanPublish(step, stored.Pending, publish, calendar, now) {
-				all = append(all, activation.DueATX{Node: step.Node, Publish: publish, Closes: calendar.RoundStart(publish)})
+				closes := calendar.RoundStart(publish)
+				all = append(all, activation.DueATX{Node: step.Node, Publish: publish, Closes: closes})
 			}
 		}
 	}

@@ -24,15 +24,14 @@ var advice = map[Class]string{
 	NoSpace: "The filesystem is out of space, inodes or quota; `df -h` and `df -i` show the first two. Enlarge it, " +
 		"or delete files that are not Smeshery's.",
 	IO: "The disk or its filesystem had an I/O error. `dmesg` on its machine says which. Check the drive and its " +
-		"cable, or unmount and check the filesystem. To retire a disk with PoST data, run `smeshery disk drain`.",
+		"cable, or unmount and check the filesystem. " + LostDiskAdvice,
 	DiskHung: "Calls to that filesystem hang. On its machine, check `dmesg`, and whether the filesystem is frozen " +
 		"(`fsfreeze`) or has lost its drive or server. Detach a dead mount with `umount -l`.",
-	NotMounted: "Mount the disk at that path again. If the disk is permanently lost, `smeshery disk drain` " +
-		"regenerates its data on other disks.",
+	NotMounted: "Mount the disk at that path again. " + LostDiskAdvice,
 	DeadMount: "The filesystem is still mounted, but its drive, server or daemon is gone. Restore it; `dmesg` on its " +
 		"machine may say more. Then detach the mount with `umount -l` and mount it again.",
 	NotServed: "The worker is not watching that disk's path. Compare its `--disk-root` and `--disk` with the mounts " +
-		"on its machine. If the disk was permanently removed, run `smeshery disk drain`.",
+		"on its machine. " + LostDiskAdvice,
 	NotFound: "That path does not exist. Restore what was moved or deleted, mount its filesystem, or fix the setting " +
 		"that names it.",
 	WrongFileType: "A component of that path is a file where a directory is expected, or the reverse, or a symlink " +
@@ -100,6 +99,8 @@ var advice = map[Class]string{
 		"other machine and restart the process. A worker keeps its certificate and its data.",
 	WorkerRevoked: "If that was a mistake, run `smeshery worker admit NAME` and `smeshery worker invite NAME`, and " +
 		"start the worker with the new token. Otherwise `smeshery worker drain NAME` regenerates its data.",
+	WorkerNotInvited: "Run `smeshery worker invite NAME`, and start the worker with the new token. Its data is kept.",
+	WorkerNotJoined:  "Start the worker with the token of its invitation. Its data is kept.",
 	NoWorkerListener: "Start each activation process with `--worker-listener`, set to the address that the workers " +
 		"connect to.",
 	Privilege: "The server denies this operation to the account. Grant the account that permission on the " +
@@ -134,3 +135,7 @@ var advice = map[Class]string{
 	NATSLimit: "Raise that limit on each NATS server, and for the account. The defaults of `max_payload` and " +
 		"`max_subscriptions` are enough.",
 }
+
+// LostDiskAdvice is the remedy for a dead disk, whichever error has shown it.
+const LostDiskAdvice = "If the disk is lost, mount a new one in its place and run `smeshery disk replace`, or without " +
+	"a spare drive `smeshery disk drain`."

@@ -57,6 +57,8 @@ const (
 	OtherNode            Class = "other_node"
 	OtherProtocol        Class = "other_protocol"
 	WorkerRevoked        Class = "worker_revoked"
+	WorkerNotInvited     Class = "worker_not_invited"
+	WorkerNotJoined      Class = "worker_not_joined"
 	NoWorkerListener     Class = "no_worker_listener"
 	Privilege            Class = "privilege"
 	Connections          Class = "connections"

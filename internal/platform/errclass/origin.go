@@ -27,7 +27,7 @@ var origins = map[Origin][]Class{
 	},
 	OfCredentials: {
 		CertificateExpired, CertificateUntrusted, CertificateName, TLSRefused, NotTLS, Login, Privilege,
-		WorkerCertificate, WorkerRevoked, OtherNode, OtherProtocol,
+		WorkerCertificate, WorkerRevoked, WorkerNotInvited, WorkerNotJoined, OtherNode, OtherProtocol,
 	},
 	OfPostgres: {
 		DatabasePrivilege, StatementCancelled, DatabaseReadOnly, DatabaseFull, DatabaseFiles, DatabaseLimit, Schema,

@@ -30,8 +30,8 @@ var (
 	ErrSpent      = errors.New(`the token has been used, has expired or was withdrawn; get a new one with "smeshery ` +
 		`worker invite NAME" on the node`)
 	ErrRevoked  = errors.New(`this server is revoked; when you trust it again, run "smeshery worker admit NAME"`)
-	ErrUnlisted = errors.New("the node does not know this worker's key, so another machine may have joined with its " +
-		`name; get a new token with "smeshery worker invite NAME" on the node`)
+	ErrUnlisted = errors.New("the node does not accept this worker's key, because its server was once revoked, or " +
+		`another machine has joined with its name; get a new token with "smeshery worker invite NAME" on the node`)
 	ErrCertificate = errors.New(`the node does not accept this worker's certificate; check its clock, ` +
 		`or run "smeshery worker invite NAME" on the node`)
 )

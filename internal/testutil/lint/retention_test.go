@@ -80,7 +80,6 @@ var untimedRetention = map[string][]string{
 		"services/api-gateway/internal/monitor:reportTTL",
 	},
 	"It deletes only what is done, repeated or replaced.": {
-		"services/activation/internal/scheduler/smeshing:missed_atxs",
 		"services/activation/internal/db:atxs", "services/activation/internal/db:preserved",
 		"services/activation/internal/scheduler/settings:Expire", "services/consensus/internal/db:executing",
 		"services/state/internal/db:newest", "services/state/internal/db:waiting",

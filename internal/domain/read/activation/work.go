@@ -73,7 +73,7 @@ func StoppedWorkers(ctx context.Context, q store.Querier) ([]Worker, error) {
 
 func (w *Worker) columns() []any { return []any{&w.WorkerReport, &w.Seen} }
 
-// RevokedServers reads the names of the machines that an operator has locked out.
-func RevokedServers(ctx context.Context, q store.Querier) ([]string, error) {
-	return store.Query[string](ctx, q, statement("revoked_servers")).All()
+// Enrollments reads the list of workers and revoked servers, as a JSON object.
+func Enrollments(ctx context.Context, q store.Querier) ([]byte, error) {
+	return store.Query[[]byte](ctx, q, statement("enrollments")).One()
 }

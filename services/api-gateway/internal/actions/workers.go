@@ -102,8 +102,10 @@ func (s *Server) ListWorkers(ctx context.Context, _ *pb.ListWorkersRequest) (*pb
 		})
 		hasDisks := slices.ContainsFunc(out.Workers, func(w *pb.StorageWorker) bool { return w.Name == entry.Name })
 		if entry.Role == contract.StorageRole && !hasDisks {
-			running := snapshot.IsWorkerRunning(entry.Name)
-			out.Workers = append(out.Workers, &pb.StorageWorker{Name: entry.Name, Running: running})
+			out.Workers = append(out.Workers, &pb.StorageWorker{
+				Name: entry.Name, Running: snapshot.IsWorkerRunning(entry.Name),
+				State: snapshot.MachineState(entry.Name),
+			})
 		}
 	}
 	slices.SortFunc(out.Workers, func(a, b *pb.StorageWorker) int { return sortorder.NaturalCompare(a.Name, b.Name) })

@@ -29,6 +29,7 @@ const (
 	copyKeyless = "keyless"
 	copyInvalid = "invalid"
 	copyDamaged = "damaged"
+	copyPartial = "partial"
 )
 
 // IsFaulty reports whether something is wrong with a copy, which is not so for one that a move writes or leaves behind.
@@ -66,7 +67,9 @@ func (v *FarmView) addChange(plan *inventory.Plan) {
 
 func (v *FarmView) addCopies(plan *inventory.Plan) {
 	for _, dataCopy := range plan.Copies {
-		if dataCopy.Reachable && v.copyState(plan, dataCopy) != copyInUse {
+		state := v.copyState(plan, dataCopy)
+		isBeingWritten := state == copyPartial && plan.OpenInit().ID != 0 && dataCopy.On == plan.Destination()
+		if dataCopy.Reachable && state != copyInUse && !isBeingWritten {
 			v.copies = append(v.copies, v.describeCopy(plan, dataCopy))
 		}
 	}
@@ -138,7 +141,7 @@ func (v *FarmView) copyState(plan *inventory.Plan, dataCopy *inventory.Copy) str
 	case inUse:
 		return copyInUse
 	case !dataCopy.Complete:
-		return "partial"
+		return copyPartial
 	default:
 		return "duplicate"
 	}

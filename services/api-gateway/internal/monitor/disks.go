@@ -58,7 +58,7 @@ func (v *FarmView) addDisks() {
 func (r *farmRows) describeDisk(row *farm.Disk) *pb.Disk {
 	reported := &row.Status
 	disk := &pb.Disk{
-		Place:         placeOf(row),
+		Place:         r.nameOf(row),
 		StorageWorker: workerName(row.Place.Worker),
 		Name:          row.Place.Disk,
 		Path:          reported.Path,
@@ -107,9 +107,10 @@ func (r *farmRows) isSilent(name string) (isSilent bool) {
 // whyUnreported returns what the node knows about the worker of a disk whose reports have ended.
 func (r *farmRows) whyUnreported(row *farm.Disk) (string, errclass.Class) {
 	unreported := "has not reported it since " + row.Seen.UTC().Format(time.DateTime) + " UTC"
+	barred, isBarred := r.lockout(row.Place.Worker)
 	switch {
-	case slices.Contains(r.revoked, row.Place.Worker):
-		return "its storage worker is revoked, and " + unreported, errclass.WorkerRevoked
+	case isBarred:
+		return "its storage worker " + barred.text + ", and " + unreported, barred.class
 	case row.WorkerRuns && !r.isSilent(row.Place.Worker):
 		return "its storage worker is running, but " + unreported + "; it was at " + row.Status.Path, errclass.NotServed
 	default:
@@ -175,6 +176,22 @@ func withWorker(worker, name string) string {
 	}
 	return contract.Place{Worker: worker, Disk: name}.String()
 }
+
+// NameOf returns the name under which a disk is listed, and which selects no other disk.
+func (v *FarmView) NameOf(disk *farm.Disk) string { return v.rows.nameOf(disk) }
+
+func (r *farmRows) nameOf(disk *farm.Disk) string {
+	sharesPlace := func(other farm.Disk) bool {
+		return other.Place == disk.Place && other.Name != disk.Name && other.Name != ""
+	}
+	if disk.Mounted || disk.Name == "" || !slices.ContainsFunc(r.disks, sharesPlace) {
+		return placeOf(disk)
+	}
+	return placeOf(disk) + suffixOf(disk)
+}
+
+// suffixOf returns what tells a disk from the others that have had its place.
+func suffixOf(disk *farm.Disk) string { return fmt.Sprintf("@%.6s", disk.Name) }
 
 func placeOf(d *farm.Disk) string { return placeName(d.Place.String()) }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
 func TestAdvice_FollowsTheClassOfEachError(t *testing.T) {
@@ -41,7 +42,7 @@ func TestAdvice_ServiceThatIsDownGetsTheErrorOfItsWork(t *testing.T) {
 }
 
 func TestAdvice_ForAnUnreportedDiskUsesWhatTheNodeKnows(t *testing.T) {
-	rows := &farmRows{now: time.Now(), revoked: []string{"stolen"}}
+	rows := &farmRows{now: time.Now(), servers: map[string]enrollment.Server{"stolen": {Access: enrollment.Revoked}}}
 	classOf := func(worker string, runs bool) errclass.Class {
 		disk := &farm.Disk{Place: contract.Place{Worker: worker}, Mounted: true, WorkerRuns: runs}
 		return rows.errorClassOf(disk)

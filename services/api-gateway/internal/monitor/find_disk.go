@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"slices"
+	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -32,11 +33,12 @@ func IsMounted(disk *farm.Disk) bool { return disk.Mounted }
 func IsDraining(disk *farm.Disk) bool { return disk.Draining }
 
 // FindDisk returns the disk that an operator names, as WORKER:DISK or as DISK. Its Name is empty for a place at which
-// no disk has been mounted yet. Of several disks at that place it returns the first that a choice accepts.
+// no disk has been mounted yet. Of several disks at that place it returns one that the first possible choice accepts,
+// and prefers the mounted one.
 func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*farm.Disk, error) {
 	// The node's own disks are listed without a worker. Such a place means that disk, even if others have its name.
 	found := v.selectDisks(func(disk *farm.Disk) bool {
-		return disk.Place.String() == text || placeOf(disk) == text
+		return disk.Place.String() == text || placeOf(disk) == text || isNamedWithSuffix(disk, text)
 	})
 	if len(found) == 0 {
 		found = v.selectDisks(func(disk *farm.Disk) bool { return disk.Place.Disk == text })
@@ -50,6 +52,7 @@ func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*farm.Disk, err
 	if name := found[0].Place.Worker; slices.Contains(v.rows.namesInUseTwice(), name) {
 		return nil, status.Errorf(codes.FailedPrecondition, "two storage workers have the name %.80q; stop one", name)
 	}
+	slices.SortStableFunc(found, func(a, b *farm.Disk) int { return trueFirst(a.Mounted, b.Mounted) })
 	for _, isChosen := range choices {
 		if i := slices.IndexFunc(found, isChosen); i >= 0 {
 			return found[i], nil
@@ -60,11 +63,18 @@ func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*farm.Disk, err
 
 // FindDisks returns all disks that a text names: WORKER:DISK, a storage worker, or all disks with a name.
 func (v *FarmView) FindDisks(text string) ([]*farm.Disk, error) {
-	found := v.selectDisks(func(disk *farm.Disk) bool { return text != "" && disk.Place.Matches(text) })
+	found := v.selectDisks(func(disk *farm.Disk) bool {
+		return text != "" && disk.Place.Matches(text) || isNamedWithSuffix(disk, text)
+	})
 	if len(found) == 0 {
 		return nil, diskNotFound(text)
 	}
 	return found, nil
+}
+
+func isNamedWithSuffix(disk *farm.Disk, text string) bool {
+	place, hasSuffix := strings.CutSuffix(text, suffixOf(disk))
+	return hasSuffix && (place == placeOf(disk) || place == disk.Place.String())
 }
 
 // DisksOf returns the disks of a storage worker.

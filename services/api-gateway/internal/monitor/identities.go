@@ -81,7 +81,7 @@ func (v *FarmView) addDetails(step *activation.IdentityStep, details *activation
 	identity := v.Identity(step.Node)
 	identity.Options = node.OptionsToAPI(&details.Options, rows.network.HRP)
 	identity.ReplicasWithoutKey = rows.keyCopies.Replicas - rows.keyCopies.Loaded[step.Node]
-	identity.Storage = v.describeStorage(details)
+	identity.Storage = v.describeStorage(step, details)
 	identity.Failure = failureOf(step, details.Signing)
 	identity.CycleGap = rows.cycleGapOf(step)
 	identity.Signing = &pb.Signing{
@@ -98,7 +98,7 @@ func (v *FarmView) addDetails(step *activation.IdentityStep, details *activation
 }
 
 // describeStorage returns the state of an identity's data, with its location if its disk is known.
-func (v *FarmView) describeStorage(details *activation.LocalDetails) *pb.Storage {
+func (v *FarmView) describeStorage(step *activation.IdentityStep, details *activation.LocalDetails) *pb.Storage {
 	storage := &pb.Storage{
 		Begun:    details.Disk != "",
 		Complete: details.DataComplete,
@@ -110,6 +110,9 @@ func (v *FarmView) describeStorage(details *activation.LocalDetails) *pb.Storage
 		storage.StorageWorker = workerName(place.Worker)
 		storage.Disk = place.Disk
 		storage.Directory = details.Dir
+		if !disk.isUsable() && !step.Connected {
+			storage.Error = cmp.Or(storage.Error, "its disk "+disk.Place+" is unavailable: "+disk.Error)
+		}
 	}
 	return storage
 }

@@ -22,7 +22,7 @@ var issuance = sync.OnceValue(rewards.NewSchedule)
 type income struct {
 	byIdentity map[wire.NodeID][]*pb.Income
 	total      []*pb.Income
-	// entitled has what each identity would get in the current and in the next epoch if no local identity lost anything.
+	// entitled has what each identity would get in this epoch and the next if no local identity lost anything.
 	entitled map[targetOf]uint64
 	poets    []*pb.PoetRound
 }

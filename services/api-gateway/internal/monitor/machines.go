@@ -11,12 +11,16 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
 // Machine is all workers and disks that report under one name.
 type Machine struct {
 	// Name is valid in placements and actions, also for a node in one process.
-	Name    string
+	Name string
+	// State is as in pb.StorageWorker.
+	State   string
 	Workers []*pb.Worker
 	Disks   []*Disk
 	Space   Space
@@ -59,9 +63,63 @@ func (v *FarmView) addMachines() {
 		machine.Workers = append(machine.Workers, worker)
 		machine.Refusal = cmp.Or(machine.Refusal, row.Refusal)
 	}
+	for name, server := range v.rows.servers {
+		if server.IsExpected {
+			machineNamed(name)
+		}
+	}
+	for _, machine := range byName {
+		machine.State = v.stateOf(machine)
+		if machine.Storage != nil {
+			machine.Storage.State = machine.State
+		}
+	}
 	v.machines = slices.SortedFunc(maps.Values(byName), func(a, b *Machine) int {
 		return sortorder.NaturalCompare(a.Name, b.Name)
 	})
+}
+
+// MachineState returns the state of any machine, also of one that is not listed.
+func (v *FarmView) MachineState(name string) string {
+	if i := slices.IndexFunc(v.machines, func(m *Machine) bool { return m.Name == name }); i >= 0 {
+		return v.machines[i].State
+	}
+	return v.stateOf(&Machine{Name: name})
+}
+
+func (v *FarmView) stateOf(machine *Machine) string {
+	isUp := slices.ContainsFunc(machine.Workers, func(w *pb.Worker) bool { return w.UnavailableSince == nil })
+	if machine.Storage != nil {
+		isUp = machine.Storage.Running
+	}
+	barred, isBarred := v.rows.lockout(machine.Name)
+	switch {
+	case isBarred && (!isUp || barred.state == pb.WorkerRevoked):
+		return barred.state
+	case !isUp:
+		return pb.WorkerSilent
+	case machine.Storage.GetUnavailableDisks() > 0:
+		return pb.WorkerDegraded
+	default:
+		return pb.WorkerRunning
+	}
+}
+
+// lockout is why the node accepts no worker of a machine. Starting the worker does not help then.
+type lockout struct {
+	state, text string
+	class       errclass.Class
+}
+
+var lockouts = map[enrollment.Access]lockout{
+	enrollment.Revoked:         {pb.WorkerRevoked, "is revoked", errclass.WorkerRevoked},
+	enrollment.NeedsInvitation: {pb.WorkerNeedsInvitation, "needs a new invitation", errclass.WorkerNotInvited},
+	enrollment.Invited:         {pb.WorkerInvited, "has not used its invitation", errclass.WorkerNotJoined},
+}
+
+func (r *farmRows) lockout(machine string) (_ lockout, isBarred bool) {
+	found, isBarred := lockouts[r.servers[machine].Access]
+	return found, isBarred
 }
 
 // addToMachine also gives the disk the income of its identities in the current epoch.
@@ -108,10 +166,7 @@ func (v *FarmView) disksWithContents() (disks []*Disk) {
 	byKey := make(map[diskKey]*Disk)
 	for i, described := range v.work.Disks {
 		row := &v.rows.disks[i]
-		disk := &Disk{Disk: described}
-		if row.Mounted { // a missing disk has the same place as its replacement
-			disk.Copies = copiesAt[disk.Place]
-		}
+		disk := &Disk{Disk: described, Copies: copiesAt[described.Place]}
 		byKey[diskKey{row.Name, row.Place}] = disk
 		disks = append(disks, disk)
 	}
@@ -132,7 +187,7 @@ func (v *FarmView) addResidents(disks map[diskKey]*Disk) {
 			continue
 		}
 		home.Residents = append(home.Residents, identity)
-		if identity.Storage.GetError() != "" {
+		if identity.Storage.GetError() != "" && home.Error == "" {
 			home.Unusable++
 		}
 	}

@@ -15,9 +15,10 @@ import (
 const rebootTime = time.Hour
 
 // addDueProofs adds the next proofs of a disk to the busy period of its machine. The proofs of a dead disk must not
-// hold up its repair. But they do count while only the worker is away, which may be back in a moment.
+// hold up its repair. But they do count while only the worker is away, which may be back in a moment
+// unless it is locked out.
 func (v *FarmView) addDueProofs(machine *pb.StorageWorker, row *farm.Disk) {
-	if !row.Available() || !v.isNeeded(row) {
+	if _, isBarred := v.rows.lockout(row.Place.Worker); isBarred || !row.Available() || !v.isNeeded(row) {
 		return
 	}
 	for _, step := range v.disks[row.Name].smeshing {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -45,9 +47,9 @@ type farmRows struct {
 	tasks   []activation.Task
 	workers []activation.Worker
 	disks   []farm.Disk
-	// revoked has the revoked servers, and stopped the workers that were stopped in order. They are read only if some
-	// disk has no running worker.
-	revoked []string
+	// servers has the access of the servers that were ever invited or revoked.
+	servers map[string]enrollment.Server
+	// stopped has the workers that were stopped in order. It is read only if some disk has no running worker.
 	stopped []activation.Worker
 	// probed has what the gateway has last found at the addresses of silent workers. It is not from the database.
 	probed probeResults
@@ -112,15 +114,26 @@ func (r *farmRows) readWork(ctx context.Context, q store.Querier) (err error) {
 	if r.disks, err = activation.Disks(ctx, q, nil); err != nil {
 		return err
 	}
+	if err := r.readServers(ctx, q); err != nil {
+		return err
+	}
 	if slices.ContainsFunc(r.disks, func(disk farm.Disk) bool { return !disk.WorkerRuns }) {
-		if r.revoked, err = activation.RevokedServers(ctx, q); err != nil {
-			return err
-		}
 		if r.stopped, err = activation.StoppedWorkers(ctx, q); err != nil {
 			return err
 		}
 	}
 	r.measured, err = activation.Measurements(ctx, q)
+	return err
+}
+
+func (r *farmRows) readServers(ctx context.Context, q store.Querier) error {
+	stored, err := activation.Enrollments(ctx, q)
+	if err != nil {
+		return err
+	}
+	var entries map[string]enrollment.Entry
+	err = json.Unmarshal(stored, &entries)
+	r.servers = enrollment.Servers(entries, r.now)
 	return err
 }
 

@@ -58,8 +58,8 @@ func (v *FarmView) lostWorkers() (places []place) {
 			event = " was stopped at "
 		}
 		found := v.rows.probed[worker.Name]
-		if slices.Contains(v.rows.revoked, worker.Place) {
-			found = probeResult{text: "it is revoked", class: errclass.WorkerRevoked}
+		if barred, isBarred := v.rows.lockout(worker.Place); isBarred {
+			found = probeResult{text: "it " + barred.text, class: barred.class}
 		}
 		text := name + event + worker.Seen.UTC().Format(time.DateTime) + " UTC"
 		if found.text != "" {
@@ -82,7 +82,8 @@ func (m *Monitor) probeSilentWorkers(ctx context.Context) {
 func (v *FarmView) workersToProbe() []activation.Worker {
 	named := Window(v.silentWorkers(), 0, maxNamedPlaces)
 	return slices.DeleteFunc(named, func(w activation.Worker) bool {
-		return len(w.LabelServer.Addresses) == 0 || slices.Contains(v.rows.revoked, w.Place)
+		_, isBarred := v.rows.lockout(w.Place)
+		return len(w.LabelServer.Addresses) == 0 || isBarred
 	})
 }
 

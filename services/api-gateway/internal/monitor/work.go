@@ -103,6 +103,7 @@ func (v *FarmView) describeTask(row *activation.Task) *pb.Task {
 	task := &pb.Task{
 		Id:           row.ID,
 		Kind:         row.Kind.String(),
+		Title:        row.Kind.Traits().Title,
 		State:        v.rows.taskState(row),
 		Identity:     hex.EncodeToString(row.Node[:]),
 		IdentityName: v.Identity(row.Node).GetName(),
@@ -110,10 +111,24 @@ func (v *FarmView) describeTask(row *activation.Task) *pb.Task {
 		Deadline:     v.taskDeadline(row),
 		Ended:        optionalTimestamp(row.Ended),
 	}
+	diskName := row.Disk
+	if row.Kind == contract.PostInit && (diskName == "" || v.isMove(row)) {
+		diskName = row.MovingTo
+		if row.Obstacle == "" {
+			diskName = cmp.Or(diskName, row.PlacedDisk)
+		}
+	}
+	if disk := v.disks[diskName]; disk != nil {
+		task.Disk = disk.Place
+	}
+	if row.Kind == contract.PostInit && row.HasSource {
+		task.Title = "Copying"
+	}
 	if !row.Cancelled() {
 		task.Error = row.Error
 	}
 	if row.State == contract.TaskStateCompleted { // it may have ended before its first heartbeat
+		task.Progress.Total = max(task.Progress.Total, 1)
 		task.Progress.Done = task.Progress.Total
 	}
 	switch task.State {

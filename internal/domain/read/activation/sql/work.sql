@@ -147,8 +147,8 @@ WHERE stopped->>'name' = worker
 ORDER BY worker, seen DESC
 LIMIT 1000
 
--- name: revoked_servers
-SELECT name FROM activation.enrollments WHERE (entry->>'revoked')::boolean
+-- name: enrollments
+SELECT coalesce(jsonb_object_agg(name, entry), '{}') FROM activation.enrollments
 
 -- name: now
 SELECT clock.clock_timestamp()
