@@ -8,8 +8,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -74,19 +76,23 @@ func (n *Node) alive() error {
 	return nil
 }
 
-// measureHealth exports what keeps services from working. The metrics of their pools do so for Postgres.
-func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
+// findObstacles returns and exports what keeps services from working, except for an outage of Postgres.
+func (n *Node) findObstacles(unable *prometheus.GaugeVec) (found []health.Finding) {
 	for name, r := range n.services() {
 		for cause, err := range n.obstaclesOf(r) {
 			gauge := unable.WithLabelValues(name, cause)
 			if err != nil && !n.cutOff.Load() {
 				gauge.Set(1)
+				found = append(found, health.Finding{
+					Code: health.ProcessUnable, Subject: name + ": " + cause, Err: err,
+				})
 				n.log.Warn("service cannot work", "component", name, "cause", cause, telemetry.KeyErr, err)
 			} else {
 				gauge.Set(0)
 			}
 		}
 	}
+	return found
 }
 
 // busErr returns why a service that uses NATS is not connected to it.
@@ -113,4 +119,28 @@ func (n *Node) obstaclesOf(r running) map[string]error {
 		causes["disk"] = err
 	}
 	return causes
+}
+
+// The limits for the share of Postgres's connections that are taken, and for the age of a transaction in seconds.
+const maxConnections, maxTransaction = 0.9, 300
+
+// checkLoad returns the findings in the load of a service's pool. All services see the same transactions, so only one
+// reports them, and only the signing records need synchronous standbys.
+func checkLoad(service string, load store.Load) (found []health.Finding) {
+	if load.PoolExhausted {
+		const exhausted = "{service} is using all of its connections"
+		found = append(found, health.Finding{Code: health.Overloaded, Subject: exhausted})
+	}
+	if load.Connections > maxConnections {
+		found = append(found, health.Finding{Code: health.DatabaseConnectionsExhausted, Value: load.Connections})
+	}
+	if service == contract.StateService && load.OldestTransaction > maxTransaction {
+		found = append(found, health.Finding{Code: health.LongTransaction, Value: load.OldestTransaction})
+	}
+	if service == contract.ActivationService && load.AsynchronousStandbys > 0 {
+		found = append(found, health.Finding{
+			Code: health.StandbyAsynchronous, Value: float64(load.AsynchronousStandbys),
+		})
+	}
+	return found
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -21,7 +22,9 @@ const (
 func (n *Node) monitorLogins(ctx context.Context, refused prometheus.Gauge) {
 	for ctx.Err() == nil {
 		interval := loginInterval
-		if err := n.refusedLogin(ctx); err != nil {
+		err := n.refusedLogin(ctx)
+		n.check.Reporter(ctx, "").Set(err != nil, health.Finding{Code: health.DatabaseLoginRefused, Err: err})
+		if err != nil {
 			n.log.Warn("postgres login failed", telemetry.KeyErr, err)
 			refused.Set(1)
 			interval = refusedLoginInterval

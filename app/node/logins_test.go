@@ -20,23 +20,21 @@ import (
 func TestMonitorLogins_NamesTheRoleThatIsRefused(t *testing.T) {
 	t.Parallel()
 	n := &Node{
-		url: storetest.Services(t, storetest.URL(t, Schemas()...)), modules: live(),
+		url: storetest.Services(t, storetest.URL(t, Schemas()...)), modules: live(), check: problems.NewSelfCheck(),
 		log: telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig()),
 	}
 	require.NoError(t, n.refusedLogin(t.Context()))
 
 	n.modules = []module{{schema: store.Schema{Name: "unknown"}}}
-	check, refused := newSelfCheck(n, nil), store.NewLoginRefused()
-	check.process.MustRegister(refused)
+
 	monitor, ctx := actor.NewGroup(t.Context())
 	defer monitor.Stop()
-	monitor.Spawn(func() { n.monitorLogins(ctx, refused) })
+	monitor.Spawn(func() { n.monitorLogins(ctx, store.NewLoginRefused()) })
 	var reported string
 	require.Eventually(t, func() bool {
-		families, _ := check.process.Gather()
-		for _, found := range check.sampler.Find(time.Now(), families) {
+		for _, found := range n.check.Update(time.Now()) {
 			if found.Problem == problems.DatabaseLoginRefused {
-				reported = check.describe(found).Error
+				reported = describe(found).Error
 			}
 		}
 		return reported != ""

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -72,6 +73,7 @@ func (n *Node) monitorDatabase(ctx context.Context) {
 		isSilent := err != nil && store.Code(err) == ""
 		hasNoConnection := isSilent || store.LoginRefused(err)
 		n.setCutOff(hasNoConnection && !failingSince.IsZero())
+		n.check.Reporter(ctx, "").Set(err != nil, health.Finding{Code: health.DatabaseDown, Err: err})
 		switch {
 		case ctx.Err() != nil:
 			return

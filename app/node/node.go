@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/app/node/recovery"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/diagnostics"
+	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -105,6 +106,8 @@ type Node struct {
 	cancel     context.CancelFunc
 	runs       actor.Group
 	supervisor actor.Supervisor
+	// check has the problems that the process and its services find in themselves.
+	check *problems.SelfCheck
 	// watchdog runs from the beginning of the start to the end of the stop, both of which may take long.
 	watchdog *actor.Group
 	// stages run the services, in the order of their stop.
@@ -163,6 +166,7 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	if err := n.checkRulesAreKnown(); err != nil {
 		return nil, err
 	}
+	n.check = problems.NewSelfCheck()
 	n.supervisor = actor.Supervisor{Log: n.log, Backoff: actor.Backoff{
 		Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute,
 	}}
@@ -233,7 +237,7 @@ func (n *Node) startServices(ctx context.Context) error {
 		n.spawn(func() { n.monitorDatabase(running) })
 	}
 	if n.cfg.Settings != nil {
-		check := newSelfCheck(n, n.cfg.needSpace())
+		check := newSelfCheck(running, n, n.cfg.needSpace())
 		n.spawn(func() { n.supervisor.Supervise(running, "self-check", check.run) })
 		if n.reader != nil && n.cfg.DatabaseURL != "" {
 			refused := store.NewLoginRefused()

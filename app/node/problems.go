@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -14,37 +13,35 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
-// selfCheck finds the problems of this process in its metrics. It exports them, and reports them to
-// the gateways.
+// selfCheck reports the problems of this process to the gateways.
 type selfCheck struct {
 	node    *Node
 	replica string
-	// process has the metrics of the process that the checks need.
+	// process has the metrics that the checks of the process keep.
 	process *prometheus.Registry
-	unable  *prometheus.GaugeVec
-	sampler *problems.Sampler
-	tracker *problems.Tracker
-	repeats *telemetry.Repeats
+	// droppedLines is the number of lines that the log had dropped at the last check.
+	droppedLines uint64
 	// reported are the services whose last report had problems.
 	reported map[string]bool
 }
 
-// newSelfCheck also watches the free space of dirs, whose keys name them in problems.
-func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
+// newSelfCheck adds the checks of the process as a whole, until ctx ends. It watches the free space of dirs, whose
+// keys name them in problems.
+func newSelfCheck(ctx context.Context, n *Node, dirs map[string]string) *selfCheck {
 	c := &selfCheck{
-		node: n, replica: n.cfg.replicaName(), process: prometheus.NewRegistry(),
-		sampler:  problems.NewSampler(),
-		tracker:  problems.NewTracker(problems.ProcessMetric),
-		unable:   telemetry.NewUnable(),
-		repeats:  telemetry.RepeatsOf(n.log),
-		reported: make(map[string]bool),
+		node: n, replica: n.cfg.replicaName(), process: prometheus.NewRegistry(), reported: make(map[string]bool),
 	}
-	c.process.MustRegister(c.tracker, c.unable, c.repeats, telemetry.DroppedLines(), mtls.Metrics())
-	c.process.MustRegister(telemetry.NewDisks(dirs, n.cfg.needsWriting()...))
+	unable, disks := telemetry.NewUnable(), telemetry.NewDisks(dirs, n.cfg.needsWriting()...)
+	c.process.MustRegister(n.check, unable, disks, telemetry.DroppedLines(), mtls.Metrics())
+	n.check.Reporter(ctx, "").Watch(func() []health.Finding {
+		return slices.Concat(n.findObstacles(unable), disks.Findings(), mtls.Expiring())
+	})
 	return c
 }
 
@@ -75,19 +72,13 @@ func (c *selfCheck) run(ctx context.Context) error {
 }
 
 func (c *selfCheck) check(ctx context.Context, now time.Time) {
-	c.node.measureHealth(c.unable)
-	families, err := c.process.Gather()
-	for _, r := range c.node.services() { // the checks do not need the costly merge of prometheus.Gatherers
-		own, failed := r.registry.Gather()
-		families = append(families, own...)
-		err = errors.Join(err, failed)
+	if dropped := telemetry.DroppedCount(); dropped > c.droppedLines {
+		c.node.check.Reporter(ctx, "").Event(health.Finding{
+			Code: health.LogLinesDropped, Value: float64(dropped - c.droppedLines),
+		})
+		c.droppedLines = dropped
 	}
-	if err != nil { // the other metrics are valid
-		c.node.log.Warn("gathering metrics failed", telemetry.KeyErr, err)
-	}
-	found := c.sampler.Find(now, families)
-	c.tracker.ExportDue(now, found)
-	c.report(ctx, found)
+	c.report(ctx, c.node.check.Update(now))
 }
 
 // report sends each service's problems with that service's credentials.
@@ -101,10 +92,10 @@ func (c *selfCheck) report(ctx context.Context, found []problems.Finding) {
 		for _, f := range found {
 			switch {
 			case !isReportedBy(f, name, i == firstConnected):
-			case c.tracker.IsDue(f):
-				r.Findings = append(r.Findings, c.describe(f))
+			case c.node.check.IsDue(f):
+				r.Findings = append(r.Findings, describe(f))
 			default:
-				r.Pending = append(r.Pending, c.describe(f))
+				r.Pending = append(r.Pending, describe(f))
 			}
 		}
 		r.Findings = r.Findings[:min(len(r.Findings), contract.MaxProblemFindings)]
@@ -133,18 +124,15 @@ func isReportedBy(f problems.Finding, service string, speaksForProcess bool) boo
 	return f.Service == service || f.Problem == problems.NATSDeniesAccess
 }
 
-// errorLead is by how much an error may precede the fault that it explains. An older one is of another fault.
-const errorLead = time.Minute
-
-// describe adds the real error to a finding, if the log has one.
-func (c *selfCheck) describe(f problems.Finding) contract.ProblemFinding {
-	since := time.Now().Add(-c.tracker.Age(f) - f.Latency - errorLead)
-	last := c.repeats.LastFailure(f.Service, since, f.HasLog)
-	if service, message, ok := f.FailingOperation(); ok {
-		last = c.repeats.LastFailure(service, since, func(logged string) bool { return logged == message })
+func describe(f problems.Finding) contract.ProblemFinding {
+	const maxSubject = 256
+	described := contract.ProblemFinding{
+		Problem: f.Name, Subject: strings.ToValidUTF8(f.Subject[:min(len(f.Subject), maxSubject)], ""),
+		Value: f.Value, AgeSeconds: uint32(f.Age.Seconds()),
 	}
-	return contract.ProblemFinding{
-		Problem: f.Name, Subject: f.Subject, Value: f.Value,
-		Error: strings.ToValidUTF8(last.Text, "?"), ErrorClass: string(last.Class),
+	if f.Err != nil {
+		described.Error = strings.ToValidUTF8(telemetry.Shortened(f.Err).Error(), "?")
+		described.ErrorClass = string(errclass.Of(f.Err))
 	}
+	return described
 }

@@ -3,34 +3,20 @@ package node
 import (
 	"context"
 	"io"
-	"log/slog"
+	"syscall"
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
-
-// The problem begins minutes after its error, which is logged only once.
-func TestSelfCheck_FindsTheErrorOfAFaultThatIsObservedLate(t *testing.T) {
-	n := &Node{
-		cfg: *configure(t, file{"main.data-folder": t.TempDir()}.input(t)),
-		log: telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig()),
-	}
-	record := slog.NewRecord(time.Now().Add(-problems.WorkerWait), slog.LevelWarn, "GPU workers not found; waiting", 0)
-	record.Add("err", "no such host")
-	require.NoError(t, n.logOf(contract.PostWorkerService).Handler().Handle(t.Context(), record))
-	found := problems.Finding{Problem: problems.Named("GPUWorkerUnavailable")}
-	c := newSelfCheck(n, nil)
-	c.tracker.Update(time.Now(), []problems.Finding{found})
-	require.Contains(t, c.describe(found).Error, "no such host")
-}
 
 func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	server, err := bus.StartServer(bus.ServerConfig{})
@@ -48,17 +34,17 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 		func(_ context.Context, r contract.ProblemReport) { reports <- r })
 	require.NoError(t, err)
 
-	state := running{bus: connect(contract.StateService), registry: prometheus.NewRegistry()}
-	age := prometheus.NewGauge(prometheus.GaugeOpts{Name: "smeshery_state_outbox_oldest_seconds"})
-	state.registry.MustRegister(age)
+	state := running{bus: connect(contract.StateService)}
 	n := &Node{
 		cfg:     *configure(t, file{"smeshery.name": "state-1", "main.data-folder": t.TempDir()}.input(t)),
 		log:     telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig()),
 		running: map[string]running{contract.StateService: state},
+		check:   problems.NewSelfCheck(),
 	}
-	c, now := newSelfCheck(n, nil), time.Now() // the machine's disk may be almost full
+	c, now := newSelfCheck(t.Context(), n, nil), time.Now() // the machine's disk may be almost full
 	exported := func(seconds float64) (series []*dto.Metric) {
-		age.Set(seconds)
+		stuck := health.Finding{Code: health.MessagesStuck, Value: seconds, Err: syscall.ECONNREFUSED}
+		n.check.Reporter(t.Context(), contract.StateService).Set(seconds > 0, stuck)
 		now = now.Add(time.Minute)
 		c.check(t.Context(), now)
 		families, err := c.process.Gather()
@@ -72,15 +58,28 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	}
 	require.Empty(t, exported(40), "it has not lasted yet")
 	require.Len(t, (<-reports).Pending, 1)
-	n.log.Warn("publishing the outbox failed; retrying", "err", "of the process")
-	n.logOf(contract.StateService).Warn("publishing the outbox failed; retrying", "err", "no stream")
+
 	require.Len(t, exported(100), 1)
 	require.Equal(t, contract.ProblemReport{
 		Replica: "state-1", Findings: []contract.ProblemFinding{{
-			Problem: "MessagesStuck", Subject: "A message has waited {duration} in the state outbox",
-			Value: 100, Error: "publishing the outbox failed: no stream",
+			Problem: "MessagesStuck", Value: 100, Error: "connection refused", ErrorClass: "refused",
 		}},
 	}, <-reports)
 	require.Empty(t, exported(0))
 	require.Empty(t, (<-reports).Findings)
+}
+
+func TestCheckLoad_AtItsLimits(t *testing.T) {
+	codes := func(service string, load store.Load) (all []health.Code) {
+		for _, found := range checkLoad(service, load) {
+			all = append(all, found.Code)
+		}
+		return all
+	}
+	require.Empty(t, codes(contract.StateService, store.Load{Connections: 0.9, OldestTransaction: 300}))
+	high := store.Load{PoolExhausted: true, Connections: 0.91, OldestTransaction: 301, AsynchronousStandbys: 1}
+	ofAll := []health.Code{health.Overloaded, health.DatabaseConnectionsExhausted}
+	require.Equal(t, ofAll, codes(contract.GossipService, high))
+	require.Equal(t, append(ofAll, health.LongTransaction), codes(contract.StateService, high))
+	require.Equal(t, append(ofAll, health.StandbyAsynchronous), codes(contract.ActivationService, high))
 }

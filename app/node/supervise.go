@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/errtext"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/consensus"
@@ -37,7 +38,7 @@ var errExited = errors.New("service exited unexpectedly")
 // release.
 func (n *Node) supervise(ctx context.Context, m module) {
 	supervisor := n.supervisor
-	supervisor.Log = n.logOf(m.name) // the status looks for the error of a service in its own log
+	supervisor.Log = health.Attach(n.logOf(m.name), n.check.Reporter(ctx, m.name))
 	supervisor.Supervise(ctx, m.name, func(ctx context.Context) error {
 		err := n.run(ctx, m)
 		if err == nil {
@@ -61,8 +62,9 @@ func (n *Node) supervise(ctx context.Context, m module) {
 // client of NATS gives up.
 func (n *Node) run(ctx context.Context, m module) error {
 	registry := telemetry.NewRegistry()
+	log := health.Attach(n.logOf(m.name), n.check.Reporter(ctx, m.name))
 	deps := wiring{
-		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: registry,
+		log: log, levels: telemetry.LevelsOf(n.log), registry: registry,
 		pow: n.pow, proofs: n.proofs, starting: n.startingReasons, diagnostics: n.diagnostics,
 		databaseStartErr: n.database.StartErr, localQueue: n.queue, queue: n.queue, isCutOff: n.cutOff.Load,
 	}
@@ -80,6 +82,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 		database := n.watch.database()
 		replaced = database.replaced
 		conns := n.poolConfig(m, deps.registry)
+		conns.Health = health.Of(log)
 		conns.Admit = func(ctx context.Context, conn store.Querier) error {
 			return cmp.Or(n.refuseNewerSchema(ctx, conn), database.check(ctx, conn))
 		}
@@ -112,6 +115,10 @@ func (n *Node) run(ctx context.Context, m module) error {
 	instance, err := m.build(n.cfg, deps)
 	if err != nil {
 		return err
+	}
+	health.Of(log).Watch(deps.bus.Backlogs)
+	if deps.db != nil {
+		health.Of(log).Watch(func() []health.Finding { return checkLoad(m.name, deps.db.Load()) })
 	}
 	n.register(m.name, running{service: instance, db: deps.db, bus: deps.bus, registry: registry})
 	watch.Spawn(func() { n.markWhenReady(watching, m.name, instance) })

@@ -68,7 +68,7 @@ func alertmanager() alertmanagerConfig {
 }
 
 // foldedInhibitions returns the rules for what the status shows below a cause. Alertmanager can compare neither the
-// onsets nor the objects of two problems, so it follows the gateway, also for the problems of processes.
+// errors nor the objects of two problems, so it follows the gateway, also for the problems of processes.
 func foldedInhibitions() []inhibitRule {
 	rules := []inhibitRule{{
 		Source: ours(is("alertname", nodeProblem), `cause=~".+"`),
@@ -134,7 +134,7 @@ func waitingRoutes() []route {
 	var names []string
 	for _, p := range problems.All() {
 		inhibitsIt := func(cause *problems.Problem) bool { return cause.Explains(p) }
-		if p.Check != nil && slices.ContainsFunc(problems.All(), inhibitsIt) {
+		if p.Code != "" && slices.ContainsFunc(problems.All(), inhibitsIt) {
 			names = append(names, p.Name)
 		}
 	}

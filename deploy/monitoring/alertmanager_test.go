@@ -264,7 +264,7 @@ func TestAlertmanager_AConsequenceWaitsForItsCause(t *testing.T) {
 	sent := make(map[string]bool)
 	eachPair(t, func(node string, cause, consequence *problems.Problem) {
 		ofGateway := alertOf("NodeProblem", node, consequence)
-		if consequence.Check != nil {
+		if consequence.Code != "" {
 			early[node+", in a process"] = firing{alertOf("ProcessProblem", node, consequence), spread}
 		}
 		// If no cause appears, the consequence must be sent after all.

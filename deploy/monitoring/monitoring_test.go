@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -101,40 +100,6 @@ func ruleQueries() (all []monitoringtest.Query) {
 		all = append(all, monitoringtest.Query{Where: a.Name, Dataquery: grafana.Dataquery{Expr: a.Expr}})
 	}
 	return all
-}
-
-// queried records the queries of checks.
-type queried []problems.Query
-
-func (all *queried) Value(q problems.Query) problems.Values {
-	*all = append(*all, q)
-	return nil
-}
-
-func (all *queried) Streak(q problems.Query) problems.Values { return all.Value(q) }
-
-func (all *queried) Rise(q problems.Query, _ time.Duration) problems.Values { return all.Value(q) }
-
-// A check of a metric or a label that was renamed would never find its problem.
-func TestChecks_ReadMetricsThatExist(t *testing.T) {
-	var all queried
-	for _, g := range problems.Catalogue() {
-		for _, p := range g.Problems {
-			if p.Check != nil {
-				p.Check(&all)
-			}
-		}
-	}
-	for _, q := range all {
-		found := false
-		for _, m := range everyMetric(t) {
-			if _, ok := q.Selects(m.Name); ok {
-				found = true
-				require.Subset(t, append([]string{""}, m.Labels...), append(strings.Split(q.By, ","), q.Label), m.Name)
-			}
-		}
-		require.True(t, found, "no metric %s", q.Metric)
-	}
 }
 
 func TestMetrics_HavePrefixOfService(t *testing.T) {

@@ -2,7 +2,7 @@ package contract
 
 import "time"
 
-// ProblemsInterval is how often a process checks its metrics for problems.
+// ProblemsInterval is how often a process reports its problems.
 const ProblemsInterval = 10 * time.Second
 
 // Problems notifies the gateways of a service's problems, best-effort. A process sends a report after

@@ -31,10 +31,12 @@ type ProblemFinding struct {
 	Problem string  `json:"problem,omitzero"`
 	Subject string  `json:"subject,omitzero"`
 	Value   float64 `json:"value,omitzero"`
-	// Error is the last error that the process has logged about it, after its operation and its object; optional.
+	// Error is the error behind the finding; optional.
 	Error string `json:"error,omitzero"`
 	// ErrorClass is the class of Error, as package errclass names it.
 	ErrorClass string `json:"error_class,omitzero"`
+	// AgeSeconds is the time since the last failure or event, and 0 for a condition that holds now.
+	AgeSeconds uint32 `json:"age_seconds,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -43,6 +45,7 @@ func (m *ProblemFinding) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "subject", MaxLen: 256}, &m.Subject, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "value"}, &m.Value, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "error", MaxLen: 2048}, &m.Error, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "age_seconds"}, &m.AgeSeconds, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "error_class", MaxLen: 32}, &m.ErrorClass, protobuf.String)
 }
 

@@ -1,6 +1,7 @@
 package activation
 
 import (
+	"log/slog"
 	"os"
 	"path/filepath"
 	"testing"
@@ -9,20 +10,18 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// keyFileProblems returns the count of each problem of the key directory that the process finds in its metrics.
-func (w *world) keyFileProblems(t *testing.T) (lost, invalid float64) {
-	families, err := w.registry.Gather()
-	require.NoError(t, err)
-	for _, found := range problems.NewSampler().Find(w.clock.Now(), families) {
-		switch found.Problem {
-		case problems.KeyFileLost:
+// keyFileProblems returns the count of each problem of the key directory that the process finds.
+func keyFileProblems(board *health.Board) (lost, invalid float64) {
+	for _, found := range board.Observe() {
+		switch found.Code {
+		case health.KeyFileLost:
 			lost = found.Value
-		case problems.KeyFileInvalid:
+		case health.KeyFileInvalid:
 			invalid = found.Value
 		}
 	}
@@ -32,7 +31,9 @@ func (w *world) keyFileProblems(t *testing.T) (lost, invalid float64) {
 func TestKeyFiles_AreWatchedAndSavedFromMemory(t *testing.T) {
 	dir, keys := identities(t, 4)
 	d := newDatabase(t)
+	var board health.Board
 	w := start(t, network.Fastnet(), func(s *setup) {
+		s.deps.Log = health.Attach(slog.New(slog.DiscardHandler), board.Reporter(t.Context(), ""))
 		s.use(d)
 		s.config.Identities = dir
 		s.config.InitKeys = noInitKeys
@@ -45,7 +46,7 @@ func TestKeyFiles_AreWatchedAndSavedFromMemory(t *testing.T) {
 	require.NoError(t, err)
 	awaitProblems := func(wantLost, wantInvalid float64) {
 		d.clock.ElapseUntil(t, renewal, func() bool {
-			lost, invalid := w.keyFileProblems(t)
+			lost, invalid := keyFileProblems(&board)
 			return lost == wantLost && invalid == wantInvalid
 		})
 	}

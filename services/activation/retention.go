@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
@@ -23,9 +23,9 @@ func (s *Service) prune(ctx context.Context) {
 			return
 		}
 		current := params.Epoch(params.Clock().LayerAt(now))
-		if pruned, err := db.PruneBodies(ctx, s.deps.DB, current, epochs); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("pruning ATX bodies failed; retrying", telemetry.KeyErr, err)
-		} else if pruned {
+		pruned, err := db.PruneBodies(ctx, s.deps.DB, current, epochs)
+		health.Report(ctx, s.deps.Log, "pruning ATX bodies", err)
+		if pruned {
 			s.deps.Log.Info("ATX bodies pruned", "retained_epochs", epochs)
 		}
 	}

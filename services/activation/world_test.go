@@ -87,7 +87,7 @@ func start(t testing.TB, params network.Params, change func(*setup)) *world {
 	w.gossip, w.consensus = connect(t, w.server, contract.GossipService),
 		connect(t, w.server, contract.ConsensusService)
 	w.supervisor = connect(t, w.server, contract.SupervisorAccount)
-	set.deps.DB, set.deps.Bus, set.deps.Log = w.db, own, slog.New(slog.DiscardHandler)
+	set.deps.DB, set.deps.Bus, set.deps.Log = w.db, own, cmp.Or(set.deps.Log, slog.New(slog.DiscardHandler))
 	set.deps.Registry, set.deps.Now, set.deps.Timer = w.registry, w.clock.Now, w.clock.Timer
 	w.Service, err = New(set.config, set.deps)
 	require.NoError(t, err)

@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"path"
@@ -9,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
 )
@@ -59,6 +61,11 @@ func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
 	}
 	s.metrics.requests.WithLabelValues(label, strconv.Itoa(w.status)).Inc()
+	var failure error
+	if w.status >= http.StatusInternalServerError {
+		failure = fmt.Errorf("HTTP status %d", w.status)
+	}
+	health.Of(s.deps.Log).Call(health.RequestsFailing, "The bootstrap server cannot send "+label, failure)
 }
 
 func (s *Service) computedBeacon(name string) (db.Document, bool) {

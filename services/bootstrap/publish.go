@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/pkg/strict"
@@ -74,6 +75,7 @@ func (s *Service) poll(ctx context.Context) error {
 	_ = s.checkSynced(ctx)
 	for _, kind := range kinds {
 		var overdue time.Duration
+		var failure error
 		for epoch := max(current, t.firstEpoch()); epoch <= current+1; epoch++ {
 			late := now.Sub(t.due(epoch, kind))
 			if _, exists := (*s.documents.Load())[bootstrap.Name(epoch, kind)]; exists || late < 0 {
@@ -81,10 +83,13 @@ func (s *Service) poll(ctx context.Context) error {
 			}
 			if err := s.publish(ctx, db.Document{Epoch: epoch, Kind: kind}, now); err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", bootstrap.Name(epoch, kind), err))
-				overdue = max(overdue, late)
+				overdue, failure = max(overdue, late), err
 			}
 		}
 		s.metrics.overdue.WithLabelValues(labels[kind]).Set(overdue.Seconds())
+		health.Of(s.deps.Log).Set(overdue > 0, health.Finding{
+			Code: health.BootstrapDocumentOverdue, Subject: labels[kind], Value: overdue.Seconds(), Err: failure,
+		})
 	}
 	errs = append(errs, s.deleteUnrequested(ctx, current))
 	return errors.Join(errs...)
@@ -131,6 +136,10 @@ func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (er
 		reason := reasonFallback
 		if planned {
 			reason = reasonPlanned
+		} else {
+			health.Of(s.deps.Log).Within(time.Hour).Event(health.Finding{
+				Code: health.BeaconAtRisk, Subject: "The bootstrap server has published a fallback: " + labels[d.Kind],
+			})
 		}
 		s.metrics.published.WithLabelValues(labels[d.Kind], reason).Inc()
 		s.deps.Log.Info("bootstrap document published", telemetry.KeyEpoch, d.Epoch, "document", labels[d.Kind],

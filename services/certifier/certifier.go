@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/quota"
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -95,6 +96,7 @@ func refuse(status int, format string, args ...any) error {
 func (c *Certifier) serve(w http.ResponseWriter, r *http.Request) {
 	key := c.cfg.Key()
 	signed, err := c.certify(w, r, key)
+	c.report(err)
 	if err != nil {
 		c.serveError(w, err)
 		return
@@ -106,6 +108,23 @@ func (c *Certifier) serve(w http.ResponseWriter, r *http.Request) {
 		Key         []byte `json:"pub_key"`
 	}{signed.Data, signed.Signature, key.Public().(ed25519.PublicKey)})
 	c.requests.WithLabelValues(strconv.Itoa(http.StatusOK)).Inc()
+}
+
+// report records the outcome of a request. One that is malformed says nothing about the certifier.
+func (c *Certifier) report(err error) {
+	reporter := health.Of(c.deps.Log)
+	refused, isRefusal := errors.AsType[*refusal](err)
+	if !isRefusal {
+		const failing = "The certifier is returning internal errors"
+		reporter.Within(10*time.Minute).Attempt(health.RequestsFailing, failing, err)
+	}
+	switch {
+	case err == nil, isRefusal && refused.status == http.StatusForbidden:
+		reporter.Within(time.Hour).Attempt(health.CertifierRejectsAll, "", err)
+	case isRefusal && refused.status == http.StatusTooManyRequests:
+		const full = "The certifier refused {count} {request|requests} because too many were queued"
+		reporter.Event(health.Finding{Code: health.Overloaded, Subject: full})
+	}
 }
 
 // serveError sends a refusal to the client. The text of any other error is only logged.

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -121,6 +122,7 @@ func newService(cfg Config, deps Deps) *Service {
 		cfg: cfg, deps: deps, costs: engine.NewCosts(deps.Registry),
 	}
 	metric.Register(deps.Registry, newCollector(s))
+	health.Of(deps.Log).Watch(s.findings)
 	return s
 }
 
@@ -216,9 +218,7 @@ func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, e
 // follow reads new rows of the other services' feeds, until ctx ends.
 func (s *Service) follow(ctx context.Context, e *engine.Engine) error {
 	for range s.newRows.Every(ctx, s.cfg.FollowEvery) {
-		if err := e.Follow(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("reading feeds failed", telemetry.KeyErr, err)
-		}
+		health.Report(ctx, s.deps.Log, "reading feeds", e.Follow(ctx))
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -67,6 +68,7 @@ func (t *leadership) runStartupDuties(ctx context.Context) {
 // runLayers does the duties of each layer at its start, and prepares epochs before they
 // begin.
 func (t *leadership) runLayers(ctx context.Context, next wire.LayerID) error {
+	lastBegan := time.Now()
 	for ctx.Err() == nil {
 		if at, epoch := t.preparationTime(next); at.Before(t.calendar.Start(next)) {
 			if !t.sleepOrJoin(ctx, at) {
@@ -81,7 +83,11 @@ func (t *leadership) runLayers(ctx context.Context, next wire.LayerID) error {
 		if current < next {
 			continue // the clock was set back
 		}
-		t.metrics.duties.missed.Add(float64(current - next))
+		if current > next {
+			t.metrics.duties.missed.Add(float64(current - next))
+			t.health.Event(whySkipped(current-next, t.cfg.Network.LayerDuration, time.Since(lastBegan)))
+		}
+		lastBegan = time.Now()
 		t.doLayerDuties(ctx, current)
 		next = current + 1
 	}
@@ -132,6 +138,8 @@ func (t *leadership) prepare(ctx context.Context, epoch wire.EpochID) {
 	}
 }
 
+var errNotTrusted = errors.New("the layer was skipped, because Postgres had not renewed the leader's lease in time")
+
 // awaitTrust waits for a late renewal of the lease, for as long as proposals are still in time.
 func (t *leadership) awaitTrust(ctx context.Context, layer wire.LayerID) bool {
 	last := t.calendar.Start(layer).Add(t.cfg.Network.Preround(layer))
@@ -154,10 +162,12 @@ func (t *leadership) doLayerDuties(ctx context.Context, layer wire.LayerID) {
 	}
 	t.metrics.duties.layer.Set(float64(layer))
 	if !t.awaitTrust(ctx, layer) {
+		t.health.Attempt(health.DutyFailed, "lease", errNotTrusted)
 		t.deps.Log.Warn("layer skipped: leadership lease not trusted", telemetry.KeyLayer, layer)
 		t.metrics.duties.failed.WithLabelValues("lease").Inc()
 		return
 	}
+	t.health.Attempt(health.DutyFailed, "lease", nil)
 	ctx, cancel := context.WithTimeout(ctx, 2*t.cfg.Network.LayerDuration)
 	defer cancel()
 	t.runDuty(ctx, layer, "identities", t.refreshIdentities)
@@ -184,11 +194,14 @@ func (t *leadership) doLayerDuties(ctx context.Context, layer wire.LayerID) {
 	t.dutiesDone.Notify()
 }
 
-// runDuty runs and times one duty. A failure is only counted and logged, so that the other duties still run.
+// runDuty runs and times one duty. A failure is only reported, so that the other duties still run.
 func (t *leadership) runDuty(ctx context.Context, layer wire.LayerID, name string, f func(context.Context) error) {
 	began := time.Now()
 	err := f(ctx)
 	t.metrics.duties.seconds.WithLabelValues(name).Observe(time.Since(began).Seconds())
+	if err == nil || ctx.Err() == nil {
+		t.health.Attempt(health.DutyFailed, name, err)
+	}
 	if err != nil && ctx.Err() == nil {
 		t.metrics.duties.failed.WithLabelValues(name).Inc()
 		t.deps.Log.Warn("layer duty failed", "duty", name, telemetry.KeyLayer, layer, telemetry.KeyErr, err)

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/layerclock"
@@ -55,6 +56,8 @@ type Term struct {
 // leadership is everything that runs during one term of this process as the leader.
 type leadership struct {
 	*candidate
+	// health reports until the term ends.
+	health   health.Reporter
 	term     Term
 	clock    clock.Clock
 	calendar layerclock.Clock
@@ -150,6 +153,7 @@ func (l *candidate) assemble(ctx context.Context, term Term, out *publisher.Publ
 			return bus.Request(ctx, l.deps.Bus, contract.Select(), r)
 		},
 	})
+	t.health = health.Of(l.deps.Log).Until(ctx)
 	t.gossip, err = bus.Watch(ctx, l.deps.Bus, contract.GossipStatus(), contract.GossipChanged(), t.setSync)
 	return t, err
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -16,9 +17,10 @@ import (
 // after zdist layers (spec 06 §14).
 func (t *leadership) runProcessing(ctx context.Context) error {
 	for t.processingDue.Sleep(ctx, actor.Never) == nil {
-		if err := t.process(ctx); err != nil && ctx.Err() == nil {
+		err := t.process(ctx)
+		health.Report(ctx, t.deps.Log, "processing layers", err)
+		if err != nil && ctx.Err() == nil {
 			t.metrics.duties.failed.WithLabelValues("processing").Inc()
-			t.deps.Log.Warn("processing layers failed", telemetry.KeyErr, err)
 		}
 	}
 	return nil
@@ -102,6 +104,7 @@ func (t *leadership) runBlockFetching(ctx context.Context) error {
 			if err == nil && stored {
 				_, err = t.engine.Process(ctx, t.engine.Status().Processed)
 			}
+			t.health.Within(2*t.cfg.Network.LayerDuration).Attempt(health.WorkFailing, "fetching missing blocks", err)
 			if err != nil && ctx.Err() == nil {
 				t.deps.Log.Warn("fetching missing blocks failed; the next layer retries", telemetry.KeyErr, err)
 			}

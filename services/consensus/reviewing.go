@@ -2,16 +2,21 @@ package consensus
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // reviewedLayers is the number of layers over which the refused weight is averaged.
 const reviewedLayers = 6
+
+// maxRefusedWeight is the share of the weight that an adversary may have.
+const maxRefusedWeight = 1.0 / 3
 
 // runReviews reports after each layer how much weight was refused, and has the ballots fetched again that a limit has
 // delayed, until ctx ends.
@@ -24,6 +29,10 @@ func (t *leadership) runReviews(ctx context.Context) {
 		rule, share := meanRefused(refused[:])
 		t.metrics.duties.refused.Reset()
 		t.metrics.duties.refused.WithLabelValues(string(rule)).Set(share)
+		t.health.Set(share > maxRefusedWeight, health.Finding{
+			Code: health.VotesRefused, Subject: "This node is rejecting more than a third of the network's votes",
+			Err: fmt.Errorf("most of them break the rule %s", rule),
+		})
 		t.fetchDelayed(ctx, review.Delayed)
 	}
 }

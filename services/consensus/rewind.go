@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -34,6 +35,9 @@ func (t *leadership) awaitRewind(ctx context.Context) error {
 		}
 		if seen > current+1 || t.engine.Ahead() {
 			t.deps.Log.Warn("local clock was ahead; recovering again", telemetry.KeyLayer, current)
+			t.health.Event(health.Finding{
+				Code: health.ClockJumped, Subject: "The clock was ahead, and has been set back",
+			})
 			return errRewound
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 )
@@ -30,9 +30,7 @@ func (s *standby) start(ctx context.Context) {
 				continue
 			}
 			pause = s.cfg.FollowEvery
-			if err := s.update(ctx); err != nil && ctx.Err() == nil {
-				s.deps.Log.Warn("loading ATXs for a failover failed; retrying", telemetry.KeyErr, err)
-			}
+			health.Report(ctx, s.deps.Log, "loading ATXs for a failover", s.update(ctx))
 		}
 	})
 }

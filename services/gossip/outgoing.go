@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -37,6 +38,9 @@ func (s *Service) publishAll(topic contract.GossipTopic, r contract.PublishReque
 	if votes[topic] && r.RefusedFor > s.cfg.VoteTTL {
 		s.deps.Log.Warn("votes expired before they were published", telemetry.KeyTopic, topic, "count", all.Done)
 		s.metrics.count(topic, expired, len(r.Messages))
+		health.Of(s.deps.Log).Event(health.Finding{
+			Code: health.Overloaded, Subject: "Votes on " + string(topic) + " expired before they were published",
+		})
 		return all
 	}
 	for i, message := range r.Messages {

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 	"github.com/smeshery/smeshery/services/poet/internal/registry"
@@ -78,9 +79,7 @@ func (s *Service) refresh(ctx context.Context, r *registry.Registry, proved *act
 		interval = contract.RepairInterval(s.cfg.Network.LayerDuration)
 	}
 	for range proved.Every(ctx, interval) {
-		if err := r.Refresh(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("polling for new proofs failed", "err", err)
-		}
+		health.Report(ctx, s.deps.Log, "polling for new proofs", r.Refresh(ctx))
 	}
 	return nil
 }
@@ -119,6 +118,8 @@ func (s *Service) handler(r *registry.Registry) http.Handler {
 		s.metrics.observeRequest(req.URL.Path, response.Status, time.Since(began))
 		if response.Status == http.StatusInternalServerError {
 			s.deps.Log.Error("request failed", "path", req.URL.Path, "response", string(response.Body))
+			failure := errors.New(string(response.Body))
+			health.Of(s.deps.Log).Call(health.RequestsFailing, "The PoET is returning internal errors", failure)
 		}
 	})
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -112,6 +113,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		return nil, fmt.Errorf("poet: %w", err)
 	}
 	s.metrics = newMetrics(deps.Registry, s)
+	health.Of(deps.Log).Watch((&roundWatch{service: s}).findings)
 	return s, nil
 }
 
@@ -171,6 +173,7 @@ func (s *Service) withATX(ctx context.Context, keys []wire.NodeID) map[wire.Node
 		return known
 	}
 	found, err := s.deps.WithATX(ctx, keys)
+	health.Of(s.deps.Log).Call(health.WorkFailing, "reading the ATXs of registrations", err)
 	if err != nil {
 		s.deps.Log.Warn("reading the ATXs of registrations failed", telemetry.KeyErr, err)
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/services/poet/internal/worker"
 )
 
@@ -13,9 +13,7 @@ import (
 // runs without the lease, because a former leader has the files of the round that it did not finish.
 func (s *Service) prune(ctx context.Context, w *worker.Worker) error {
 	for range actor.Every(ctx, min(s.schedule.EpochDuration, time.Hour)) {
-		if err := w.Prune(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("deleting old rounds failed", telemetry.KeyErr, err)
-		}
+		health.Report(ctx, s.deps.Log, "deleting old rounds", w.Prune(ctx))
 	}
 	return nil
 }

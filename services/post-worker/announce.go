@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 // announceInterval is how often a disk is announced on which nothing changed.
@@ -55,13 +56,20 @@ func (s *Service) watch(ctx context.Context, d *disk) {
 			s.wakeLanes()
 		}
 		w.noteRefusal(err)
+		failure := err
+		if isReportedElsewhere := errors.Is(err, bus.Conflict) || isRefusal(err); isReportedElsewhere {
+			failure = nil
+		}
+		// The name has the disk, so that the success of another one does not end the failure.
+		operation := "announcing the PoST data of " + w.disk.at.String()
+		health.Of(w.log).Until(ctx).Attempt(health.WorkFailing, operation, failure)
 		if err == nil {
 			failures = 0
 			pause = actor.OnBeat(time.Now(), s.cfg.Scan)
 			continue
 		}
 		failures++
-		if isLoggedElsewhere := errors.Is(err, bus.Conflict) || isRefusal(err); !isLoggedElsewhere {
+		if failure != nil {
 			w.log.Warn("announcing PoST data failed; retrying", "err", err)
 		}
 		_ = requestBackoff.Sleep(ctx, failures)

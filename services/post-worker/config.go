@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/cpu"
@@ -156,6 +157,8 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	s.metrics = newMetrics(deps.Registry)
 	metric.Register(deps.Registry, gpuMetrics{&s.gpus}, slowDisks{s.disks.list})
+	health.Of(deps.Log).Watch(s.gpus.findings)
+	health.Of(deps.Log).Watch(slowDisks{s.disks.list}.findings)
 	return s, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -31,12 +32,13 @@ func (s *Service) openDevices() (_ *provider.Pool, err error) {
 			s.deps.Log.Error("PoST provider failed", "err", err, "retry", retry)
 		},
 	})
-	s.setDevicesUnavailable(err != nil)
+	s.setDevicesError(err)
 	return s.devices.pool, err
 }
 
-func (s *Service) setDevicesUnavailable(isUnavailable bool) {
-	if isUnavailable {
+func (s *Service) setDevicesError(err error) {
+	health.Of(s.deps.Log).Set(err != nil, health.Finding{Code: health.GPUUnavailable, Err: err})
+	if err != nil {
 		s.metrics.providerUnavailable.Set(1)
 	} else {
 		s.metrics.providerUnavailable.Set(0)
@@ -68,7 +70,7 @@ func (s *Service) awaitDevices(ctx context.Context) (post.Engine, uint64, func()
 	}
 	s.deps.Log.Info("PoST providers opened", "providers", s.cfg.Providers)
 	engine := &patientEngine{
-		engine: pool.OnDevicesUntil(ctx.Done()), setUnavailable: s.setDevicesUnavailable,
+		engine: pool.OnDevicesUntil(ctx.Done()), setError: s.setDevicesError,
 		pause: func() error { return actor.Sleep(ctx, time.Second) },
 	}
 	return engine, pool.BatchSize(s.params.Scrypt.N), pool.Close, nil
@@ -76,20 +78,20 @@ func (s *Service) awaitDevices(ctx context.Context) (post.Engine, uint64, func()
 
 // patientEngine repeats a batch until a device has computed it.
 type patientEngine struct {
-	engine         post.Engine
-	pause          func() error
-	setUnavailable func(bool)
+	engine   post.Engine
+	pause    func() error
+	setError func(error)
 }
 
 // Labels implements post.Engine.
 func (e *patientEngine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	for {
 		found, err := e.engine.Labels(job, out)
-		haveFailed := errors.Is(err, provider.ErrAllFailed)
-		e.setUnavailable(haveFailed)
-		if !haveFailed {
+		if !errors.Is(err, provider.ErrAllFailed) {
+			e.setError(nil)
 			return found, err
 		}
+		e.setError(err)
 		if err := e.pause(); err != nil {
 			return post.NonceSearch{}, err
 		}

@@ -5,10 +5,13 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -106,4 +109,32 @@ func (m gpuMetrics) Collect(out chan<- prometheus.Metric) {
 	for address, reason := range status.Dropped {
 		out <- prometheus.MustNewConstMetric(gpusDropped, prometheus.GaugeValue, 1, address, string(reason))
 	}
+}
+
+// maxGPUWait is longer than connecting to a GPU worker takes.
+const maxGPUWait = 30 * time.Second
+
+// findings returns the GPU workers that are out of use, and whether new data waits for one.
+func (g *gpuWorkers) findings() (found []health.Finding) {
+	client := g.current()
+	if client == nil {
+		return nil
+	}
+	status := client.Status()
+	if status.Waiting > maxGPUWait {
+		found = append(found, health.Finding{
+			Code: health.GPUWorkerUnavailable, Subject: problems.WaitsForGPUWorker, Value: status.Waiting.Seconds(),
+			Err: client.LastError(""),
+		})
+	}
+	for address, reason := range status.Dropped {
+		// The reason is in the error. As a part of the subject, each change of it would restart the delay.
+		code, symptom := health.GPUWorkerUnavailable, " was dropped"
+		if reason == gpuworker.Wrong {
+			code, symptom = health.WorkerResultInvalid, " returned wrong labels"
+		}
+		subject := "GPU worker " + address + symptom
+		found = append(found, health.Finding{Code: code, Subject: subject, Err: client.LastError(address)})
+	}
+	return found
 }

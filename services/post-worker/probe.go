@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 )
@@ -187,11 +188,28 @@ func (slowDisks) Describe(out chan<- *prometheus.Desc) { out <- diskSlow }
 func (m slowDisks) Collect(out chan<- prometheus.Metric) {
 	for _, d := range m.list() {
 		if lasted := d.slowFor(); lasted > slowProbe {
-			const maxSubject = 256 // of a problem
 			name := truncate(d.at.String(), maxSubject)
 			out <- prometheus.MustNewConstMetric(diskSlow, prometheus.GaugeValue, lasted.Seconds(), name)
 		}
 	}
+}
+
+const (
+	// maxSubject is the limit for the subject of a problem.
+	maxSubject = 256
+	// crawlingAfter is for how long a disk may be slow, as it is while it spins up or retries a sector.
+	crawlingAfter = 45 * time.Second
+)
+
+func (m slowDisks) findings() (found []health.Finding) {
+	for _, d := range m.list() {
+		if d.slowFor() > crawlingAfter {
+			found = append(found, health.Finding{
+				Code: health.DiskCrawling, Subject: truncate(d.at.String(), maxSubject),
+			})
+		}
+	}
+	return found
 }
 
 // slowFor is 0 for a disk that has failed, which is reported with its error.

@@ -324,7 +324,7 @@ func TestDisk_Full(t *testing.T) {
 	close(gate)
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskRetry, end.Outcome)
-	require.Contains(t, end.Text, "disk is full")
+	require.Contains(t, end.Text, "run out of space")
 	require.EqualValues(t, 7000, end.Delay)
 	require.False(t, end.Release) // a file is here
 	first := filepath.Join(dir, postdata.FileName(0))

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
 
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/services/state/internal/db"
 	"github.com/smeshery/smeshery/services/state/internal/intake"
 	"github.com/smeshery/smeshery/services/state/internal/ledger"
@@ -104,9 +105,7 @@ const republishInterval = 4 * time.Minute
 func (s *Service) republish(ctx context.Context) {
 	var pendingFor time.Duration
 	for range actor.Every(ctx, republishInterval) {
-		if err := s.txs.Republish(ctx, pendingFor); err != nil && ctx.Err() == nil {
-			s.log.Warn("publishing pending transactions again failed", "err", err)
-		}
+		health.Report(ctx, s.log, "publishing pending transactions again", s.txs.Republish(ctx, pendingFor))
 		pendingFor = republishInterval
 	}
 }
@@ -115,9 +114,7 @@ func (s *Service) republish(ctx context.Context) {
 func (s *Service) sweep(ctx context.Context) {
 	for s.sweeper.Due.Sleep(ctx, actor.Never) == nil {
 		deleted, err := s.sweeper.Sweep(ctx)
-		if err != nil && ctx.Err() == nil {
-			s.log.Warn("deleting unexecuted transactions failed", "err", err)
-		}
+		health.Report(ctx, s.log, "deleting unexecuted transactions", err)
 		if deleted > 0 {
 			s.log.Info("unexecuted transactions deleted", "count", deleted)
 		}
@@ -132,8 +129,8 @@ const listedTogether = 3
 func (s *Service) updateLists(ctx context.Context) {
 	for range s.listsDue.Every(ctx, contract.RepairInterval(s.cfg.Network.LayerDuration)) {
 		more, err := db.UpdateLists(ctx, s.deps.DB, db.ListedLive)
-		if err != nil && ctx.Err() == nil {
-			s.log.Warn("updating the tables for lists failed", "err", err)
+		health.Report(ctx, s.log, "updating the tables for lists", err)
+		if err != nil {
 			more = actor.Sleep(ctx, s.cfg.Repair) == nil
 		}
 		if more {

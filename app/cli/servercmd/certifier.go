@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/configfile"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/internal/platform/version"
@@ -82,11 +83,12 @@ func serveCertifier(ctx context.Context, ui *terminal.UI, settings *certifier.Se
 	if err != nil {
 		return err
 	}
+	check := problems.NewSelfCheck()
+	log := health.Attach(telemetry.NewLogger(ui.Log(), telemetry.DefaultLogConfig()), check.Reporter(ctx, ""))
 	server := listener.HTTP(&http.Server{
 		ReadTimeout: 10 * time.Second, MaxHeaderBytes: 16 << 10,
 		Handler: certifier.New(cfg, certifier.Deps{
-			Verify: verifier.Verify, Params: params, Log: telemetry.NewLogger(ui.Log(), telemetry.DefaultLogConfig()),
-			Registry: registry, Now: time.Now,
+			Verify: verifier.Verify, Params: params, Log: log, Registry: registry, Now: time.Now,
 		}).Handler(),
 	})
 	group, ctx := actor.NewGroup(ctx)
@@ -95,7 +97,7 @@ func serveCertifier(ctx context.Context, ui *terminal.UI, settings *certifier.Se
 		if err != nil {
 			return errors.Join(err, listener.Close())
 		}
-		group.Go(func() error { return serveCertifierAdmin(ctx, metrics, registry) })
+		group.Go(func() error { return serveCertifierAdmin(ctx, metrics, registry, check) })
 	}
 	fmt.Fprintf(ui.Stdout, "certifier on http://%s\n", listener.Addr())
 	group.Go(func() error { return actor.ServeHTTP(ctx, server, listener, 10*time.Second) })
@@ -120,19 +122,17 @@ func openCertifierPow(ui *terminal.UI, mode string, concurrent int) (*randomx.Ha
 	return randomx.New(cfg)
 }
 
-// serveCertifierAdmin serves the probes and the metrics, and finds the problems in those, until ctx ends.
-func serveCertifierAdmin(ctx context.Context, l net.Listener, registry *prometheus.Registry) error {
+// serveCertifierAdmin serves the probes and the metrics, with the problems, until ctx ends.
+func serveCertifierAdmin(
+	ctx context.Context, l net.Listener, registry *prometheus.Registry, check *problems.SelfCheck,
+) error {
 	build := version.Get()
 	process := telemetry.NewProcessRegistry(build.Version, build.Commit)
-	sampler := problems.NewSampler()
-	tracker := problems.NewTracker(problems.ProcessMetric)
-	process.MustRegister(tracker)
+	process.MustRegister(check)
 	group, ctx := actor.NewGroup(ctx)
 	group.Spawn(func() {
 		for actor.Sleep(ctx, contract.ProblemsInterval) == nil {
-			families, _ := registry.Gather() // counters cannot fail
-			now := time.Now()
-			tracker.ExportDue(now, sampler.Find(now, families))
+			check.Update(time.Now())
 		}
 	})
 	group.Go(func() error { return telemetry.Admin{Metrics: prometheus.Gatherers{process, registry}}.Serve(ctx, l) })

@@ -10,7 +10,7 @@ route:
       routes:
         - matchers:
             - alertname="ProcessProblem"
-            - problem=~"PoetStopped|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|ConsensusFailing|FinalityDelayed|VotesRefused|StateReverted|DutyFailed|BeaconAtRisk|BeaconMissing|RecordsRepaired|PoetFailing|PostDataSizeDiffers|GPUWorkerUnavailable|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck|DatabaseDown|LongTransaction|DatabaseErrors"
+            - problem=~"PoetStopped|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|FinalityDelayed|VotesRefused|StateReverted|DutyFailed|BeaconAtRisk|BeaconMissing|RecordsRepaired|PoetFailing|PostDataSizeDiffers|GPUWorkerUnavailable|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|ClockJumped|MessagesStuck|DatabaseDown|LongTransaction|DatabaseErrors"
           group_wait: 2m0s
 receivers:
   - name: smeshery
@@ -88,10 +88,10 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
-      - problem="LayerWorkFailing"
+      - problem="WorkFailing"
     target_matchers:
       - part_of="smeshery"
-      - cause="LayerWorkFailing"
+      - cause="WorkFailing"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -452,6 +452,13 @@ inhibit_rules:
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
+      - problem="ClockJumped"
+    target_matchers:
+      - part_of="smeshery"
+      - cause="ClockJumped"
+    equal: [network, network_service]
+  - source_matchers:
+      - part_of="smeshery"
       - problem="MessagesStuck"
     target_matchers:
       - part_of="smeshery"
@@ -526,7 +533,7 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|WeightSilent|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|WeightSilent|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|NATSDeniesAccess|MessagesStuck"
     equal: [network, network_service]
   - source_matchers:
       - part_of="smeshery"
@@ -534,5 +541,5 @@ inhibit_rules:
     target_matchers:
       - part_of="smeshery"
       - alertname="ProcessProblem"
-      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|LayerWorkFailing|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|WeightSilent|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|StatusIncomplete|DatabaseErrors"
+      - problem=~"ServiceStarting|ServiceDown|PoetStopped|IdentityWithoutLease|WorkFailing|ProcessUnable|Overloaded|RequestsFailing|NodeIsolated|NotSynced|CatchingUp|LayersBehind|ConsensusFailing|FinalityDelayed|WeightSilent|VotesRefused|StateReverted|DutyFailed|EligibilitiesLost|BeaconAtRisk|BeaconMissing|EvidenceMissing|RecordsRepaired|StepFailing|ATXAtRisk|ATXMissed|PoetFailing|PostDataSizeDiffers|TaskWithoutWorker|TaskFailing|DiskUnavailable|PostDataUnavailable|NoSpaceForData|ProofsLate|TaskStalled|WorkerLost|TaskFailed|BootstrapDocumentOverdue|MessagesStuck|StatusIncomplete|DatabaseErrors"
     equal: [network, network_service]

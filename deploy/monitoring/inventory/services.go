@@ -56,8 +56,8 @@ func registerOthers(ctx context.Context, dir string, r prometheus.Registerer) (*
 	unable := telemetry.NewUnable()
 	unable.WithLabelValues(contract.ActivationService, "disk")
 	r.MustRegister(telemetry.NewProcessRegistry("version", "commit"), unable, mtls.Metrics(),
-		telemetry.DroppedLines(), new(telemetry.Repeats), store.NewLoginRefused(),
-		telemetry.NewDisks(map[string]string{"data": dir}), problems.NewTracker(problems.ProcessMetric))
+		telemetry.DroppedLines(), store.NewLoginRefused(),
+		telemetry.NewDisks(map[string]string{"data": dir}), problems.NewSelfCheck())
 	certifier.New(certifier.Config{}, certifier.Deps{Registry: r})
 	_, e1 := enrollment.Open(dir, make([]byte, ed25519.SeedSize), time.Now) // it stores a certificate
 	cpu, e2 := provider.Devices([]uint32{provider.CPU}, 1)

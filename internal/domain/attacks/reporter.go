@@ -4,9 +4,11 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -61,6 +63,7 @@ func (r *Reporter) Report(log *slog.Logger, attack Attack, id wire.NodeID) {
 	defer r.mu.Unlock()
 	isNew := !slices.Contains(r.named[attack], id)
 	if isNew && len(r.named[attack]) == maxNamed {
+		report(log, attack, others)
 		r.counts.WithLabelValues(string(attack), others).Inc()
 		return
 	}
@@ -68,5 +71,11 @@ func (r *Reporter) Report(log *slog.Logger, attack Attack, id wire.NodeID) {
 		r.named[attack] = append(r.named[attack], id)
 		log.Warn("attack on the network detected", "attack", attack, telemetry.KeySmesher, id)
 	}
+	report(log, attack, id.String())
 	r.counts.WithLabelValues(string(attack), id.String()).Inc()
+}
+
+func report(log *slog.Logger, attack Attack, who string) {
+	subject := "An identity is attacking the network with " + string(attack) + ": " + who
+	health.Of(log).Within(time.Hour).Event(health.Finding{Code: health.NetworkAttacked, Subject: subject})
 }

@@ -1,12 +1,15 @@
 package problems
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/health"
+)
 
 var apiProblems = []*Problem{
 	{
 		Name: "WebhookFailing", For: 5 * time.Minute, Severity: Warning,
-		Check:     exceeds(metric("api_gateway_webhook_failing").by("setting"), 0),
-		Logs:      []string{"webhook request failed; retrying"},
+		Code:      health.WebhookFailing,
 		Summary:   "Requests to the URL in {subject} are failing",
 		Meaning:   "Problem notifications or heartbeats are not reaching you. The gateway keeps retrying.",
 		Diagnosis: "Search the api-gateway log for `webhook request failed`, and run `smeshery node test-webhook`.",

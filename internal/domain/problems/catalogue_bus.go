@@ -4,10 +4,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
-
-// deniedWindow is longer than the pause between the retries of any service.
-const deniedWindow = 2 * time.Minute
 
 // ClockDiffers is the symptom of ClockWrong that both a process and the gateway observe.
 const ClockDiffers = "The clock is {duration} off from the peers' clocks"
@@ -16,15 +14,9 @@ var busProblems = []*Problem{
 	NATSDown,
 	NATSDeniesAccess,
 	{
-		Name: "HandlerPanicked", Severity: Critical, Window: 15 * time.Minute,
-		Check: anyOf(
-			symptom("The {subject} handler in {service} panicked",
-				rises(metric("*_bus_panics_total").by("subject"), 0, 15*time.Minute)),
-			symptom("The {subject} handler of the task queue panicked",
-				rises(metric("activation_queue_calls_total").by("method").where("code", "panic"), 0, 15*time.Minute)),
-			symptom("An API handler panicked",
-				rises(metric("api_gateway_panics_total"), 0, 15*time.Minute)),
-		),
+		Name: "HandlerPanicked", Severity: Critical, Event: true,
+		Code:       health.HandlerPanicked,
+		Summary:    "The {subject} handler in {service} panicked",
 		CanCause:   []string{"RequestsFailing"},
 		Meaning:    "This is a bug. The request failed with `internal`, and the process keeps running.",
 		Diagnosis:  "The log has the stack trace.",
@@ -32,15 +24,22 @@ var busProblems = []*Problem{
 	},
 	ClockWrong,
 	{
+		// It is a notice, unless the clock keeps jumping.
+		Name: "ClockJumped", For: time.Hour, Severity: Warning, Transient: true, Event: true,
+		Code:     health.ClockJumped,
+		CanCause: []string{"Overloaded", "StateReverted", "ATXMissed"},
+		Meaning: "The machine's clock was changed, or the machine was suspended. The layers that the clock skipped " +
+			"have no proposals from this node, and layers that it processed too early are processed again.",
+		Diagnosis: "Check `timedatectl` and the log of the NTP client. Search the consensus log for `local clock " +
+			"was ahead`.",
+		Resolution: "Synchronize the clock with NTP, and do not suspend the machine. The notice clears 15 minutes " +
+			"after the last jump.",
+	},
+	{
 		Name: "MessagesStuck", For: time.Minute, Severity: Critical,
-		Check: symptom("A message has waited {duration} in the {service} outbox",
-			exceeds(metric("*_outbox_oldest_seconds"), 30)),
-		Latency:  time.Minute,
+		Code:     health.MessagesStuck,
+		Summary:  "A message has waited {duration} in the {service} outbox",
 		CanCause: []string{"Overloaded"},
-		Logs: []string{
-			"publishing the outbox failed; retrying", "publishing votes or proposals failed; retrying",
-			"reading the feed of events failed; retrying",
-		},
 		Meaning: "This node's messages do not reach the network, or its events do not reach the API. Proposals and " +
 			"votes are lost, and all other messages are delayed.",
 		Diagnosis: "Search the logs for `publishing the outbox failed` and `publishing votes or proposals failed`. " +
@@ -63,16 +62,13 @@ var (
 		Advice:     adviseOnNATS,
 	}
 	NATSDeniesAccess = &Problem{
-		Name: "NATSDeniesAccess", Severity: Critical, Window: deniedWindow,
-		// A single denial may be the reply to a request with a forged reply subject.
-		Check: symptom("NATS denies {service} access to a subject it needs",
-			rises(metric("*_bus_denied_total"), 2, deniedWindow)),
-		Latency: deniedWindow,
+		Name: "NATSDeniesAccess", Severity: Critical, Event: true,
+		Code:    health.NATSDeniesAccess,
+		Summary: "NATS denies {service} access to a subject it needs",
 		CanCause: []string{
-			"RequestsFailing", "MessagesStuck", "LayerWorkFailing", "WorkFailing", "NodeIsolated", "ServiceStarting",
+			"RequestsFailing", "MessagesStuck", "WorkFailing", "NodeIsolated", "ServiceStarting",
 			"WorkerLost",
 		},
-		Logs:    []string{"nats error"},
 		Refines: errclass.Privilege,
 		Meaning: "The NATS server's accounts lack a permission that this release needs. The services cannot call " +
 			"each other, and the identities may earn nothing.",
@@ -82,8 +78,8 @@ var (
 	}
 	ClockWrong = &Problem{
 		Name: "ClockWrong", Severity: Critical,
-		Check:    symptom(ClockDiffers, clockOffset),
-		CanCause: []string{"NodeIsolated", "WorkerLost", "PoetStopped", "ProofsLate", "DiskTooSlow"},
+		Code:     health.ClockWrong,
+		CanCause: []string{"NodeIsolated", "WorkerLost", "PoetStopped", "ProofsLate", "DiskTooSlow", "ClockJumped"},
 		Meaning: "Proposals and votes reach other nodes too early or too late. At an offset above 10 s, the node is " +
 			"not synced: it processes no layers and deletes nothing. If three or more peers answer, it stops after " +
 			"four and a half hours in that state.",
@@ -95,7 +91,3 @@ var (
 		Advice: adviseOnClock,
 	}
 )
-
-func clockOffset(m Metrics) Values {
-	return m.Value(metric("*_clock_offset_seconds")).abs().above(2)
-}

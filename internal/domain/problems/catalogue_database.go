@@ -4,12 +4,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
-
-// minFreeBytes is where DiskLow becomes DiskFull.
-const minFreeBytes = 1 << 30
-
-var failedQueries = metric("*_database_query_errors_total")
 
 var databaseProblems = []*Problem{
 	DatabaseDown,
@@ -19,11 +15,7 @@ var databaseProblems = []*Problem{
 	DatabaseLoginRefused,
 	{
 		Name: "DatabaseConnectionsExhausted", For: 30 * time.Second, Severity: Critical,
-		Check: func(m Metrics) Values {
-			open := m.Value(metric("*_database_server_connections"))
-			return open.per(m.Value(metric("*_database_server_connections_limit"))).above(0.9)
-		},
-		Latency:   time.Minute,
+		Code:      health.DatabaseConnectionsExhausted,
 		CanCause:  []string{"DatabaseDown"},
 		Summary:   "Postgres is using {percent} of its connections",
 		Meaning:   "Services that restart or scale out will be unable to connect.",
@@ -33,8 +25,7 @@ var databaseProblems = []*Problem{
 	},
 	{
 		Name: "LongTransaction", For: time.Minute, Severity: Warning,
-		Check:    exceeds(metric("state_database_oldest_transaction_seconds"), 300),
-		Latency:  5 * time.Minute,
+		Code:     health.LongTransaction,
 		CanCause: []string{"Overloaded", "RequestsFailing"},
 		Summary:  "A transaction has been open for {duration}",
 		Meaning:  "It may hold locks, and it blocks vacuum.",
@@ -45,7 +36,7 @@ var databaseProblems = []*Problem{
 	DatabaseErrors,
 	{
 		Name: "StandbyAsynchronous", For: 5 * time.Minute, Severity: Warning,
-		Check:   exceeds(metric("activation_database_asynchronous_standbys"), 0),
+		Code:    health.StandbyAsynchronous,
 		Summary: "Commits do not wait for {count} Postgres {standby|standbys}",
 		Meaning: "A failover to such a standby loses the latest commits, which may include signing records or the " +
 			"identities' progress towards their next ATXs.",
@@ -58,11 +49,7 @@ var databaseProblems = []*Problem{
 	},
 	{
 		Name: "DiskLow", For: time.Minute, Severity: Warning,
-		Check: func(m Metrics) Values {
-			size := m.Value(metric("process_disk_size_bytes").by("directory"))
-			free := m.Value(metric("process_disk_free_bytes").by("directory"))
-			return free.when(func(bytes float64) bool { return bytes >= minFreeBytes }).per(size).below(0.1)
-		},
+		Code:    health.DiskLow,
 		Summary: "The disk with the {subject} directory has only {percent} free",
 		Meaning: "Postgres and PoET rounds stop when the disk is full.",
 		Diagnosis: "Check table sizes by service and free disk space on the Database dashboard, and look for other " +
@@ -78,12 +65,8 @@ var databaseProblems = []*Problem{
 var (
 	DatabaseDown = &Problem{
 		Name: "DatabaseDown", For: 15 * time.Second, Severity: Critical,
-		Check: func(m Metrics) Values {
-			return m.Value(metric("*_database_up")).below(1)
-		},
+		Code:       health.DatabaseDown,
 		CanCause:   []string{"DatabaseErrors", "WorkerLost"},
-		Logs:       []string{"postgres disconnected; services wait for it"},
-		AnyLog:     true,
 		Summary:    "The node cannot use Postgres",
 		Refines:    errclass.Refused,
 		Meaning:    "Nothing is stored, and once the leases' trust window has passed, nothing is signed.",
@@ -92,14 +75,12 @@ var (
 		Advice:     adviseOnDatabase,
 	}
 	DatabaseErrors = &Problem{
-		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Transient: true, Window: 5 * time.Minute,
-		Check:   rises(failedQueries.where("class", "53|58|XX"), 0, 5*time.Minute),
-		Latency: 2 * time.Minute,
+		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Transient: true, Event: true,
+		Code: health.DatabaseErrors,
 		CanCause: []string{
 			"Overloaded", "RequestsFailing", "ProcessUnable", "ServiceStarting", "WorkerLost", "StatusIncomplete",
 		},
 		Summary: "Postgres is returning errors to the node",
-		AnyLog:  true,
 		Meaning: "Postgres is running, but statements fail on the server side: it is read-only, lacks a resource, " +
 			"table or privilege, cancels statements, or cannot access its files.",
 		Diagnosis: "`smeshery status` shows the error, and the Postgres log has all of them.",
@@ -133,9 +114,8 @@ var (
 	}
 	DatabaseLoginRefused = &Problem{
 		Name: "DatabaseLoginRefused", For: 15 * time.Second, Severity: Critical,
-		Check:    exceeds(metric("process_database_login_refused"), 0),
+		Code:     health.DatabaseLoginRefused,
 		CanCause: []string{"DatabaseDown"},
-		Logs:     []string{"postgres login failed"},
 		Summary:  "A Postgres login is failing",
 		Refines:  errclass.Login,
 		Meaning: "A process cannot log in with its credential files, so it would fail to restart. Unless its " +
@@ -149,7 +129,7 @@ var (
 	}
 	DiskReadOnly = &Problem{
 		Name: "DiskReadOnly", Severity: Critical,
-		Check:    exceeds(metric("process_disk_read_only").by("directory"), 0),
+		Code:     health.DiskReadOnly,
 		CanCause: []string{"DatabaseDown", "Overloaded"},
 		Summary:  "The {subject} directory is not writable",
 		Meaning: "Its filesystem is read-only, or the node's user lacks write permission. Linux remounts a " +
@@ -161,9 +141,7 @@ var (
 	}
 	DiskFull = &Problem{
 		Name: "DiskFull", Severity: Critical,
-		Check: func(m Metrics) Values {
-			return m.Value(metric("process_disk_free_bytes").by("directory")).below(minFreeBytes)
-		},
+		Code:       health.DiskFull,
 		CanCause:   []string{"DatabaseDown", "Overloaded"},
 		Summary:    "The disk with the {subject} directory has only {bytes} free",
 		Meaning:    "Less than 1 GiB is free, so writes will fail within the hour.",

@@ -4,27 +4,16 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
-
-// gpuWait is longer than connecting to a GPU worker takes.
-const gpuWait = 30 * time.Second
 
 // WaitsForGPUWorker is the subject of GPUWorkerUnavailable while a storage worker has no GPU worker at all.
 const WaitsForGPUWorker = "New PoST data has waited {duration} for a GPU worker"
 
-var droppedGPUWorkers = metric("post_worker_gpu_worker_dropped")
-
 var gpuWorkerUnavailable = &Problem{
 	Name: "GPUWorkerUnavailable", For: 2 * time.Minute, Severity: Warning, Partial: true,
-	Check: anyOf(
-		symptom(WaitsForGPUWorker, exceeds(metric("post_worker_gpu_waiting_seconds"), gpuWait.Seconds())),
-		// The reason is in the error. As a part of the subject, each change of it would restart the delay.
-		symptom("GPU worker {subject} was dropped",
-			exceeds(droppedGPUWorkers.by("worker").except("reason", "wrong_labels"), 0)),
-	),
-	Latency:  WorkerWait,
+	Code:     health.GPUWorkerUnavailable,
 	CanCause: []string{"TaskStalled"},
-	Logs:     []string{"GPU worker dropped", "GPU workers not found; waiting"},
 	Meaning: "A storage worker cannot use a GPU worker, so the remaining GPU workers compute its labels. If none is " +
 		"left, new data waits, because CPUs would take months.",
 	Diagnosis: "Search the storage worker's log for `GPU workers not found` and `GPU worker dropped`, and the GPU " +
@@ -36,9 +25,8 @@ var gpuWorkerUnavailable = &Problem{
 
 var gpuUnavailable = &Problem{
 	Name: "GPUUnavailable", For: time.Minute, Severity: Warning, Partial: true,
-	Check:    exceeds(metric("post_worker_provider_unavailable"), 0),
+	Code:     health.GPUUnavailable,
 	CanCause: []string{"TaskStalled"},
-	Logs:     []string{"PoST provider not available", "PoST provider failed"},
 	Summary:  "The GPU set in --smeshing-opts-provider is missing or failing, so new PoST data is waiting for it",
 	Meaning: "The worker does not fall back to the CPU for initialization, because that would take months. Existing " +
 		"data is still proved, copied and repaired.",

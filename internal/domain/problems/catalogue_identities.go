@@ -1,6 +1,10 @@
 package problems
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/health"
+)
 
 const (
 	// RegistrationShare is the share of an epoch that is left for a registration, for ATXAtRisk.
@@ -16,13 +20,8 @@ var identitiesProblems = []*Problem{
 	ChainBroken,
 	IdentityMalicious,
 	{
-		Name: "RecordsRepaired", Severity: Warning, Window: 15 * time.Minute,
-		Check: anyOf(
-			symptom("{count} signing {record was|records were} repaired from the second copy",
-				rises(metric("activation_signing_records_repaired_total"), 0, 10*time.Minute)),
-			symptom("The state service lost {count} applied {layer|layers} and reapplied {it|them}",
-				rises(metric("consensus_layers_lost_total"), 0, 15*time.Minute)),
-		),
+		Name: "RecordsRepaired", Severity: Warning, Event: true,
+		Code: health.RecordsRepaired,
 		Meaning: "Postgres or the signing journal next to the keys had lost records, for example after a restore, a " +
 			"failover that lost commits, or a crash while signing. The node had a second copy, so nothing was signed " +
 			"twice.",
@@ -47,7 +46,7 @@ var identitiesProblems = []*Problem{
 	WrongCommitment,
 	{
 		Name: "PostDataSizeDiffers", For: time.Minute, Severity: Warning, Partial: true,
-		Check:   exceeds(metric("activation_post_data_other_size"), 0),
+		Code:    health.PostDataSizeDiffers,
 		Summary: "The PoST data of {count} {identity|identities} is larger than requested, or smaller than before",
 		Meaning: "The identity's options, `smeshing-opts-numunits` or `StartSmeshing` ask for fewer units than its " +
 			"data has, or than an unfinished resize has written. No setting deletes labels, so the identity smeshes " +
@@ -60,7 +59,7 @@ var identitiesProblems = []*Problem{
 // Problems that the gateway finds, or refers to.
 var (
 	GuardRefusal = &Problem{
-		Name: "GuardRefusal", Severity: Critical, Partial: true, Window: 10 * time.Minute,
+		Name: "GuardRefusal", Severity: Critical, Partial: true, Event: true,
 		CanCause: []string{"EligibilitiesLost"},
 		Summary:  "The signing guard refused {count} {subject} {signature|signatures}",
 		Meaning: "A second, different signature was requested for a slot. Signing it would have been double signing " +
@@ -123,8 +122,7 @@ var (
 	}
 	KeyFileLost = &Problem{
 		Name: "KeyFileLost", Severity: Critical, Partial: true,
-		Check:   exceeds(metric("activation_key_files_lost"), 0),
-		Logs:    []string{"keys are only in memory"},
+		Code:    health.KeyFileLost,
 		Summary: "{count} {identity has|identities have} no key file, so a restart would lose the {key|keys}",
 		Meaning: "The file was deleted, replaced or damaged, or the node can no longer read it. The node still has " +
 			"the key in memory and signs with it.",
@@ -134,8 +132,7 @@ var (
 	}
 	KeyFileInvalid = &Problem{
 		Name: "KeyFileInvalid", Severity: Critical, Partial: true,
-		Check:   exceeds(metric("activation_key_files_invalid"), 0),
-		Logs:    []string{"key directory is invalid"},
+		Code:    health.KeyFileInvalid,
 		Summary: "The node would fail to restart because its key directory is invalid",
 		Meaning: "A NAME.key file is not a key, is unreadable, is accessible to other users, or holds the same key " +
 			"as another file. The node keeps working, but it only starts if all key files are valid.",
@@ -166,7 +163,6 @@ var (
 	}
 	KeyNotCopied = &Problem{
 		Name: "KeyNotCopied", For: 10 * time.Minute, Severity: Warning, Partial: true, Transient: true,
-		Logs:    []string{"copying keys between replicas failed; retrying"},
 		Summary: "An activation replica is missing the {key|keys} of {count} {identity|identities}",
 		Meaning: "That replica cannot take over these identities or back them up.",
 		Diagnosis: "Search the logs for `copying keys between replicas failed`. Check that all replicas have the " +
@@ -176,7 +172,6 @@ var (
 	}
 	KeyNotBackedUp = &Problem{
 		Name: "KeyNotBackedUp", For: 10 * time.Minute, Severity: Warning, Transient: true,
-		Logs:    []string{"backup failed; retrying"},
 		Summary: "{count} {identity has|identities have} no recent backup",
 		Meaning: "PoST data is worthless without its key. A backup counts as recent for three backup intervals after " +
 			"the node has written it and read it back. Every node without a backup destination has this problem, " +
@@ -210,7 +205,6 @@ var (
 	StepFailing = &Problem{
 		Name: "StepFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
 		CanCause: []string{"ATXAtRisk"},
-		Logs:     []string{"ATX attempt failed; retrying"},
 		Summary:  "{count} {identity is|identities are} making no progress towards the next ATX",
 		Meaning:  "A step towards the next ATX keeps failing, or has taken a whole epoch.",
 		Diagnosis: "`smeshery identity list` shows the step and its error. `waiting_for_data` means that no " +
@@ -238,7 +232,7 @@ var (
 			"schedule with a later phase saves the epoch, as long as that schedule's registration is open.",
 	}
 	ATXMissed = &Problem{
-		Name: "ATXMissed", Severity: Warning, Partial: true, Window: 2 * mainnetEpoch,
+		Name: "ATXMissed", Severity: Warning, Partial: true, Event: true,
 		CanCause: []string{"LayersBehind", "BeaconAtRisk"},
 		Summary:  "{count} {identity|identities} missed the ATX deadline",
 		Meaning: "These identities have no ATX for the epoch, so they do not participate in it. They retry for " +
@@ -249,9 +243,8 @@ var (
 	}
 	PoetFailing = &Problem{
 		Name: "PoetFailing", For: time.Minute, Severity: Warning, Partial: true,
-		Check:    exceeds(metric("activation_poet_failing_identities").by("poet", "reason"), 0),
+		Code:     health.PoetFailing,
 		CanCause: []string{"StepFailing"},
-		Logs:     []string{"PoET request failed"},
 		Summary:  "A PoET is failing for {count} {identity|identities}: {subject}",
 		Meaning: "The PoET has not accepted their registrations, or has not returned a valid proof for them. One " +
 			"working PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer " +
@@ -264,7 +257,7 @@ var (
 	}
 	PoetMismatch = &Problem{
 		Name: "PoetMismatch", Severity: Warning, Partial: true,
-		Check:    exceeds(metric("activation_poet_mismatch").by("poet", "setting"), 0),
+		Code:     health.PoetMismatch,
 		CanCause: []string{"PoetFailing"},
 		Summary:  "A PoET's timing does not match its schedule: {subject}",
 		Meaning: "If the phase shift differs, no identity registers with this PoET. If the cycle gap differs, they " +

@@ -1,8 +1,9 @@
 package problems
 
 import (
-	"math"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 // By how many layers the tortoise, the state and the last block may be behind the clock. The state is a warning
@@ -25,8 +26,8 @@ var layersProblems = []*Problem{
 	WeightSilent,
 	VotesRefused,
 	{
-		Name: "StateReverted", Severity: Warning, Window: 15 * time.Minute,
-		Check:   rises(metric("state_reverts_total"), 0, 15*time.Minute),
+		Name: "StateReverted", Severity: Warning, Event: true,
+		Code:    health.StateReverted,
 		Summary: "Applied layers were reverted",
 		Meaning: "The network rejected blocks that this node had applied. One revert is normal after a partition. " +
 			"Repeated reverts mean an ongoing partition or a difference in protocol rules.",
@@ -40,18 +41,9 @@ var layersProblems = []*Problem{
 // Problems that the gateway finds, or refers to.
 var (
 	VotesRefused = &Problem{
-		Name: "VotesRefused", Severity: Critical, Window: 15 * time.Minute,
-		Check: anyOf(
-			symptom("This node is rejecting more than a third of the network's votes under the rule {subject}",
-				exceeds(metric("consensus_refused_weight_ratio").by("rule"), 1.0/3)),
-			symptom("The network rejected all of this node's proposals in {count} {layer|layers}",
-				exceeds(metric("consensus_proposals_refused_layers"), 2)),
-			symptom("This node's proposals failed its own validation",
-				rises(metric("consensus_proposals_invalid_total"), 0, 15*time.Minute)),
-		),
-		Latency:  3 * mainnetLayer,
+		Name: "VotesRefused", Severity: Critical, Event: true,
+		Code:     health.VotesRefused,
 		CanCause: []string{"ConsensusFailing", "StateReverted"},
-		Logs:     []string{"local proposal invalid"},
 		Meaning: "This node and the network disagree on which ballots or proposals are valid. Its state may differ " +
 			"from the network's, and rejected proposals earn nothing.",
 		Diagnosis: "`docs/troubleshooting.md` explains the rules. Search this node's log for `local proposal " +
@@ -61,9 +53,8 @@ var (
 	}
 	NodeIsolated = &Problem{
 		Name: "NodeIsolated", For: 2 * time.Minute, Severity: Critical, Transient: true,
-		Latency: 2 * mainnetLayer,
 		CanCause: []string{
-			"NotSynced", "EvidenceMissing", "MessagesStuck", "LayerWorkFailing", "StateReverted", "WeightSilent",
+			"NotSynced", "EvidenceMissing", "MessagesStuck", "WorkFailing", "StateReverted", "WeightSilent",
 		},
 		Meaning: "The node has no peers, or less than a quarter of the other identities' weight voted in the last " +
 			"two layers. Either the node and its peers are cut off, or the network has stopped. The node keeps " +
@@ -74,12 +65,8 @@ var (
 			"and `direct` settings.",
 	}
 	ConsensusFailing = &Problem{
-		Name: "ConsensusFailing", For: 30 * time.Second, Severity: Warning, Transient: true, Window: recentLayersTime,
-		Check: symptom("Hare failed in {count} {layer|layers}",
-			rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute)),
-		Latency:  recentLayersTime,
+		Name: "ConsensusFailing", For: 30 * time.Second, Severity: Warning, Transient: true, Event: true,
 		CanCause: []string{"EligibilitiesLost", "FinalityDelayed"},
-		Logs:     []string{"hare failed"},
 		Meaning: "Hare or the tortoise is not deciding recent layers on this node, or they stay empty. No identity " +
 			"is rewarded for an empty layer.",
 		Diagnosis: "Open the console's Layers page, and search the consensus log for `hare failed`. Check proposal " +
@@ -90,7 +77,7 @@ var (
 	}
 	FinalityDelayed = &Problem{
 		Name: "FinalityDelayed", For: 30 * time.Second, Severity: Warning, Transient: true,
-		Check:   unverifiedLayers,
+		Code:    health.FinalityDelayed,
 		Summary: "Payments in the last {count} {layer|layers} are not final, even if they were executed",
 		Meaning: "The state follows hare, or two thirds of the votes that were cast, but a layer is verified only " +
 			"when enough of the total weight has voted on it. That takes longer after a pause, after sudden network " +
@@ -103,7 +90,6 @@ var (
 	}
 	WeightSilent = &Problem{
 		Name: "WeightSilent", For: 30 * time.Second, Severity: Warning, Transient: true,
-		Latency:  recentLayersTime,
 		CanCause: []string{"FinalityDelayed"},
 		Meaning: "A third or more of the weight that recently voted has stopped voting. It may have left, or it may " +
 			"be on the other side of a partition, confirming different payments. This node cannot tell which, so it " +
@@ -125,7 +111,6 @@ var (
 	}
 	LayersBehind = &Problem{
 		Name: "LayersBehind", For: 30 * time.Second, Severity: Critical, Transient: true,
-		Latency:  StateLag * mainnetLayer,
 		CanCause: []string{"ConsensusFailing"},
 		Meaning: "Votes are not tallied, layers are not applied, or they have no blocks. Clients see stale balances, " +
 			"and no rewards are credited.",
@@ -147,10 +132,3 @@ var (
 		Resolution: "Wait. If the sync stops gaining on the network, this becomes NotSynced.",
 	}
 )
-
-func unverifiedLayers(m Metrics) Values {
-	clock := m.Value(metric("consensus_clock_layer"))
-	verified := m.Value(metric("consensus_verified_layer"))
-	genesis := m.Value(metric("consensus_effective_genesis_layer"))
-	return clock.minus(verified.with(genesis, math.Max)).above(20)
-}

@@ -27,7 +27,6 @@ var forkConsequences = []string{
 var (
 	NetworkPaused = &Problem{
 		Name: "NetworkPaused", For: 30 * time.Second, Severity: Warning, Transient: true,
-		Latency:  2 * mainnetEpoch, // a missed registration stops the blocks that much later
 		CanCause: pauseConsequences,
 		Meaning: "This node is healthy and synced, but the network it sees is not producing blocks: an epoch has no " +
 			"ATXs or no beacon, or too little of its weight is voting. Payments are delayed, and these layers have " +
@@ -39,7 +38,6 @@ var (
 	}
 	NetworkStopped = &Problem{
 		Name: "NetworkStopped", For: 30 * time.Second, Severity: Critical,
-		Latency:  6 * mainnetEpoch,
 		CanCause: pauseConsequences,
 		Meaning: "The network is not producing blocks, and waiting will not change that. Either no identity " +
 			"publishes ATXs any more, or the pause spans more layers than a ballot can vote on.",
@@ -49,7 +47,6 @@ var (
 	}
 	NodeForked = &Problem{
 		Name: "NodeForked", Severity: Critical,
-		Latency:  2 * mainnetEpoch, // a trusted layer is older than the tortoise's window
 		CanCause: append([]string{"PeersForked"}, forkConsequences...),
 		Summary:  "This node is on a fork: its verified history contradicts trusted layer {subject}",
 		Meaning: "A bootstrap server has signed a different history, or the `trusted-layer` setting names one. This " +
@@ -62,7 +59,6 @@ var (
 	}
 	PeersForked = &Problem{
 		Name: "PeersForked", For: 30 * time.Second, Severity: Warning,
-		Latency:  2 * mainnetEpoch,
 		CanCause: forkConsequences,
 		Summary:  "The network may have forked: {subject}",
 		Meaning: "At least a third of the compared peers report a different history for a layer that this node can " +
@@ -75,9 +71,7 @@ var (
 	}
 	TrustedLayerMissing = &Problem{
 		Name: "TrustedLayerMissing", For: 2 * time.Minute, Severity: Critical, Transient: true,
-		Latency:  mainnetEpoch, // the sync first fetches the ATXs
-		CanCause: []string{"NotSynced", "BeaconAtRisk", "RequestsFailing"},
-		Logs:     []string{"trusted layer not available; the sync waits for it", "syncing failed; retrying"},
+		CanCause: []string{"NotSynced", "BeaconAtRisk", "RequestsFailing", "WorkFailing"},
 		Meaning: "Old votes can be forged, so a node that is new, or was offline for longer than the tortoise " +
 			"window, gets the old history from a bootstrap server. It counts no votes until it has that history.",
 		Diagnosis: "`smeshery status` shows each server's error.",

@@ -1,19 +1,16 @@
 package problems
 
-import "time"
+import (
+	"time"
 
-// certified selects the certifier's requests whose status matches.
-func certified(status string) Query {
-	return metric("certifier_requests_total").where("status", status)
-}
+	"github.com/smeshery/smeshery/internal/platform/health"
+)
 
 var networkServicesProblems = []*Problem{
 	{
 		Name: "CertifierRejectsAll", For: 10 * time.Minute, Severity: Warning,
-		Check: func(m Metrics) Values {
-			return m.Rise(certified("403"), time.Hour).above(2).and(m.Rise(certified("200"), time.Hour).below(1))
-		},
-		Summary: "The certifier rejected {count} {proof|proofs} in an hour and accepted none",
+		Code:    health.CertifierRejectsAll,
+		Summary: "The certifier has rejected all proofs for {duration}",
 		Meaning: "Either the certifier has the PoST parameters of another network, so no identity gets a " +
 			"certificate, or a client is sending invalid proofs.",
 		Diagnosis:  "Compare the certifier's `post_cfg` and `init_cfg` with the `post` section of the network config.",
@@ -21,8 +18,7 @@ var networkServicesProblems = []*Problem{
 	},
 	{
 		Name: "PoetFlooded", Severity: Warning,
-		// Four bits are half a million new keys in one round, and sixteen times the work for the next one.
-		Check:   exceeds(metric("poet_newcomer_extra_bits"), 3),
+		Code:    health.PoetFlooded,
 		Summary: "A new identity needs {count} more {bit|bits} of work to register with the PoET",
 		Meaning: "A very large number of keys without an ATX have registered for the open round. Each bit doubles " +
 			"the work for the next such key. Identities with an ATX or a certificate register as usual.",
@@ -37,8 +33,7 @@ var networkServicesProblems = []*Problem{
 // BootstrapDocumentOverdue is a problem that the gateway refers to.
 var BootstrapDocumentOverdue = &Problem{
 	Name: "BootstrapDocumentOverdue", For: time.Minute, Severity: Critical,
-	Check:   exceeds(metric("bootstrap_overdue_seconds").by("document"), 0),
-	Logs:    []string{"bootstrap document not published; retrying"},
+	Code:    health.BootstrapDocumentOverdue,
 	Summary: "Bootstrap document {subject} is overdue by {duration}",
 	Meaning: "The network may need this document for its current or next epoch. Without a beacon the epoch has no " +
 		"ballots and no rewards.",

@@ -1,24 +1,25 @@
 package problems
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/health"
+)
 
 // PoetAbsent is the symptom of PoetStopped that no process runs the PoET.
 const PoetAbsent = "This node's PoET has stopped"
-
-var proofDelay = metric("poet_proof_delay_ratio")
 
 var servicesProblems = []*Problem{
 	ServiceStarting,
 	ServiceDown,
 	PoetStopped,
 	IdentityWithoutLease,
-	LayerWorkFailing,
+
 	WorkFailing,
 	{
 		Name: "ProcessUnable", For: 10 * time.Second, Severity: Critical,
-		Check:    exceeds(metric("process_unable").by("component", "cause"), 0),
+		Code:     health.ProcessUnable,
 		CanCause: []string{"ServiceDown", "PoetStopped", "RequestsFailing", "Overloaded", "WorkerLost"},
-		Logs:     []string{"service cannot work"},
 		Summary:  "A process cannot work: {subject}",
 		Meaning: "`disk`: activation cannot write the signing records next to its keys, or the PoET cannot write its " +
 			"rounds. `postgres`: Postgres rejects the signing records. `nats`: the process cannot reach any NATS " +
@@ -50,12 +51,10 @@ var (
 	ServiceDown = &Problem{
 		Name: "ServiceDown", For: 30 * time.Second, Severity: Critical, Transient: true,
 		CanCause: []string{
-			"IdentityWithoutLease", "WorkerLost", "LayerWorkFailing", "WorkFailing", "TaskWithoutWorker",
+			"IdentityWithoutLease", "WorkerLost", "WorkFailing", "TaskWithoutWorker",
 			"NodeIsolated", "MessagesStuck",
 		},
-		Logs:    []string{"leader failed; retrying"},
 		Summary: "The {service} service is down",
-		AnyLog:  true,
 		Meaning: "No process holds the service's lease, or gossip is not responding. Without activation nothing is " +
 			"signed, without state no layer is applied, without consensus there are no votes, and without gossip " +
 			"nothing is published. All rewards are lost in every layer.",
@@ -79,15 +78,8 @@ var (
 	}
 	PoetStopped = &Problem{
 		Name: "PoetStopped", For: 30 * time.Second, Severity: Critical, Transient: true,
-		Check: anyOf(
-			symptom("The PoET's current round is making no progress",
-				stalledRound),
-			symptom("The PoET has no proof after {percent} of the cycle gap",
-				exceeds(proofDelay, 0.1)),
-		),
+		Code:     health.PoetStopped,
 		CanCause: []string{"PoetFailing"},
-		Logs:     []string{"leader failed; retrying"},
-		AnyLog:   true,
 		Meaning: "The PoET that this node recently ran is not running in any process, or its round is not advancing. " +
 			"Every lost minute costs all its members ticks. Without its proof, members with no other PoET lose an " +
 			"epoch.",
@@ -98,10 +90,3 @@ var (
 		Advice: adviseOnStoppedPoet,
 	}
 )
-
-func stalledRound(m Metrics) Values {
-	leaves := metric("poet_leaves")
-	// The leaves also stand still while the proof is computed.
-	inRound := m.Value(proofDelay).when(func(delay float64) bool { return delay == 0 })
-	return m.Value(leaves).above(0).and(inRound).and(m.Rise(leaves, 5*time.Minute).below(1))
-}

@@ -1,19 +1,11 @@
 package problems
 
-var certificateTime = metric("process_certificate_remaining_seconds").by("certificate")
-
-// certificateNotice is in seconds. It is less than the 30 days at which cert-manager renews by default.
-const certificateNotice = 28 * 24 * 60 * 60
+import "github.com/smeshery/smeshery/internal/platform/health"
 
 var tlsProblems = []*Problem{
 	{
 		Name: "CertificateExpiring", Severity: Warning,
-		Check: anyOf(
-			symptom("TLS certificate {subject} expires in {duration}",
-				func(m Metrics) Values { return m.Value(certificateTime).above(0).below(certificateNotice) }),
-			symptom("TLS certificate {subject} has expired",
-				func(m Metrics) Values { return m.Value(certificateTime).below(0) }),
-		),
+		Code: health.CertificateExpiring,
 		Meaning: "Once it expires, new connections that need this certificate are refused. Existing connections " +
 			"continue.",
 		Diagnosis: "Run `openssl x509 -noout -enddate -in FILE` on the certificate and its CA. A peer is a " +

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 const (
@@ -31,15 +32,9 @@ var workProblems = []*Problem{
 	gpuUnavailable,
 	TaskFailed,
 	{
-		Name: "WorkerResultInvalid", Severity: Critical, Partial: true, Window: time.Hour,
-		Check: anyOf(
-			symptom("{task} received an invalid result from a worker",
-				rises(metric("activation_tasks_total").by("kind").where("event", "invalid"), 0, time.Hour)),
-			symptom("GPU worker {subject} returned wrong labels",
-				exceeds(droppedGPUWorkers.by("worker").where("reason", "wrong_labels"), 0)),
-		),
+		Name: "WorkerResultInvalid", Severity: Critical, Partial: true, Event: true,
+		Code:     health.WorkerResultInvalid,
 		CanCause: []string{"TaskFailing", "GPUWorkerUnavailable"},
-		Logs:     []string{"invalid result of a worker refused"},
 		Meaning: "The worker is faulty or compromised. The result was not stored, and other workers get the work. " +
 			"Sampling limits the wrong labels that a GPU worker delivered earlier to about 8 MiB, which proofs skip.",
 		Diagnosis: "Search the activation log for `invalid result of a worker refused`, or the storage worker's log " +
@@ -54,7 +49,6 @@ var workProblems = []*Problem{
 var (
 	TaskWithoutWorker = &Problem{
 		Name: "TaskWithoutWorker", For: 2 * time.Minute, Severity: Critical, Partial: true,
-		Latency:  WorkerWait,
 		CanCause: []string{"ProofsLate"},
 		Summary:  "{task} has waited {duration} without a worker",
 		Meaning: "No worker for this kind of task is running, or none has the disk with the data. Proofs for ATXs " +
@@ -68,7 +62,6 @@ var (
 	PostDataUnavailable = &Problem{
 		Name: "PostDataUnavailable", For: 2 * time.Minute, Severity: Critical, Partial: true,
 		CanCause: []string{"TaskFailing", "TaskWithoutWorker", "PostDataSizeDiffers"},
-		Logs:     []string{"PoST data is not available", "PoST data cannot be used", "read benchmark failed"},
 		Summary:  "The PoST data of {count} {identity|identities} cannot be used",
 		Meaning: "Existing data is missing, cannot be read, or does not match its metadata. It is not reinitialized " +
 			"automatically. The identities cannot prove and will miss their next ATX.",
@@ -80,7 +73,6 @@ var (
 	DiskUnavailable = &Problem{
 		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical, Partial: true, Transient: true,
 		CanCause: []string{"PostDataUnavailable", "TaskFailing", "NoSpaceForData", "TaskFailed", "TaskStalled"},
-		Logs:     []string{"disk is not available"},
 		Summary:  "A PoST disk is unavailable",
 		Meaning: "The disk is not mounted, cannot be read or is not responding, or its storage worker has stopped " +
 			"reporting. The identities on that disk can neither initialize nor prove. Other disks are not affected.",
@@ -92,7 +84,6 @@ var (
 	WorkerRefused = &Problem{
 		Name: "WorkerRefused", For: 30 * time.Second, Severity: Warning, Partial: true,
 		CanCause: []string{"DiskUnavailable", "NoSpaceForData"},
-		Logs:     []string{"the node refuses the disk", "the node refuses this process"},
 		Summary:  "The node is refusing a storage worker's disks",
 		Meaning: "Two machines have the same name, or one has too many disks. Identities on the refused disks cannot " +
 			"prove, and no new data is placed there.",
@@ -102,11 +93,8 @@ var (
 	}
 	WorkerCertificateRefused = &Problem{
 		Name: "WorkerCertificateRefused", For: 40 * time.Second, Severity: Warning, Partial: true,
-		Check: rises(metric("activation_worker_refusals_total").by("worker"), 0, 30*time.Second),
-		// A certificate can expire while its worker is off.
-		Latency:  mainnetEpoch,
+		Code:     health.WorkerCertificateRefused,
 		CanCause: []string{"WorkerLost"},
-		Logs:     []string{"worker refused"},
 		Summary:  "The node is refusing worker {subject}",
 		Meaning: "The node does not accept the worker's certificate or release, or has no worker endpoint, so the " +
 			"worker gets no work.",
@@ -115,9 +103,7 @@ var (
 	}
 	PostDataWithoutKey = &Problem{
 		Name: "PostDataWithoutKey", For: 10 * time.Minute, Severity: Warning,
-		Check: symptom("{count} {post-service is|post-services are} refused for identities whose keys are not on "+
-			"this node",
-			exceeds(metric("activation_unknown_post_services"), 0)),
+		Code:    health.PostDataWithoutKey,
 		Meaning: "That data earns nothing on this node. Its key may be in a backup, or on another node.",
 		Diagnosis: "`smeshery disk copies` lists each directory with its identity. Search the logs for `post-service " +
 			"refused for an identity without a key`.",
@@ -158,8 +144,7 @@ var (
 	}
 	DiskCrawling = &Problem{
 		Name: "DiskCrawling", Severity: Warning, Partial: true,
-		Check:    exceeds(metric("post_worker_disk_slow_seconds").by("disk"), 45),
-		Latency:  time.Minute,
+		Code:     health.DiskCrawling,
 		CanCause: []string{"TaskStalled", "TaskFailing"},
 		Summary:  "Disk {subject} takes seconds to read one sector",
 		Meaning: "At that speed its proofs cannot finish in time. The forecast may still use the previously measured " +
@@ -170,7 +155,6 @@ var (
 	}
 	TaskStalled = &Problem{
 		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning, Partial: true,
-		Latency:   ProgressWait,
 		CanCause:  []string{"ProofsLate"},
 		Summary:   "{task} is making no progress",
 		Meaning:   "The worker sends heartbeats, but reports neither progress nor an error.",
@@ -183,24 +167,19 @@ var (
 		CanCause: []string{"DiskUnavailable"},
 		Summary:  "A worker has stopped reporting",
 		Meaning: "The worker was stopped or killed, is hung, or has lost its connection. Identities on its disks can " +
-			"neither initialize nor prove.",
+			"neither initialize nor prove. That is critical only from an hour before their next cycle gap. " +
+			"Until then, a worker that was stopped cleanly is only a notice.",
 		Diagnosis: "Outside Kubernetes, `smeshery status` shows what the node finds at the worker's " +
 			"`--copy-listener`. The worker's log has its errors.",
 		Resolution: errclass.Silent.Advice(),
 		Advice:     adviseOnMissingWorker,
 	}
 	TaskFailed = &Problem{
-		Name: "TaskFailed", Severity: Warning, Partial: true, Window: 15 * time.Minute,
-		Check: anyOf(
-			symptom("{task} lost its worker",
-				rises(metric("activation_tasks_total").by("kind").where("event", "lost"), 0, 15*time.Minute)),
-			symptom("{task} missed its deadline",
-				rises(metric("activation_tasks_total").by("kind").where("event", "late"), 0, 15*time.Minute)),
-		),
+		Name: "TaskFailed", Severity: Warning, Partial: true, Event: true,
+		Code:     health.TaskFailed,
 		CanCause: []string{"StepFailing"},
-		Logs:     []string{"task failed"},
-		Meaning: "A task ended without a result: no attempt can succeed, its worker was lost, or its deadline has " +
-			"passed.",
+		Meaning: "A task ended without a result, because no attempt can succeed or its deadline has passed, or it " +
+			"keeps losing its worker. The problem clears when the next such task succeeds.",
 		Diagnosis: "Run `smeshery worker tasks` and check the worker's log. Use `smeshery disk forecast` for " +
 			"deadlines and `smeshery post verify` for damaged data.",
 		Resolution: "Fix the reported error. A task that lost its worker is retried. Wrong labels are repaired " +
@@ -209,7 +188,6 @@ var (
 	TaskFailing = &Problem{
 		Name: "TaskFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
 		CanCause: []string{"TaskFailed", "ProofsLate"},
-		Logs:     []string{"task will be retried"},
 		Summary:  "{count} {task keeps|tasks keep} failing",
 		Meaning: "A worker takes the task, fails, and retries after a delay. Labels already written are kept, and an " +
 			"identity that is being moved keeps proving from its old data.",
@@ -218,17 +196,9 @@ var (
 		Resolution: "Fix the reported error. The task resumes automatically.",
 	}
 	PostServiceFailing = &Problem{
-		Name: "PostServiceFailing", Severity: Warning, Partial: true, Window: time.Hour,
-		Check: anyOf(
-			symptom("Post-service proofs ended with the result {subject}",
-				rises(
-					metric("activation_post_service_proofs_total").by("outcome").except("outcome", "done"),
-					0, time.Hour)),
-			symptom("A post-service returned no proof; the node fell back to another {subject}",
-				rises(metric("activation_post_service_fallbacks_total").by("to"), 0, time.Hour)),
-		),
+		Name: "PostServiceFailing", Severity: Warning, Partial: true, Event: true,
+		Code:     health.PostServiceFailing,
 		CanCause: []string{"StepFailing"},
-		Logs:     []string{"post-service did not prove"},
 		Meaning: "A post-service disconnected while proving, is too slow, or returned an invalid proof. Any client " +
 			"of the plaintext post-service endpoint can connect as any identity.",
 		Diagnosis: "Search the logs for `post-service did not prove`. Check which machines connect to the " +

@@ -6,8 +6,8 @@
 //
 // A problem is found in one of two places:
 //
-//   - Each process finds the problems with a Check in its own metrics (Sampler), and reports them to the
-//     gateways, which add them to the node's status.
+//   - Each process records the problems with a Code where they happen (package health). Its SelfCheck collects them
+//     for the gateways, which add them to the node's status.
 //   - The gateway finds the others in rows and replies, with the thresholds of this package.
 //
 // Each problem declares what it can cause, and these declarations have no cycle. The status shows a problem at the top

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 // Severity is the urgency of a problem.
@@ -32,8 +32,8 @@ type Problem struct {
 	Severity Severity
 	// For is how long the problem must last before it is an alert.
 	For time.Duration
-	// Check returns where a process has the problem. It is nil for a problem that only the gateway finds.
-	Check func(Metrics) Values
+	// Code is set if a process can find the problem in itself. Only the gateway finds the others.
+	Code health.Code
 	// CanCause names the problems that can follow directly from this one.
 	CanCause []string
 	// Partial is set if the problem can concern some identities, disks or PoETs, while the others work. It then
@@ -42,16 +42,8 @@ type Problem struct {
 	// Transient is set if a healthy node also has the problem for a short time, as during a restart. Until it has
 	// lasted for its delay, it is only a notice.
 	Transient bool
-	// Window is for how long the problem reports an event, and so outlasts its cause. It is 0 for a problem that
-	// describes the present.
-	Window time.Duration
-	// Latency is for how long the fault may exist on mainnet before it is observed, if that is more than seconds. Its
-	// consequences can be observed that much earlier.
-	Latency time.Duration
-	// Logs are the messages of the log whose attribute "err" has the error behind the problem.
-	Logs []string
-	// AnyLog is set if any work of the service can meet the error behind the problem.
-	AnyLog bool
+	// Event is set if the problem reports what has happened, and so outlasts its cause.
+	Event bool
 	// Summary is one line. It may have {service} and {subject} of a finding, {task} for the title of a subject that is
 	// a task kind, its value as {count}, {duration}, {percent} or {bytes}, and {singular|plural} for words that depend
 	// on the count. It is empty if the problem has several symptoms. The subject of each finding is then such a line,
@@ -66,9 +58,6 @@ type Problem struct {
 	// Refines is a class for which the problem's own advice is more exact, because it knows the server; optional.
 	Refines errclass.Class
 }
-
-// HasLog reports whether a message of its service's log may have the error behind the problem.
-func (p *Problem) HasLog(message string) bool { return p.AnyLog || slices.Contains(p.Logs, message) }
 
 // Group has the problems of one subject.
 type Group struct {
@@ -103,6 +92,9 @@ type Finding struct {
 	Value float64
 	// Cause is the name of the problem under which the status shows this one; empty at the top.
 	Cause string
+	// Err, Failing and Age are those of the health.Observation in which a process has found the problem.
+	Err          error
+	Failing, Age time.Duration
 }
 
 // wordForms matches the singular and the plural of words that depend on a count, as in {identity is|identities are}.

@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -12,7 +11,7 @@ import (
 
 // The metrics of problems. A series has the value 1, and exists while its problem does.
 const (
-	// ProcessMetric has the problems that a process finds in its own metrics.
+	// ProcessMetric has the problems that a process finds in itself.
 	ProcessMetric = "smeshery_process_problem"
 	// NodeMetric has the problems that a gateway finds. All gateways of a node find the same.
 	NodeMetric = "smeshery_api_gateway_problem"
@@ -40,7 +39,6 @@ type timer struct {
 	// lasted is at most the delay of the problem.
 	lasted       time.Duration
 	present, due bool
-	began        time.Time
 }
 
 // NewTracker returns a collector for ProcessMetric or NodeMetric.
@@ -64,10 +62,7 @@ func (t *Tracker) Update(now time.Time, found []Finding) {
 		if running.present {
 			running.lasted = min(running.lasted+passed, f.For)
 		}
-		next[o] = timer{
-			lasted: running.lasted, present: true, due: running.due || running.lasted >= f.For,
-			began: cmp.Or(running.began, now),
-		}
+		next[o] = timer{lasted: running.lasted, present: true, due: running.due || running.lasted >= f.For}
 	}
 	for o, running := range t.timers {
 		_, isPresent := next[o]
@@ -78,24 +73,15 @@ func (t *Tracker) Update(now time.Time, found []Finding) {
 	t.timers = next
 }
 
-// IsDue reports whether a finding of the last Update has lasted for its delay.
+// IsDue reports whether a finding of the last Update has lasted for its delay. Work must have kept failing for that
+// long: to wait for its next attempt is not enough.
 func (t *Tracker) IsDue(f Finding) bool {
+	if f.Failing > 0 {
+		return f.Failing >= f.For
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.timers[occurrence{f.Problem, f.Place}].due
-}
-
-// ExportDue is Update for a process, which exports all of its findings that are due.
-func (t *Tracker) ExportDue(now time.Time, found []Finding) {
-	t.Update(now, found)
-	t.Export(slices.DeleteFunc(slices.Clone(found), func(f Finding) bool { return !t.IsDue(f) }))
-}
-
-// Age returns for how long a finding of the last Update has been present without a break.
-func (t *Tracker) Age(f Finding) time.Duration {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.updated.Sub(t.timers[occurrence{f.Problem, f.Place}].began)
 }
 
 // Export replaces the exported findings.

@@ -46,16 +46,6 @@ func (p *Problem) reach(mayPass func(*Problem) bool) map[*Problem]bool {
 	return found
 }
 
-// ExplainsLog reports whether a message of the log belongs to the problem, or to a problem that it explains.
-func (p *Problem) ExplainsLog(message string) bool {
-	for other := range explained()[p] {
-		if slices.Contains(other.Logs, message) {
-			return true
-		}
-	}
-	return slices.Contains(p.Logs, message)
-}
-
 // CausesFirst is a comparison that sorts each problem after all that can cause it.
 func CausesFirst(a, b *Problem) int { return cmp.Compare(causeCounts()[a], causeCounts()[b]) }
 

@@ -1,11 +1,8 @@
 package problems_test
 
 import (
-	"io/fs"
 	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -43,23 +40,18 @@ func TestCatalogue_TransientProblemsHaveADelay(t *testing.T) {
 	}
 }
 
-// A message that is renamed must not cost a problem its error.
-func TestCatalogue_LogsExist(t *testing.T) {
-	var sources strings.Builder
-	for _, dir := range []string{"app/node", "internal/platform", "internal/post", "services"} {
-		err := filepath.WalkDir(filepath.Join("../../..", dir), func(path string, _ fs.DirEntry, err error) error {
-			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
-				return err
-			}
-			source, err := os.ReadFile(path)
-			sources.Write(source)
-			return err
-		})
-		require.NoError(t, err)
+func TestCatalogue_HasEachCodeOfAProcess(t *testing.T) {
+	source, err := os.ReadFile("../../platform/health/codes.go")
+	require.NoError(t, err)
+	var declared, listed []string
+	for _, match := range regexp.MustCompile(`Code = "(\w+)"`).FindAllSubmatch(source, -1) {
+		declared = append(declared, string(match[1]))
 	}
 	for _, p := range problems.All() {
-		for _, message := range p.Logs {
-			require.True(t, strings.Contains(sources.String(), "("+strconv.Quote(message)), "%s: %s", p.Name, message)
+		if p.Code != "" {
+			require.EqualValues(t, p.Name, p.Code)
+			listed = append(listed, p.Name)
 		}
 	}
+	require.ElementsMatch(t, declared, listed)
 }

@@ -5,6 +5,8 @@ import (
 	"context"
 	"log/slog"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 // serverBackoff is for actors that fail when Postgres or NATS are unavailable.
@@ -19,7 +21,7 @@ type Supervisor struct {
 }
 
 // Supervise calls f until it returns nil or ctx ends. If f fails or panics, it is called again after a backoff. The
-// name is for logs.
+// name is for logs and problems.
 func (s Supervisor) Supervise(ctx context.Context, name string, f func(context.Context) error) {
 	backoff := cmp.Or(s.Backoff, serverBackoff)
 	for failures := 1; ; failures++ {
@@ -39,6 +41,7 @@ func (s Supervisor) Supervise(ctx context.Context, name string, f func(context.C
 			s.Restarts.Inc()
 		}
 		pause := backoff.Pause(failures)
+		health.Of(s.Log).Until(ctx).Call(health.WorkFailing, "running "+name, err)
 		if s.Log != nil {
 			s.Log.Error("actor failed; restarting", "actor", name, "failures", failures, "pause", pause, "err", err)
 		}

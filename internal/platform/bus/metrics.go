@@ -1,11 +1,14 @@
 package bus
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 // metrics of one connection. The labels are subjects of package contract, and codes.
@@ -55,6 +58,12 @@ func (m *metrics) called(subject string, err error) {
 		code = "failed"
 	}
 	m.calls.WithLabelValues(subject, string(code)).Inc()
+	if code != Unavailable && code != Internal && code != DeadlineExceeded && code != "failed" {
+		err = nil // the service has replied
+	}
+	if !errors.Is(err, context.Canceled) {
+		health.Of(m.conn.log).Call(health.RequestsFailing, "Calls from {service} to "+subject+" are failing", err)
+	}
 }
 
 func (m *metrics) handled(subject string, code Code, took time.Duration) {
@@ -108,4 +117,20 @@ func (m *metrics) queues() map[string]queueStats {
 		}
 	}
 	return sum
+}
+
+// maxQueueWait is how long a message may wait until its service counts as overloaded.
+const maxQueueWait = 15 * time.Second
+
+// Backlogs returns a finding for each queue in which a message has waited too long.
+func (c *Conn) Backlogs() (found []health.Finding) {
+	for subject, queue := range c.metrics.queues() {
+		if queue.oldest > maxQueueWait {
+			found = append(found, health.Finding{
+				Code: health.Overloaded, Value: queue.oldest.Seconds(),
+				Subject: "A message has waited {duration} in the " + subject + " queue of {service}",
+			})
+		}
+	}
+	return found
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/errtext"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -62,6 +63,10 @@ func (c *Conn) onError(nc *nats.Conn, sub *nats.Subscription, err error) {
 	isOverLimit := errors.Is(err, nats.ErrMaxSubscriptionsExceeded)
 	if isOverLimit || errors.Is(err, nats.ErrPermissionViolation) {
 		c.metrics.denied.Inc()
+		// A single denial may be the reply to a request with a forged reply subject. The window is longer than the pause
+		// between the retries of any service.
+		denials := health.Of(c.log).Tolerating(2).Within(2 * time.Minute)
+		denials.Event(health.Finding{Code: health.NATSDeniesAccess, Err: err})
 		if isOverLimit || errtext.SubscriptionDenied(err) {
 			c.denied.Notify()
 		}

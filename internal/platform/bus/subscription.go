@@ -18,6 +18,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/tracing"
 )
@@ -133,6 +134,12 @@ func (s *Subscription) enqueue(in *inbound) {
 	refused, why := s.box.add(in)
 	for _, in := range refused {
 		s.fail(in, why)
+	}
+	if len(refused) > 0 && why.Code == Busy {
+		health.Of(s.conn.log).Within(5 * time.Minute).Event(health.Finding{
+			Code: health.Overloaded, Value: float64(len(refused)),
+			Subject: "{service} had no room for {count} " + s.subject + " {message|messages}",
+		})
 	}
 }
 
@@ -252,5 +259,8 @@ func (s *Subscription) send(in *inbound, m *nats.Msg, code Code) {
 
 func (s *Subscription) panicked(p any) {
 	s.conn.metrics.panics.WithLabelValues(s.subject).Inc()
+	health.Of(s.conn.log).Event(health.Finding{
+		Code: health.HandlerPanicked, Subject: s.subject, Err: fmt.Errorf("%v", p),
+	})
 	s.conn.log.Error("handler panicked", telemetry.KeySubject, s.subject, "panic", p, "stack", string(debug.Stack()))
 }

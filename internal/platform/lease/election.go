@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -162,6 +163,7 @@ type failureStreak struct {
 // because another replica may be able to work.
 func (e *Election) backOff(ctx context.Context, term Term, err error, streak *failureStreak) {
 	e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term, telemetry.KeyErr, err)
+	health.Of(e.log).Until(ctx).Call(health.WorkFailing, "leading", err)
 	e.setStatus("recovering: " + err.Error())
 	// Without Postgres every leader fails, and its lease expires anyway.
 	now := e.holder.cfg.now()

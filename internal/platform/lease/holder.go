@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -214,9 +215,10 @@ func (h *Holder) countRequested() int {
 // not release leases: the caller calls Resign after it has ended what they protect.
 func (h *Holder) Run(ctx context.Context) error {
 	for range h.cfg.LeaseTimer().Every(ctx, h.cfg.RenewInterval) {
-		if err := h.Renew(ctx); err != nil && ctx.Err() == nil {
+		err := h.Renew(ctx)
+		health.Report(ctx, h.log, "lease renewal", err)
+		if err != nil && ctx.Err() == nil {
 			h.metrics.failed.Inc()
-			h.log.Warn("lease renewal failed", telemetry.KeyErr, err)
 		}
 	}
 	return nil
@@ -266,6 +268,10 @@ func (h *Holder) Resign(ctx context.Context, names ...string) error {
 func (h *Holder) report(event Event, leases map[string]Term) {
 	if len(leases) > 0 { // counted once, so that the loss of many identities does not look like flapping
 		h.metrics.changes.WithLabelValues(string(event)).Inc()
+		if event == Lost {
+			const flapping = "{service} lost leases {count} times"
+			health.Of(h.log).Tolerating(2).Event(health.Finding{Code: health.Overloaded, Subject: flapping})
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(leases)) {
 		c := Change{name, leases[name], event}

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
 
@@ -127,14 +128,41 @@ func (*watchlist) Describe(out chan<- *prometheus.Desc) { out <- remaining }
 
 // Collect implements prometheus.Collector.
 func (l *watchlist) Collect(out chan<- prometheus.Metric) {
+	for name, left := range l.remaining() {
+		out <- prometheus.MustNewConstMetric(remaining, prometheus.GaugeValue, left.Seconds(), name)
+	}
+}
+
+// expiryNotice is less than the 30 days at which cert-manager renews by default.
+const expiryNotice = 28 * 24 * time.Hour
+
+// Expiring returns a finding for each certificate of this process that has expired, or expires soon.
+func Expiring() (found []health.Finding) {
+	for name, left := range inUse.remaining() {
+		symptom := " expires in {duration}"
+		if left < 0 {
+			symptom = " has expired"
+		}
+		if left < expiryNotice {
+			found = append(found, health.Finding{
+				Code: health.CertificateExpiring, Subject: "TLS certificate " + name + symptom, Value: left.Seconds(),
+			})
+		}
+	}
+	return found
+}
+
+// remaining returns the time until each certificate expires, by the end of its name.
+func (l *watchlist) remaining() map[string]time.Duration {
+	const maxName = 200 // it must fit into the subject of a problem
 	l.mu.Lock()
 	names := slices.Collect(maps.Keys(l.all))
 	l.mu.Unlock()
+	all := make(map[string]time.Duration)
 	for _, name := range names {
 		if c := l.current(name); c != nil {
-			label := strings.ToValidUTF8(name[max(0, len(name)-256):], "") // the limit of a problem's subject
-			out <- prometheus.MustNewConstMetric(remaining, prometheus.GaugeValue, time.Until(c.NotAfter).Seconds(),
-				label)
+			all[strings.ToValidUTF8(name[max(0, len(name)-maxName):], "")] = time.Until(c.NotAfter)
 		}
 	}
+	return all
 }

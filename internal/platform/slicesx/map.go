@@ -9,3 +9,14 @@ func Map[T, V any](items []T, f func(*T) V) []V {
 	}
 	return out
 }
+
+// TrueFirst is a comparison that sorts true before false.
+func TrueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}

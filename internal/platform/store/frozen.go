@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -17,6 +18,7 @@ func (db *DB) TerminateFrozen(ctx context.Context, silence time.Duration, log *s
 		err := db.terminateFrozen(ctx, silence, log)
 		if actor.Sleep(ctx, silence/4) == nil && Permanent(err) { // services report an unavailable server
 			log.Warn("terminating sessions of frozen replicas failed", telemetry.KeyErr, err)
+			health.Of(log).Call(health.WorkFailing, "terminating sessions of frozen replicas", err)
 		}
 	}
 }

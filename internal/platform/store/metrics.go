@@ -10,6 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 const (
@@ -34,6 +36,7 @@ type metrics struct {
 	pool    *DB
 	schema  string
 	timeout time.Duration
+	health  health.Reporter
 
 	seconds prometheus.Histogram
 	failed  *prometheus.CounterVec
@@ -137,6 +140,33 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 	gauge(m.asynchronous, float64(seen.asynchronous))
 }
 
+// Load is how busy a pool and its server are. The figures of a server that does not reply are 0.
+type Load struct {
+	// PoolExhausted is set if all connections of the pool are in use.
+	PoolExhausted bool
+	// Connections is the share of the server's connections that all clients have taken.
+	Connections float64
+	// OldestTransaction is the age of the oldest open transaction, in seconds.
+	OldestTransaction float64
+	// AsynchronousStandbys is the number of connected standbys that the commits of this pool never wait for.
+	AsynchronousStandbys int64
+}
+
+// Load may query the server. It is zero for a pool without Config.Registry.
+func (db *DB) Load() (load Load) {
+	if db.metrics == nil {
+		return load
+	}
+	pool := db.Stat()
+	load.PoolExhausted = pool.AcquiredConns() >= pool.MaxConns()
+	if s := db.metrics.readServer(); s.up {
+		load.Connections = float64(s.connections) / float64(s.limit)
+		load.OldestTransaction = s.oldestTransaction
+		load.AsynchronousStandbys = s.asynchronous
+	}
+	return load
+}
+
 // readServer returns the cached metrics of the server, or queries them.
 func (m *metrics) readServer() server {
 	m.mu.Lock()
@@ -200,6 +230,8 @@ func (m *metrics) TraceBatchEnd(ctx context.Context, _ *pgx.Conn, data pgx.Trace
 	m.ended(ctx, data.Err)
 }
 
+const queriesFailing = "Queries from {service} are being cancelled or losing their Postgres connection"
+
 func (m *metrics) ended(ctx context.Context, err error) {
 	if at, ok := ctx.Value(startKey{}).(time.Time); ok {
 		m.seconds.Observe(time.Since(at).Seconds())
@@ -207,6 +239,9 @@ func (m *metrics) ended(ctx context.Context, err error) {
 	// A query that its caller cancels while it is sent fails with a timeout of the socket.
 	answered := err == nil || NotFound(err)
 	cancelled := errors.Is(err, context.Canceled) || errors.Is(ctx.Err(), context.Canceled)
+	if answered {
+		m.health.Call(health.RequestsFailing, queriesFailing, nil)
+	}
 	if answered || cancelled {
 		return
 	}
@@ -221,4 +256,10 @@ func (m *metrics) ended(ctx context.Context, err error) {
 		class = "timeout"
 	}
 	m.failed.WithLabelValues(class).Inc()
+	switch class {
+	case "connection", "57":
+		m.health.Call(health.RequestsFailing, queriesFailing, err)
+	case "53", "58", "XX": // the server lacks a resource, cannot use its files, or has a fault
+		m.health.Within(5 * time.Minute).Event(health.Finding{Code: health.DatabaseErrors, Err: err})
+	}
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/semaphore"
+
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 // Config configures a pool.
@@ -39,6 +41,8 @@ type Config struct {
 	Admit func(context.Context, Querier) error
 	// Registry is for metrics; optional.
 	Registry prometheus.Registerer
+	// Health gets the failures of queries, if there is a Registry.
+	Health health.Reporter
 	// Service is in the names of the metrics; the default is Schema.
 	Service string
 }
@@ -49,6 +53,8 @@ type DB struct {
 	schema    string
 	connector *connector
 	session   *session
+	// metrics is nil without Config.Registry.
+	metrics *metrics
 }
 
 // Open opens a pool and checks that it can connect with its role. The error is ErrSuperuser if
@@ -77,6 +83,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	var measured *metrics
 	if cfg.Registry != nil {
 		measured = newMetrics(service)
+		measured.health = cfg.Health
 		tracer = multitracer.New(spans{service}, measured)
 	}
 	tracer.PoolAcquireTracers = []pgxpool.AcquireTracer{admission{semaphore.NewWeighted(int64(pc.MaxConns))}}
@@ -89,7 +96,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		pool.Close()
 		return nil, fmt.Errorf("open database: %w", err)
 	}
-	db := &DB{pool, cfg.Schema, connector, session}
+	db := &DB{pool, cfg.Schema, connector, session, measured}
 	if measured != nil {
 		measured.pool = db
 		measured.schema = cfg.Schema

@@ -4,14 +4,12 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -53,13 +51,7 @@ func (r replicated) reported(commit string) int {
 	defer db.Close()
 	db.ScrapePatiently()
 	require.InDelta(r, 1, value(r.T, registry, "smeshery_activation_database_up"), 0)
-	families, err := registry.Gather()
-	require.NoError(r, err)
-	found := problems.NewSampler().Find(time.Now(), families)
-	if i := slices.IndexFunc(found, func(f problems.Finding) bool { return f.Name == "StandbyAsynchronous" }); i >= 0 {
-		return int(found[i].Value)
-	}
-	return 0
+	return int(db.Load().AsynchronousStandbys)
 }
 
 func TestMetrics_ReportAsynchronousStandbys(t *testing.T) {

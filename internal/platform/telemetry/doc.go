@@ -12,8 +12,8 @@
 //
 // The admin server has no authentication. By default it listens on the loopback address.
 //
-// A process that keeps running writes its log through an Output, so that logging never blocks. Repeats limits
-// how often a warning or an error is written, and finds the work that keeps failing.
+// A process that keeps running writes its log through an Output, so that logging never blocks. A warning or an
+// error that keeps coming is written only twice a minute.
 //
 // Keys of log attributes are constants of this package, so that they are the same in all
 // services. Metrics have the name smeshery_<service>_<thing>_<unit>[_total], with base units.

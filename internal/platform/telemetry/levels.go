@@ -149,21 +149,21 @@ func packageOf(function string) string {
 type leveled struct {
 	slog.Handler
 	levels  *Levels
-	repeats *Repeats
+	repeats *repeats
 	recent  *recentLog
 	// service is the value of the attribute KeyService.
 	service string
 }
 
-// Enabled implements slog.Handler. The package is not known yet. Repeats needs all warnings, at any level.
+// Enabled implements slog.Handler. The package is not known yet.
 func (h *leveled) Enabled(_ context.Context, level slog.Level) bool {
-	return level >= min(slog.Level(h.levels.least.Load()), slog.LevelWarn)
+	return level >= slog.Level(h.levels.least.Load())
 }
 
 // Handle implements slog.Handler.
 func (h *leveled) Handle(ctx context.Context, r slog.Record) error {
 	if r.Level >= slog.LevelWarn {
-		write, suppressed := h.repeats.observe(ctx, h.service, &r)
+		write, suppressed := h.repeats.observe(h.service, &r)
 		if !write {
 			return nil
 		}

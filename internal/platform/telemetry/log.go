@@ -1,9 +1,12 @@
 package telemetry
 
 import (
+	"fmt"
 	"io"
 	"log/slog"
 	"math"
+
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 // Keys of log attributes.
@@ -56,7 +59,7 @@ func NewLogger(w io.Writer, cfg LogConfig, attrs ...slog.Attr) *slog.Logger {
 	}
 	limited := &leveled{
 		Handler: h, levels: newLevels(cfg.Level, cfg.Modules), recent: recent,
-		repeats: &Repeats{events: make(map[event]*history)}, service: "process",
+		repeats: &repeats{events: make(map[event]*history)}, service: "process",
 	}
 	return slog.New(limited.WithAttrs(attrs))
 }
@@ -64,4 +67,10 @@ func NewLogger(w io.Writer, cfg LogConfig, attrs ...slog.Attr) *slog.Logger {
 // ForService returns a logger that adds the name of a service to each record.
 func ForService(log *slog.Logger, service string) *slog.Logger {
 	return log.With(slog.String(KeyService, service))
+}
+
+// Shortened prepares an error whose length another server decides for a log or a report. It keeps the class.
+func Shortened(err error) error {
+	const maxLength = 500
+	return errclass.New(errclass.Of(err), fmt.Sprintf("%.*s", maxLength, err))
 }

@@ -30,6 +30,9 @@ func DroppedLines() prometheus.Collector {
 	}, func() float64 { return float64(droppedLines.Load()) })
 }
 
+// DroppedCount returns the value of that metric.
+func DroppedCount() uint64 { return droppedLines.Load() }
+
 // Output is a writer that never blocks. A pipe that nobody reads, or a disk that hangs, would otherwise stop each
 // goroutine that logs. It queues the lines, and drops and counts those for which the queue has no room. It is safe for
 // concurrent use.

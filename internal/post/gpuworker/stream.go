@@ -74,6 +74,7 @@ func (s *Stream) follow(ctx context.Context, name string) {
 		firstFailure := err != nil && resolved
 		if firstFailure && ctx.Err() == nil {
 			s.client.log.Warn("GPU workers not found; waiting", "name", name, telemetry.KeyErr, err)
+			s.client.workers.noteFailedSearch(err)
 		}
 		resolved = err == nil
 		for _, address := range addresses {

@@ -70,11 +70,13 @@ type workers struct {
 	streams int
 	// changed is when a stream or a session last began or ended.
 	changed time.Time
+	lastErr error
 }
 
 type worker struct {
 	penalty penalty
 	reason  Reason
+	err     error
 	// dropped is closed, and replaced, when the worker is dropped.
 	dropped  chan struct{}
 	sessions int
@@ -125,11 +127,29 @@ func (ws *workers) drop(address string, reason Reason, err error) {
 		}
 		close(w.dropped)
 		w.reason = reason
+		w.err, ws.lastErr = err, err
 		w.dropped = make(chan struct{})
 		pause := w.penalty.add(backoff)
 		ws.log.Warn("GPU worker dropped", "worker", address, telemetry.KeyReason, reason, telemetry.KeyErr, err,
 			"retry", pause)
 	})
+}
+
+func (ws *workers) noteFailedSearch(err error) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	ws.lastErr = err
+}
+
+// LastError returns why a server was last dropped. For an empty address, it returns the last error of any server, or
+// of the search for one.
+func (c *Client) LastError(address string) error {
+	c.workers.mu.Lock()
+	defer c.workers.mu.Unlock()
+	if w := c.workers.all[address]; w != nil {
+		return w.err
+	}
+	return c.workers.lastErr
 }
 
 // distrusted reports whether a server is dropped for wrong labels.
@@ -165,6 +185,7 @@ func (ws *workers) status() Status {
 		}
 		if w.reason != "" && time.Since(w.penalty.until) <= workerBackoff.ResetAfter {
 			s.Dropped[address] = w.reason
+
 		}
 	}
 	if ws.streams > 0 && s.Connected == 0 {

@@ -20,7 +20,7 @@ var (
 	ErrNoProvider     = errors.New("postdata: no provider specified")
 	ErrReferenceLabel = errors.New("postdata: reference label mismatch")
 	ErrNonceNotFound  = errors.New("postdata: nonce not found")
-	ErrDiskFull       = errclass.New(errclass.NoSpace, "postdata: disk is full")
+	ErrDiskFull       = errclass.New(errclass.NoSpace, "postdata: disk has run out of space, inodes or quota")
 	ErrUnconfirmed    = errors.New("postdata: the deletion of these labels is not confirmed")
 	ErrCanceled       = errors.New("postdata: canceled")
 	// ErrInvalidProof is about labels on disk: proofs are verified before they are returned.

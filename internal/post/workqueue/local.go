@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/tracing"
 )
@@ -117,6 +118,7 @@ func call[Req, Rep any](
 		reply, err = method(b.Queue, ctx, worker, request)
 		return err
 	})
+	b.report(name, err)
 	if err != nil {
 		code, _ := errors.AsType[bus.Code](err)
 		b.Calls.WithLabelValues(name, string(code)).Inc()
@@ -125,6 +127,14 @@ func call[Req, Rep any](
 	}
 	b.Calls.WithLabelValues(name, "ok").Inc()
 	return reply, nil
+}
+
+// report records whether the queue could handle a call. A call that it refuses is the worker's problem.
+func (b *backend) report(name string, err error) {
+	if !errors.Is(err, bus.Internal) && !errors.Is(err, bus.DeadlineExceeded) && !errors.Is(err, bus.Busy) {
+		err = nil
+	}
+	health.Of(b.Log).Call(health.RequestsFailing, "Calls from workers to "+name+" are failing", err)
 }
 
 // run returns only errors with a code.
@@ -143,6 +153,7 @@ func (b *backend) run(ctx context.Context, name string, method func() error) err
 	err := actor.Safely(method)
 	if _, isPanic := errors.AsType[*actor.PanicError](err); isPanic {
 		b.Log.Error("handler panicked", telemetry.KeySubject, name, telemetry.KeyErr, err)
+		health.Of(b.Log).Event(health.Finding{Code: health.HandlerPanicked, Subject: name, Err: err})
 		return bus.Errorf(codePanic, "handler panicked")
 	}
 	switch _, hasCode := errors.AsType[bus.Code](err); {

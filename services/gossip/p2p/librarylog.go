@@ -9,8 +9,6 @@ import (
 	golog "github.com/ipfs/go-log/v2"
 	"github.com/libp2p/go-libp2p/gologshim"
 	"go.uber.org/zap/zapcore"
-
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // logLibraries has libp2p's packages log records from a level on with the logger of the host that
@@ -44,7 +42,7 @@ func (h libraryHandler) Enabled(ctx context.Context, level slog.Level) bool {
 // Handle implements slog.Handler.
 func (h libraryHandler) Handle(ctx context.Context, r slog.Record) error {
 	r.Level = lowered(r.Level)
-	return h.Handler.Handle(telemetry.FromLibrary(ctx), r)
+	return h.Handler.Handle(ctx, r)
 }
 
 // WithAttrs implements slog.Handler.

@@ -14,8 +14,10 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/multiformats/go-multistream"
 
+	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -126,6 +128,9 @@ func (h *Host) reportTime(round *peer.TimeRound, before, now peer.ClockState) {
 	}
 	h.metrics.clock.Set(offset.Seconds())
 	h.metrics.peersOffset.Set(offset.Seconds())
+	const maxOffset = 2 * time.Second
+	wrong := health.Finding{Code: health.ClockWrong, Subject: problems.ClockDiffers, Value: offset.Abs().Seconds()}
+	health.Of(h.log).Set(offset.Abs() > maxOffset, wrong)
 	if now.Offset != 0 && before.Offset == 0 {
 		h.log.Warn("local clock differs from the peers' clocks", "offset", offset)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -99,7 +100,7 @@ var faults = []fault{
 	{"NATS has the accounts of another release", withServers, outdateAccounts,
 		"NATSDeniesAccess", "Permissions Violation", "Regenerate `accounts.conf`", "NATSDown"},
 	{"A table of consensus refuses new rows", withServers, breakTable("consensus.attempts"),
-		"LayerWorkFailing", "sabotage", "Fix the reported error", "DutyFailed"},
+		"DutyFailed", "sabotage", "Fix the reported error", ""},
 	{"A table of activation refuses new rows", withServers, breakTable("activation.challenges"),
 		"StepFailing", "sabotage", "Fix the reported error", ""},
 	{"`--target` lacks consensus", withServers, leaveOut("consensus"), "ServiceDown", "consensus", "--target", ""},
@@ -217,5 +218,36 @@ func TestFaults_AreInTheRunbook(t *testing.T) {
 	require.GreaterOrEqual(t, len(faults), 30)
 	for _, f := range faults {
 		require.Contains(t, string(page), fmt.Sprintf("\n### %s\n", f.problem), f.name)
+	}
+}
+
+func TestFaults_ClockThatJumpsIsNamed(t *testing.T) {
+	needs.Suite(t)
+	needs.Root(t)
+	t.Parallel()
+	harness.Program(t)
+	s := newSite(t, func(s *site) {
+		standalone(s)
+		s.clock = harness.NewClock(s.T)
+		s.node.Env = []string{s.clock.Env}
+	})
+	s.passEpoch()
+	s.clock.Shift(time.Hour) // after a much longer jump, a standalone network starts anew
+	var status *pb.Status
+	isNamed := func() bool {
+		status = s.status()
+		return strings.Contains(describe(status), "ClockJumped: ")
+	}
+	s.Await("the jump is named", isNamed)
+	ahead := status.Layer
+	s.clock.Shift(0)
+	s.Await("the node is back in the present", func() bool {
+		return isNamed() && status.Layer < ahead && status.AppliedLayer <= status.Layer
+	})
+	s.passEpoch()
+	require.True(t, isNamed())
+	s.Log(describe(status))
+	for _, p := range slices.Concat(status.Problems, status.Notices) {
+		require.NotContains(t, []string{"Overloaded", "StateReverted"}, p.Alert, describe(status))
 	}
 }

@@ -90,8 +90,9 @@ type Incident struct {
 	ErrorClass errclass.Class
 	// Epoch is the one for which an ATX is missing; 0 for other incidents.
 	Epoch wire.EpochID
-	// Disk is the name of the disk of a failed task; empty for other incidents.
+	// Disk is the name of the disk of a failed task, if that is known, and At is when the task failed.
 	Disk string
+	At   time.Time
 }
 
 // Incidents reads the incidents of all identities.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -37,6 +38,8 @@ type Relay struct {
 	newGossip, newEvents, mayHaveRows actor.Signal
 	// failingSince is nil if the last batch for gossip was published.
 	failingSince atomic.Pointer[time.Time]
+	// lastErr is nil if the last delivery has succeeded.
+	lastErr atomic.Pointer[error]
 
 	published prometheus.Counter
 	failed    prometheus.Counter
@@ -80,10 +83,25 @@ func (r *Relay) NotifyOfEvents() { r.newEvents.Notify() }
 func (r *Relay) Run(ctx context.Context) error {
 	running, ctx := actor.NewGroup(ctx)
 	defer running.Stop()
+	health.Of(r.log).Until(ctx).Watch(r.findStuck)
 	running.Spawn(func() { r.follow(ctx, &r.newGossip, r.publishGossip) })
 	running.Spawn(func() { r.follow(ctx, &r.newEvents, r.moveEvents) })
 	r.poll(ctx)
 	return nil
+}
+
+// maxWait is how long a row may wait until it counts as stuck.
+const maxWait = 30 * time.Second
+
+func (r *Relay) findStuck() []health.Finding {
+	stuck := health.Finding{Code: health.MessagesStuck, Value: r.pending.age()}
+	if stuck.Value <= maxWait.Seconds() {
+		return nil
+	}
+	if err := r.lastErr.Load(); err != nil {
+		stuck.Err = *err
+	}
+	return []health.Finding{stuck}
 }
 
 // deliverBatch delivers the oldest rows of one kind, and returns their number. Without an error, less than a batch
@@ -96,10 +114,14 @@ func (r *Relay) follow(ctx context.Context, added *actor.Signal, deliver deliver
 	for range added.Every(ctx, actor.Never) {
 		_, err := r.drain(ctx, deliver)
 		if err == nil || ctx.Err() != nil {
+			if failures > 0 {
+				r.lastErr.Store(nil)
+			}
 			failures = 0
 			continue
 		}
 		failures++
+		r.lastErr.Store(&err)
 		r.failed.Inc()
 		r.mayHaveRows.Notify()
 		if failures > quietFailures {

@@ -7,6 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
@@ -31,11 +32,10 @@ func (h *Holder) auditLeaseChanges(ctx context.Context) error {
 		if len(changes) > 0 {
 			h.scheduler.NotifyLeases()
 		}
-		if err := h.guard.AuditLeases(ctx, h.deps.DB, changes); err != nil {
+		err := h.guard.AuditLeases(ctx, h.deps.DB, changes)
+		health.Report(ctx, h.deps.Log, "writing lease changes to the audit", err)
+		if err != nil {
 			h.changes.add(changes...)
-			if ctx.Err() == nil {
-				h.deps.Log.Warn("writing lease changes to the audit failed; retrying", "err", err)
-			}
 		}
 	}
 	return nil

@@ -9,8 +9,8 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -26,9 +26,7 @@ func (h *Holder) runCopying(ctx context.Context) error {
 	}
 	var known keyGaps
 	for h.cfg.LeaseTimer().Sleep(ctx, h.cfg.TTL()/5) == nil {
-		if err := h.copyKeys(ctx, recipient, &known); err != nil && ctx.Err() == nil {
-			h.deps.Log.Warn("copying keys between replicas failed; retrying", telemetry.KeyErr, err)
-		}
+		health.Report(ctx, h.deps.Log, "copying keys between replicas", h.copyKeys(ctx, recipient, &known))
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -40,8 +42,9 @@ type fileWatch struct {
 	lost, invalid fileReport
 }
 
-// fileReport shows a kind of fault in a metric, and logs it when it changes.
+// fileReport shows a kind of fault in a metric and as a problem, and logs it when it changes.
 type fileReport struct {
+	code   health.Code
 	gauge  prometheus.Gauge
 	logged string
 }
@@ -49,26 +52,29 @@ type fileReport struct {
 func newFileWatch(dir string, registry prometheus.Registerer) *fileWatch {
 	return &fileWatch{
 		scanner: keyfile.Scanner{Dir: dir},
-		lost: fileReport{gauge: metric.Gauge(registry, "smeshery_activation_key_files_lost",
+		lost: fileReport{code: health.KeyFileLost, gauge: metric.Gauge(registry, "smeshery_activation_key_files_lost",
 			"Keys that this process has in memory but that are in no valid key file, excluding retired identities.")},
-		invalid: fileReport{gauge: metric.Gauge(registry, "smeshery_activation_key_files_invalid",
+		invalid: fileReport{code: health.KeyFileInvalid, gauge: metric.Gauge(registry,
+			"smeshery_activation_key_files_invalid",
 			"Faults in the key directory that would prevent this process from starting.")},
 	}
 }
 
 // update returns the error to log; nil if there are no faults, or if they are the same as before.
-func (r *fileReport) update(faults []string) error {
+func (r *fileReport) update(log *slog.Logger, faults []string) error {
 	r.gauge.Set(float64(len(faults)))
 	text := strings.Join(faults[:min(len(faults), maxNamed)], "; ")
 	if len(faults) > maxNamed {
 		text += fmt.Sprintf("; and %d more", len(faults)-maxNamed)
 	}
+	err := errors.New(text)
+	health.Of(log).Set(text != "", health.Finding{Code: r.code, Value: float64(len(faults)), Err: err})
 	isNew := text != r.logged
 	r.logged = text
 	if !isNew || text == "" {
 		return nil
 	}
-	return errors.New(text)
+	return err
 }
 
 // runWatchingFiles reports what in the key directory would cost a key or stop the next start, until ctx ends. It
@@ -95,14 +101,14 @@ func (h *Holder) checkFiles(ctx context.Context) (lost map[wire.NodeID]string) {
 	maps.DeleteFunc(lost, func(id wire.NodeID, _ string) bool { return stored[id] != "" })
 	h.leaveOutRetired(ctx, lost)
 
-	if err := h.files.lost.update(slices.Sorted(maps.Values(lost))); err != nil {
+	if err := h.files.lost.update(h.deps.Log, slices.Sorted(maps.Values(lost))); err != nil {
 		h.deps.Log.Error("keys are only in memory", "dir", h.cfg.Identities, telemetry.KeyErr, err)
 	}
 	var texts []string
 	for _, fault := range faults {
 		texts = append(texts, fault.Error())
 	}
-	if err := h.files.invalid.update(texts); err != nil {
+	if err := h.files.invalid.update(h.deps.Log, texts); err != nil {
 		h.deps.Log.Error("key directory is invalid", "dir", h.cfg.Identities, telemetry.KeyErr, err)
 	}
 	return lost

@@ -80,8 +80,8 @@ func (h *Holder) Start(ctx context.Context) error {
 func (h *Holder) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return h.leases.Run(ctx) })
-	group.Go(func() error { return h.runRebalancing(ctx, h.reconcile) })
-	group.Go(func() error { return h.runRebalancing(ctx, h.moveLeases) })
+	group.Go(func() error { return h.runRebalancing(ctx, "reconciling identities", h.reconcile) })
+	group.Go(func() error { return h.runRebalancing(ctx, "rebalancing identities", h.moveLeases) })
 	group.Spawn(func() { h.runMerging(ctx) })
 	group.Go(func() error { return h.auditLeaseChanges(ctx) })
 	group.Go(func() error { return h.runCopying(ctx) })

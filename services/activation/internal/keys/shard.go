@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/sharding"
@@ -119,11 +120,9 @@ func leaseNames(ids []wire.NodeID) []string {
 
 // runRebalancing repeats one step of rebalance until ctx ends. Each step has its own loop, so that a disk that hangs
 // does not stop the leases from moving.
-func (h *Holder) runRebalancing(ctx context.Context, step func(context.Context) error) error {
+func (h *Holder) runRebalancing(ctx context.Context, operation string, step func(context.Context) error) error {
 	for range h.cfg.LeaseTimer().Every(ctx, h.cfg.TTL()/5) {
-		if err := step(ctx); err != nil && ctx.Err() == nil {
-			h.deps.Log.Warn("rebalancing identities failed; retrying", "err", err)
-		}
+		health.Report(ctx, h.deps.Log, operation, step(ctx))
 	}
 	return nil
 }
@@ -134,8 +133,6 @@ const mergeInterval = 30 * time.Second
 // runMerging keeps the revisions of the signing records few, until ctx ends.
 func (h *Holder) runMerging(ctx context.Context) {
 	for range actor.Every(ctx, mergeInterval) {
-		if err := h.guard.MergeRevisions(ctx); err != nil && ctx.Err() == nil {
-			h.deps.Log.Warn("merging the revisions of signing records failed; retrying", "err", err)
-		}
+		health.Report(ctx, h.deps.Log, "merging the revisions of signing records", h.guard.MergeRevisions(ctx))
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
@@ -23,9 +24,7 @@ const changesInterval, changesPause = 10 * time.Second, 500 * time.Millisecond
 func (s *Scheduler) followChanges(ctx context.Context) {
 	for actor.Sleep(ctx, changesPause) == nil {
 		requests := s.requests()
-		if err := s.tasks.Reconcile(ctx, requests); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("requesting changes of PoST data failed; retrying", "err", err)
-		}
+		health.Report(ctx, s.deps.Log, "requesting changes of PoST data", s.tasks.Reconcile(ctx, requests))
 		_ = s.changes.Sleep(ctx, contract.ScanInterval(changesInterval, len(requests.Held)))
 	}
 }

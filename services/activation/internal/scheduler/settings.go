@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
 )
@@ -66,9 +67,7 @@ func (s *Scheduler) followSettings(ctx context.Context) error {
 		interval = contract.RepairInterval(s.cfg.Network.LayerDuration)
 	}
 	for range s.cfg.LeaseTimer().Every(ctx, interval) {
-		if err := s.applySettings(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("updating smeshing settings failed; retrying", "err", err)
-		}
+		health.Report(ctx, s.deps.Log, "updating smeshing settings", s.applySettings(ctx))
 	}
 	return nil
 }

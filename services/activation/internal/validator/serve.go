@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/attacks"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -145,6 +146,9 @@ func (v *Validator) reportCheating(accepted *atx.Effects) {
 	row := accepted.Row
 	if accepted.Weak {
 		v.deps.Metrics.WeakPosts.Inc()
+		health.Of(v.deps.Log).Within(time.Hour).Event(health.Finding{
+			Code: health.NetworkAttacked, Subject: "{count} {ATX claims|ATXs claim} unproven space",
+		})
 		v.deps.Log.Warn("ATX with a weak PoST proof accepted", telemetry.KeySmesher, row.NodeID,
 			telemetry.KeyEpoch, row.PublishEpoch, "units", row.EffectiveUnits)
 	}

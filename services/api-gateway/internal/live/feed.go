@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/feed"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -66,6 +67,7 @@ func (h *Hub) retry(ctx context.Context, read func(context.Context) error) error
 			return fmt.Errorf("%w: %w", bus.Unavailable, err)
 		}
 		h.log.Warn("event not processed; retrying", telemetry.KeyErr, err)
+		health.Of(h.log).Call(health.WorkFailing, "processing an event", err)
 	}
 }
 

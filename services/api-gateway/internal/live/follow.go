@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/read/feed"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -27,6 +28,7 @@ func (h *Hub) follow(ctx context.Context) {
 		}
 		h.interrupt()
 		h.log.Warn("reading the feed of events failed; retrying", telemetry.KeyErr, err)
+		health.Of(h.log).Call(health.WorkFailing, "reading the feed of events", err)
 		_ = actor.Sleep(ctx, retryDelay) // the next attempt checks ctx
 	}
 }

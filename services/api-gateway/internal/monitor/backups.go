@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // describeBackups compares the node's keys with its recent backups. It returns nil if the node needs no backup, because
@@ -22,7 +23,7 @@ func (r *farmRows) describeBackups() *pb.Backup {
 	out := new(pb.Backup)
 	saved := make(map[wire.NodeID]bool)
 	for _, result := range r.backups {
-		out.Error = plainText(result.Error)
+		out.Error = triage.PlainText(result.Error)
 		if result.Error == "" {
 			out.Time = timestamppb.New(result.Ended)
 			out.File = result.File
@@ -30,6 +31,9 @@ func (r *farmRows) describeBackups() *pb.Backup {
 		for _, id := range result.Identities {
 			saved[id] = true
 		}
+	}
+	if len(r.keys) == 0 { // no activation process can say which keys it has, as while Postgres is read-only
+		out.Keys = uint32(len(saved))
 	}
 	for id := range r.keys {
 		if saved[id] {
@@ -63,12 +67,12 @@ func (v *FarmView) checkBackups() {
 	if v.backup.Time == nil {
 		detail = "activation reports no recent backup"
 	}
-	found := newProblem(problems.KeyNotBackedUp, "", cmp.Or(v.backup.Error, detail))
+	found := triage.NewProblem(problems.KeyNotBackedUp, "", cmp.Or(v.backup.Error, detail))
 	if v.backup.Error != "" {
-		found = found.withClass(v.rows.backups[len(v.rows.backups)-1].ErrorClass)
+		found = found.WithClass(v.rows.backups[len(v.rows.backups)-1].ErrorClass)
 	}
 	found.Value = float64(v.backup.MissingKeys)
 	backupsWork := v.backup.Time != nil && v.backup.Error == "" // so the next one will have the new keys
-	found.needsAction = !backupsWork
+	found.NeedsAction = !backupsWork
 	v.problems = append(v.problems, found)
 }

@@ -56,10 +56,16 @@ func TestBackups_MissingKeyIsANoticeOnlyWhileBackupsWork(t *testing.T) {
 		rows := &farmRows{network: new(network.Mainnet()), keys: map[wire.NodeID]bool{{1}: true}, backups: results}
 		view := &FarmView{rows: rows, backup: rows.describeBackups()}
 		view.checkBackups()
-		return view.problems[0].mayEndByItself()
+		return !view.problems[0].NeedsAction
 	}
 	written := activation.BackupResult{File: "a.age"}
 	require.True(t, isNotice(written))
 	require.False(t, isNotice(), "the node has no destination")
 	require.False(t, isNotice(written, activation.BackupResult{Error: "denied"}))
+}
+
+func TestBackups_KeepTheirCountWhileNoProcessReportsKeys(t *testing.T) {
+	rows := healthy()
+	clear(rows.keys)
+	require.EqualValues(t, 2, rows.describeBackups().Keys)
 }

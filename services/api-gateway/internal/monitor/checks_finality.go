@@ -5,6 +5,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // silentWeight returns nil unless finality waits.
@@ -16,11 +17,11 @@ func (h *nodeHealth) silentWeight() *pb.SilentWeight {
 }
 
 // checkFinality returns a problem while finality waits. A node that is not synced may only lack the ballots.
-func (h *nodeHealth) checkFinality() []problem {
+func (h *nodeHealth) checkFinality() []triage.Problem {
 	silent := h.silentWeight()
 	if silent == nil || !h.peers.Synced {
 		return nil
 	}
 	subject := fmt.Sprintf("No layer after %d is final, because %s", h.layers.Final, silent.Text())
-	return []problem{*layerProblem(problems.WeightSilent, subject, noLayerCount)}
+	return []triage.Problem{*layerProblem(problems.WeightSilent, subject, noLayerCount)}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // identityCheck runs the health checks of one identity.
@@ -63,16 +64,20 @@ func (r *farmRows) signsFrom() map[wire.NodeID]time.Time {
 }
 
 func (c *identityCheck) raise(cause *problems.Problem, note string) {
-	c.findings.add(cause, finding{identity: c.identity, note: note})
+	c.findings.add(cause, triage.IdentityFinding{Identity: c.identity, Note: note})
 }
 
 func (c *identityCheck) raiseDeadline(symptom, note string, left time.Duration) {
-	c.findings.add(problems.ATXAtRisk, finding{identity: c.identity, note: note, subject: symptom, duration: &left})
+	c.findings.add(problems.ATXAtRisk, triage.IdentityFinding{
+		Identity: c.identity, Note: note, Subject: symptom, Duration: &left,
+	})
 }
 
 // raiseError raises a problem with the error of the identity's step.
 func (c *identityCheck) raiseError(cause *problems.Problem) {
-	c.findings.add(cause, finding{identity: c.identity, note: c.step.Message, class: c.step.MessageClass})
+	c.findings.add(cause, triage.IdentityFinding{
+		Identity: c.identity, Note: c.step.Message, Class: c.step.MessageClass,
+	})
 }
 
 // waitsToSign reports whether the identity holds back its ATX on purpose, because it listens for another node.
@@ -94,7 +99,9 @@ func (c *identityCheck) checkWhyItCannotWork() {
 	case step == activation.StepHalted && c.identity.Failure != "": // only a broken chain of ATXs sets both
 		c.raise(problems.ChainBroken, c.step.Message)
 	case step == activation.StepHalted:
-		c.findings.add(problems.SigningHalted, finding{identity: c.identity, note: c.step.Message, subject: reason})
+		c.findings.add(problems.SigningHalted, triage.IdentityFinding{
+			Identity: c.identity, Note: c.step.Message, Subject: reason,
+		})
 	case reason == signing.Malicious.String():
 		c.raise(problems.IdentityMalicious, c.step.Message)
 	}
@@ -209,7 +216,7 @@ func (c *identityCheck) checkRewards() {
 	if found && c.rows.network.Clock().Start(lost.layer).After(c.signsFrom) {
 		reason := strings.ReplaceAll(string(lost.reason), "_", " ")
 		note := fmt.Sprintf("no reward in layer %d: %s", lost.layer, reason)
-		found := finding{identity: c.identity, note: note, lostIn: uint32(lost.layer)}
+		found := triage.IdentityFinding{Identity: c.identity, Note: note, At: c.rows.network.Clock().Start(lost.layer)}
 		c.findings.add(problems.EligibilitiesLost, found)
 	}
 }
@@ -221,20 +228,24 @@ func (v *FarmView) checkIncidents(all findings) {
 		if step == nil { // the identity was removed
 			continue
 		}
-		found := finding{identity: v.Identity(incident.Node), note: incident.Text, lostIn: uint32(incident.Epoch)}
+		found := triage.IdentityFinding{Identity: v.Identity(incident.Node), Note: incident.Text}
 		switch incident.Event {
 		case activation.IncidentRefused:
 			rule, _ := signing.RuleOf(signing.SlotKind(incident.Kind))
-			found.subject = rule.Name
+			found.Subject = rule.Name
 			all.add(problems.GuardRefusal, found)
 		case activation.IncidentMissed:
+			found.At = v.rows.calendarOf(incident.Node).EpochStart(incident.Epoch - 1) // it was to be published then
 			if isSmeshing(step.Step) {
 				all.add(problems.ATXMissed, found)
 			}
 		case activation.IncidentTask:
-			found.subject = contract.TaskTitle(incident.TaskKind.String()) + " failed"
-			found.note = "its task" + v.onDisk(incident.Disk) + " failed: " + incident.Text
-			found.class = incident.ErrorClass
+			found.Subject = contract.TaskTitle(incident.TaskKind.String()) + " failed"
+			found.Note = "its task" + v.onDisk(incident.Disk) + " failed: " + incident.Text
+			found.Class = incident.ErrorClass
+			if incident.TaskKind != contract.PostCheck { // the damage that a check has found is still there
+				found.At = incident.At
+			}
 			all.add(problems.TaskFailed, found)
 		case activation.IncidentLease:
 			needsLease := v.rows.keys[incident.Node] && !step.Step.Silent()

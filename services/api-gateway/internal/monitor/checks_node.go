@@ -14,60 +14,61 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // checkServices returns a problem for each service that is unavailable.
-func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
+func (h *nodeHealth) checkServices(services []*pb.Service) (found []triage.Problem) {
 	for _, service := range services {
 		if service.UnavailableSince == nil {
 			continue
 		}
 		if h.isStarting(service.Name) {
-			found = append(found, newProblem(problems.ServiceStarting, service.Name, h.starting[service.Name]))
+			found = append(found, triage.NewProblem(problems.ServiceStarting, service.Name, h.starting[service.Name]))
 			continue
 		}
 		switch service.Name {
 		case Postgres:
 			found = append(found, databaseProblem(h.databaseErr))
 		case nats:
-			found = append(found, errorProblem(problems.NATSDown, contract.APIService, h.busErr))
+			found = append(found, triage.ErrorProblem(problems.NATSDown, contract.APIService, h.busErr))
 		case contract.GossipService:
-			found = append(found, errorProblem(problems.ServiceDown, service.Name, h.gossipErr))
+			found = append(found, triage.ErrorProblem(problems.ServiceDown, service.Name, h.gossipErr))
 		case contract.PostWorkerService:
 			// The problem WorkerLost names each missing worker.
 		case contract.PoetService:
-			stopped := newProblem(problems.PoetStopped, service.Name, "")
+			stopped := triage.NewProblem(problems.PoetStopped, service.Name, "")
 			stopped.Subject = problems.PoetAbsent
 			found = append(found, stopped)
 		default:
-			found = append(found, newProblem(problems.ServiceDown, service.Name, ""))
+			found = append(found, triage.NewProblem(problems.ServiceDown, service.Name, ""))
 		}
 	}
 	return found
 }
 
-func databaseProblem(err error) problem {
+func databaseProblem(err error) triage.Problem {
 	if store.LoginRefused(err) {
-		return errorProblem(problems.DatabaseLoginRefused, contract.APIService, err)
+		return triage.ErrorProblem(problems.DatabaseLoginRefused, contract.APIService, err)
 	}
-	return newProblem(problems.DatabaseDown, contract.APIService, reasonOf(err)).withClass(errclass.Of(err))
+	return triage.NewProblem(problems.DatabaseDown, contract.APIService, reasonOf(err)).WithClass(errclass.Of(err))
 }
 
 // checkSmeshing returns a problem if the node has PoST data, but does not smesh. A node without data may only be there
 // to serve the API.
-func (h *nodeHealth) checkSmeshing(farm *FarmView) []problem {
+func (h *nodeHealth) checkSmeshing(farm *FarmView) []triage.Problem {
 	isStopped := h.settings != nil && !h.settings.Smeshing
 	if !isStopped || farm.totals.Units == 0 {
 		return nil
 	}
-	found := newProblem(problems.SmeshingStopped, "", "")
-	found.page = "/actions/start"
-	found.explainsFor = farm.identitiesWith(func(*activation.IdentityStep) bool { return true })
-	return []problem{found}
+	found := triage.NewProblem(problems.SmeshingStopped, "", "")
+	found.Page = "/actions/start"
+	found.ExplainsFor = farm.identitiesWith(func(*activation.IdentityStep) bool { return true })
+	return []triage.Problem{found}
 }
 
 // checkSync returns the first reason why the node does not follow the network; nil if there is none.
-func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb.Sync) *problem {
+func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb.Sync) *triage.Problem {
 	if offset := h.peers.ClockOffset; offset != 0 && h.gossipReplied() && h.peers.Peers > 0 {
 		return clockProblem(offset)
 	}
@@ -81,9 +82,9 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 		return nil
 	}
 	if h.peers.Peers == 0 && !standalone {
-		found := newProblem(problems.NodeIsolated, "", "")
+		found := triage.NewProblem(problems.NodeIsolated, "", "")
 		found.Subject = "The node has no peers"
-		found.page = "/peers"
+		found.Page = "/peers"
 		return &found
 	}
 	if h.peers.Silent {
@@ -101,19 +102,19 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb
 		cause = problems.CatchingUp
 	}
 	found := layerProblem(cause, "", noLayerCount)
-	found.detail = fmt.Sprintf("layer %d of %d, %s", h.layers.Processed, h.layers.Current,
+	found.Detail = fmt.Sprintf("layer %d of %d, %s", h.layers.Processed, h.layers.Current,
 		english.Plural(int(h.peers.Peers), "peer", ""))
 	if h.peers.ClockDoubted {
-		found.detail += ", which have not confirmed the clock"
+		found.Detail += ", which have not confirmed the clock"
 	}
 	return found
 }
 
 // clockProblem returns the problem of a clock that is behind the peers' clocks by offset.
-func clockProblem(offset time.Duration) *problem {
-	found := newProblem(problems.ClockWrong, "", "this machine's clock is behind")
+func clockProblem(offset time.Duration) *triage.Problem {
+	found := triage.NewProblem(problems.ClockWrong, "", "this machine's clock is behind")
 	if offset < 0 {
-		found.detail = "this machine's clock is ahead"
+		found.Detail = "this machine's clock is ahead"
 	}
 	found.Subject = problems.ClockDiffers
 	found.Value = offset.Abs().Seconds()
@@ -121,12 +122,12 @@ func clockProblem(offset time.Duration) *problem {
 }
 
 // checkEvidence returns a problem if the node is synced, but its peers cannot end the listening of some identities.
-func (h *nodeHealth) checkEvidence(identities []activation.LocalDetails) []problem {
+func (h *nodeHealth) checkEvidence(identities []activation.LocalDetails) []triage.Problem {
 	hasListedATXs := h.gossipReplied() && h.peers.Synced && h.peers.Listed
 	if !hasListedATXs {
 		return nil
 	}
-	waiting := make(scope)
+	waiting := make(triage.Scope)
 	for i := range identities {
 		if reason := identities[i].Signing; reason.State() == signing.Listening && !h.peers.LetsSign(reason) {
 			waiting[identities[i].Node.String()] = true
@@ -136,11 +137,11 @@ func (h *nodeHealth) checkEvidence(identities []activation.LocalDetails) []probl
 		return nil
 	}
 	finding := problems.Finding{Problem: problems.EvidenceMissing, Value: float64(len(waiting))}
-	return []problem{{Finding: finding, page: "/peers", explainsFor: waiting}}
+	return []triage.Problem{{Finding: finding, Page: "/peers", ExplainsFor: waiting}}
 }
 
 // checkLayers returns the first problem of the recent layers, or nil. Each problem would cause the problems after it.
-func (h *nodeHealth) checkLayers(params *network.Params) *problem {
+func (h *nodeHealth) checkLayers(params *network.Params) *triage.Problem {
 	current := float64(h.layers.Current)
 	processedLag := current - float64(h.layers.Processed)
 	appliedLag := current - float64(h.layers.Applied)
@@ -159,8 +160,10 @@ func (h *nodeHealth) checkLayers(params *network.Params) *problem {
 		return layerProblem(problems.ConsensusFailing, "The state is {count} {layer|layers} behind the clock",
 			appliedLag)
 	case h.tip.emptyLayers > 1:
-		return layerProblem(problems.ConsensusFailing, "{count} of the last 16 layers had proposals but no block",
+		found := layerProblem(problems.ConsensusFailing, "{count} of the last 16 layers had proposals but no block",
 			float64(h.tip.emptyLayers))
+		found.At = params.Clock().Start(h.tip.lastEmpty)
+		return found
 	default:
 		return nil
 	}
@@ -170,13 +173,11 @@ func (h *nodeHealth) checkLayers(params *network.Params) *problem {
 const noLayerCount = 0
 
 // layerProblem returns a problem that links to the page of the layers. Its summary may show a number of layers.
-func layerProblem(cause *problems.Problem, symptom string, layers float64) *problem {
-	found := newProblem(cause, "", "")
+func layerProblem(cause *problems.Problem, symptom string, layers float64) *triage.Problem {
+	found := triage.NewProblem(cause, "", "")
 	found.Subject = symptom
 	found.Value = layers
-	if cause.Window > 0 {
-		found.events = layers
-	}
-	found.page = "/layers"
+
+	found.Page = "/layers"
 	return &found
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // maxNamedPlaces is how many disks, workers or directories the detail of a problem names.
@@ -21,19 +22,33 @@ type place struct {
 	// worker is the name of its storage worker. disk is set if the problem concerns only that disk of the worker.
 	worker string
 	disk   *farm.Disk
-	// name is set if the place has an error, whose class may be unknown.
-	name  string
-	class errclass.Class
+	class  errclass.Class
+	// sparesProofs and planned are those of triage.Problem.
+	sparesProofs, planned bool
 }
 
-// raiseForPlaces raises one problem for some places, if there are any.
-func (v *FarmView) raiseForPlaces(cause *problems.Problem, places []place) {
-	if len(places) > 0 {
-		v.problems = append(v.problems, v.mergePlaces(cause, places))
+// object is the same for the places that are one problem: they have the same remedy and the same urgency, and disks
+// are also in the same machine.
+func (at *place) object() string {
+	switch {
+	case at.disk != nil:
+		return at.worker + "/" + string(at.class)
+	case at.planned:
+		return string(at.class) + "/planned"
+	case at.sparesProofs:
+		return string(at.class) + "/idle"
+	default:
+		return string(at.class)
 	}
 }
 
-func (v *FarmView) mergePlaces(cause *problems.Problem, places []place) problem {
+func (v *FarmView) raiseForPlaces(cause *problems.Problem, places []place) {
+	for _, same := range groupBy(places, (*place).object) {
+		v.problems = append(v.problems, v.mergePlaces(cause, same))
+	}
+}
+
+func (v *FarmView) mergePlaces(cause *problems.Problem, places []place) triage.Problem {
 	var texts []string
 	for _, at := range Window(places, 0, maxNamedPlaces) {
 		texts = append(texts, at.text)
@@ -41,32 +56,29 @@ func (v *FarmView) mergePlaces(cause *problems.Problem, places []place) problem 
 	if unnamed := len(places) - len(texts); unnamed > 0 {
 		texts = append(texts, fmt.Sprintf("and %d more", unnamed))
 	}
-	found := newProblem(cause, "", strings.Join(texts, ", "))
-	found.page = "/farm"
-	found.affected = len(places)
-	for _, at := range Window(places, 0, maxNamedPlaces) {
-		if at.name != "" {
-			found.addExample(at.name, at.class)
-		}
-	}
-	found.subjects = make(scope)
+	found := triage.NewProblem(cause, "", strings.Join(texts, ", "))
+	found.Page = "/farm"
+	found.Affected = len(places)
+	found.Object, found.Class = places[0].object(), places[0].class
+	found.SparesProofs, found.Planned = places[0].sparesProofs, places[0].planned
+	found.Subjects = make(triage.Scope)
 	for _, at := range places {
-		found.subjects[workerKey(at.worker)] = true
-		found.seenOnDisk = found.seenOnDisk || v.workerReportsError(at.disk)
+		found.Subjects[workerKey(at.worker)] = true
+		found.SeenOnDisk = found.SeenOnDisk || v.workerReportsError(at.disk)
 	}
-	found.workerRuns = found.seenOnDisk || slices.ContainsFunc(v.rows.workers, func(w activation.Worker) bool {
-		return found.subjects[workerKey(w.Place)] && v.rows.isWorkerUp(w.Seen)
+	found.WorkerRuns = found.SeenOnDisk || slices.ContainsFunc(v.rows.workers, func(w activation.Worker) bool {
+		return found.Subjects[workerKey(w.Place)] && v.rows.isWorkerUp(w.Seen)
 	})
 	if len(cause.CanCause) > 0 {
-		found.explainsFor = v.dependentOn(places)
+		found.ExplainsFor = v.dependentOn(places)
 	}
 	return found
 }
 
 // dependentOn returns the workers among some places, and the identities that have their data there or may get it there.
-func (v *FarmView) dependentOn(places []place) scope {
-	all := make(scope)
-	disks := map[string]bool{"": true} // an identity without a disk could have got one of these
+func (v *FarmView) dependentOn(places []place) triage.Scope {
+	all := make(triage.Scope)
+	disks := make(map[string]bool)
 	for _, at := range places {
 		if at.disk == nil {
 			all[workerKey(at.worker)] = true
@@ -79,6 +91,7 @@ func (v *FarmView) dependentOn(places []place) scope {
 			disks[disk.Name] = true
 		}
 	}
+	disks[""] = len(disks) > 0 // an identity without a disk could have got one of these
 	for i := range v.rows.details {
 		details := &v.rows.details[i]
 		if step := v.stepOf(details.Node); step != nil && !step.Remote && disks[details.Disk] {
@@ -90,7 +103,7 @@ func (v *FarmView) dependentOn(places []place) scope {
 }
 
 // adjustForInits adds the identities that move to some disks, and removes new ones that fail on another disk.
-func (v *FarmView) adjustForInits(all scope, disks map[string]bool, places []place) {
+func (v *FarmView) adjustForInits(all triage.Scope, disks map[string]bool, places []place) {
 	for _, task := range v.rows.openTasks(contract.PostInit) {
 		switch identity := v.Identity(task.Node); {
 		case identity == nil:
@@ -118,7 +131,7 @@ func (v *FarmView) unavailableDisks() (places []place) {
 		if v.workerReportsError(row) || v.isNeeded(row) {
 			text := strings.TrimSpace(disk.Place + " (" + disk.Error + ") " + disk.DrivesText())
 			places = append(places, place{
-				text: text, worker: row.Place.Worker, disk: row, name: placeOf(row), class: v.rows.errorClassOf(row),
+				text: text, worker: row.Place.Worker, disk: row, class: v.rows.errorClassOf(row),
 			})
 		}
 	}

@@ -5,25 +5,26 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // checkRules returns a problem if this node will not follow a switch of the rules, or has not followed it. What peers
 // claim comes after what the node's own file says, so that no peer can hide that.
-func (h *nodeHealth) checkRules(params *network.Params) []problem {
-	found := newProblem(problems.UpgradeNeeded, "", "")
+func (h *nodeHealth) checkRules(params *network.Params) []triage.Problem {
+	found := triage.NewProblem(problems.UpgradeNeeded, "", "")
 	unknown, hasUnknownVersion := params.RuleVersions.FirstAbove(network.LatestRules)
 	switch {
 	case hasUnknownVersion:
 		found.Subject = h.describeUnknownVersion(params, unknown)
-		found.advice = "Upgrade Smeshery to a release that supports this version. Otherwise the node stops in the " +
+		found.Remedy = "Upgrade Smeshery to a release that supports this version. Otherwise the node stops in the " +
 			"last layer before the switch. It loses no data and continues after the upgrade."
 	case h.gossipReplied() && h.peers.LackedVersion > 0:
 		found.Subject = h.describeLackedSwitch(params)
-		found.page = "/peers"
+		found.Page = "/peers"
 	default:
 		return nil
 	}
-	return []problem{found}
+	return []triage.Problem{found}
 }
 
 func (h *nodeHealth) describeUnknownVersion(params *network.Params, unknown network.RuleSwitch) string {

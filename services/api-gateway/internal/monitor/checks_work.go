@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // checkTasks adds at most one finding for each task: it fails, lacks free space or a worker, is late, or is stalled.
@@ -26,26 +27,26 @@ func (v *FarmView) checkTasks(all findings) {
 	}
 	for i := range v.rows.tasks {
 		task := &v.rows.tasks[i]
-		found := finding{identity: v.Identity(task.Node), subject: task.Kind.String()}
-		found.keepsEarning = v.isMove(task) && v.disks[task.Disk].isUsable() // it proves with its old data
+		found := triage.IdentityFinding{Identity: v.Identity(task.Node), Subject: task.Kind.String()}
+		found.KeepsEarning = v.isMove(task) && v.disks[task.Disk].isUsable() // it proves with its old data
 		switch {
 		case v.waitsForItsSource(task): // its disk or its data has a problem, which is the cause
 		case v.keepsFailing(task):
-			found.note = v.nameTask(task) + " is failing: " + task.Error
-			found.class = task.ErrorClass
+			found.Note = v.nameTask(task) + " is failing: " + task.Error
+			found.Class = task.ErrorClass
 			all.add(problems.TaskFailing, found)
 		case v.unschedulable[task.ID]:
-			found.note, found.class = v.whyUnschedulable(task)
+			found.Note, found.Class = v.whyUnschedulable(task)
 			all.add(problems.NoSpaceForData, found)
 		case v.hasNoWorker(task):
-			found.note = cmp.Or(task.Error, "no worker or post-service is taking its task")
-			found.duration = new(v.rows.now.Sub(task.Created))
+			found.Note = cmp.Or(task.Error, "no worker or post-service is taking its task")
+			found.Duration = new(v.rows.now.Sub(task.Created))
 			all.add(problems.TaskWithoutWorker, found)
 		case late[task.ID]:
-			found.note = "its proof will finish after its cycle gap"
+			found.Note = "its proof will finish after its cycle gap"
 			all.add(problems.ProofsLate, found)
 		case v.rows.isRunning(task) && v.isStalled(task):
-			found.note = v.nameTask(task) + " is making no progress in " + task.Worker
+			found.Note = v.nameTask(task) + " is making no progress in " + task.Worker
 			all.add(problems.TaskStalled, found)
 		}
 	}
@@ -129,14 +130,14 @@ func hasLateOpenProofs(gap *outlook.Gap) bool { return gap.Late > 0 && hasOpenPr
 
 // adviseOnLateProofs completes the problem ProofsLate with the forecast of the disks that cause it.
 func (v *FarmView) adviseOnLateProofs() {
-	i := slices.IndexFunc(v.problems, func(p problem) bool { return p.Problem == problems.ProofsLate })
+	i := slices.IndexFunc(v.problems, func(p triage.Problem) bool { return p.Problem == problems.ProofsLate })
 	shortage := outlook.Short(v.devices, hasLateOpenProofs)
 	if i < 0 || shortage.Devices == 0 {
 		return
 	}
 	late := &v.problems[i]
-	late.detail = shortage.Detail
-	late.advice = shortage.Advice + " Move those whose proofs are late: `smeshery worker tasks` lists them first."
+	late.Detail = shortage.Detail
+	late.Remedy = shortage.Advice + " Move those whose proofs are late: `smeshery worker tasks` lists them first."
 }
 
 // checkDiskSpeeds raises one problem for the disks whose proofs may not fit into a cycle gap.
@@ -151,10 +152,10 @@ func (v *FarmView) checkDiskSpeeds() {
 	if shortage.Devices == 0 {
 		return
 	}
-	found := newProblem(problems.DiskTooSlow, "", shortage.Detail)
+	found := triage.NewProblem(problems.DiskTooSlow, "", shortage.Detail)
 	found.Value = float64(shortage.Devices)
-	found.affected = shortage.Devices
-	found.advice = shortage.Advice
-	found.page = "/farm"
+	found.Affected = shortage.Devices
+	found.Remedy = shortage.Advice
+	found.Page = "/farm"
 	v.problems = append(v.problems, found)
 }

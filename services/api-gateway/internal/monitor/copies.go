@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // The states of a copy that the monitor acts on. pb.Copy lists all.
@@ -48,7 +49,7 @@ func (v *FarmView) addPlans() {
 		v.markDisksWithLargerCopies(plan)
 	}
 	slices.SortStableFunc(v.copies, func(a, b *pb.Copy) int { // spare copies come last
-		return cmp.Or(trueFirst(!a.Spare, !b.Spare), sortorder.NaturalCompare(a.Place, b.Place))
+		return cmp.Or(slicesx.TrueFirst(!a.Spare, !b.Spare), sortorder.NaturalCompare(a.Place, b.Place))
 	})
 	v.addDrains(planner, plans)
 }
@@ -104,7 +105,7 @@ func (v *FarmView) addDrains(planner *inventory.Farm, plans []*inventory.Plan) {
 		removal := planner.Removal(row, plans)
 		total := max(row.DrainUnits*planner.Unit, removal.Left)
 		disk.Drain = &pb.Progress{Done: total - removal.Left, Total: total}
-		disk.DrainObstacle = plainText(removal.Obstacle)
+		disk.DrainObstacle = triage.PlainText(removal.Obstacle)
 		disk.DrainVerifying = uint32(removal.Verifying)
 		disk.Drain.PerSecond = v.rows.bytesLeavingPerSecond(row)
 		if disk.Drain.PerSecond > 0 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // cost is the income of the identities that some problems concern. Each identity counts once.
@@ -20,9 +21,9 @@ type cost struct {
 	lostNow, lostLater uint64
 }
 
-func (v *FarmView) costOf(all []problem, epoch uint32) (c cost) {
+func (v *FarmView) costOf(all []triage.Problem, epoch uint32) (c cost) {
 	var current, next uint64
-	concernsAll := slices.ContainsFunc(all, func(p problem) bool { return !p.Partial })
+	concernsAll := slices.ContainsFunc(all, func(p triage.Problem) bool { return !p.Partial })
 	endangered := endangeredBy(all)
 	for i, identity := range v.identities {
 		if !concernsAll && !endangered[identity.Id] {
@@ -45,15 +46,15 @@ func (v *FarmView) costOf(all []problem, epoch uint32) (c cost) {
 }
 
 // endangeredBy returns the identities that may lose income by some problems that are Partial.
-func endangeredBy(all []problem) scope {
-	endangered := make(scope)
+func endangeredBy(all []triage.Problem) triage.Scope {
+	endangered := make(triage.Scope)
 	for i := range all {
-		if len(all[i].findings) == 0 {
-			maps.Copy(endangered, all[i].explainsFor)
+		if len(all[i].Identities) == 0 {
+			maps.Copy(endangered, all[i].ExplainsFor)
 		}
-		for _, found := range all[i].findings {
-			if !found.keepsEarning {
-				endangered[found.identity.Id] = true
+		for _, found := range all[i].Identities {
+			if !found.KeepsEarning {
+				endangered[found.Identity.Id] = true
 			}
 		}
 	}

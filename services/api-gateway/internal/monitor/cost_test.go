@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // The identities have other shares in the next epoch, and each may have several of the problems of one tree.
@@ -24,9 +25,10 @@ func TestCost_NeverExceedsWhatAnEpochPays(t *testing.T) {
 			current.rows.earnings.income.entitled[targetOf{current.rows.steps[i].Node, playedEpoch + 1}] =
 				next.rows.earnings.income.entitled[targetOf{next.rows.steps[i].Node, playedEpoch}]
 		}
-		var members []problem
+		var members []triage.Problem
 		for _, identity := range rapid.SliceOfN(rapid.SampledFrom(current.identities), 1, 20).Draw(t, "concerned") {
-			members = append(members, mergeFindings(problems.PostDataUnavailable, []finding{{identity: identity}}))
+			found := []triage.IdentityFinding{{Identity: identity}}
+			members = append(members, triage.IdentitiesProblem(problems.PostDataUnavailable, found))
 		}
 
 		c := current.costOf(members, playedEpoch)
@@ -36,7 +38,7 @@ func TestCost_NeverExceedsWhatAnEpochPays(t *testing.T) {
 }
 
 func TestCost_NoneForAMoveThatFails(t *testing.T) {
-	failing := func(kind contract.TaskKind, moveTo string) scope {
+	failing := func(kind contract.TaskKind, moveTo string) triage.Scope {
 		s := newStory()
 		s.lasting(func(f *mainnetFarm) {
 			f.disks[1].Status.Free = 1 << 50

@@ -42,8 +42,8 @@ func TestDisks_UnavailableOneIsAProblem(t *testing.T) {
 			found := placedView(f).problems
 			require.Len(t, found, 1)
 			require.Equal(t, "DiskUnavailable", found[0].Name)
-			require.Contains(t, found[0].detail, detail)
-			require.NotContains(t, found[0].detail, "rack1:a")
+			require.Contains(t, found[0].Detail, detail)
+			require.NotContains(t, found[0].Detail, "rack1:a")
 		})
 	}
 	f := onDisks()
@@ -99,9 +99,9 @@ func TestDisks_DataWithoutFreeSpaceIsAProblemBeforeItsTurn(t *testing.T) {
 	f.details = append(f.details, activation.LocalDetails{
 		Node: f.steps[len(f.steps)-1].Node, Options: contract.IdentityOptions{Placement: "rakc1"},
 	})
-	require.Contains(t, placedView(f).problems[0].detail, `placement "rakc1" matches no`)
+	require.Contains(t, placedView(f).problems[0].Detail, `placement "rakc1" matches no`)
 	f.tasks[len(f.tasks)-1].IsRecovery = true
-	require.Contains(t, placedView(f).problems[0].detail, "has free space for")
+	require.Contains(t, placedView(f).problems[0].Detail, "has free space for")
 }
 
 func TestDisks_ARunningInitializationKeepsGPUWorkers(t *testing.T) {

@@ -16,8 +16,6 @@
 // newFarmView computes a FarmView from rows, without I/O. It shows the placements that activation has stored, and the
 // dry runs of actions call the same functions as activation does: farm.Place and inventory.Farm.Decide.
 //
-// As in Ceph, health checks raise problems from a catalogue, which is in package problems. All identities with the
-// same cause share one problem, and other processes report their own over the bus. A problem is grouped under another
-// one that can cause it, began before it, and concerns the same objects. It is due for an alert when it has lasted for
-// its delay.
+// Its checks raise problems from the catalogue in package problems. All identities with the same cause share one
+// problem. Package triage groups them with the problems that processes report.
 package monitor

@@ -61,7 +61,7 @@ func TestEvidence_DecidesAboutSimultaneousProblems(t *testing.T) {
 			[]string{"ProcessUnable", "PoetFailing"},
 		},
 		"one error of Postgres is one problem": {
-			reported{readOnlyServer, findingOf("LayerWorkFailing", "state: it failed", errclass.DatabaseReadOnly)},
+			reported{readOnlyServer, findingOf("WorkFailing", "state: it failed", errclass.DatabaseReadOnly)},
 			workerIsProbedAs(errclass.DatabaseReadOnly), []string{"DatabaseErrors"},
 		},
 		"Postgres ends no worker": {
@@ -110,12 +110,6 @@ func TestEvidence_ReadOnlyDiskIsNotCalledFull(t *testing.T) {
 	require.Contains(t, s.status.Problems[0].Resolution, errclass.NotWritable.Advice())
 }
 
-func TestPlainText_KeepsTheAttemptThatMatters(t *testing.T) {
-	const withoutTLS = "failed to connect:\n\tdb:5432 (db): tls error: server refused TLS connection"
-	require.Equal(t, "failed to connect: db:5432: wrong password", plainText(withoutTLS+"\n\tdb:5432: wrong password"))
-	require.Contains(t, plainText(withoutTLS), "refused TLS")
-}
-
 func TestEvidence_NewDataThatFailsLacksNoWorker(t *testing.T) {
 	s := newStory()
 	s.lasting(taskFailsWith(errclass.NoSpace), func(f *mainnetFarm) {
@@ -132,7 +126,7 @@ func TestEvidence_CrawlingDiskIsTheCauseOfItsMissedATX(t *testing.T) {
 		disk.Worker: "DiskCrawling(ATXMissed)", "liar": "DiskCrawling ATXMissed",
 	} {
 		s := newStory()
-		s.reports.add(s.now, contract.PostWorkerService, contract.ProblemReport{Replica: worker, Findings: crawls})
+		s.triage.Receive(s.now, contract.PostWorkerService, contract.ProblemReport{Replica: worker, Findings: crawls})
 		require.Equal(t, expected, s.after(0, missedATX(0, 31)))
 	}
 }

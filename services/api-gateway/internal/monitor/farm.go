@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // FarmView has the node's identities, disks and tasks as clients see them.
@@ -54,7 +55,7 @@ type FarmView struct {
 	machines []*Machine
 	space    Space
 
-	problems []problem
+	problems []triage.Problem
 }
 
 // newFarmView computes the view in stages, each of which builds on the stages before it. It does no I/O.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 // DiskChoice says which disk is meant where several have the same place, such as a missing disk and its replacement.
@@ -52,7 +53,7 @@ func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*farm.Disk, err
 	if name := found[0].Place.Worker; slices.Contains(v.rows.namesInUseTwice(), name) {
 		return nil, status.Errorf(codes.FailedPrecondition, "two storage workers have the name %.80q; stop one", name)
 	}
-	slices.SortStableFunc(found, func(a, b *farm.Disk) int { return trueFirst(a.Mounted, b.Mounted) })
+	slices.SortStableFunc(found, func(a, b *farm.Disk) int { return slicesx.TrueFirst(a.Mounted, b.Mounted) })
 	for _, isChosen := range choices {
 		if i := slices.IndexFunc(found, isChosen); i >= 0 {
 			return found[i], nil

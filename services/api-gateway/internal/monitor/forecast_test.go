@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // fullDisk returns a hard disk with 16 identities of 1 TiB on the default schedule, at a time from the start of its
@@ -46,7 +47,7 @@ func fullDisk(at time.Duration) *farmRows {
 }
 
 // found returns the problem with a cause; nil if the inventory does not have it.
-func (v *FarmView) found(cause *problems.Problem) *problem {
+func (v *FarmView) found(cause *problems.Problem) *triage.Problem {
 	for i := range v.problems {
 		if v.problems[i].Problem == cause {
 			return &v.problems[i]
@@ -60,9 +61,9 @@ func TestForecast_WarnsDaysAheadUntilItsAdviceIsFollowed(t *testing.T) {
 	v := newFarmView(f)
 	require.Len(t, v.problems, 1)
 	p, gap := v.found(problems.DiskTooSlow), v.work.Disks[0].Gaps[0]
-	require.Regexp(t, `^rack1:a is \d+\.\d h short for its 16 proofs in the gap of schedule default`, p.detail)
-	require.Equal(t, "Move 8 identities of the disk to schedule late.", p.advice)
-	require.Equal(t, p.advice, gap.Advice)
+	require.Regexp(t, `^rack1:a is \d+\.\d h short for its 16 proofs in the gap of schedule default`, p.Detail)
+	require.Equal(t, "Move 8 identities of the disk to schedule late.", p.Remedy)
+	require.Equal(t, p.Remedy, gap.Advice)
 	require.WithinDuration(t, mainnet.RoundStart(31), gap.Gap.Closes.AsTime(), 0)
 	require.Negative(t, gap.Margin.AsDuration())
 	require.InEpsilon(t, 16*(1<<40)*0.8*365/14, v.work.Disks[0].BytesReadPerYear, 0.05)
@@ -80,7 +81,7 @@ func TestForecast_WarnsDaysAheadUntilItsAdviceIsFollowed(t *testing.T) {
 func TestForecast_IsCriticalFromTheStartOfTheGap(t *testing.T) {
 	v := newFarmView(fullDisk(0))
 	require.Len(t, v.problems, 1)
-	require.Contains(t, v.found(problems.ProofsLate).advice, "schedule late")
+	require.Contains(t, v.found(problems.ProofsLate).Remedy, "schedule late")
 	require.EqualValues(t, 7, v.work.Late)
 	require.Equal(t, v.work.Late, v.work.Disks[0].Gaps[0].Late)
 

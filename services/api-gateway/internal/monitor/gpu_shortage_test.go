@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 func TestGPUShortage_ExplainsWhyNewDataWaits(t *testing.T) {
@@ -27,8 +28,8 @@ func TestGPUShortage_ExplainsWhyNewDataWaits(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStory()
-			s.reports.add(s.now, contract.PostWorkerService, c.worker)
-			s.reports.add(s.now, contract.APIService, GPUShortage(reason, c.starting))
+			s.triage.Receive(s.now, contract.PostWorkerService, c.worker)
+			s.triage.Receive(s.now, contract.APIService, triage.GPUShortage(reason, c.starting))
 			if !c.isShown {
 				require.Empty(t, s.after(time.Second))
 				return

@@ -28,6 +28,7 @@ type tip struct {
 	stateRoot string
 	// emptyLayers is how many of the last problems.RecentLayers had proposals, but were applied without a block.
 	emptyLayers int
+	lastEmpty   wire.LayerID
 }
 
 // readTip reads the recent layers, and the state root of the last applied layer.
@@ -42,6 +43,7 @@ func readTip(ctx context.Context, q store.Querier, progress node.Status) (tip, e
 		appliedWithoutBlock := layer.StateRoot != "" && layer.Block == ""
 		if appliedWithoutBlock && layer.Proposals > 0 {
 			out.emptyLayers++
+			out.lastEmpty = max(out.lastEmpty, wire.LayerID(layer.Number))
 		}
 		if layer.Number >= firstShown {
 			out.layers = append(out.layers, layer)

@@ -15,11 +15,12 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 const (
 	// Attention selects the identities with a note, instead of a state.
-	Attention = "attention"
+	Attention = triage.Attention
 	// PageSize is the length of a page of tasks or coinbases.
 	PageSize = 50
 	// maxIdentities is the longest page of identities.

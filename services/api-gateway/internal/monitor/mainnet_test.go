@@ -22,7 +22,7 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// These tests run the monitor on the rows of a farm on mainnet. Package problems tests the checks of metrics.
+// These tests run the monitor on the rows of a farm on mainnet.
 
 var farmNetwork = network.Mainnet()
 
@@ -201,7 +201,7 @@ func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
 	}
 	for _, g := range problems.Catalogue() {
 		for _, p := range g.Problems {
-			require.True(t, p.Check != nil || tested[p], "add a fault for %s to mainnetFaults", p.Name)
+			require.True(t, p.Code != "" || tested[p], "add a fault for %s to mainnetFaults", p.Name)
 		}
 	}
 }

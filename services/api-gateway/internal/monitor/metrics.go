@@ -19,7 +19,7 @@ func (m *Monitor) Register(r prometheus.Registerer) {
 			}
 			return math.Inf(1)
 		})
-	metric.Register(r, m.tracker, newIncomeMetrics(m), newDiskMetrics(m), statusMetrics{m}, &nodeInfo{monitor: m})
+	metric.Register(r, m.triage, newIncomeMetrics(m), newDiskMetrics(m), statusMetrics{m}, &nodeInfo{monitor: m})
 }
 
 // incomeMetrics exports the income of the last status.

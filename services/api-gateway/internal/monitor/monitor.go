@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 const (
@@ -40,8 +41,7 @@ const (
 type Monitor struct {
 	node     *node.Node
 	process  Process
-	tracker  *problems.Tracker
-	reports  reports
+	triage   *triage.Triage
 	calendar atx.Calendar
 	current  atomic.Pointer[Snapshot]
 	probed   atomic.Pointer[probeResults]
@@ -55,9 +55,9 @@ type Monitor struct {
 	started, stopped chan struct{}
 
 	// Only Run uses the fields below.
-	health       nodeHealth
-	syncSpeed    syncSpeed
-	timeline     timeline
+	health    nodeHealth
+	syncSpeed syncSpeed
+
 	pauses       pauseWatch
 	farmProblems farmProblems
 	farmState
@@ -88,8 +88,7 @@ func New(n *node.Node, process Process) *Monitor {
 	return &Monitor{
 		node:             n,
 		process:          process,
-		timeline:         newTimeline(n.Network.LayerDuration),
-		tracker:          problems.NewTracker(problems.NodeMetric),
+		triage:           triage.New(process.Setup, process.Replica, n.Network.LayerDuration),
 		calendar:         atx.CalendarOf(&n.Network),
 		started:          make(chan struct{}),
 		stopped:          make(chan struct{}),
@@ -102,10 +101,10 @@ func New(n *node.Node, process Process) *Monitor {
 // Run refreshes the snapshot until ctx ends: once in each interval while it has clients, and less often without them.
 func (m *Monitor) Run(ctx context.Context) error {
 	defer close(m.stopped)
-	if err := m.reports.subscribe(ctx, m.node); err != nil {
+	if err := m.triage.Subscribe(ctx, m.node.Bus, m.node.Now); err != nil {
 		return err
 	}
-	m.noteStart()
+	m.triage.NoteStart(m.node.Now())
 	readers, ctx := actor.NewGroup(ctx)
 	defer readers.Stop()
 	// Kubernetes watches its pods itself, and their network policy admits no gateway.
@@ -148,11 +147,6 @@ func (m *Monitor) pause(ctx context.Context, last *Snapshot, earliest time.Time)
 	}
 }
 
-// noteStart records the start of this process as a cause that has ended. The other services may have been ready first.
-func (m *Monitor) noteStart() {
-	m.timeline.noteCause(newProblem(problems.ServiceStarting, contract.APIService, ""))
-}
-
 // idlePolicy returns the policy and the interval of the next refresh, for the case that no client appears.
 func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	layer := m.node.Network.LayerDuration
@@ -160,7 +154,7 @@ func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	policy := cachePolicy{ttlFactor: clamp(twiceInALayer, 1, maxIdleTTLFactor)}
 
 	// A problem must not become due because of old rows, so they are kept for longer only while no alert is pending.
-	alertPending := slices.ContainsFunc(last.Alerts, func(a Alert) bool { return a.MayBecomeDue })
+	alertPending := slices.ContainsFunc(last.Alerts, func(a triage.Alert) bool { return a.MayBecomeDue })
 	if !alertPending {
 		policy.minTTL = contract.RepairInterval(layer) / 2
 	}

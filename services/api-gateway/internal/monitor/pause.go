@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 const (
@@ -47,17 +48,17 @@ type pauseEvidence struct {
 }
 
 // checkPause returns the problem of a network that makes no blocks; nil if there is no evidence of that.
-func (m *Monitor) checkPause(status *pb.Status, reported []reportedProblem, now time.Time) *problem {
+func (m *Monitor) checkPause(status *pb.Status, now time.Time) *triage.Problem {
 	e := m.pauseEvidence(now)
-	refusesVotes := slices.ContainsFunc(reported, func(r reportedProblem) bool {
-		return r.Problem == problems.VotesRefused && !r.ofWorker
+	refusesVotes := slices.ContainsFunc(m.triage.Reports(now), func(r triage.Report) bool {
+		return r.Name == problems.VotesRefused.Name && !r.IsOfWorker()
 	})
 	if refusesVotes || !e.followsNetwork() || !hasCoreServices(status) {
 		return nil
 	}
 	if found := m.pauses.findCause(e); found != nil {
 		m.pauses.lastCause = e.layers.Current
-		m.pauses.symptoms = found.explainsOnly
+		m.pauses.symptoms = found.ExplainsOnly
 		return found
 	}
 	return m.pauses.findRecovery(e)
@@ -106,7 +107,7 @@ func (e *pauseEvidence) hareFails() bool {
 }
 
 // findCause returns the first reason why the network cannot make a block now; nil if there is none.
-func (w *pauseWatch) findCause(e *pauseEvidence) *problem {
+func (w *pauseWatch) findCause(e *pauseEvidence) *triage.Problem {
 	view := &e.peers.Network
 	lacksATXs := e.chain.lacksATXs && e.peers.Listed
 	turnoutHadBeacon := w.lastWithoutBeacon == 0 || e.layersSince(w.lastWithoutBeacon) > turnoutLag
@@ -140,7 +141,7 @@ func (w *pauseWatch) isCutOff(e *pauseEvidence) bool {
 
 // withoutATXs returns a pause, until the watch itself has waited in vain. Before that, the identities of other nodes
 // may have been down together with this node.
-func (w *pauseWatch) withoutATXs(e *pauseEvidence) *problem {
+func (w *pauseWatch) withoutATXs(e *pauseEvidence) *triage.Problem {
 	if w.firstWithoutATXs == 0 {
 		w.firstWithoutATXs = e.layers.Current
 	}
@@ -153,7 +154,7 @@ func (w *pauseWatch) withoutATXs(e *pauseEvidence) *problem {
 
 // findRecovery returns a pause whose cause has ended, while its blocks have not returned yet. It returns nil once that
 // takes longer than it should.
-func (w *pauseWatch) findRecovery(e *pauseEvidence) *problem {
+func (w *pauseWatch) findRecovery(e *pauseEvidence) *triage.Problem {
 	turnoutIsOld := w.lastCause > 0 && e.layersSince(w.lastCause) <= turnoutLag
 	lacksBlocks := e.layersSince(e.lastBlock) > turnoutLag
 	switch {
@@ -179,7 +180,7 @@ func (w *pauseWatch) findRecovery(e *pauseEvidence) *problem {
 }
 
 // checkNextEpoch returns a pause that is to come, because no ATX was published in the cycle gap of any schedule.
-func (m *Monitor) checkNextEpoch(now time.Time) []problem {
+func (m *Monitor) checkNextEpoch(now time.Time) []triage.Problem {
 	e := m.pauseEvidence(now)
 	lacksOnlyNext := e.chain.lacksNextATXs && !e.chain.lacksATXs && e.peers.Listed
 	if !lacksOnlyNext || !e.followsNetwork() || e.awaitsATX() {
@@ -192,5 +193,5 @@ func (m *Monitor) checkNextEpoch(now time.Time) []problem {
 	}
 	summary := fmt.Sprintf("The network will pause with %s, for which no identity has an ATX. %s",
 		e.epochText(e.epoch()+1), e.returnOfATXs())
-	return []problem{*pauseProblem(problems.NetworkPaused, summary, adviceOnATXs, ofMissedATXs)}
+	return []triage.Problem{*pauseProblem(problems.NetworkPaused, summary, adviceOnATXs, ofMissedATXs)}
 }

@@ -71,7 +71,10 @@ func awaitsTrustedLayer(f *mainnetFarm) {
 }
 
 func (s *story) reportsOf(names ...string) *story {
-	s.reported = reportOf("", names...).Findings
+	s.reported = nil
+	for _, name := range names {
+		s.reported = append(s.reported, contract.ProblemFinding{Problem: name})
+	}
 	return s
 }
 
@@ -100,7 +103,7 @@ func TestPause_IsOneWarningWithItsCauseAndItsEnd(t *testing.T) {
 			faults{withoutBeacon}, []string{"BeaconAtRisk"}, "NetworkPaused(BeaconAtRisk)", "no bootstrap server",
 		},
 		"a large farm is absent": {
-			faults{votes(0.05, 0.9)}, []string{"ConsensusFailing"}, "NetworkPaused(ConsensusFailing)", epochText(31),
+			faults{votes(0.05, 0.9)}, []string{"DutyFailed"}, "NetworkPaused(DutyFailed)", epochText(31),
 		},
 		"the founder is absent": {faults{votes(0.15, 0.7), serversSilent}, nil, "NetworkPaused", "too little"},
 		"half is absent":        {faults{votes(0.25, 0.5)}, nil, "NetworkPaused", "too little of its weight is voting"},
@@ -144,7 +147,7 @@ func TestPause_IsNotClaimedByANodeThatIsCutOffOrBroken(t *testing.T) {
 			})
 		}
 	}
-	require.Equal(t, "LayersBehind VotesRefused", newStory().reportsOf("VotesRefused").settled(votes(0.25, 0.5)))
+	require.Equal(t, "VotesRefused LayersBehind", newStory().reportsOf("VotesRefused").settled(votes(0.25, 0.5)))
 }
 
 func TestPause_HidesNoSecondFault(t *testing.T) {
@@ -223,9 +226,9 @@ func TestFork_PeersAloneRaiseNothingCritical(t *testing.T) {
 func TestTrustedLayer_NodeSaysWhyItWaits(t *testing.T) {
 	s := newStory()
 	s.reported = []contract.ProblemFinding{
-		{Problem: "LayerWorkFailing", Subject: "gossip: syncing failed; retrying"}, {Problem: "BeaconAtRisk"},
+		{Problem: "WorkFailing", Subject: "gossip: syncing"}, {Problem: "BeaconAtRisk"},
 	}
-	require.Equal(t, "TrustedLayerMissing(BeaconAtRisk)", s.settled(awaitsTrustedLayer))
+	require.Equal(t, "TrustedLayerMissing(WorkFailing BeaconAtRisk)", s.settled(awaitsTrustedLayer))
 	require.Equal(t, "connection refused", s.status.Problems[0].Detail)
 
 	s = newStory()

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // Each cause of a pause explains only its own symptoms, so that a second fault stays at the top.
@@ -28,20 +29,20 @@ const adviceOnATXs = "Keep the node running so that its identities register and 
 	"help. If you run one of the network's PoETs, keep it running too."
 
 // pauseProblem returns a problem with its own advice. Without one, it has the catalogue's.
-func pauseProblem(cause *problems.Problem, summary, advice string, symptoms []*problems.Problem) *problem {
+func pauseProblem(cause *problems.Problem, summary, advice string, symptoms []*problems.Problem) *triage.Problem {
 	found := layerProblem(cause, summary, noLayerCount)
-	found.advice = advice
-	found.explainsOnly = symptoms
+	found.Remedy = advice
+	found.ExplainsOnly = symptoms
 	return found
 }
 
-func (e *pauseEvidence) missedRegistration() *problem {
+func (e *pauseEvidence) missedRegistration() *triage.Problem {
 	summary := fmt.Sprintf("The network has paused because no identity has an ATX for epoch %d. %s",
 		e.epoch(), e.returnOfATXs())
 	return pauseProblem(problems.NetworkPaused, summary, adviceOnATXs, ofNoATXs)
 }
 
-func (e *pauseEvidence) abandoned(epochs uint32) *problem {
+func (e *pauseEvidence) abandoned(epochs uint32) *triage.Problem {
 	summary := fmt.Sprintf("The network has stopped: no identity has published an ATX for more than %s",
 		english.Plural(int(epochs), "epoch", ""))
 	advice := "Waiting does not help. If one of the network's PoETs can still be started, start it and an identity, " +
@@ -50,7 +51,7 @@ func (e *pauseEvidence) abandoned(epochs uint32) *problem {
 	return pauseProblem(problems.NetworkStopped, summary, advice, ofAnyCause)
 }
 
-func (e *pauseEvidence) withoutBeacon() *problem {
+func (e *pauseEvidence) withoutBeacon() *triage.Problem {
 	summary := fmt.Sprintf("The network has paused because epoch %d has no beacon and no bootstrap server is "+
 		"responding. Blocks resume a few layers after one responds", e.epoch())
 	advice := "Start one of the network's bootstrap servers, or notify its operator. If one is running, check that " +
@@ -60,7 +61,7 @@ func (e *pauseEvidence) withoutBeacon() *problem {
 	return pauseProblem(problems.NetworkPaused, summary, advice, ofNoBeacon)
 }
 
-func (e *pauseEvidence) withoutVotes() *problem {
+func (e *pauseEvidence) withoutVotes() *triage.Problem {
 	measured := e.params.Epoch(e.layers.Current - turnoutLag)
 	summary := fmt.Sprintf("The network has paused because too little of its weight is voting. Blocks resume when "+
 		"the rest votes again, or in the first epoch for which the rest has no ATX, at the earliest %s",
@@ -68,14 +69,14 @@ func (e *pauseEvidence) withoutVotes() *problem {
 	advice := "Keep the node running. Ask other members whether their nodes are down. If they have blocks, this node " +
 		"is on the smaller side of a partition: connect it to them through the `direct` setting."
 	found := pauseProblem(problems.NetworkPaused, summary, advice, ofEmptyLayers)
-	found.detail = fmt.Sprintf("%.0f%% of the weight is offline or cut off from this node", 100*e.peers.Network.Absent)
+	found.Detail = fmt.Sprintf("%.0f%% of the weight is offline or cut off from this node", 100*e.peers.Network.Absent)
 	if e.peers.Network.Consensus.BootstrapFailing {
-		found.detail += ". No bootstrap server is responding either, so check this machine's connection first"
+		found.Detail += ". No bootstrap server is responding either, so check this machine's connection first"
 	}
 	return found
 }
 
-func (e *pauseEvidence) recovering(end wire.LayerID, symptoms []*problems.Problem) *problem {
+func (e *pauseEvidence) recovering(end wire.LayerID, symptoms []*problems.Problem) *triage.Problem {
 	summary := "The network has paused and is resuming. Payments will be executed again once votes have decided the " +
 		"missed layers, which should be before " + timeText(e.params.Clock().Start(end))
 	return pauseProblem(problems.NetworkPaused, summary, "Keep the node running, because its votes help.", symptoms)

@@ -27,6 +27,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 var mainnet = atx.CalendarOf(new(network.Mainnet()))
@@ -216,7 +217,7 @@ func namesOf(all []*pb.Problem) []string {
 // exported returns the number of series in the metric of problems.
 func exported(m *Monitor) int {
 	series := make(chan prometheus.Metric, 100)
-	m.tracker.Collect(series)
+	m.triage.Collect(series)
 	return len(series)
 }
 
@@ -229,7 +230,7 @@ func TestProblems_NameTheEvidenceThatListeningIdentitiesWaitFor(t *testing.T) {
 		contract.EvidenceFound: {}, contract.EvidenceImpossible: {1}, contract.EvidenceAwaited: {2},
 	} {
 		h := nodeHealth{peers: contract.GossipReply{Synced: true, Peers: 1, Listed: true, Evidence: evidence}}
-		waiting := slicesx.Map(h.checkEvidence(identities), func(p *problem) float64 { return p.Value })
+		waiting := slicesx.Map(h.checkEvidence(identities), func(p *triage.Problem) float64 { return p.Value })
 		require.ElementsMatch(t, expected, waiting)
 	}
 }
@@ -275,5 +276,16 @@ func TestProblems_ATXIsNotMissedWhileItIsWithheld(t *testing.T) {
 	s.exec("UPDATE activation.challenges SET withheld = NULL")
 	require.Len(t, s.monitorAt(now).farm.rows.incidents, 1, "it has expired")
 	s.publish(30, 16, 1000, "listening")
+	require.Empty(t, s.monitorAt(now).farm.rows.incidents)
+}
+
+func TestProblems_FailedProofEndsWithTheNextOne(t *testing.T) {
+	s, now := seed(t, network.Mainnet()), mainnet.EpochStart(30)
+	s.step(now, activation.StepProve, 30, "", "moved")
+	const proof = `INSERT INTO activation.tasks (kind, node_id, key, input, state, result, ended_at)
+		VALUES ('PostProve', sha256('moved'), '%s', '', '%[1]s', %s, clock.now() - interval '%s')`
+	s.exec(fmt.Sprintf(proof, "failed", "NULL", "2 min"))
+	require.Len(t, s.monitorAt(now).farm.rows.incidents, 1)
+	s.exec(fmt.Sprintf(proof, "completed", "''", "1 min"))
 	require.Empty(t, s.monitorAt(now).farm.rows.incidents)
 }

@@ -48,7 +48,7 @@ func TestSchedules_EachIdentityHasItsDeadlines(t *testing.T) {
 func TestSchedules_UnknownOneIsAProblem(t *testing.T) {
 	found := newFarmView(twoPhases("old")).problems
 	require.Len(t, found, 1)
-	require.Equal(t, "1.key: its schedule old is not configured, so it is using late", found[0].detail)
+	require.Equal(t, "1.key: its schedule old is not configured, so it is using late", found[0].Detail)
 }
 
 func TestFindAll(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
@@ -65,9 +66,27 @@ func (v *FarmView) lostWorkers() (places []place) {
 		if found.text != "" {
 			text += " (" + found.text + ")"
 		}
-		places = append(places, place{text: text, worker: worker.Place, name: name, class: found.class})
+		isLockedOut := found.class.Origin() == errclass.OfCredentials // it does not come back by itself
+		isIdle := !isLockedOut && !v.hasProofsDue(worker.Place)
+		places = append(places, place{
+			text: text, worker: worker.Place, class: found.class,
+			sparesProofs: isIdle, planned: isIdle && worker.Stopped,
+		})
 	}
 	return places
+}
+
+// hasProofsDue reports whether the absence of a storage worker endangers a proof, by the rule that decides whether its
+// machine may be rebooted.
+func (v *FarmView) hasProofsDue(worker string) bool {
+
+	var machine pb.StorageWorker
+	for i := range v.rows.disks {
+		if row := &v.rows.disks[i]; row.Place.Worker == worker {
+			v.addDueProofs(&machine, row)
+		}
+	}
+	return machine.ProofsDue+machine.ProofsOverdue > 0
 }
 
 // probeSilentWorkers probes the workers that the problem WorkerLost names, until ctx ends.

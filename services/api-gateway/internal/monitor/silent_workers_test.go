@@ -26,8 +26,9 @@ func firstWorkerStopped(f *mainnetFarm) {
 func TestStoppedWorker_IsTheCauseOfItsUnavailableDisk(t *testing.T) {
 	s := newStory()
 	s.lasting(firstWorkerStopped)
-	require.Equal(t, []string{"WorkerLost"}, namesOf(s.status.Problems))
-	require.Contains(t, s.status.Problems[0].Detail, "was stopped at")
+	require.Empty(t, s.status.Problems)
+	require.Equal(t, []string{"WorkerLost"}, namesOf(s.status.Notices))
+	require.Contains(t, s.status.Notices[0].Detail, "was stopped at")
 }
 
 func TestStoppedWorker_IsNoProblemWithoutANeededDisk(t *testing.T) {

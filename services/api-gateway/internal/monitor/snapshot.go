@@ -9,6 +9,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // Snapshot is the state of the node at one time. Neither it nor its messages may be changed.
@@ -16,7 +17,7 @@ type Snapshot struct {
 	Status *pb.Status
 	*FarmView
 	// Alerts has the problems and the notices of the status, and their consequences.
-	Alerts []Alert
+	Alerts []triage.Alert
 	// replaced is closed when there is a newer snapshot.
 	replaced chan struct{}
 	// starting is how many services were starting.

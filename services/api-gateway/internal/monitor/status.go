@@ -8,6 +8,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // Names of the servers among the services of a status.
@@ -32,7 +33,7 @@ var impacts = map[string]string{
 }
 
 // status assembles the status from the parts that were last read. It also returns the problems as alerts.
-func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
+func (m *Monitor) status(now time.Time) (*pb.Status, []triage.Alert) {
 	epoch := m.calendar.EpochAt(now)
 	out := &pb.Status{
 		Time:    timestamppb.New(now),
@@ -78,7 +79,7 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 	for _, result := range m.health.probes(&m.node.Network) {
 		out.Services = append(out.Services, m.trackService(result, now))
 	}
-	return out, m.addProblems(out, now)
+	return out, m.triage.Assess(out, now, m.findProblems(out, now), m.farm)
 }
 
 // probe is the result of checking whether a service is available.

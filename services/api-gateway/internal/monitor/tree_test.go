@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // story shows a monitor a farm on mainnet at later and later times.
@@ -21,7 +22,7 @@ type story struct {
 	*Monitor
 	now    time.Time
 	status *pb.Status
-	alerts []Alert
+	alerts []triage.Alert
 	// reported and pending are what activation reports.
 	reported, pending []contract.ProblemFinding
 }
@@ -35,7 +36,7 @@ func (s *story) after(passed time.Duration, faults ...func(*mainnetFarm)) string
 	for _, fault := range faults {
 		fault(f)
 	}
-	s.reports.add(s.now, contract.ActivationService, contract.ProblemReport{Findings: s.reported, Pending: s.pending})
+	s.triage.Receive(s.now, contract.ActivationService, contract.ProblemReport{Findings: s.reported, Pending: s.pending})
 	s.health, s.farm = f.health, placedView(f.farmRows)
 	s.status, s.alerts = s.Monitor.status(s.now)
 	if len(s.status.Notices) == 0 {
@@ -112,18 +113,6 @@ func TestTree_FailingTaskIsNoMissingWorker(t *testing.T) {
 	require.Contains(t, s.status.Problems[0].Detail, "input/output error")
 }
 
-func TestTree_FailingWorkYieldsToItsOwnProblem(t *testing.T) {
-	s := newStory()
-	s.reported = []contract.ProblemFinding{
-		{Problem: "WorkFailing", Subject: "activation: ATX attempt failed; retrying", Value: 60, Error: "no data"},
-	}
-	require.Equal(t, "PostDataUnavailable", s.after(0, lacksData(0)))
-	require.Equal(t, "| WorkFailing", s.after(time.Second), "its last failures are still recent")
-	s.reported[0].Value += time.Hour.Seconds()
-	require.Equal(t, "WorkFailing", s.after(time.Hour))
-	require.Equal(t, "no data", s.status.Problems[0].Detail)
-}
-
 func TestNotices_BecomeProblemsAfterTheirDelay(t *testing.T) {
 	s := newStory()
 	noPeers := func(f *mainnetFarm) { f.health.peers.Peers = 0 }
@@ -161,19 +150,19 @@ func TestEndedCause_OfThePresentEndsSoon(t *testing.T) {
 	s := newStory()
 	s.after(0, firstDiskFails, lacksData(0))
 	require.Equal(t, "| PostDataUnavailable", s.after(time.Second, lacksData(0)))
-	require.Equal(t, "PostDataUnavailable", s.after(recoveryTime, lacksData(0)))
+	require.Equal(t, "PostDataUnavailable", s.after(30*time.Second, lacksData(0)))
 }
 
 func TestEndedCause_RestartExplainsLostLayersButNoLostEpoch(t *testing.T) {
 	s := newStory()
-	s.noteStart()
+	s.triage.NoteStart(s.now)
 	lostLayer := func(f *mainnetFarm) { f.earnings.recentLosses = map[wire.NodeID]loss{{1}: {1, nodeDown}} }
 	require.Equal(t, "ATXMissed | EligibilitiesLost", s.after(time.Second, lostLayer, missedATX(0, 31)))
 }
 
 func TestEndedCause_HidesNoLastingFault(t *testing.T) {
 	s := newStory()
-	s.noteStart()
+	s.triage.NoteStart(s.now)
 	failedCheck := incident(activation.IncidentTask)
 	require.Equal(t, "| TaskFailed", s.after(time.Second, failedCheck))
 	require.Equal(t, "TaskFailed", s.after(time.Hour, failedCheck))
@@ -197,7 +186,7 @@ func TestNotices_HideNoUrgentConsequence(t *testing.T) {
 func TestTree_WorkerExplainsNoFaultOfTheNode(t *testing.T) {
 	s := newStory()
 	lie := contract.ProblemReport{Replica: "liar", Findings: []contract.ProblemFinding{{Problem: "DiskFull"}}}
-	s.reports.add(s.now, contract.PostWorkerService, lie)
+	s.triage.Receive(s.now, contract.PostWorkerService, lie)
 	require.Equal(t, "DiskFull DatabaseDown", s.after(0, func(f *mainnetFarm) { f.health.databaseErr = io.EOF }))
 }
 
@@ -220,7 +209,7 @@ func TestAdvice_FitsHowTheNodeIsRun(t *testing.T) {
 		"--database": {},
 	} {
 		s := newStory()
-		s.process.Setup = setup
+		s.triage = triage.New(setup, "", farmNetwork.LayerDuration)
 		s.after(0, func(f *mainnetFarm) { f.health.databaseErr = io.EOF })
 		require.Contains(t, s.status.Problems[0].Resolution, advice)
 	}
@@ -235,8 +224,10 @@ func TestCost_CountsOnlyTheIdentitiesConcerned(t *testing.T) {
 			{Epoch: 29, Lost: 7 * rewards.SMH}, {Epoch: 30, Expected: 9 * rewards.SMH, Lost: rewards.SMH},
 		}
 	}
-	ofOne := mergeFindings(problems.PostDataUnavailable, []finding{{identity: v.identities[0]}})
+	ofOne := triage.IdentitiesProblem(problems.PostDataUnavailable,
+		[]triage.IdentityFinding{{Identity: v.identities[0]}})
 	require.Regexp(t, `About 10\S* SMH per epoch is at stake, from 1 identity. 1\S* SMH`,
-		v.costOf([]problem{ofOne}, 30))
-	require.Regexp(t, `About 20\S* SMH`, v.costOf([]problem{newProblem(problems.NodeIsolated, "", "")}, 30))
+		v.costOf([]triage.Problem{ofOne}, 30))
+	require.Regexp(t, `About 20\S* SMH`,
+		v.costOf([]triage.Problem{triage.NewProblem(problems.NodeIsolated, "", "")}, 30))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // unknownParts returns the parts of the status that could not be read, and records the time for the others.
@@ -23,7 +24,7 @@ func (m *Monitor) unknownParts(now time.Time) (unknown []*pb.Unknown) {
 			m.readAt[part] = now
 			return
 		}
-		entry := &pb.Unknown{Part: part, Reason: plainText(reasonOf(err))}
+		entry := &pb.Unknown{Part: part, Reason: triage.PlainText(reasonOf(err))}
 		if !readAt.IsZero() {
 			entry.Read = timestamppb.New(readAt)
 		}
@@ -40,36 +41,36 @@ func (m *Monitor) unknownParts(now time.Time) (unknown []*pb.Unknown) {
 
 // checkReading returns the lock that holds up services, or else the first read that has failed although its server
 // replies. checkServices reports the servers that do not.
-func (m *Monitor) checkReading() []problem {
+func (m *Monitor) checkReading() []triage.Problem {
 	h := &m.health
 	switch farmErr := m.whyFarmIsUnknown(); {
 	case h.databaseErr != nil:
 		return nil
 	case h.lock != nil && h.lock.CommitWait != "":
-		return []problem{commitProblem(h.lock)}
+		return []triage.Problem{commitProblem(h.lock)}
 	case h.lock != nil:
-		return []problem{lockProblem(h.lock)}
+		return []triage.Problem{lockProblem(h.lock)}
 	case h.rowsErr != nil:
-		return []problem{readProblem(pb.PartLayers, h.rowsErr)}
+		return []triage.Problem{readProblem(pb.PartLayers, h.rowsErr)}
 	case farmErr != nil:
-		return []problem{readProblem(pb.PartFarm, farmErr)}
+		return []triage.Problem{readProblem(pb.PartFarm, farmErr)}
 	case h.settingsErr != nil && h.busErr == nil:
-		return []problem{readProblem(pb.PartSettings, h.settingsErr)}
+		return []triage.Problem{readProblem(pb.PartSettings, h.settingsErr)}
 	}
 	return nil
 }
 
-func readProblem(part string, err error) problem {
-	found := errorProblem(problems.StatusIncomplete, contract.APIService, err)
+func readProblem(part string, err error) triage.Problem {
+	found := triage.ErrorProblem(problems.StatusIncomplete, contract.APIService, err)
 	found.Subject = part
-	found.needsAction = store.Permanent(err)
+	found.NeedsAction = store.Permanent(err)
 	return found
 }
 
-func commitProblem(commit *health.Lock) problem {
+func commitProblem(commit *health.Lock) triage.Problem {
 	detail := fmt.Sprintf("the session with pid %d (user %q) has the wait event %s",
 		commit.PID, commit.User, commit.CommitWait)
-	found := newProblem(problems.CommitsWaiting, contract.APIService, detail)
+	found := triage.NewProblem(problems.CommitsWaiting, contract.APIService, detail)
 	found.Subject = "the WAL disk"
 	if commit.WaitsForStandby() {
 		found.Subject = "a synchronous standby"
@@ -77,7 +78,7 @@ func commitProblem(commit *health.Lock) problem {
 	return found
 }
 
-func lockProblem(lock *health.Lock) problem {
+func lockProblem(lock *health.Lock) triage.Problem {
 	detail := fmt.Sprintf("the session with pid %d (user %q, application %q) holds the lock",
 		lock.PID, lock.User, lock.Application)
 	if lock.Age > 0 {
@@ -86,7 +87,7 @@ func lockProblem(lock *health.Lock) problem {
 	if lock.Statement != "" {
 		detail += fmt.Sprintf("; the statement %q is waiting for it", lock.Statement)
 	}
-	found := newProblem(problems.DatabaseLocked, contract.APIService, detail)
+	found := triage.NewProblem(problems.DatabaseLocked, contract.APIService, detail)
 	found.Subject = cmp.Or(lock.Table, "a row")
 	return found
 }
@@ -115,6 +116,6 @@ func (m *Monitor) allUnknown(last *pb.Status, readAt *timestamppb.Timestamp) *pb
 		}
 	}
 	notice := readProblem("current state", errNoRefresh)
-	out.Notices = append(out.Notices, notice.describe(m.process.Setup))
+	out.Notices = append(out.Notices, notice.Describe(m.process.Setup))
 	return out
 }

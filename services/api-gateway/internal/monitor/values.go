@@ -2,6 +2,8 @@ package monitor
 
 import (
 	"cmp"
+	"errors"
+	"net"
 	"strings"
 	"time"
 
@@ -33,18 +35,29 @@ func errorText(err error) string {
 	return validUTF8(err.Error())
 }
 
-// trueFirst is a comparison that sorts true before false.
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
-}
-
 // saturatingSub returns a - b, or 0 if b is larger.
 func saturatingSub[T ~uint32 | ~uint64](a, b T) T { return a - min(a, b) }
 
 func clamp[T cmp.Ordered](value, lowest, highest T) T { return min(max(value, lowest), highest) }
+
+// reasonOf returns the error of the network if err has one, without the layers that have passed it on.
+func reasonOf(err error) string {
+	if ofNetwork, ok := errors.AsType[*net.OpError](err); ok {
+		return ofNetwork.Error()
+	}
+	return err.Error()
+}
+
+// groupBy returns the elements with the same key, in the order in which each key first occurs.
+func groupBy[E any, K comparable](all []E, keyOf func(*E) K) (groups [][]E) {
+	indexOf := make(map[K]int)
+	for i := range all {
+		key := keyOf(&all[i])
+		if _, isKnown := indexOf[key]; !isKnown {
+			indexOf[key] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[indexOf[key]] = append(groups[indexOf[key]], all[i])
+	}
+	return groups
+}

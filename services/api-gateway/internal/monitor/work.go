@@ -63,7 +63,8 @@ func (v *FarmView) addWork() {
 		v.work.Disks[i].Late = lateProofsByDisk[rows.disks[i].Name]
 	}
 	slices.SortStableFunc(v.queue, func(a, b *pb.Task) int {
-		return cmp.Or(trueFirst(risksRewards(a), risksRewards(b)), trueFirst(a.State == running, b.State == running))
+		return cmp.Or(slicesx.TrueFirst(risksRewards(a), risksRewards(b)),
+			slicesx.TrueFirst(a.State == running, b.State == running))
 	})
 	v.work.Workers = slicesx.Map(rows.workers, v.describeWorker)
 	v.work.K2Pow = rows.k2powWork()

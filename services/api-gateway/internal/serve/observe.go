@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"net"
 	"runtime/debug"
@@ -14,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/tracing/listeners"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 )
@@ -97,18 +99,37 @@ func beginCall(ctx context.Context, o Options, method string) func(panicked any,
 		}
 		o.Metrics.calls.WithLabelValues(o.Name, method, code.String()).Inc()
 		o.Metrics.seconds.WithLabelValues(method).Observe(took.Seconds())
+		reportCall(o.Log, method, code, err, took)
 		level := slog.LevelDebug
 		if code == codes.Internal || code == codes.Unknown {
 			level = slog.LevelWarn
 		}
 		o.Log.Log(ctx, level, "call finished", "method", method, "listener", o.Name, "code", code.String(),
-			"took", took, "reason", err) // the problem RequestsFailing counts these
+			"took", took, "reason", err)
 		return err
 	}
+}
+
+// slowCall is the duration from which a call is a sign of overload.
+const slowCall = 5 * time.Second
+
+// reportCall records whether the gateway could serve a call in time. The mistakes of clients are no failures.
+func reportCall(log *slog.Logger, method string, code codes.Code, err error, took time.Duration) {
+	if code != codes.Internal && code != codes.Unknown && code != codes.Unavailable && code != codes.DataLoss {
+		err = nil
+	}
+	health.Of(log).Call(health.RequestsFailing, "Calls to "+method+" are failing", err)
+	var delay error
+	isStream := strings.Contains(method, "Stream") || strings.Contains(method, "Watch")
+	if took > slowCall && !isStream {
+		delay = fmt.Errorf("the last call took %v", took.Round(time.Second))
+	}
+	health.Of(log).Call(health.Overloaded, "Calls to "+method+" are slow", delay)
 }
 
 // Panicked logs a handler's panic and returns the error for the client.
 func Panicked(ctx context.Context, log *slog.Logger, method string, p any) error {
 	log.ErrorContext(ctx, "handler panicked", "method", method, "panic", p, "stack", string(debug.Stack()))
+	health.Of(log).Event(health.Finding{Code: health.HandlerPanicked, Subject: "API", Err: fmt.Errorf("%v", p)})
 	return status.Error(codes.Internal, "internal error")
 }

@@ -10,6 +10,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 // resolveAfter is how long a problem must be absent until it is resolved.
@@ -17,7 +18,7 @@ const resolveAfter = time.Minute
 
 // entry is a problem that has become an alert.
 type entry struct {
-	monitor.Alert
+	triage.Alert
 	// lastSeen is when it was last present, or may have been.
 	lastSeen time.Time
 	// sentSize is the smallest size since the receiver was notified; 0 if it does not know the problem.
@@ -109,7 +110,7 @@ func ledgerOf(now time.Time, sent []contract.SentProblem) ledger {
 	l := make(ledger, len(sent))
 	for _, p := range sent {
 		name, _, _ := strings.Cut(p.Key, "/")
-		l[p.Key] = &entry{lastSeen: now, sentSize: int(p.Size), sentCritical: int(p.DueCritical), Alert: monitor.Alert{
+		l[p.Key] = &entry{lastSeen: now, sentSize: int(p.Size), sentCritical: int(p.DueCritical), Alert: triage.Alert{
 			Key: p.Key, Size: int(p.Size), Problem: &pb.Problem{Alert: name, Summary: p.Summary, Critical: p.Critical},
 		}}
 	}

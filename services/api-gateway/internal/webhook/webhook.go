@@ -19,9 +19,11 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 const (
@@ -210,7 +212,7 @@ func (s *Sender) send(ctx context.Context, snapshot *monitor.Snapshot) {
 	s.lastMessage = now
 }
 
-func isPending(a monitor.Alert) bool { return a.MayBecomeDue }
+func isPending(a triage.Alert) bool { return a.MayBecomeDue }
 
 func (s *Sender) isHeartbeatDue(now time.Time) bool {
 	return s.cfg.Heartbeat != 0 && now.Sub(s.lastMessage) >= s.cfg.Heartbeat
@@ -232,6 +234,9 @@ func (s *Sender) ping(ctx context.Context, snapshot *monitor.Snapshot) {
 // call reports whether a receiver has accepted a body.
 func (s *Sender) call(ctx context.Context, r receiver, body []byte) bool {
 	err := r.post(ctx, s.deps.Transport, body)
+	if ctx.Err() == nil {
+		health.Of(s.deps.Log).Set(err != nil, health.Finding{Code: health.WebhookFailing, Subject: r.setting, Err: err})
+	}
 	if err == nil {
 		s.failing.WithLabelValues(r.setting).Set(0)
 	} else if ctx.Err() == nil {

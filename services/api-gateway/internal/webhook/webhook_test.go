@@ -27,6 +27,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
 
 func urlFile(t *testing.T, url string) string {
@@ -42,7 +43,7 @@ type world struct {
 
 	mu       sync.Mutex
 	gateways []*Sender
-	alerts   []monitor.Alert
+	alerts   []triage.Alert
 	// With noNATS the gateways are apart, and with frozen their status is not renewed.
 	noNATS, frozen, refusing bool
 	messages                 []message
@@ -115,7 +116,7 @@ func (w *world) change(do func()) {
 	do()
 }
 
-func (w *world) set(alerts ...monitor.Alert) { w.change(func() { w.alerts = alerts }) }
+func (w *world) set(alerts ...triage.Alert) { w.change(func() { w.alerts = alerts }) }
 
 // after returns the messages of a time, as in "+Raised -Resolved".
 func (w *world) after(d time.Duration) (out []string) {
@@ -138,8 +139,8 @@ func (w *world) after(d time.Duration) (out []string) {
 	return out
 }
 
-func alert(name string, size int) monitor.Alert {
-	return monitor.Alert{Key: name + "/", Size: size, Due: true, Problem: &pb.Problem{
+func alert(name string, size int) triage.Alert {
+	return triage.Alert{Key: name + "/", Size: size, Due: true, Problem: &pb.Problem{
 		Alert: name, Critical: true, Summary: fmt.Sprint(size, " identities"), Resolution: "Act.",
 	}}
 }
@@ -244,7 +245,7 @@ func TestSender_OneOfSeveralGatewaysSends(t *testing.T) {
 		w.set(alert("A", 1))
 		require.Equal(t, []string{"-B"}, w.after(10*time.Minute), "another gateway continues")
 
-		w.change(func() { w.noNATS, w.alerts = true, []monitor.Alert{alert("A", 1), alert("NATSDown", 1)} })
+		w.change(func() { w.noNATS, w.alerts = true, []triage.Alert{alert("A", 1), alert("NATSDown", 1)} })
 		require.Equal(t, []string{"+NATSDown", "+NATSDown"}, w.after(10*time.Minute))
 		w.change(func() { w.noNATS, w.alerts = false, nil })
 		require.Equal(t, []string{"-A -NATSDown"}, w.after(10*time.Minute))

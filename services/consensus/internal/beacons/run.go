@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
@@ -65,9 +66,7 @@ func (s *Service) Run(ctx context.Context, node Participant) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if err != nil {
-			s.deps.Log.Error("beacon protocol failed", telemetry.KeyErr, err)
-		}
+		health.Report(ctx, s.deps.Log, "running the beacon protocol", err)
 		node.publish(effects.Publish)
 		if len(effects.Sign) > 0 {
 			group.Spawn(func() { s.sign(ctx, node, effects.Sign) })

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -47,9 +48,7 @@ func (w *Worker) certifyAll(ctx context.Context) {
 }
 
 func (w *Worker) certifyOrWarn(ctx context.Context, c engine.Uncertified) {
-	if err := w.certifyOne(ctx, c); err != nil && ctx.Err() == nil {
-		w.deps.Log.Warn("certifying layer failed", telemetry.KeyLayer, c.Layer, telemetry.KeyErr, err)
-	}
+	health.Report(ctx, w.deps.Log, "certifying a layer", w.certifyOne(ctx, c), telemetry.KeyLayer, c.Layer)
 }
 
 // certifyOne publishes the certify messages of all local identities in the committee

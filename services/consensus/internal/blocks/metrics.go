@@ -50,12 +50,8 @@ func (m *Metrics) published(messages int) {
 	}
 }
 
-func (m *Metrics) recordAcceptance(accepted bool) {
-	switch {
-	case m == nil:
-	case accepted:
-		m.refused.Set(0)
-	default:
-		m.refused.Inc()
+func (m *Metrics) setRefused(layers int) {
+	if m != nil {
+		m.refused.Set(float64(layers))
 	}
 }

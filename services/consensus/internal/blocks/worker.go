@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mempool"
@@ -72,8 +73,10 @@ type waiting struct {
 
 // Worker makes blocks. Use New.
 type Worker struct {
-	deps   Deps
-	params network.Params
+	// refused is the number of layers in a row in which the network has accepted no local proposal.
+	refused int
+	deps    Deps
+	params  network.Params
 
 	queue   chan output
 	certify chan engine.Uncertified
@@ -113,8 +116,7 @@ func (w *Worker) Notify() {
 func (w *Worker) Run(ctx context.Context) error {
 	certifying, ctx := actor.NewGroup(ctx)
 	defer certifying.Stop()
-	const accepted = true // resets the count of refused layers for the next leader
-	defer w.deps.Metrics.recordAcceptance(accepted)
+	defer w.setRefused(0) // the next leader counts anew
 	certifying.Spawn(func() { w.certifyAll(ctx) })
 	for {
 		var poll <-chan time.Time
@@ -125,16 +127,16 @@ func (w *Worker) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case out := <-w.queue:
-			if err := w.handle(ctx, out); err != nil && ctx.Err() == nil {
+			err := w.handle(ctx, out)
+			health.Of(w.deps.Log).Until(ctx).Attempt(health.DutyFailed, "block", err)
+			if err != nil && ctx.Err() == nil {
 				w.deps.Log.Warn("making a block of hare's output failed", telemetry.KeyLayer, out.layer,
 					telemetry.KeyErr, err)
 			}
 		case <-poll:
 		case <-w.notify.C():
 		}
-		if err := w.executeWaiting(ctx); err != nil && ctx.Err() == nil {
-			w.deps.Log.Warn("executing layers failed; retrying", telemetry.KeyErr, err)
-		}
+		health.Report(ctx, w.deps.Log, "executing layers", w.executeWaiting(ctx))
 	}
 }
 
@@ -185,11 +187,20 @@ func (w *Worker) recordLocalAcceptance(out output) {
 	local := w.deps.Proposals.Of(out.layer, func(id wire.NodeID) bool {
 		return identities[id] && !w.deps.Engine.IsMalicious(id)
 	})
-	if len(local) > 0 {
-		w.deps.Metrics.recordAcceptance(slices.ContainsFunc(local, func(id wire.ProposalID) bool {
-			return slices.Contains(out.proposals, id)
-		}))
+	if slices.ContainsFunc(local, func(id wire.ProposalID) bool { return slices.Contains(out.proposals, id) }) {
+		w.setRefused(0)
+	} else if len(local) > 0 {
+		w.setRefused(w.refused + 1)
 	}
+}
+
+func (w *Worker) setRefused(layers int) {
+	w.refused = layers
+	w.deps.Metrics.setRefused(layers)
+	health.Of(w.deps.Log).Set(layers > 2, health.Finding{
+		Code: health.VotesRefused, Subject: "The network rejected all of this node's proposals in {count} layers",
+		Value: float64(layers),
+	})
 }
 
 // finish has a layer's output certified, and the layer processed.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
@@ -117,6 +118,10 @@ func (u *Updater) Run(ctx context.Context) {
 		}
 		u.deps.FailedPolls.Set(float64(failed))
 		u.failing.Store(failed > 0)
+		health.Of(u.deps.Log).Until(ctx).Set(failed > 2, health.Finding{
+			Code: health.BeaconAtRisk, Subject: "The last {count} polls of the bootstrap server failed",
+			Value: float64(failed), Err: err,
+		})
 		if u.deps.Clock.Sleep(ctx, u.deps.Clock.Now().Add(u.interval())) != nil {
 			return
 		}

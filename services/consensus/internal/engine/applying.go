@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/mesh"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -31,6 +32,7 @@ func (e *Engine) updateState(ctx context.Context, updates []mesh.Update) ([]wire
 		if err := e.revert(ctx, plan.RevertTo); err != nil {
 			return nil, err
 		}
+		health.Of(e.deps.Log).Event(health.Finding{Code: health.StateReverted})
 	}
 	for steps := range slices.Chunk(plan.Steps, maxSteps) {
 		if err := e.apply(ctx, steps); err != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mesh"
@@ -122,6 +123,8 @@ func (e *Engine) applyAgain(ctx context.Context, layer wire.LayerID, id wire.Blo
 		return err
 	}
 	e.deps.Costs.LayersLost.Inc()
+	const lost = "The state service lost {count} applied {layer|layers} and reapplied {it|them}"
+	health.Of(e.deps.Log).Event(health.Finding{Code: health.RecordsRepaired, Subject: lost})
 	e.mu.Lock()
 	isFinal := layer <= e.final
 	e.recordApplied(layer, id)

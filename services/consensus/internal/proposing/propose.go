@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -180,6 +181,8 @@ func (b *Builder) accept(ctx context.Context, proposals []*pendingProposal) []*p
 			if err != nil {
 				b.deps.Log.Error("local proposal invalid", telemetry.KeySmesher, w.member.node, telemetry.KeyErr, err)
 				b.deps.Metrics.invalid.Inc()
+				const invalid = "This node's proposals failed its own validation"
+				health.Of(b.deps.Log).Event(health.Finding{Code: health.VotesRefused, Subject: invalid, Err: err})
 			}
 		})
 	}
@@ -294,5 +297,8 @@ func (b *Builder) recordPublished(layer wire.LayerID, n int) {
 	b.deps.Metrics.delay.Observe(after.Seconds())
 	if after > b.params.Preround(layer) {
 		b.deps.Metrics.late.Add(float64(n))
+		if n > 0 {
+			health.Of(b.deps.Log).Event(health.Finding{Code: health.Overloaded, Subject: "Proposals were late"})
+		}
 	}
 }

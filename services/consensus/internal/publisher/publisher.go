@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -86,6 +87,7 @@ func (p *Publisher) send(topic contract.GossipTopic, messages [][]byte) {
 	nextWarning := time.Now().Add(warnAfter)
 	for {
 		done, err := bus.Publish(ctx, p.conn, topic, messages, refusedFor)
+		health.Of(p.log).Until(p.ctx).Call(health.WorkFailing, "publishing votes or proposals", err)
 		if err == nil || actor.Sleep(ctx, retryPause) != nil {
 			return
 		}

@@ -2,7 +2,6 @@ package witness
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"maps"
 	"slices"
@@ -12,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -128,14 +127,11 @@ func (w *Witness) Run(ctx context.Context) {
 	// Twice in a layer, so that an identity that listens for two layers is looked at several times.
 	interval := min(max(w.params.LayerDuration/2, time.Second), time.Minute)
 	for due := time.Now(); w.wake.Sleep(ctx, time.Until(due)) == nil; {
-		var err error
 		if !time.Now().Before(due) {
 			due = time.Now().Add(interval)
-			err = w.scan(ctx)
+			health.Report(ctx, w.deps.Log, "looking for other signers", w.scan(ctx))
 		}
-		if err = errors.Join(err, w.show(ctx)); err != nil && ctx.Err() == nil {
-			w.deps.Log.Warn("looking for other signers failed; retrying", telemetry.KeyErr, err)
-		}
+		health.Report(ctx, w.deps.Log, "reporting other signers", w.show(ctx))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -13,9 +14,7 @@ import (
 // followMalfeasance fetches malfeasance proofs in intervals, until ctx ends (spec 08 §8.7).
 func (s *Syncer) followMalfeasance(ctx context.Context) {
 	for actor.Sleep(ctx, withJitter(s.cfg.MalfeasanceInterval)) == nil {
-		if err := s.fetchProofs(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("fetching malfeasance proofs failed; retrying", telemetry.KeyErr, err)
-		}
+		health.Report(ctx, s.deps.Log, "fetching malfeasance proofs", s.fetchProofs(ctx))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/quota"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -208,10 +209,12 @@ func (s *Syncer) Run(ctx context.Context) error {
 		case errors.Is(err, errNoPeers), errors.Is(err, errNoConsensus), errors.Is(err, errClock):
 			s.deps.Log.Debug("syncing not started", telemetry.KeyErr, err)
 			pause = min(pause, startInterval)
-		case err != nil:
-			s.deps.Log.Warn("syncing failed; retrying", telemetry.KeyErr, err)
-		case !s.Status().Listening:
-			pause = min(pause, startInterval) // layers have passed during the run
+			health.Report(ctx, s.deps.Log, "syncing", nil) // the reason is a problem of its own
+		default:
+			health.Report(ctx, s.deps.Log, "syncing", err)
+			if err == nil && !s.Status().Listening {
+				pause = min(pause, startInterval) // layers have passed during the run
+			}
 		}
 		if err == nil && !following {
 			following = true

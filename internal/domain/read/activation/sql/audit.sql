@@ -12,14 +12,14 @@ SELECT coalesce(sum(id), 0)::bigint
 FROM (SELECT id FROM activation.audit WHERE event = 'action_result' ORDER BY id DESC LIMIT 100) AS last
 
 -- name: incidents
--- The windows are for how long an incident is a problem. A failed check stays until another one replaces it,
--- or the data is repaired.
+-- The windows are for how long an incident is a problem. A failed task ends with the next success of its kind.
+-- A failed check stays until another one replaces it, or the data is repaired.
 SELECT DISTINCT ON (node_id) 'refused' AS event, node_id AS node, kind, '' AS task_kind,
-	detail AS text, 0::bigint AS epoch, '' AS error_class, '' AS disk
+	detail AS text, 0::bigint AS epoch, '' AS error_class, '' AS disk, at
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
 WHERE at > clock.now() - interval '10 min'
 UNION ALL
-SELECT 'missed', node_id, 0, '', 'no ATX for epoch ' || epoch, epoch, '', ''
+SELECT 'missed', node_id, 0, '', 'no ATX for epoch ' || epoch, epoch, '', '', clock.now()
 FROM activation.missed_epochs AS m
 -- Nothing is left to fix if the network stood still, or if the identity is new on this node.
 WHERE epoch >= $1::bigint AND EXISTS (
@@ -30,14 +30,18 @@ WHERE epoch >= $1::bigint AND EXISTS (
 	AND NOT EXISTS (SELECT FROM activation.atxs_of(m.node_id) WHERE publish_epoch = m.epoch - 1)
 UNION ALL
 SELECT 'task', node_id, 0, kind, error, 0, error_class,
-	coalesce(target_disk, (SELECT disk FROM activation.post_data WHERE node_id = t.node_id), '')
+	-- The data may have moved since. Only checks are deleted when it does.
+	coalesce(target_disk, (SELECT disk FROM activation.post_data WHERE node_id = t.node_id AND t.kind = 'PostCheck'), ''),
+	coalesce(ended_at, clock.now())
 FROM activation.tasks AS t
 WHERE state = 'failed' AND (ended_at > clock.now() - interval '15 min' OR kind = 'PostCheck')
 	AND kind <> 'PostHide' -- it harms no identity, and the unused copy shows the reason
-	AND NOT (kind = 'PostCheck' AND EXISTS (
-		SELECT FROM activation.tasks WHERE kind = 'PostRepair' AND node_id = t.node_id AND state = 'completed' AND ended_at > t.ended_at))
+	AND NOT EXISTS (
+		SELECT FROM activation.tasks
+		WHERE kind = CASE t.kind WHEN 'PostCheck' THEN 'PostRepair' ELSE t.kind END
+			AND node_id = t.node_id AND state = 'completed' AND ended_at > t.ended_at)
 UNION ALL
-SELECT 'lease', decode(substr(name, 10), 'hex'), 0, '', 'no process holds its lease', 0, '', ''
+SELECT 'lease', decode(substr(name, 10), 'hex'), 0, '', 'no process holds its lease', 0, '', '', clock.now()
 FROM activation.lease
 JOIN activation.lease_holders USING (holder)
 WHERE coalesce(released_at, expires_at) < clock.now() - interval '10 s' AND name LIKE 'identity/%'

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
@@ -142,6 +143,8 @@ func (g *Guard) report(c *change) {
 	for stale, n := range repaired {
 		counters.Repairs.WithLabelValues(stale).Add(float64(n))
 		log.Warn("signing records repaired from their other copy", "repaired", stale, "identities", n)
+		const repaired = "{count} signing {record was|records were} repaired from the second copy"
+		health.Of(log).Event(health.Finding{Code: health.RecordsRepaired, Subject: repaired, Value: float64(n)})
 	}
 	for reason, n := range entered {
 		counters.States.WithLabelValues(reason.String()).Add(float64(n))

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
@@ -73,9 +74,7 @@ func (p *Placer) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		began := time.Now()
 		err := p.Update(ctx)
-		if err != nil && ctx.Err() == nil {
-			p.log.Warn("placing PoST data failed; retrying", "err", err)
-		}
+		health.Report(ctx, p.log, "placing PoST data", err)
 		took := min(time.Since(began), time.Second) // Postgres may have been away
 		interval := idleInterval
 		switch {

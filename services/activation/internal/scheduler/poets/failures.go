@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -55,6 +56,25 @@ func (s *Server) Failing() (identities int, reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.failures.identities), reasonOf(s.failures.last)
+}
+
+// Findings returns the PoETs that fail, and those that do not match their schedules.
+func (all *Servers) Findings() (found []health.Finding) {
+	for _, s := range all.list {
+		s.mu.Lock()
+		if f := &s.failures; len(f.identities) > 0 {
+			found = append(found, health.Finding{
+				Code: health.PoetFailing, Subject: s.name + ": " + reasonOf(f.last), Value: float64(len(f.identities)),
+				Err: f.last,
+			})
+		}
+		if s.mismatch != nil {
+			subject := s.name + ": " + SettingOf(s.mismatch)
+			found = append(found, health.Finding{Code: health.PoetMismatch, Subject: subject, Err: s.mismatch})
+		}
+		s.mu.Unlock()
+	}
+	return found
 }
 
 const noReply = "no reply in time"

@@ -44,6 +44,14 @@ func (s *Server) Mismatch() error {
 	return s.mismatch
 }
 
+// SettingOf returns the name of the setting that a mismatch is about.
+func SettingOf(mismatch error) string {
+	if errors.Is(mismatch, ErrPhaseShift) {
+		return "phase-shift"
+	}
+	return "cycle-gap"
+}
+
 // minWatchPause is for settings that cache no description.
 const minWatchPause = 10 * time.Second
 

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 // errNotNeeded cancels a proof whose task ended.
@@ -81,13 +82,9 @@ func (s *Server) heartbeat(ctx context.Context, running *runningProofs) {
 				s.mustConfirm.Store(true) // deleting a registration may have failed, or a failover may have undone it
 			}
 		}
-		if err := s.confirmRegistrations(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("confirming registrations of post-services failed", "err", err)
-		}
+		health.Report(ctx, s.deps.Log, "confirming registrations of post-services", s.confirmRegistrations(ctx))
 		stop, err := s.deps.Queue.Renew(ctx, s.worker, running.heartbeats())
-		if err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("heartbeat of PoST tasks failed", "err", err)
-		}
+		health.Report(ctx, s.deps.Log, "renewing the tasks of post-services", err)
 		running.stopAll(stop)
 	}
 }
@@ -122,7 +119,7 @@ func (s *Server) runTask(ctx context.Context, task *contract.Task) {
 	case err == nil:
 		finish.Result = protobuf.MustMarshal(result)
 	case errors.Is(context.Cause(ctx), errNotNeeded):
-		s.metrics.proofs.WithLabelValues("dropped").Inc()
+		s.countProof("dropped", nil)
 		log.Warn("post-service did not prove in time")
 		return
 	case errors.Is(err, errNoProof):
@@ -137,8 +134,20 @@ func (s *Server) runTask(ctx context.Context, task *contract.Task) {
 		finish.Delay = 250 // milliseconds
 		log.Warn("post-service disconnected while proving", "err", err)
 	}
-	s.metrics.proofs.WithLabelValues(outcomeLabel).Inc()
+	s.countProof(outcomeLabel, err)
 	s.finish(ctx, finish)
+}
+
+func (s *Server) countProof(outcome string, err error) {
+	s.metrics.proofs.WithLabelValues(outcome).Inc()
+	if outcome != "done" {
+		s.reportFailure("Post-service proofs ended with the result "+outcome, err)
+	}
+}
+
+func (s *Server) reportFailure(symptom string, err error) {
+	found := health.Finding{Code: health.PostServiceFailing, Subject: symptom, Err: err}
+	health.Of(s.deps.Log).Within(time.Hour).Event(found)
 }
 
 // raceFailed handles a racing proof that has ended without a result. If the post-service has failed, it pauses, because

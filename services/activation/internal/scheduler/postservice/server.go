@@ -279,6 +279,7 @@ func (s *Server) timeLeftToProve(c *client) time.Duration {
 func (s *Server) reportFallback(ctx context.Context, id wire.NodeID, to string) {
 	s.deps.Log.Warn("post-service did not prove; falling back to other PoST data", "smesher", id, "to", to)
 	s.metrics.fallbacks.WithLabelValues(to).Inc()
+	s.reportFailure("A post-service returned no proof; the node fell back to another "+to, nil)
 	if s.deps.ReportUnproven != nil {
 		s.deps.ReportUnproven(ctx, id)
 	}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
@@ -124,4 +125,8 @@ func (s *Server) countUnknown(ctx context.Context, connected []wire.NodeID) {
 		return
 	}
 	s.metrics.unknown.Set(float64(len(found)))
+	health.Of(s.deps.Log).Set(len(found) > 0, health.Finding{
+		Code: health.PostDataWithoutKey, Value: float64(len(found)),
+		Subject: "{count} {post-service is|post-services are} refused for identities whose keys are not on this node",
+	})
 }

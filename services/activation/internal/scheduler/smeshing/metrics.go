@@ -155,10 +155,8 @@ func (m *metrics) collectPoets(ch chan<- prometheus.Metric) {
 		if identities, reason := server.Failing(); identities > 0 {
 			ch <- constGauge(m.failing, float64(identities), server.Name(), reason)
 		}
-		if err := server.Mismatch(); errors.Is(err, poets.ErrPhaseShift) {
-			ch <- constGauge(m.mismatch, 1, server.Name(), "phase-shift")
-		} else if err != nil {
-			ch <- constGauge(m.mismatch, 1, server.Name(), "cycle-gap")
+		if err := server.Mismatch(); err != nil {
+			ch <- constGauge(m.mismatch, 1, server.Name(), poets.SettingOf(err))
 		}
 	}
 }

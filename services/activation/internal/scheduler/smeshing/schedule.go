@@ -11,6 +11,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
@@ -22,9 +23,7 @@ func (s *Smesher) watchSchedules(ctx context.Context) {
 		readCtx, cancel := context.WithTimeout(ctx, time.Minute)
 		ids, next, err := s.schedules.ChangedAfter(readCtx, cursor)
 		cancel()
-		if err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("reading changes of schedules failed; retrying", "err", err)
-		}
+		health.Report(ctx, s.deps.Log, "reading changes of schedules", err)
 		cursor = next
 		s.notifyChanged(ids)
 		_ = actor.Sleep(ctx, s.cfg.Reconcile) // the loop checks ctx

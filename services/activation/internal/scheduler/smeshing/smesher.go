@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/batcher"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -109,6 +110,7 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	s.SetDataOptions(contract.DataOptions{})
 	s.running.Store(true)
 	s.metrics = newMetrics(deps.Registry, s)
+	health.Of(deps.Log).Watch(deps.PoETs.Findings)
 	s.supervisor = actor.Supervisor{Log: deps.Log, Restarts: s.metrics.restarts}
 	return s, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -48,6 +49,7 @@ func (ctl *Controller) Reconcile(ctx context.Context, r *Requests) error {
 		}
 	}
 	ctl.otherSize.Set(float64(undecided))
+	health.Of(ctl.log).Set(undecided > 0, health.Finding{Code: health.PostDataSizeDiffers, Value: float64(undecided)})
 	unavailable, err := store.Query[float64](ctx, ctl.db, statement("count_unavailable")).One()
 	if err != nil {
 		return err

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
@@ -56,9 +58,17 @@ func (ctl *Controller) rejectResult(ctx context.Context, t *tasks.Task, report *
 	if err := ctl.endAttempt(ctx, report); err != nil {
 		return err
 	}
+	ctl.reportInvalid(t.Kind, report.Invalid)
 	ctl.log.Error("invalid result of a worker refused", "kind", t.Kind.String(), "smesher", t.Node,
 		"worker", report.WorkerName, "disk", report.DiskName, "err", report.Invalid)
 	return bus.Errorf(bus.BadRequest, "result of %s: %v", t.Kind, report.Invalid)
+}
+
+func (ctl *Controller) reportInvalid(kind contract.TaskKind, err error) {
+	subject := contract.TaskTitle(kind.String()) + " received an invalid result from a worker"
+	health.Of(ctl.log).Within(time.Hour).Event(health.Finding{
+		Code: health.WorkerResultInvalid, Subject: subject, Err: err,
+	})
 }
 
 // endAttempt stores a report and its consequences in one reconciliation. It then notifies whoever waits for the task.

@@ -97,6 +97,7 @@ func (ctl *Controller) verifyAnnounced(ctx context.Context, r *announcement) err
 	}
 	if len(refused) > 0 {
 		ctl.Count(contract.PostInit, tasks.EventInvalid)
+		ctl.reportInvalid(contract.PostInit, refused[0])
 		ctl.log.Error("invalid result of a worker refused", "kind", contract.PostInit.String(), "copies", len(refused),
 			"worker", r.Worker.Process(), "disk", r.Disk, "err", refused[0])
 	}

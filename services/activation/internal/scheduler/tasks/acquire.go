@@ -107,6 +107,7 @@ func (q *Queue) HandOut(a *Assignment) contract.Task {
 	q.metrics.count(a.task.Kind, eventTaken)
 	if a.workerLost {
 		q.metrics.count(a.task.Kind, eventLost)
+		q.reportWorker(a.task.Kind, errWorkerLost)
 	}
 	return a.forWorker()
 }

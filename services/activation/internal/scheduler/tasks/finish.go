@@ -94,6 +94,9 @@ func End(ctx context.Context, tx pgx.Tx, r *Report) (*Task, Event, error) {
 // Ended counts the end of an attempt, and notifies whoever waits for the task.
 func (q *Queue) Ended(t *Task, event Event, result []byte) {
 	q.Count(t.Kind, event)
+	if event == EventDone {
+		q.reportWorker(t.Kind, nil)
+	}
 	if event == EventRetry || event == EventInvalid {
 		q.NotifyWorkers(t.Kind)
 	}

@@ -2,10 +2,13 @@ package tasks
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -100,4 +103,12 @@ func (q *Queue) updateGauges(ctx context.Context) error {
 	}
 	q.reapPause.Store(int64(q.pauseWith(open)))
 	return nil
+}
+
+var errWorkerLost = errors.New("the worker stopped sending heartbeats while it had the task")
+
+// reportWorker finds the tasks that end their worker again and again. Such a task has no error of its own.
+func (q *Queue) reportWorker(kind contract.TaskKind, err error) {
+	subject := contract.TaskTitle(kind.String()) + " keeps losing its worker"
+	health.Of(q.log).Within(15*time.Minute).Attempt(health.TaskFailed, subject, err)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -40,11 +41,10 @@ func (q *Queue) reap(ctx context.Context) {
 		if clockIsWrong {
 			continue
 		}
-		switch err := q.Reap(ctx); {
-		case err == nil:
+		err := q.Reap(ctx)
+		health.Report(ctx, q.log, "requeueing expired tasks", err)
+		if err == nil {
 			pause = time.Duration(q.reapPause.Load())
-		case ctx.Err() == nil:
-			q.log.Warn("requeueing expired tasks failed", "err", err)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -100,8 +101,9 @@ const pauseForEachWaiter = 200 * time.Microsecond
 func (q *Queue) deliver(ctx context.Context) {
 	interval := func() time.Duration { return contract.ScanInterval(q.cfg.Poll, q.waiters.count()) }
 	for range q.waiters.notified.EveryVarying(ctx, interval) {
-		if err := q.deliverOnce(ctx); err != nil && ctx.Err() == nil {
-			q.log.Warn("reading task results failed; retrying", "err", err)
+		err := q.deliverOnce(ctx)
+		health.Report(ctx, q.log, "reading task results", err)
+		if err != nil {
 			_ = actor.Sleep(ctx, q.cfg.Poll) // the loop checks ctx
 			q.waiters.notified.Notify()
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -130,6 +131,7 @@ func (l *Listener) open(ctx context.Context) error {
 // noteRefusal lets the status tell a worker that is refused from one that is silent.
 func (l *Listener) noteRefusal(worker string, reason error) {
 	l.refusals.WithLabelValues(worker).Inc()
+	health.Of(l.deps.Log).Within(30*time.Second).Attempt(health.WorkerCertificateRefused, worker, reason)
 	l.deps.Log.Warn("worker refused", "worker", worker, telemetry.KeyErr, reason)
 }
 

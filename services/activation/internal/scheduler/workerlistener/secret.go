@@ -8,7 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/health"
 )
 
 const (
@@ -37,9 +37,7 @@ func (l *Listener) prepareDir() error {
 // followSecret changes the CA whenever the secret changes, until ctx ends.
 func (l *Listener) followSecret(ctx context.Context) {
 	for actor.Sleep(ctx, secretInterval) == nil {
-		if err := l.updateCA(); err != nil {
-			l.deps.Log.Warn("CA of workers not updated; retrying", "path", string(l.secret), telemetry.KeyErr, err)
-		}
+		health.Report(ctx, l.deps.Log, "updating the CA of workers", l.updateCA(), "path", string(l.secret))
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
@@ -38,9 +38,7 @@ func (l *Listener) followList(ctx context.Context) error {
 		return err
 	}
 	for range changed.Every(ctx, repairInterval) {
-		if err := l.sync(ctx); err != nil && ctx.Err() == nil {
-			l.deps.Log.Warn("merging the list of workers failed; retrying", telemetry.KeyErr, err)
-		}
+		health.Report(ctx, l.deps.Log, "merging the list of workers", l.sync(ctx))
 	}
 	return nil
 }

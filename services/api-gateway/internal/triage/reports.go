@@ -1,4 +1,4 @@
-package monitor
+package triage
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
-	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 )
 
 const (
@@ -25,7 +25,7 @@ const (
 	reportsQueue = 1 << 20
 )
 
-// reports has the problems that processes find in their own metrics. It is safe for concurrent use.
+// reports has the problems that processes find in themselves. It is safe for concurrent use.
 type reports struct {
 	mu sync.Mutex
 	// last has the last report by service and replica.
@@ -34,31 +34,33 @@ type reports struct {
 
 type report struct {
 	received time.Time
-	problems []reportedProblem
+	problems []Report
 }
 
-// reportedProblem is a problem of one process. Its detail is the last error that the process has logged about it.
-type reportedProblem struct {
-	problem
-	replica string
+// Report is the problem of one process. Its detail is its error.
+type Report struct {
+	Problem
+	// Replica names the process.
+	Replica string
 }
 
-// subscribe receives reports until ctx ends.
-func (r *reports) subscribe(ctx context.Context, n *node.Node) error {
+// Subscribe receives reports until ctx ends.
+func (t *Triage) Subscribe(ctx context.Context, conn *bus.Conn, now func() time.Time) error {
 	queue := bus.Queue{Length: maxReports, Bytes: reportsQueue}
 	for _, service := range contract.Services() {
-		receive := func(_ context.Context, in contract.ProblemReport) { r.add(n.Now(), service, in) }
-		if _, err := bus.Subscribe(ctx, n.Bus, contract.Problems(service), queue, receive); err != nil {
+		receive := func(_ context.Context, in contract.ProblemReport) { t.Receive(now(), service, in) }
+		if _, err := bus.Subscribe(ctx, conn, contract.Problems(service), queue, receive); err != nil {
 			return fmt.Errorf("problems of %s: %w", service, err)
 		}
 	}
 	return nil
 }
 
-// add replaces the last report of a replica. A report without problems only removes the last report, and so does any
-// report beyond maxReports.
-func (r *reports) add(now time.Time, service string, received contract.ProblemReport) {
-	found := problemsIn(received, service)
+// Receive replaces the last report of a replica. A report without problems only removes the last report, and so does
+// any report beyond maxReports. It is safe for concurrent use.
+func (t *Triage) Receive(now time.Time, service string, received contract.ProblemReport) {
+	found := problemsIn(now, received, service)
+	r := &t.reports
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.last == nil {
@@ -76,25 +78,27 @@ func (r *reports) add(now time.Time, service string, received contract.ProblemRe
 
 // problemsIn converts a report. It skips unknown names, and the problems that only the gateway raises: a worker may
 // send anything.
-func problemsIn(received contract.ProblemReport, service string) (found []reportedProblem) {
+func problemsIn(now time.Time, received contract.ProblemReport, service string) (found []Report) {
 	for i, reported := range slices.Concat(received.Findings, received.Pending) {
 		cause := problems.Named(reported.Problem)
-		if cause == nil || cause.Check == nil { // a process can find only problems that have a check of metrics
+		if cause == nil || cause.Code == "" {
 			continue
 		}
-		p := newProblem(cause, service, reported.Error).withClass(errclass.Named(reported.ErrorClass))
+		p := NewProblem(cause, service, reported.Error).WithClass(errclass.Named(reported.ErrorClass))
 		p.Subject = reported.Subject
 		p.Value = reported.Value
+		p.At = now.Add(-time.Duration(reported.AgeSeconds) * time.Second)
 		p.reported = true
 		p.ofWorker = service == contract.PostWorkerService
 		p.due = i < len(received.Findings)
-		found = append(found, reportedProblem{problem: p, replica: received.Replica})
+		found = append(found, Report{Problem: p, Replica: received.Replica})
 	}
 	return found
 }
 
-// unexpired drops the reports that have expired, and returns the problems of the others.
-func (r *reports) unexpired(now time.Time) (all []reportedProblem) {
+// Reports drops the reports that have expired, and returns the problems of the others.
+func (t *Triage) Reports(now time.Time) (all []Report) {
+	r := &t.reports
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, byReplica := range r.last {
@@ -108,8 +112,9 @@ func (r *reports) unexpired(now time.Time) (all []reportedProblem) {
 }
 
 // bestExampleFirst also keeps the examples stable from one status to the next.
-func bestExampleFirst(a, b reportedProblem) int {
+func bestExampleFirst(a, b Report) int {
 	return cmp.Or(
-		trueFirst(a.due, b.due), trueFirst(!a.ofWorker, !b.ofWorker), trueFirst(a.detail != "", b.detail != ""),
-		cmp.Compare(a.Service, b.Service), cmp.Compare(a.replica, b.replica), cmp.Compare(a.Subject, b.Subject))
+		slicesx.TrueFirst(a.due, b.due), slicesx.TrueFirst(!a.ofWorker, !b.ofWorker),
+		slicesx.TrueFirst(a.Detail != "", b.Detail != ""),
+		cmp.Compare(a.Service, b.Service), cmp.Compare(a.Replica, b.Replica), cmp.Compare(a.Subject, b.Subject))
 }

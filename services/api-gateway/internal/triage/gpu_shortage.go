@@ -1,4 +1,4 @@
-package monitor
+package triage
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
 
 const (
@@ -34,9 +35,9 @@ func GPUShortage(reason string, starting bool) contract.ProblemReport {
 // explainGPUWait gives the Kubernetes operator's reason to the storage workers that wait for a GPU worker, and then
 // their problem needs no delay. The operator's report is no problem by itself: GPU workers outside of the cluster, or
 // the storage workers, may compute the labels.
-func explainGPUWait(all []reportedProblem) []reportedProblem {
-	isShortage := func(r reportedProblem) bool {
-		return r.Service == contract.APIService && r.replica == operatorReplica
+func explainGPUWait(all []Report) []Report {
+	isShortage := func(r Report) bool {
+		return r.Service == contract.APIService && r.Replica == operatorReplica
 	}
 	n := slices.IndexFunc(all, isShortage)
 	if n < 0 {
@@ -45,11 +46,11 @@ func explainGPUWait(all []reportedProblem) []reportedProblem {
 	shortage := all[n]
 	all = slices.DeleteFunc(all, isShortage)
 	for i := range all {
-		if r := &all[i]; r.Problem == shortage.Problem && r.Subject == shortage.Subject {
-			r.replica = shortage.replica
-			r.detail = shortage.detail
-			r.examples = nil
-			r.advice = shortageAdvice
+		if r := &all[i]; r.Name == shortage.Name && r.Subject == shortage.Subject {
+			r.Replica = shortage.Replica
+			r.Detail = shortage.Detail
+			r.Class = errclass.Unknown
+			r.Remedy = shortageAdvice
 			r.due = r.due || shortage.due
 		}
 	}

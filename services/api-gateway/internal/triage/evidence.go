@@ -1,8 +1,6 @@
-package monitor
+package triage
 
 import (
-	"slices"
-
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
 )
@@ -10,13 +8,12 @@ import (
 // fitsErrorsOf reports whether the fault behind p could have caused an error of another problem. The catalogue says
 // only what can follow from what, so without this check the first of two faults would hide the second
 // (docs/design/services.md).
-func (p *problem) fitsErrorsOf(other *problem) bool {
-	fits := func(e example) bool { return !e.class.NamesCause() || p.mayCauseError(e.class, other) }
-	return len(other.examples) == 0 || slices.ContainsFunc(other.examples, fits)
+func (p *Problem) fitsErrorsOf(other *Problem) bool {
+	return !other.Class.NamesCause() || p.mayCauseError(other.Class, other)
 }
 
 // mayCauseError reports whether the fault behind p can make another problem meet an error of a class.
-func (p *problem) mayCauseError(class errclass.Class, other *problem) bool {
+func (p *Problem) mayCauseError(class errclass.Class, other *Problem) bool {
 	origin := class.Origin()
 	isAtWorker := other.IsOfPostWork() || other.ofWorker
 	missesItsNode := other.Problem == problems.WorkerLost && (class == errclass.Unreachable || class == errclass.DNS)
@@ -39,11 +36,7 @@ func (p *problem) mayCauseError(class errclass.Class, other *problem) bool {
 	}
 }
 
-func (p *problem) hasErrorOf(origin errclass.Origin) bool {
-	return slices.ContainsFunc(p.examples, func(e example) bool { return e.class.Origin() == origin })
-}
+func (p *Problem) hasErrorOf(origin errclass.Origin) bool { return p.Class.Origin() == origin }
 
 // hasKnownError reports whether the problem has an error whose origin is known.
-func (p *problem) hasKnownError() bool {
-	return slices.ContainsFunc(p.examples, func(e example) bool { return e.class.Origin() != errclass.UnknownOrigin })
-}
+func (p *Problem) hasKnownError() bool { return !p.hasErrorOf(errclass.UnknownOrigin) }

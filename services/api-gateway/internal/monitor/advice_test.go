@@ -14,31 +14,23 @@ import (
 )
 
 func TestAdvice_FollowsTheClassOfEachError(t *testing.T) {
-	adviceFor := func(classes ...errclass.Class) string {
+	adviceFor := func(classes ...errclass.Class) (advice []string) {
 		rows := healthy()
 		for i, class := range classes {
 			rows.steps[i].Unavailable = true
 			rows.steps[i].Message = "an error"
 			rows.steps[i].MessageClass = class
 		}
-		return newFarmView(rows).problems[0].advise(problems.Setup{})
+		for _, p := range newFarmView(rows).problems {
+			advice = append(advice, p.Describe(problems.Setup{}).Resolution)
+		}
+		return advice
 	}
-	require.Equal(t, errclass.Permission.Advice(), adviceFor(errclass.Permission, errclass.Permission))
-	require.Equal(t, "For 0.key: "+errclass.Permission.Advice()+" For 1.key: "+errclass.Metadata.Advice(),
+	require.Equal(t, []string{errclass.Permission.Advice()}, adviceFor(errclass.Permission, errclass.Permission))
+	require.Equal(t, []string{errclass.Permission.Advice(), errclass.Metadata.Advice()},
 		adviceFor(errclass.Permission, errclass.Metadata))
-	require.NotContains(t, adviceFor(errclass.Unknown), "initialize")
-}
-
-func TestAdvice_ServiceThatIsDownGetsTheErrorOfItsWork(t *testing.T) {
-	for sender, isBelieved := range map[string]bool{contract.StateService: true, contract.PostWorkerService: false} {
-		reported := problemsIn(contract.ProblemReport{Findings: []contract.ProblemFinding{{
-			Problem: "LayerWorkFailing", Subject: "state: anything failed",
-			Error: "an error", ErrorClass: string(errclass.DatabaseReadOnly),
-		}}}, sender)
-		down := newProblem(problems.ServiceDown, contract.StateService, "")
-		found := newFarmView(healthy()).addReported([]problem{down}, reported, "")
-		require.Equal(t, isBelieved, found[0].advise(problems.Setup{}) == errclass.DatabaseReadOnly.Advice(), sender)
-	}
+	require.Len(t, adviceFor(errclass.Refused, errclass.Timeout), 1)
+	require.NotContains(t, adviceFor(errclass.Unknown)[0], "initialize")
 }
 
 func TestAdvice_ForAnUnreportedDiskUsesWhatTheNodeKnows(t *testing.T) {
