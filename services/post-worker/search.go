@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -210,6 +211,9 @@ func (d *disk) inspectNow(dir postdata.Dir) (finding, error) {
 	}
 	if !d.has(dir) {
 		_ = postdata.MarkInUse(dir) // nobody can reset data that this fails to mark, except its owner
+	}
+	if errors.Is(hiddenErr, syscall.EROFS) { // the files stay hidden, but their labels are known, and can be compared
+		f.flaw, hiddenErr = fmt.Errorf("its label files are still hidden: %w", syscall.EROFS), nil
 	}
 	return f, cmp.Or(err, hiddenErr, listErr)
 }

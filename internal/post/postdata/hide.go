@@ -1,11 +1,13 @@
 package postdata
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"syscall"
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -16,6 +18,18 @@ import (
 const hiddenSuffix = ".hidden"
 
 func hiddenName(k uint64) string { return FileName(k) + hiddenSuffix }
+
+// listWithHidden returns the label files in numeric order, whichever of their two names they have.
+func (f *folder) listWithHidden() ([]labelFile, error) {
+	visible, err := f.list()
+	if err != nil {
+		return nil, err
+	}
+	hidden, err := f.listNamed(hiddenName)
+	all := slices.Concat(visible, hidden)
+	slices.SortFunc(all, func(a, b labelFile) int { return cmp.Compare(a.number, b.number) })
+	return all, err
+}
 
 // Hidden is a directory whose label files have other names, so that no path leads to them. It is locked until Close.
 type Hidden struct {
@@ -69,7 +83,8 @@ func (h *Hidden) Sum(ctx context.Context, cfg ChecksumConfig) (Checksums, error)
 	return newSummer(h.folder, h.meta, h.layout, hiddenName, &cfg).sumAllReadable(ctx)
 }
 
-// SumReadable is Hidden.Sum for a directory whose files cannot be hidden.
+// SumReadable is Hidden.Sum for a directory whose files cannot be renamed. It also reads those that were hidden when
+// the disk turned read-only.
 func SumReadable(ctx context.Context, dir Dir, cfg ChecksumConfig) (Checksums, error) {
 	f, err := dir.open()
 	if err != nil {
@@ -80,7 +95,16 @@ func SumReadable(ctx context.Context, dir Dir, cfg ChecksumConfig) (Checksums, e
 	if err != nil {
 		return Checksums{}, err
 	}
-	return newSummer(f, meta, layout, FileName, &cfg).sumAllReadable(ctx)
+	hidden, err := f.listNamed(hiddenName)
+	if err != nil {
+		return Checksums{}, err
+	}
+	names := make(map[uint64]string)
+	for _, file := range hidden {
+		names[file.number] = file.name
+	}
+	nameOf := func(k uint64) string { return cmp.Or(names[k], FileName(k)) }
+	return newSummer(f, meta, layout, nameOf, &cfg).sumAllReadable(ctx)
 }
 
 func (s *summer) sumAllReadable(ctx context.Context) (sums Checksums, _ error) {

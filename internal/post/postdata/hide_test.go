@@ -50,6 +50,23 @@ func TestHide_IsUndoneAfterAKill(t *testing.T) {
 	require.NoError(t, PutBack(At(filepath.Join(dir, "missing"))))
 }
 
+// A disk that turns read-only during a verification keeps some files under their hidden names.
+func TestSumReadable_AlsoReadsHiddenFiles(t *testing.T) {
+	dir, opts := initialized(t)
+	expected, err := SumReadable(t.Context(), opts.Dir, quietSum())
+	require.NoError(t, err)
+	listed, err := ListFiles(opts.Dir)
+	require.NoError(t, err)
+	require.NoError(t, os.Rename(filepath.Join(dir, FileName(1)), filepath.Join(dir, hiddenName(1))))
+	withHidden, err := ListFiles(opts.Dir)
+	require.NoError(t, err)
+	require.Equal(t, listed, withHidden, "a copy without labels would be spare")
+	sums, err := SumReadable(t.Context(), opts.Dir, quietSum())
+	require.NoError(t, err)
+	require.NotEmpty(t, sums.Ranges)
+	require.Equal(t, expected.Ranges, sums.Ranges)
+}
+
 func TestHide_ReplacesNoFile(t *testing.T) {
 	dir, opts := initialized(t)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, hiddenName(2)), []byte("other labels"), fileMode))

@@ -66,10 +66,9 @@ func isDiskAlive(dir Dir, names ...string) bool {
 
 // checkDiskReadable fails if the label files cannot be read at all.
 func (f *folder) checkDiskReadable() error {
-	visible, err := f.list()
-	hidden, _ := f.listNamed(hiddenName) // it fails like list
+	files, err := f.listWithHidden()
 	var names []string
-	for _, file := range append(visible, hidden...) {
+	for _, file := range files {
 		names = append(names, file.name)
 	}
 	if len(names) > 0 && !isDiskAlive(f.dir, names...) {

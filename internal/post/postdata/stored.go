@@ -62,7 +62,8 @@ type Files struct {
 	FileSystems []string
 }
 
-// ListFiles reads the sizes and times of the label files. Without valid metadata, the result has only Bytes.
+// ListFiles reads the sizes and times of the label files, also of hidden ones. Without valid metadata, the result has
+// only Bytes.
 func ListFiles(dir Dir) (all Files, _ error) {
 	f, err := dir.open()
 	if err != nil {
@@ -70,7 +71,7 @@ func ListFiles(dir Dir) (all Files, _ error) {
 	}
 	defer f.close()
 	_, layout, metadataErr := f.metadataAndLayout()
-	files, err := f.list()
+	files, err := f.listWithHidden()
 	stamp := fnv.New64()
 	for _, file := range files {
 		all.Bytes += file.size
