@@ -68,6 +68,6 @@ func TestStopped_EachLossHasItsReason(t *testing.T) {
 
 	interrupted := history(2)[0].Eligibilities
 	require.Positive(t, interrupted.GetRewarded())
-	require.Zero(t, interrupted.Pending)
-	require.Contains(t, interrupted.Reasons(), "node down")
+	require.Len(t, interrupted.Losses, 1)
+	require.Equal(t, "node_down", interrupted.Losses[0].Reason)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/missed"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -31,8 +32,9 @@ func (s *Smesher) followMissedATXs(ctx context.Context, node *missed.Node) {
 // recordMissedATXs stores the cause of each ATX that was missed since the last call. Each replica does that for all
 // identities, and the first cause stays.
 func (s *Smesher) recordMissedATXs(ctx context.Context, node *missed.Node) {
-	if err := s.saveMissedATXs(ctx, node, s.now()); err != nil && ctx.Err() == nil {
-		s.deps.Log.Warn("recording missed ATXs failed; retrying", "err", err)
+	err := s.saveMissedATXs(ctx, node, s.now())
+	health.Report(ctx, s.deps.Log, "recording missed ATXs", err)
+	if err != nil {
 		s.gaveUp.Notify()
 	}
 }
