@@ -89,6 +89,13 @@ func (v *FarmView) whyUnschedulable(task *activation.Task) (string, errclass.Cla
 	if err := v.CheckPlacement(placement); err != nil && needsFirstDisk {
 		return err.Error(), errclass.Unknown
 	}
+	isUsable := func(d farm.Disk) bool {
+		return d.Place.Matches(placement) && d.Available() && !d.Draining && v.rows.isWorkerUp(d.Seen)
+	}
+	if needsFirstDisk && placement != "" && !slices.ContainsFunc(v.rows.disks, isUsable) {
+		return fmt.Sprintf("placement %.80q matches only disks that are drained or unavailable", placement),
+			errclass.Unknown
+	}
 	noSpace := "no eligible disk has free space for " + english.Plural(int(task.Units), "unit", "")
 	disk := v.placedDisk(task)
 	switch {

@@ -98,3 +98,18 @@ func TestTask_OfAMoveIsACopy(t *testing.T) {
 	title, _ = described(task)
 	require.Equal(t, contract.PostInit.Traits().Title, title)
 }
+
+func TestTask_NamesAPlacementWithoutUsableDisks(t *testing.T) {
+	for name, fault := range map[string]func(*mainnetFarm){
+		"drained": func(f *mainnetFarm) { f.disks[0].Draining = true },
+		"silent":  func(f *mainnetFarm) { f.disks[0].Seen = f.now.Add(-time.Hour) },
+	} {
+		f := farmAt(midRound)
+		fault(f)
+		id := f.add("", activation.StepInit).Node
+		f.details[len(f.details)-1].Options.Placement = "rack0"
+		task := f.addTask(contract.PostInit, id, f.now, false)
+		note, _ := newFarmView(f.farmRows).whyUnschedulable(task)
+		require.Equal(t, `placement "rack0" matches only disks that are drained or unavailable`, note, name)
+	}
+}
