@@ -55,7 +55,7 @@ var faults = []fault{
 	{"A storage worker is restarted with a wrong port of its node", withWorkerListener, mistypeNodeAddress,
 		"WorkerLost", "cannot reach the node", "check the address", ""},
 	{"The certificate of a storage worker is replaced at the node", withWorkerListener, replaceCertificate,
-		"WorkerCertificateRefused", "does not know this worker's key", "smeshery worker invite", "WorkerLost"},
+		"WorkerCertificateRefused", "does not accept this worker's key", "smeshery worker invite", "WorkerLost"},
 	{"A firewall blocks copies between workers", withWorkerListener, blockCopies,
 		"TaskFailing", "connection refused", "firewall", ""},
 
