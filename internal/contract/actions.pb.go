@@ -15,6 +15,12 @@ type AuditRequest struct {
 	// ID repeats the ID from the first reply; Error is empty if the action succeeded.
 	ID    int64  `json:"id,omitzero"`
 	Error string `json:"error,omitzero"`
+	// Goal is set in the result of an action whose work has only started. Page is the console's page with its progress.
+	Goal *ActionGoal `json:"goal,omitzero"`
+	Page string      `json:"page,omitzero"`
+	// Concludes is set in the second result of such an action. Only the first of these is stored.
+	Concludes bool `json:"concludes,omitzero"`
+	Cancelled bool `json:"cancelled,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -23,6 +29,40 @@ func (m *AuditRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "description"}, &m.Description, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "id"}, &m.ID, protobuf.Int)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "error"}, &m.Error, protobuf.String)
+	protobuf.Optional(c, protobuf.Field{Number: 5, Name: "goal"}, &m.Goal, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "page", MaxLen: 512}, &m.Page, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "concludes"}, &m.Concludes, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "cancelled"}, &m.Cancelled, protobuf.Bool)
+}
+
+// ActionGoal is what must become true for an action to be done. Each part is optional.
+type ActionGoal struct {
+	// Drained are the public names of disks that can be removed then.
+	Drained []string `json:"drained,omitzero"`
+	// Moved are identities that prove from the destination then.
+	Moved []wire.NodeID `json:"moved,omitzero"`
+	// Destination is that of the drain or the move.
+	Destination string `json:"destination,omitzero"`
+	// Deletions are copies that are gone then, and DeletedFrom the public names of their disks.
+	Deletions   []Deletion `json:"deletions,omitzero"`
+	DeletedFrom []string   `json:"deleted_from,omitzero"`
+	// Initialized are identities whose data is complete then. Units is its size, or 0 for any.
+	Initialized []wire.NodeID `json:"initialized,omitzero"`
+	Units       uint32        `json:"units,omitzero"`
+	// Checked are identities whose data has passed an operator's check then.
+	Checked []wire.NodeID `json:"checked,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *ActionGoal) Fields(c *protobuf.Coder) {
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "drained", MaxCount: 1024}, &m.Drained, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "moved", MaxCount: 131072}, &m.Moved, protobuf.IDs)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "destination", MaxLen: 512}, &m.Destination, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "deletions", MaxCount: 131072}, &m.Deletions, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 5, Name: "deleted_from", MaxCount: 131072}, &m.DeletedFrom, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "initialized", MaxCount: 131072}, &m.Initialized, protobuf.IDs)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "units"}, &m.Units, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "checked", MaxCount: 131072}, &m.Checked, protobuf.IDs)
 }
 
 // AuditReply names the new row of the audit.

@@ -11,6 +11,7 @@ import (
 // messages has all messages, by their names in package bus.v1.
 var messages = map[string]protobuf.Message{
 	"AuditRequest":             new(contract.AuditRequest),
+	"ActionGoal":               new(contract.ActionGoal),
 	"AuditReply":               new(contract.AuditReply),
 	"EndSessionRequest":        new(contract.EndSessionRequest),
 	"DataRequest":              new(contract.DataRequest),

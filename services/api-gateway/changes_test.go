@@ -89,6 +89,12 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 		require.NoError(t, err)
 		require.EqualValues(t, 1<<40, drain.Load().Deletions[0].Bytes)
 	})
+	t.Run("a confirmation is only for the plan of its dry run", func(t *testing.T) {
+		plan, err := client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", DryRun: true})
+		require.NoError(t, err)
+		_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", Delete: true, Confirmation: plan.Confirmation})
+		require.Equal(t, codes.Aborted, status.Code(err), err)
+	})
 	t.Run("a source that has vanished since the dry run is not computed", func(t *testing.T) {
 		db := storetest.Open(t, g.URL, "activation")
 		_, err := db.Exec(ctx, `UPDATE disks SET seen = now();

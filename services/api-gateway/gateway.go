@@ -91,7 +91,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	s.actions.HasOperator = cfg.KubernetesOperator
 	s.actions.Server = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
 	s.actions.Webhook = s.addWebhook()
-	s.background = append(s.background, s.monitor.Run)
+	s.background = append(s.background, s.monitor.Run, s.actions.FollowActions)
 	s.catalogue = s.services()
 	if err := s.selectServices(); err != nil {
 		return nil, err

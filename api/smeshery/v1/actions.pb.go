@@ -140,10 +140,18 @@ type Action struct {
 	Description string `protobuf:"bytes,4,opt,name=description,proto3" json:"description,omitempty"`
 	// False while it runs, or if its result could not be stored.
 	Ended bool `protobuf:"varint,5,opt,name=ended,proto3" json:"ended,omitempty"`
-	// Empty unless it failed.
+	// Empty unless it failed or was cancelled.
 	Error string `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
 	// The names of the key files that AddIdentities has created. Only its reply has them, and not the audit.
-	Created       []string `protobuf:"bytes,7,rep,name=created,proto3" json:"created,omitempty"`
+	Created []string `protobuf:"bytes,7,rep,name=created,proto3" json:"created,omitempty"`
+	// The node has accepted it, and its work goes on. It has not ended yet.
+	Running bool `protobuf:"varint,8,opt,name=running,proto3" json:"running,omitempty"`
+	// The path of the console's page that shows the progress of its work, or what to do next; may be empty.
+	Page string `protobuf:"bytes,9,opt,name=page,proto3" json:"page,omitempty"`
+	// Another action or a restore of the database has ended it before its work was complete.
+	Cancelled bool `protobuf:"varint,10,opt,name=cancelled,proto3" json:"cancelled,omitempty"`
+	// Only set by a dry run of a method that returns an Action.
+	Preview       *Change `protobuf:"bytes,11,opt,name=preview,proto3" json:"preview,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -223,6 +231,34 @@ func (x *Action) GetError() string {
 func (x *Action) GetCreated() []string {
 	if x != nil {
 		return x.Created
+	}
+	return nil
+}
+
+func (x *Action) GetRunning() bool {
+	if x != nil {
+		return x.Running
+	}
+	return false
+}
+
+func (x *Action) GetPage() string {
+	if x != nil {
+		return x.Page
+	}
+	return ""
+}
+
+func (x *Action) GetCancelled() bool {
+	if x != nil {
+		return x.Cancelled
+	}
+	return false
+}
+
+func (x *Action) GetPreview() *Change {
+	if x != nil {
+		return x.Preview
 	}
 	return nil
 }
@@ -570,7 +606,10 @@ type AddIdentitiesRequest struct {
 	// As in IdentityOptions.
 	Placement string `protobuf:"bytes,7,opt,name=placement,proto3" json:"placement,omitempty"`
 	// The name of a PoET schedule, or auto; empty is the node's.
-	Schedule      string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	DryRun   bool   `protobuf:"varint,11,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,12,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -650,6 +689,20 @@ func (x *AddIdentitiesRequest) GetPlacement() string {
 func (x *AddIdentitiesRequest) GetSchedule() string {
 	if x != nil {
 		return x.Schedule
+	}
+	return ""
+}
+
+func (x *AddIdentitiesRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+func (x *AddIdentitiesRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
 	}
 	return ""
 }
@@ -936,7 +989,10 @@ type InitializeDataRequest struct {
 	// A name or an id.
 	Identity string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
 	// Required for an identity that has waited for a post-service so far; otherwise 0.
-	Units         uint32 `protobuf:"varint,2,opt,name=units,proto3" json:"units,omitempty"`
+	Units  uint32 `protobuf:"varint,2,opt,name=units,proto3" json:"units,omitempty"`
+	DryRun bool   `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,4,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -985,6 +1041,20 @@ func (x *InitializeDataRequest) GetUnits() uint32 {
 	return 0
 }
 
+func (x *InitializeDataRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+func (x *InitializeDataRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type CheckDataRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A name, an id, or a pattern of names such as rack7-*.
@@ -992,8 +1062,10 @@ type CheckDataRequest struct {
 	// The share of the labels, 0.0001 to 100.
 	Percent float64 `protobuf:"fixed64,2,opt,name=percent,proto3" json:"percent,omitempty"`
 	// Instead of identity: all identities on a Disk.place, on the disks with a name, or on a storage worker.
-	Disk          string `protobuf:"bytes,3,opt,name=disk,proto3" json:"disk,omitempty"`
-	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	Disk   string `protobuf:"bytes,3,opt,name=disk,proto3" json:"disk,omitempty"`
+	DryRun bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,5,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1056,6 +1128,13 @@ func (x *CheckDataRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *CheckDataRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type SetUnitsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Names, ids, or patterns of names such as rack7-*.
@@ -1067,7 +1146,9 @@ type SetUnitsRequest struct {
 	DryRun bool `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	// The most bytes that shrink confirms: the sum of SizeChange.deletable in a dry run. With 0 it confirms only the
 	// units that complete data loses, and no labels of an unfinished growth.
-	Deletable     uint64 `protobuf:"varint,5,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	Deletable uint64 `protobuf:"varint,5,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,6,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1137,11 +1218,20 @@ func (x *SetUnitsRequest) GetDeletable() uint64 {
 	return 0
 }
 
+func (x *SetUnitsRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type SetUnitsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Not set for a dry run.
-	Action        *Action       `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
-	Changes       []*SizeChange `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"`
+	Action  *Action       `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
+	Changes []*SizeChange `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,3,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1188,6 +1278,13 @@ func (x *SetUnitsResponse) GetChanges() []*SizeChange {
 		return x.Changes
 	}
 	return nil
+}
+
+func (x *SetUnitsResponse) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
 }
 
 // SizeChange is what SetUnits does to the data of an identity.
@@ -1310,6 +1407,8 @@ type DrainDiskRequest struct {
 	Deletable uint64 `protobuf:"varint,9,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	// The most identities whose labels may be computed, because no disk can supply them. A dry run returns that number.
 	Initializable uint32 `protobuf:"varint,10,opt,name=initializable,proto3" json:"initializable,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,11,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1414,6 +1513,13 @@ func (x *DrainDiskRequest) GetInitializable() uint32 {
 	return 0
 }
 
+func (x *DrainDiskRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type DrainDiskResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Not set for a dry run.
@@ -1428,6 +1534,8 @@ type DrainDiskResponse struct {
 	Effects           []string `protobuf:"bytes,6,rep,name=effects,proto3" json:"effects,omitempty"`
 	NeedsConfirmation bool     `protobuf:"varint,7,opt,name=needs_confirmation,json=needsConfirmation,proto3" json:"needs_confirmation,omitempty"`
 	Deletable         uint64   `protobuf:"varint,8,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	Confirmation      string   `protobuf:"bytes,9,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
+	NothingToDo       bool     `protobuf:"varint,10,opt,name=nothing_to_do,json=nothingToDo,proto3" json:"nothing_to_do,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -1518,6 +1626,20 @@ func (x *DrainDiskResponse) GetDeletable() uint64 {
 	return 0
 }
 
+func (x *DrainDiskResponse) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
+func (x *DrainDiskResponse) GetNothingToDo() bool {
+	if x != nil {
+		return x.NothingToDo
+	}
+	return false
+}
+
 // Change is the reply of an action on disks or storage workers. A dry run returns it too, and is not audited.
 type Change struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1534,7 +1656,12 @@ type Change struct {
 	// The token in that command line.
 	Token string `protobuf:"bytes,6,opt,name=token,proto3" json:"token,omitempty"`
 	// The identities whose labels a move computes.
-	Initialized   uint32 `protobuf:"varint,7,opt,name=initialized,proto3" json:"initialized,omitempty"`
+	Initialized uint32 `protobuf:"varint,7,opt,name=initialized,proto3" json:"initialized,omitempty"`
+	// Identifies what the action does. Repeat the one of a dry run in the request, which then needs neither deletable nor
+	// initializable.
+	Confirmation string `protobuf:"bytes,8,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
+	// The request would change nothing, so it has no action and is not audited.
+	NothingToDo   bool `protobuf:"varint,9,opt,name=nothing_to_do,json=nothingToDo,proto3" json:"nothing_to_do,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1618,6 +1745,20 @@ func (x *Change) GetInitialized() uint32 {
 	return 0
 }
 
+func (x *Change) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
+func (x *Change) GetNothingToDo() bool {
+	if x != nil {
+		return x.NothingToDo
+	}
+	return false
+}
+
 type MoveIdentitiesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Names, ids, or patterns of names such as rack7-*.
@@ -1630,6 +1771,8 @@ type MoveIdentitiesRequest struct {
 	Delete        bool   `protobuf:"varint,5,opt,name=delete,proto3" json:"delete,omitempty"`
 	Deletable     uint64 `protobuf:"varint,6,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	Initializable uint32 `protobuf:"varint,7,opt,name=initializable,proto3" json:"initializable,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,8,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1713,11 +1856,20 @@ func (x *MoveIdentitiesRequest) GetInitializable() uint32 {
 	return 0
 }
 
+func (x *MoveIdentitiesRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type AddDiskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// WORKER:NAME, or NAME for the node's own worker.
-	Disk          string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
-	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	Disk   string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	DryRun bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,5,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1766,6 +1918,13 @@ func (x *AddDiskRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *AddDiskRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type FillDiskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A Disk.place, or a name that only one disk has.
@@ -1775,10 +1934,12 @@ type FillDiskRequest struct {
 	// 0 is as many as fit.
 	Count uint32 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
 	// These are as in AddIdentitiesRequest. Without a prefix, the key files are named after the disk.
-	Prefix        string `protobuf:"bytes,4,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	Coinbase      string `protobuf:"bytes,5,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	Schedule      string `protobuf:"bytes,6,opt,name=schedule,proto3" json:"schedule,omitempty"`
-	DryRun        bool   `protobuf:"varint,7,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	Prefix   string `protobuf:"bytes,4,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Coinbase string `protobuf:"bytes,5,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	Schedule string `protobuf:"bytes,6,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	DryRun   bool   `protobuf:"varint,7,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,8,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1862,6 +2023,13 @@ func (x *FillDiskRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *FillDiskRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type ReplaceDiskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// These are as in DrainDiskRequest. Without a destination, the successor is mounted in the same place.
@@ -1870,6 +2038,8 @@ type ReplaceDiskRequest struct {
 	Rate          uint64 `protobuf:"varint,3,opt,name=rate,proto3" json:"rate,omitempty"`
 	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	Initializable uint32 `protobuf:"varint,5,opt,name=initializable,proto3" json:"initializable,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,6,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1939,6 +2109,13 @@ func (x *ReplaceDiskRequest) GetInitializable() uint32 {
 	return 0
 }
 
+func (x *ReplaceDiskRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type PruneDataRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A Disk.place, the name of disks, or a storage worker.
@@ -1948,8 +2125,10 @@ type PruneDataRequest struct {
 	// The most bytes that are confirmed: Change.deletable of a dry run.
 	Deletable uint64 `protobuf:"varint,3,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	// Withdraws the confirmations of these copies.
-	Cancel        bool `protobuf:"varint,4,opt,name=cancel,proto3" json:"cancel,omitempty"`
-	DryRun        bool `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	Cancel bool `protobuf:"varint,4,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	DryRun bool `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,6,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2019,11 +2198,20 @@ func (x *PruneDataRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *PruneDataRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type ForgetDiskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// As in DrainDiskRequest.
-	Disk          string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
-	DryRun        bool   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	Disk   string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	DryRun bool   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,3,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2072,12 +2260,22 @@ func (x *ForgetDiskRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *ForgetDiskRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type InviteWorkerRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The name of the server, which has at most one worker of each role.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// The default is WORKER_ROLE_STORAGE.
-	Role          WorkerRole `protobuf:"varint,2,opt,name=role,proto3,enum=smeshery.v1.WorkerRole" json:"role,omitempty"`
+	Role   WorkerRole `protobuf:"varint,2,opt,name=role,proto3,enum=smeshery.v1.WorkerRole" json:"role,omitempty"`
+	DryRun bool       `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,4,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2126,10 +2324,26 @@ func (x *InviteWorkerRequest) GetRole() WorkerRole {
 	return WorkerRole_WORKER_ROLE_UNSPECIFIED
 }
 
+func (x *InviteWorkerRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+func (x *InviteWorkerRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type AdmitWorkerRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	DryRun        bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Name   string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	DryRun bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,3,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2178,10 +2392,19 @@ func (x *AdmitWorkerRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *AdmitWorkerRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
+}
+
 type RevokeWorkerRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	DryRun        bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Name   string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	DryRun bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// As in Change.
+	Confirmation  string `protobuf:"bytes,3,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2228,6 +2451,13 @@ func (x *RevokeWorkerRequest) GetDryRun() bool {
 		return x.DryRun
 	}
 	return false
+}
+
+func (x *RevokeWorkerRequest) GetConfirmation() string {
+	if x != nil {
+		return x.Confirmation
+	}
+	return ""
 }
 
 type ListWorkersRequest struct {
@@ -3085,7 +3315,7 @@ var File_smeshery_v1_actions_proto protoreflect.FileDescriptor
 
 const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\n" +
-	"\x19smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x16smeshery/v1/node.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xc6\x01\n" +
+	"\x19smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x16smeshery/v1/node.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xc1\x02\n" +
 	"\x06Action\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x14\n" +
@@ -3093,7 +3323,12 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vdescription\x18\x04 \x01(\tR\vdescription\x12\x14\n" +
 	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x14\n" +
 	"\x05error\x18\x06 \x01(\tR\x05error\x12\x18\n" +
-	"\acreated\x18\a \x03(\tR\acreated\"S\n" +
+	"\acreated\x18\a \x03(\tR\acreated\x12\x18\n" +
+	"\arunning\x18\b \x01(\bR\arunning\x12\x12\n" +
+	"\x04page\x18\t \x01(\tR\x04page\x12\x1c\n" +
+	"\tcancelled\x18\n" +
+	" \x01(\bR\tcancelled\x12-\n" +
+	"\apreview\x18\v \x01(\v2\x13.smeshery.v1.ChangeR\apreview\"S\n" +
 	"\x17ConfirmDepartureRequest\x12\x1f\n" +
 	"\vsince_layer\x18\x01 \x01(\rR\n" +
 	"sinceLayer\x12\x17\n" +
@@ -3111,7 +3346,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x04keys\x18\x03 \x01(\rR\x04keys\"\x11\n" +
 	"\x0fSaveKeysRequest\"\x16\n" +
 	"\x14StartSmeshingRequest\"\x15\n" +
-	"\x13StopSmeshingRequest\"\xc6\x01\n" +
+	"\x13StopSmeshingRequest\"\x83\x02\n" +
 	"\x14AddIdentitiesRequest\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x14\n" +
@@ -3120,7 +3355,9 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05names\x18\x05 \x03(\tR\x05names\x12\x1c\n" +
 	"\tplacement\x18\a \x01(\tR\tplacement\x12\x1a\n" +
 	"\bschedule\x18\n" +
-	" \x01(\tR\bschedule\"L\n" +
+	" \x01(\tR\bschedule\x12\x17\n" +
+	"\adry_run\x18\v \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\f \x01(\tR\fconfirmation\"L\n" +
 	"\x12SetCoinbaseRequest\x12\x1a\n" +
 	"\bcoinbase\x18\x01 \x01(\tR\bcoinbase\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\"\x95\x01\n" +
@@ -3143,15 +3380,18 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x13registration_closes\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x12registrationCloses\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x06 \x03(\tR\n" +
-	"identities\"I\n" +
+	"identities\"\x86\x01\n" +
 	"\x15InitializeDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x14\n" +
-	"\x05units\x18\x02 \x01(\rR\x05units\"u\n" +
+	"\x05units\x18\x02 \x01(\rR\x05units\x12\x17\n" +
+	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\x04 \x01(\tR\fconfirmation\"\x99\x01\n" +
 	"\x10CheckDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
 	"\apercent\x18\x02 \x01(\x01R\apercent\x12\x12\n" +
 	"\x04disk\x18\x03 \x01(\tR\x04disk\x12\x17\n" +
-	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\x96\x01\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\x05 \x01(\tR\fconfirmation\"\xba\x01\n" +
 	"\x0fSetUnitsRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
@@ -3159,10 +3399,12 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05units\x18\x02 \x01(\rR\x05units\x12\x16\n" +
 	"\x06shrink\x18\x03 \x01(\bR\x06shrink\x12\x17\n" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\x1c\n" +
-	"\tdeletable\x18\x05 \x01(\x04R\tdeletable\"r\n" +
+	"\tdeletable\x18\x05 \x01(\x04R\tdeletable\x12\"\n" +
+	"\fconfirmation\x18\x06 \x01(\tR\fconfirmation\"\x96\x01\n" +
 	"\x10SetUnitsResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x121\n" +
-	"\achanges\x18\x02 \x03(\v2\x17.smeshery.v1.SizeChangeR\achanges\"\xc4\x01\n" +
+	"\achanges\x18\x02 \x03(\v2\x17.smeshery.v1.SizeChangeR\achanges\x12\"\n" +
+	"\fconfirmation\x18\x03 \x01(\tR\fconfirmation\"\xc4\x01\n" +
 	"\n" +
 	"SizeChange\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x12\n" +
@@ -3171,7 +3413,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12\x1a\n" +
 	"\blocation\x18\x05 \x01(\tR\blocation\x12&\n" +
 	"\x0fafter_first_atx\x18\x06 \x01(\bR\rafterFirstAtx\x12\x1c\n" +
-	"\tdeletable\x18\a \x01(\x04R\tdeletable\"\xa2\x02\n" +
+	"\tdeletable\x18\a \x01(\x04R\tdeletable\"\xc6\x02\n" +
 	"\x10DrainDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x16\n" +
 	"\x06cancel\x18\x02 \x01(\bR\x06cancel\x12\x17\n" +
@@ -3184,7 +3426,8 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x06delete\x18\b \x01(\bR\x06delete\x12\x1c\n" +
 	"\tdeletable\x18\t \x01(\x04R\tdeletable\x12$\n" +
 	"\rinitializable\x18\n" +
-	" \x01(\rR\rinitializable\"\xa2\x02\n" +
+	" \x01(\rR\rinitializable\x12\"\n" +
+	"\fconfirmation\x18\v \x01(\tR\fconfirmation\"\xea\x02\n" +
 	"\x11DrainDiskResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x16\n" +
 	"\x06copied\x18\x02 \x01(\rR\x06copied\x12 \n" +
@@ -3193,7 +3436,10 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\bobstacle\x18\x05 \x01(\tR\bobstacle\x12\x18\n" +
 	"\aeffects\x18\x06 \x03(\tR\aeffects\x12-\n" +
 	"\x12needs_confirmation\x18\a \x01(\bR\x11needsConfirmation\x12\x1c\n" +
-	"\tdeletable\x18\b \x01(\x04R\tdeletable\"\xee\x01\n" +
+	"\tdeletable\x18\b \x01(\x04R\tdeletable\x12\"\n" +
+	"\fconfirmation\x18\t \x01(\tR\fconfirmation\x12\"\n" +
+	"\rnothing_to_do\x18\n" +
+	" \x01(\bR\vnothingToDo\"\xb6\x02\n" +
 	"\x06Change\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
 	"\aeffects\x18\x02 \x03(\tR\aeffects\x12-\n" +
@@ -3201,7 +3447,9 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\tdeletable\x18\x04 \x01(\x04R\tdeletable\x12\x18\n" +
 	"\acommand\x18\x05 \x01(\tR\acommand\x12\x14\n" +
 	"\x05token\x18\x06 \x01(\tR\x05token\x12 \n" +
-	"\vinitialized\x18\a \x01(\rR\vinitialized\"\xe2\x01\n" +
+	"\vinitialized\x18\a \x01(\rR\vinitialized\x12\"\n" +
+	"\fconfirmation\x18\b \x01(\tR\fconfirmation\x12\"\n" +
+	"\rnothing_to_do\x18\t \x01(\bR\vnothingToDo\"\x86\x02\n" +
 	"\x15MoveIdentitiesRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
@@ -3211,10 +3459,12 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\x16\n" +
 	"\x06delete\x18\x05 \x01(\bR\x06delete\x12\x1c\n" +
 	"\tdeletable\x18\x06 \x01(\x04R\tdeletable\x12$\n" +
-	"\rinitializable\x18\a \x01(\rR\rinitializable\"=\n" +
+	"\rinitializable\x18\a \x01(\rR\rinitializable\x12\"\n" +
+	"\fconfirmation\x18\b \x01(\tR\fconfirmation\"a\n" +
 	"\x0eAddDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x17\n" +
-	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\xba\x01\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\x05 \x01(\tR\fconfirmation\"\xde\x01\n" +
 	"\x0fFillDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x14\n" +
 	"\x05units\x18\x02 \x01(\rR\x05units\x12\x14\n" +
@@ -3222,13 +3472,15 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x06prefix\x18\x04 \x01(\tR\x06prefix\x12\x1a\n" +
 	"\bcoinbase\x18\x05 \x01(\tR\bcoinbase\x12\x1a\n" +
 	"\bschedule\x18\x06 \x01(\tR\bschedule\x12\x17\n" +
-	"\adry_run\x18\a \x01(\bR\x06dryRun\"\x9d\x01\n" +
+	"\adry_run\x18\a \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\b \x01(\tR\fconfirmation\"\xc1\x01\n" +
 	"\x12ReplaceDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12 \n" +
 	"\vdestination\x18\x02 \x01(\tR\vdestination\x12\x12\n" +
 	"\x04rate\x18\x03 \x01(\x04R\x04rate\x12\x17\n" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12$\n" +
-	"\rinitializable\x18\x05 \x01(\rR\rinitializable\"\x95\x01\n" +
+	"\rinitializable\x18\x05 \x01(\rR\rinitializable\x12\"\n" +
+	"\fconfirmation\x18\x06 \x01(\tR\fconfirmation\"\xb9\x01\n" +
 	"\x10PruneDataRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x1e\n" +
 	"\n" +
@@ -3236,19 +3488,25 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"identities\x12\x1c\n" +
 	"\tdeletable\x18\x03 \x01(\x04R\tdeletable\x12\x16\n" +
 	"\x06cancel\x18\x04 \x01(\bR\x06cancel\x12\x17\n" +
-	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"@\n" +
+	"\adry_run\x18\x05 \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\x06 \x01(\tR\fconfirmation\"d\n" +
 	"\x11ForgetDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x17\n" +
-	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"V\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\x03 \x01(\tR\fconfirmation\"\x93\x01\n" +
 	"\x13InviteWorkerRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12+\n" +
-	"\x04role\x18\x02 \x01(\x0e2\x17.smeshery.v1.WorkerRoleR\x04role\"A\n" +
+	"\x04role\x18\x02 \x01(\x0e2\x17.smeshery.v1.WorkerRoleR\x04role\x12\x17\n" +
+	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\x04 \x01(\tR\fconfirmation\"e\n" +
 	"\x12AdmitWorkerRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x17\n" +
-	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"B\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\x03 \x01(\tR\fconfirmation\"f\n" +
 	"\x13RevokeWorkerRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x17\n" +
-	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\x14\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\x12\"\n" +
+	"\fconfirmation\x18\x03 \x01(\tR\fconfirmation\"\x14\n" +
 	"\x12ListWorkersRequest\"\xa0\x01\n" +
 	"\x13ListWorkersResponse\x124\n" +
 	"\aworkers\x18\x01 \x03(\v2\x1a.smeshery.v1.StorageWorkerR\aworkers\x129\n" +
@@ -3411,89 +3669,90 @@ var file_smeshery_v1_actions_proto_goTypes = []any{
 }
 var file_smeshery_v1_actions_proto_depIdxs = []int32{
 	48, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
-	2,  // 1: smeshery.v1.ConfirmDepartureResponse.action:type_name -> smeshery.v1.Action
-	2,  // 2: smeshery.v1.CreateBackupResponse.action:type_name -> smeshery.v1.Action
-	2,  // 3: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
-	14, // 4: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
-	0,  // 5: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	48, // 6: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
-	2,  // 7: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
-	19, // 8: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
-	2,  // 9: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
-	2,  // 10: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
-	1,  // 11: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
-	49, // 12: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
-	34, // 13: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
-	1,  // 14: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
-	48, // 15: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
-	48, // 16: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
-	38, // 17: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	50, // 18: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
-	48, // 19: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	2,  // 20: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	8,  // 21: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	9,  // 22: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	10, // 23: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	11, // 24: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	12, // 25: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	15, // 26: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	16, // 27: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	17, // 28: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
-	20, // 29: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
-	23, // 30: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
-	24, // 31: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
-	25, // 32: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
-	26, // 33: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
-	27, // 34: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
-	28, // 35: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
-	29, // 36: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
-	31, // 37: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
-	30, // 38: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
-	32, // 39: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
-	35, // 40: smeshery.v1.ActionService.ReportGPUShortage:input_type -> smeshery.v1.ReportGPUShortageRequest
-	37, // 41: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	40, // 42: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	42, // 43: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	5,  // 44: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
-	7,  // 45: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
-	3,  // 46: smeshery.v1.ActionService.ConfirmDeparture:input_type -> smeshery.v1.ConfirmDepartureRequest
-	44, // 47: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	45, // 48: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	46, // 49: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	2,  // 50: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	2,  // 51: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	2,  // 52: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	2,  // 53: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	13, // 54: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	2,  // 55: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	2,  // 56: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	18, // 57: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	21, // 58: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	22, // 59: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
-	22, // 60: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
-	22, // 61: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
-	22, // 62: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
-	22, // 63: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
-	22, // 64: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
-	22, // 65: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
-	22, // 66: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
-	22, // 67: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
-	33, // 68: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
-	36, // 69: smeshery.v1.ActionService.ReportGPUShortage:output_type -> smeshery.v1.ReportGPUShortageResponse
-	39, // 70: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	41, // 71: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	43, // 72: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	6,  // 73: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
-	2,  // 74: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
-	4,  // 75: smeshery.v1.ActionService.ConfirmDeparture:output_type -> smeshery.v1.ConfirmDepartureResponse
-	2,  // 76: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	2,  // 77: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	47, // 78: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	50, // [50:79] is the sub-list for method output_type
-	21, // [21:50] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	22, // 1: smeshery.v1.Action.preview:type_name -> smeshery.v1.Change
+	2,  // 2: smeshery.v1.ConfirmDepartureResponse.action:type_name -> smeshery.v1.Action
+	2,  // 3: smeshery.v1.CreateBackupResponse.action:type_name -> smeshery.v1.Action
+	2,  // 4: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
+	14, // 5: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
+	0,  // 6: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
+	48, // 7: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	2,  // 8: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
+	19, // 9: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
+	2,  // 10: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
+	2,  // 11: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
+	1,  // 12: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
+	49, // 13: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
+	34, // 14: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
+	1,  // 15: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
+	48, // 16: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
+	48, // 17: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
+	38, // 18: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	50, // 19: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	48, // 20: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	2,  // 21: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	8,  // 22: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	9,  // 23: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	10, // 24: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	11, // 25: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	12, // 26: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	15, // 27: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	16, // 28: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	17, // 29: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	20, // 30: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	23, // 31: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
+	24, // 32: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
+	25, // 33: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
+	26, // 34: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
+	27, // 35: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
+	28, // 36: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
+	29, // 37: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
+	31, // 38: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
+	30, // 39: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
+	32, // 40: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
+	35, // 41: smeshery.v1.ActionService.ReportGPUShortage:input_type -> smeshery.v1.ReportGPUShortageRequest
+	37, // 42: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	40, // 43: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	42, // 44: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	5,  // 45: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
+	7,  // 46: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
+	3,  // 47: smeshery.v1.ActionService.ConfirmDeparture:input_type -> smeshery.v1.ConfirmDepartureRequest
+	44, // 48: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	45, // 49: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	46, // 50: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	2,  // 51: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	2,  // 52: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	2,  // 53: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	2,  // 54: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	13, // 55: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	2,  // 56: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	2,  // 57: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	18, // 58: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	21, // 59: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	22, // 60: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
+	22, // 61: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
+	22, // 62: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
+	22, // 63: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
+	22, // 64: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
+	22, // 65: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
+	22, // 66: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
+	22, // 67: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
+	22, // 68: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
+	33, // 69: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
+	36, // 70: smeshery.v1.ActionService.ReportGPUShortage:output_type -> smeshery.v1.ReportGPUShortageResponse
+	39, // 71: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	41, // 72: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	43, // 73: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	6,  // 74: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
+	2,  // 75: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
+	4,  // 76: smeshery.v1.ActionService.ConfirmDeparture:output_type -> smeshery.v1.ConfirmDepartureResponse
+	2,  // 77: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	2,  // 78: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	47, // 79: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	51, // [51:80] is the sub-list for method output_type
+	22, // [22:51] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_actions_proto_init() }

@@ -56,7 +56,11 @@ const (
 //
 // ActionService changes a node. Each action is written to the audit before it begins, and its result after it.
 //
-// Errors: INVALID_ARGUMENT and NOT_FOUND (nothing was done), FAILED_PRECONDITION (a service refused),
+// A dry run returns a confirmation. A request that repeats it does exactly what the dry run has shown, or fails with
+// ABORTED. An action that copies, computes, checks or deletes labels returns once it has started, and ListActions has
+// its result later.
+//
+// Errors: INVALID_ARGUMENT, NOT_FOUND and ABORTED (nothing was done), FAILED_PRECONDITION (a service refused),
 // UNAVAILABLE (the audit or a service is unavailable). All actions but AddIdentities and FillDisk are idempotent.
 type ActionServiceClient interface {
 	// StartSmeshing resumes the work on ATXs, for all identities.
@@ -74,7 +78,8 @@ type ActionServiceClient interface {
 	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are kept.
 	InitializeData(ctx context.Context, in *InitializeDataRequest, opts ...grpc.CallOption) (*Action, error)
 	// CheckData requests that a sample of the labels of some identities is computed again and compared. The result is
-	// shown as a task in NodeService.GetIdentity. A dry run returns an action that has only a description.
+	// shown as a task in NodeService.GetIdentity. A dry run returns an action that has only a description and a
+	// preview.
 	CheckData(ctx context.Context, in *CheckDataRequest, opts ...grpc.CallOption) (*Action, error)
 	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
 	// FAILED_PRECONDITION: a disk lacks free space, or labels would be deleted without shrink; nothing was changed.
@@ -443,7 +448,11 @@ func (c *actionServiceClient) ListActions(ctx context.Context, in *ListActionsRe
 //
 // ActionService changes a node. Each action is written to the audit before it begins, and its result after it.
 //
-// Errors: INVALID_ARGUMENT and NOT_FOUND (nothing was done), FAILED_PRECONDITION (a service refused),
+// A dry run returns a confirmation. A request that repeats it does exactly what the dry run has shown, or fails with
+// ABORTED. An action that copies, computes, checks or deletes labels returns once it has started, and ListActions has
+// its result later.
+//
+// Errors: INVALID_ARGUMENT, NOT_FOUND and ABORTED (nothing was done), FAILED_PRECONDITION (a service refused),
 // UNAVAILABLE (the audit or a service is unavailable). All actions but AddIdentities and FillDisk are idempotent.
 type ActionServiceServer interface {
 	// StartSmeshing resumes the work on ATXs, for all identities.
@@ -461,7 +470,8 @@ type ActionServiceServer interface {
 	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are kept.
 	InitializeData(context.Context, *InitializeDataRequest) (*Action, error)
 	// CheckData requests that a sample of the labels of some identities is computed again and compared. The result is
-	// shown as a task in NodeService.GetIdentity. A dry run returns an action that has only a description.
+	// shown as a task in NodeService.GetIdentity. A dry run returns an action that has only a description and a
+	// preview.
 	CheckData(context.Context, *CheckDataRequest) (*Action, error)
 	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
 	// FAILED_PRECONDITION: a disk lacks free space, or labels would be deleted without shrink; nothing was changed.

@@ -29,8 +29,10 @@ Existing files are not changed. NAME is the mount point under --disk-root. Omit 
 worker.`,
 	}
 	return nodeapi.WithChange(ui, c, 1, 1,
-		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
-			return c.AddDisk(ctx, &pb.AddDiskRequest{Disk: args[0], DryRun: dryRun})
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
+			return c.AddDisk(ctx, &pb.AddDiskRequest{
+				Disk: args[0], DryRun: step.DryRun, Confirmation: step.Confirmation,
+			})
 		})
 }
 
@@ -43,13 +45,18 @@ for confirmation. "smeshery disk list" shows the progress.`,
 	r := new(pb.FillDiskRequest)
 	c.Flags().Uint32Var(&r.Units, "units", 0, "`number` of units per identity")
 	c.Flags().Uint32Var(&r.Count, "count", 0, "`number` of identities; default is as many as fit")
+	flags := c.Flags()
 	c.Flags().StringVar(&r.Prefix, "prefix", "", "key file `name` prefix; default is the disk name")
 	c.Flags().StringVar(&r.Coinbase, "coinbase", "", "reward `address`; default is the node's coinbase")
 	c.Flags().StringVar(&r.Schedule, "schedule", "", "PoET schedule `name`, or auto; default is the node's schedule")
 	return nodeapi.WithChange(ui, c, 1, 1,
-		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
+			if flags.Changed("count") && r.Count == 0 {
+				return nil, command.Usagef("--count 0, expected at least 1; omit it to create as many as fit")
+			}
 			r.Disk = args[0]
-			r.DryRun = dryRun
+			r.DryRun = step.DryRun
+			r.Confirmation = step.Confirmation
 			return c.FillDisk(ctx, r)
 		})
 }
@@ -64,12 +71,11 @@ are copied if any disk can supply them. Otherwise they are recomputed, after a c
 	c.Flags().StringVar(&r.Destination, "with", "", "replacement `disk`; default is the one mounted in its place")
 	nodeapi.RateFlag(c.Flags(), &r.Rate)
 	return nodeapi.WithChange(ui, c, 1, 1,
-		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
 			r.Disk = args[0]
-			r.DryRun = dryRun
-			reply, err := c.ReplaceDisk(ctx, r)
-			r.Initializable = reply.GetInitialized() // the real request confirms what the dry run has shown
-			return reply, err
+			r.DryRun = step.DryRun
+			r.Confirmation = step.Confirmation
+			return c.ReplaceDisk(ctx, r)
 		})
 }
 
@@ -84,13 +90,12 @@ otherwise. "smeshery disk copies" shows what is left, and why.`,
 	r := new(pb.PruneDataRequest)
 	c.Flags().BoolVar(&r.Cancel, "cancel", false, "keep the copies that have not been deleted yet")
 	return nodeapi.WithChange(ui, c, 1, command.Many,
-		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
 			r.Disk = args[0]
 			r.Identities = args[1:]
-			r.DryRun = dryRun
-			reply, err := c.PruneData(ctx, r)
-			r.Deletable = reply.GetDeletable() // the real request confirms what the dry run has shown
-			return reply, err
+			r.DryRun = step.DryRun
+			r.Confirmation = step.Confirmation
+			return c.PruneData(ctx, r)
 		})
 }
 
@@ -102,7 +107,9 @@ refuses a disk that an identity uses, and asks for confirmation if the disk may 
 labels.`,
 	}
 	return nodeapi.WithChange(ui, c, 1, 1,
-		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
-			return c.ForgetDisk(ctx, &pb.ForgetDiskRequest{Disk: args[0], DryRun: dryRun})
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
+			return c.ForgetDisk(ctx, &pb.ForgetDiskRequest{
+				Disk: args[0], DryRun: step.DryRun, Confirmation: step.Confirmation,
+			})
 		})
 }

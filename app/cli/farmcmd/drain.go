@@ -41,12 +41,10 @@ func withDrain(ui *terminal.UI, c *cobra.Command, setName func(*pb.DrainDiskRequ
 	c.Flags().BoolVar(&r.Cancel, "cancel", false,
 		"cancel the drain; identities that have already moved stay on their new disks")
 	return nodeapi.WithChange(ui, c, 1, 1,
-		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
 			setName(r, args[0])
-			r.DryRun = dryRun
-			reply, err := c.DrainDisk(ctx, r)
-			r.Deletable = reply.GetDeletable() // the real request confirms what the dry run has shown
-			r.Initializable = reply.GetInitialized()
-			return reply, err
+			r.DryRun = step.DryRun
+			r.Confirmation = step.Confirmation
+			return c.DrainDisk(ctx, r)
 		})
 }

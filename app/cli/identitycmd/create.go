@@ -20,6 +20,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
@@ -55,12 +56,13 @@ files are written to the data directory for its next start.`).withJSON()
 	f.set.StringVar(&request.Placement, "placement", "",
 		"running node: `name` of the storage worker or disk for the PoST data, or WORKER:DISK; default is any disk")
 	f.set.StringVar(&request.Schedule, "schedule", "", "running node: PoET schedule `name`, or auto")
+	f.set.BoolVar(&request.DryRun, "dry-run", false, "running node: only show what would be created")
 	total := f.set.Bool("total", false,
 		"stopped node: count existing key files toward --count, and create only the missing ones")
 	database := f.set.String("database", "",
 		"with --total: `URL` of the node's Postgres, to avoid creating a new key in place of a lost one")
 	create := func(ctx context.Context, text *terminal.UI) ([]namedID, error) {
-		hasOptions := request.Units != 0 ||
+		hasOptions := request.Units != 0 || request.DryRun ||
 			cmp.Or(request.Prefix, request.Coinbase, request.Placement, request.Schedule) != ""
 		needsNode := client.API != "" || hasOptions
 		if *total {
@@ -113,6 +115,12 @@ func (f *identityFlags) addIdentities(
 		done, err := pb.NewActionServiceClient(conn).AddIdentities(ctx, r)
 		if err != nil {
 			return err
+		}
+		if r.DryRun {
+			table := ui.Table()
+			render.Effects(table, done.GetPreview().GetEffects())
+			render.Outcome(table, nil)
+			return table.Flush()
 		}
 		if len(r.Names) == 0 {
 			fmt.Fprintln(ui.Stdout, "created", nameRange(done.Created))

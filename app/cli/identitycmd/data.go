@@ -12,19 +12,23 @@ import (
 )
 
 func identityInitialize(ui *terminal.UI) *cobra.Command {
-	r := new(pb.InitializeDataRequest)
-	c := nodeapi.ActionCommand(ui, "initialize IDENTITY", "initialize missing PoST data",
-		func(ctx context.Context, client pb.ActionServiceClient, args []string) (*pb.Action, error) {
-			r.Identity = args[0]
-			return client.InitializeData(ctx, r)
-		})
+	c := &cobra.Command{Use: "initialize IDENTITY [flags]", Short: "initialize missing PoST data"}
 	c.Long = `Tells a running node to initialize missing or damaged PoST data. Without this command, the node
 waits for an identity's earlier data to reappear, because its disk may just be unmounted. It also waits if it
 did not generate the key, because the data may be elsewhere. Only missing labels are computed, and
 postdata_metadata.json is restored from the existing ones. If a label file is corrupt, move it away first;
-"smeshery post verify" finds such files.`
+"smeshery post verify" finds such files. The command asks for confirmation if the identity's disk is
+unavailable, because all its labels would be computed again.`
+	r := new(pb.InitializeDataRequest)
 	c.Flags().Uint32Var(&r.Units, "units", 0, "`number` of units, for an identity without data on this node")
-	return c
+	return nodeapi.WithChange(ui, c, 1, 1,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
+			r.Identity = args[0]
+			r.DryRun = step.DryRun
+			r.Confirmation = step.Confirmation
+			action, err := c.InitializeData(ctx, r)
+			return action.AsChange(), err
+		})
 }
 
 func identityCheckData(ui *terminal.UI) *cobra.Command {
@@ -38,19 +42,17 @@ any damage.`,
 	c.Flags().Float64Var(&r.Percent, "percent", 0.001, "`percentage` of the labels to recompute")
 	c.Flags().StringVar(&r.Disk, "disk", "", "check all identities on this `disk` or storage worker")
 	return nodeapi.WithChange(ui, c, 0, 1,
-		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
 			if len(args) == 0 && r.Disk == "" {
 				return nil, command.Usagef("missing argument, expected an IDENTITY or --disk")
 			}
 			if len(args) > 0 {
 				r.Identity = args[0]
 			}
-			r.DryRun = dryRun
+			r.DryRun = step.DryRun
+			r.Confirmation = step.Confirmation
 			action, err := c.CheckData(ctx, r)
-			if dryRun {
-				return &pb.Change{Effects: []string{action.GetDescription()}}, err
-			}
-			return &pb.Change{Action: action}, err
+			return action.AsChange(), err
 		})
 }
 
@@ -67,19 +69,17 @@ identity proves from its old copy until the new one is verified, so it does not 
 	nodeapi.DeleteFlag(c.Flags(), &r.Delete)
 	cancel := c.Flags().Bool("cancel", false, "cancel these identities' moves")
 	return nodeapi.WithChange(ui, c, 1, command.Many,
-		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, step nodeapi.Step) (nodeapi.Change, error) {
 			r.Identities = args
 			if !*cancel {
 				r.Identities = args[:len(args)-1]
 				r.Destination = args[len(args)-1]
 			}
-			if len(r.Identities) == 0 {
+			if len(r.Identities) == 0 || r.Destination == "" && !*cancel {
 				return nil, command.Usagef("missing argument, expected an IDENTITY and a PLACE")
 			}
-			r.DryRun = dryRun
-			reply, err := c.MoveIdentities(ctx, r)
-			r.Deletable = reply.GetDeletable() // the real request confirms what the dry run has shown
-			r.Initializable = reply.GetInitialized()
-			return reply, err
+			r.DryRun = step.DryRun
+			r.Confirmation = step.Confirmation
+			return c.MoveIdentities(ctx, r)
 		})
 }

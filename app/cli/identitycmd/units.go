@@ -57,32 +57,27 @@ command asks for confirmation first.`,
 func setUnits(
 	ctx context.Context, client *nodeapi.Client, request *pb.SetUnitsRequest, dryRun, yes bool,
 ) (*pb.SetUnitsResponse, error) {
-	request.DryRun = true
-	preview, err := nodeapi.Act(ctx, client, pb.ActionServiceClient.SetUnits, request)
-	if err != nil || dryRun {
-		return preview, err
-	}
-	if request.Deletable, err = confirmShrink(client.UI, yes, preview.Changes); err != nil {
-		return nil, err
-	}
-	request.Shrink = request.Deletable > 0
-	request.DryRun = false
-	return nodeapi.Act(ctx, client, pb.ActionServiceClient.SetUnits, request)
+	return nodeapi.Previewed(ctx, client, dryRun,
+		func(ctx context.Context, c pb.ActionServiceClient, step nodeapi.Step) (*pb.SetUnitsResponse, error) {
+			request.DryRun = step.DryRun
+			request.Confirmation = step.Confirmation
+			return c.SetUnits(ctx, request)
+		},
+		func(preview *pb.SetUnitsResponse) error { return confirmShrink(client.UI, yes, preview.Changes) })
 }
 
-// confirmShrink asks if changes delete labels, and returns the most bytes that were confirmed.
-func confirmShrink(ui *terminal.UI, yes bool, changes []*pb.SizeChange) (deletable uint64, _ error) {
+// confirmShrink asks if changes delete labels.
+func confirmShrink(ui *terminal.UI, yes bool, changes []*pb.SizeChange) error {
 	var lines strings.Builder
 	for _, c := range changes {
 		if c.Deletable > 0 || c.To < c.From { // fewer units cost weight, even if no label is deleted
-			deletable += max(c.Deletable, c.Bytes)
 			terminal.Row(&lines, sizeText(c))
 		}
 	}
 	if lines.Len() == 0 {
-		return 0, nil
+		return nil
 	}
-	return deletable, ui.Confirm(yes, lines.String()+
+	return ui.Confirm(yes, lines.String()+
 		"Deleted labels can only be restored by recomputing them. An identity's weight is proportional to its units.")
 }
 

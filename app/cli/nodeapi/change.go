@@ -2,11 +2,14 @@ package nodeapi
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -24,8 +27,14 @@ type Change interface {
 	GetNeedsConfirmation() bool
 }
 
+// Step is what a request adds to the arguments of a command: it is a dry run, or repeats the confirmation of one.
+type Step struct {
+	DryRun       bool
+	Confirmation string
+}
+
 // ChangeMethod requests a change with the arguments of a command, or only its dry run.
-type ChangeMethod func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (Change, error)
+type ChangeMethod func(ctx context.Context, c pb.ActionServiceClient, args []string, step Step) (Change, error)
 
 // WithChange completes a command that has the flags --dry-run and --yes. It begins with a dry run, and asks before a
 // change that the node says needs a confirmation.
@@ -35,30 +44,60 @@ func WithChange(ui *terminal.UI, c *cobra.Command, least, most int, call ChangeM
 	onlyDryRun := c.Flags().Bool("dry-run", false, "only show what would be done")
 	yes := c.Flags().Bool("yes", false, "do not ask for confirmation")
 	return command.WithArgs(c, least, most, func(ctx context.Context, args []string) error {
-		var reply Change
-		request := func(dryRun bool) error {
-			return client.Call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-				reply, err = call(ctx, pb.NewActionServiceClient(conn), args, dryRun)
-				return err
-			})
-		}
-		const dryRun, forReal = true, false
-		if err := request(dryRun); err != nil {
+		reply, err := Previewed(ctx, client, *onlyDryRun,
+			func(ctx context.Context, c pb.ActionServiceClient, step Step) (Change, error) {
+				return call(ctx, c, args, step)
+			},
+			func(preview Change) error { return confirm(ui, *yes, preview) })
+		if err != nil {
 			return err
-		}
-		if !*onlyDryRun {
-			if err := confirm(ui, *yes, reply); err != nil {
-				return err
-			}
-			if err := request(forReal); err != nil {
-				return err
-			}
 		}
 		return client.Print(reply, func(t *terminal.Table) {
 			render.Effects(t, reply.GetEffects())
+			if idle, ok := reply.(interface{ GetNothingToDo() bool }); ok && idle.GetNothingToDo() {
+				terminal.Row(t, "nothing to do")
+				return
+			}
 			render.Outcome(t, reply.GetAction())
 		})
 	})
+}
+
+// Previewed requests a dry run, has it accepted, and then requests exactly what it has shown. If the node would do
+// something else by then, it begins again.
+func Previewed[Reply any](
+	ctx context.Context, client *Client, onlyDryRun bool,
+	call func(context.Context, pb.ActionServiceClient, Step) (Reply, error), accept func(preview Reply) error,
+) (reply Reply, err error) {
+	var isOutdated bool
+	request := func(step Step) error {
+		return client.Call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+			reply, err = call(ctx, pb.NewActionServiceClient(conn), step)
+			isOutdated = status.Code(err) == codes.Aborted
+			return err
+		})
+	}
+	const maxPreviews = 5
+	for range maxPreviews {
+		if err := request(Step{DryRun: true}); err != nil || onlyDryRun {
+			return reply, err
+		}
+		if err := accept(reply); err != nil {
+			return reply, err
+		}
+		var step Step
+		if preview, ok := any(reply).(interface{ GetConfirmation() string }); ok {
+			step.Confirmation = preview.GetConfirmation()
+			if step.Confirmation == "" { // there is nothing to do
+				return reply, nil
+			}
+		}
+		if err = request(step); !isOutdated {
+			break
+		}
+		fmt.Fprintln(client.Stderr, err)
+	}
+	return reply, err
 }
 
 func confirm(ui *terminal.UI, yes bool, preview Change) error {

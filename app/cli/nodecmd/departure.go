@@ -23,8 +23,8 @@ func confirmDeparture(ui *terminal.UI) *cobra.Command {
 	}
 	var since uint32 // of the dry run, so that the confirmation is for the wait that was shown
 	return nodeapi.WithChange(ui, c, 0, 0,
-		func(ctx context.Context, client pb.ActionServiceClient, _ []string, dryRun bool) (nodeapi.Change, error) {
-			reply, err := client.ConfirmDeparture(ctx, &pb.ConfirmDepartureRequest{SinceLayer: since, DryRun: dryRun})
+		func(ctx context.Context, c pb.ActionServiceClient, _ []string, step nodeapi.Step) (nodeapi.Change, error) {
+			reply, err := c.ConfirmDeparture(ctx, &pb.ConfirmDepartureRequest{SinceLayer: since, DryRun: step.DryRun})
 			since = reply.GetSinceLayer()
 			return reply, err
 		})

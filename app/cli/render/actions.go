@@ -9,8 +9,13 @@ import (
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
-// Done writes what an action has done.
-func Done(t *terminal.Table, a *pb.Action) { fmt.Fprintf(t, "done: %s\n", a.Description) }
+// Done writes what an action has done, or that it has only started.
+func Done(t *terminal.Table, a *pb.Action) {
+	fmt.Fprintf(t, "%s: %s\n", a.Outcome(), a.Description)
+	if a.Running {
+		fmt.Fprintln(t, `"smeshery worker tasks" shows the progress, and "smeshery node audit" the result`)
+	}
+}
 
 // Outcome is Done for a reply that has no action after a dry run.
 func Outcome(t *terminal.Table, a *pb.Action) {
@@ -28,11 +33,7 @@ const actionsInPage = 50
 func Actions(t *terminal.Table, r *pb.ListActionsResponse) {
 	list := t.List("id", "time", "actor", "action", terminal.Wide("result"))
 	for _, a := range r.Actions {
-		result := "unknown"
-		if a.Ended {
-			result = "done"
-		}
-		result = cmp.Or(a.Error, result)
+		result := cmp.Or(a.Error, a.Outcome())
 		list.Row(a.Id, Time(a.Time), a.Actor, a.Description, result)
 		if result != "done" {
 			list.Remark("result: " + result)

@@ -107,9 +107,40 @@ type Action struct {
 	At      time.Time
 	Request contract.AuditRequest
 	Result  *contract.AuditRequest
+	// Running is set while the result only says that its work has started.
+	Running bool
 }
 
-// EndedActions returns a number that grows whenever an action ends.
+// RunningAction is an action whose work has started.
+type RunningAction struct {
+	ID int64
+	At time.Time
+	// Goal is an encoded contract.ActionGoal.
+	Goal []byte
+}
+
+// RunningActions reads the actions that have no final result yet, ascending.
+func RunningActions(ctx context.Context, q store.Querier) ([]RunningAction, error) {
+	return store.Query[RunningAction](ctx, q, statement("running_actions")).All()
+}
+
+// RequestedTask is an identity's initialization, or the check that an operator has requested.
+type RequestedTask struct {
+	Node  wire.NodeID
+	State contract.TaskState
+	Error string
+	// Ended is nil while it is open.
+	Ended *time.Time
+}
+
+// RequestedTasks reads the PostInit or PostCheck tasks of some identities.
+func RequestedTasks(
+	ctx context.Context, q store.Querier, kind contract.TaskKind, ids []wire.NodeID,
+) ([]RequestedTask, error) {
+	return store.Query[RequestedTask](ctx, q, statement("requested_tasks"), kind, ids).All()
+}
+
+// EndedActions returns a number that grows whenever an action gets a result.
 func EndedActions(ctx context.Context, q store.Querier) (int64, error) {
 	return store.Query[int64](ctx, q, statement("ended_actions")).One()
 }

@@ -22,6 +22,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -47,6 +48,9 @@ type Server struct {
 	Webhook *webhook.Sender
 	Levels  *telemetry.Levels
 	Log     *slog.Logger
+
+	// actionsChanged is notified by each action that may have started or ended some work.
+	actionsChanged actor.Signal
 }
 
 type actorKey struct{}
@@ -91,15 +95,20 @@ func (s *Server) runAndRefresh(
 	return action, err
 }
 
-// runAudited does an action between its two entries in the audit.
+// runAudited does an action that has neither a dry run nor a goal.
 func (s *Server) runAudited(
 	ctx context.Context, description string, do func(context.Context) error,
 ) (*pb.Action, error) {
+	return s.run(ctx, &plan{description: description, do: do})
+}
+
+// run does an action between its two entries in the audit.
+func (s *Server) run(ctx context.Context, p *plan) (*pb.Action, error) {
+	description := p.description
 	budget.Commit(ctx)
 	ctx = context.WithoutCancel(ctx)
 	action := &pb.Action{
-		Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)),
-		Description: description, Ended: true,
+		Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)), Description: description,
 	}
 	entry, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{
 		Actor: action.Actor, Description: description,
@@ -111,15 +120,27 @@ func (s *Server) runAudited(
 	}
 	acting, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
-	failure := statusOf(do(acting))
+	failure := statusOf(p.do(acting))
+	result := contract.AuditRequest{ID: entry.ID, Error: fmt.Sprintf("%.1000s", failure.Message())}
+	if failure == nil {
+		result.Goal = p.goal
+		result.Page = p.page
+	}
 	action.Id = entry.ID
-	action.Error = fmt.Sprintf("%.1000s", failure.Message())
+	setResult(action, &result, result.Goal != nil)
 	s.Log.Info("action ended", "actor", action.Actor, "action", description, "code", failure.Code().String())
-	if _, err := request(ctx, s.Node, contract.Audit(),
-		contract.AuditRequest{ID: action.Id, Error: action.Error}); err != nil {
+	if _, err := request(ctx, s.Node, contract.Audit(), result); err != nil {
 		s.Log.Error("result of action not stored in the audit log", "action", description, telemetry.KeyErr, err)
 	}
 	return action, failure.Err()
+}
+
+func setResult(action *pb.Action, result *contract.AuditRequest, isRunning bool) {
+	action.Running = isRunning
+	action.Ended = !isRunning
+	action.Error = result.Error
+	action.Cancelled = result.Cancelled
+	action.Page = result.Page
 }
 
 // Audit does a change that was requested over another API as an action. The errors of do must have codes.
@@ -147,6 +168,10 @@ func invalid(format string, args ...any) error {
 	return status.Errorf(codes.InvalidArgument, format, args...)
 }
 
+func refused(format string, args ...any) error {
+	return status.Errorf(codes.FailedPrecondition, format, args...)
+}
+
 // ListActions implements ActionService.
 func (s *Server) ListActions(ctx context.Context, r *pb.ListActionsRequest) (*pb.ListActionsResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
@@ -157,8 +182,7 @@ func (s *Server) ListActions(ctx context.Context, r *pb.ListActionsRequest) (*pb
 			Id: a.ID, Time: timestamppb.New(a.At), Actor: a.Request.Actor, Description: a.Request.Description,
 		}
 		if a.Result != nil {
-			out.Ended = true
-			out.Error = a.Result.Error
+			setResult(out, a.Result, a.Running)
 		}
 		return out
 	})}, node.Failed(err)

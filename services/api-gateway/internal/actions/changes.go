@@ -15,7 +15,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
-	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -40,22 +39,27 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 	if err != nil {
 		return nil, err
 	}
-	out := new(pb.SetUnitsResponse)
-	if out.Changes, err = snapshot.PlanUnits(identities, datasets, r.Units); err != nil || r.DryRun {
-		return out, err
+	changes, err := snapshot.PlanUnits(identities, datasets, r.Units)
+	if err != nil {
+		return nil, err
 	}
 	description := fmt.Sprintf("Set the units of %s to %d", describeSelection(identities, r.Identities), r.Units)
-	deleted, err := s.checkDeletionConfirmed(r, out.Changes)
+	deleted, err := s.checkDeletionConfirmed(r, changes)
 	if err != nil {
 		return nil, err
 	}
 	if deleted > 0 {
 		description += fmt.Sprintf(", deleting up to %s of labels beyond them", humanize.IBytes(deleted))
 	}
-	out.Action, err = s.runAndRefresh(ctx, description, func(ctx context.Context) error {
-		return s.resize(ctx, identities, out.Changes)
+	change, err := s.apply(ctx, r, new(pb.Change), plan{
+		description: description, terms: []any{idsOf(identities), deleted},
+		do:   func(ctx context.Context) error { return s.resize(ctx, identities, changes) },
+		goal: &contract.ActionGoal{Initialized: idsOf(identities), Units: r.Units},
+		page: pageOfIdentities(identities...),
 	})
-	return out, err
+	return &pb.SetUnitsResponse{
+		Action: change.GetAction(), Changes: changes, Confirmation: change.GetConfirmation(),
+	}, err
 }
 
 // resize stores the new size of each identity, with the bytes that it may delete. It stops at the first failure.
@@ -76,15 +80,15 @@ func (s *Server) resize(ctx context.Context, identities []*activation.IdentitySt
 
 // checkDeletionConfirmed returns the most bytes that changes delete, or an error if the request confirms fewer.
 func (s *Server) checkDeletionConfirmed(r *pb.SetUnitsRequest, changes []*pb.SizeChange) (deleted uint64, _ error) {
-	var lostUnits uint64
+	var lostBytes uint64
 	for _, c := range changes {
 		deleted += c.Deletable
-		lostUnits += uint64(c.From - min(c.From, c.To))
+		lostBytes += s.bytesOf(c.From - min(c.From, c.To))
 	}
 	// A request without a number of bytes confirms only the whole units that the identities lose.
-	limit := cmp.Or(r.Deletable, lostUnits*s.Node.Network.Post.LabelsPerUnit*post.LabelSize)
+	limit := cmp.Or(r.Deletable, lostBytes)
 	covered := r.Shrink && deleted <= limit
-	if deleted > 0 && !covered {
+	if deleted > 0 && !covered && isUnconfirmed(r) {
 		return 0, status.Errorf(codes.FailedPrecondition, "this deletes up to %s of labels, which is more than was "+
 			"confirmed; confirm it with shrink, and %d as deletable", humanize.IBytes(deleted), deleted)
 	}
@@ -93,26 +97,4 @@ func (s *Server) checkDeletionConfirmed(r *pb.SetUnitsRequest, changes []*pb.Siz
 
 func idsOf(identities []*activation.IdentityStep) []wire.NodeID {
 	return slicesx.Map(identities, func(s **activation.IdentityStep) wire.NodeID { return (*s).Node })
-}
-
-// apply completes a change, and does it unless this is a dry run.
-func (s *Server) apply(
-	ctx context.Context, change *pb.Change, dryRun bool, description string, do func(context.Context) error,
-) (_ *pb.Change, err error) {
-	if !dryRun {
-		change.Action, err = s.runAndRefresh(ctx, description, do)
-	}
-	return change, err
-}
-
-// send returns a function for apply that sends one request.
-func send[Req, Rep any](s *Server, e contract.Endpoint[Req, Rep], r Req) func(context.Context) error {
-	return func(ctx context.Context) error {
-		_, err := request(ctx, s.Node, e, r)
-		return err
-	}
-}
-
-func refused(format string, args ...any) error {
-	return status.Errorf(codes.FailedPrecondition, format, args...)
 }

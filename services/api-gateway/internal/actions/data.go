@@ -7,12 +7,16 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
 // InitializeData implements ActionService. An identity that has only waited for a post-service so far needs units,
@@ -23,30 +27,77 @@ func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest
 	if err = cmp.Or(s.checkUnits(r.Units), err); err != nil {
 		return nil, err
 	}
-	description := "Initialize the PoST data of " + nameOf(identity)
 	hasNoData := identity.Units == 0 && !identity.Unavailable
 	isNew := identity.Remote && hasNoData
-	initialize := send(s, contract.RequestData(), contract.DataRequest{Node: identity.Node})
-	withUnits := fmt.Sprintf("%s, units: %d", description, r.Units)
-	setUnits := func(ctx context.Context) error {
-		return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Units = r.Units })
-	}
+	takesUnits := isNew || hasNoData && identity.Step == activation.StepWaitData
 	switch {
 	case isNew && r.Units == 0:
 		return nil, invalid("units is missing: %s has no data on this node yet", identity.Name)
-	case isNew:
-		return s.runAndRefresh(ctx, withUnits, setUnits)
-	case r.Units == 0:
-		return s.runAndRefresh(ctx, description, initialize)
-	case hasNoData && identity.Step == activation.StepWaitData:
-		return s.runAndRefresh(ctx, withUnits, func(ctx context.Context) error {
-			if err := setUnits(ctx); err != nil {
+	case r.Units != 0 && !takesUnits:
+		return nil, invalid("units must be empty: change the size of %s with SetUnits", identity.Name)
+	}
+	change, bytes, err := s.previewInitialization(ctx, identity.Node, r.Units)
+	if err != nil {
+		return nil, node.Failed(err)
+	}
+	description := "Initialize the PoST data of " + nameOf(identity)
+	if r.Units != 0 {
+		description += fmt.Sprintf(", units: %d", r.Units)
+	}
+	initialize := func(ctx context.Context) error {
+		if r.Units != 0 {
+			err := s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Units = r.Units })
+			if err != nil || isNew {
 				return err
 			}
-			return initialize(ctx)
-		})
+		}
+		return send(s, contract.RequestData(), contract.DataRequest{Node: identity.Node})(ctx)
 	}
-	return nil, invalid("units must be empty: change the size of %s with SetUnits", identity.Name)
+	return s.applyAsAction(ctx, r, change, plan{
+		description: description, terms: bytes, do: initialize,
+		goal: &contract.ActionGoal{Initialized: []wire.NodeID{identity.Node}}, page: pageOfIdentities(identity),
+	})
+}
+
+// previewInitialization also returns the bytes that are missing, or 0 if a task is adding to them already.
+func (s *Server) previewInitialization(
+	ctx context.Context, id wire.NodeID, units uint32,
+) (_ *pb.Change, missing uint64, _ error) {
+	var found *evidence
+	err := s.Node.Snapshot(ctx, func(q store.Querier) (err error) {
+		found, err = s.readPlans(ctx, q, []wire.NodeID{id})
+		return err
+	})
+	if err != nil {
+		return nil, 0, err
+	}
+	data := found.plans[id]
+	size := s.bytesOf(cmp.Or(units, data.Units, data.Observed.Options.Units, data.Observed.DefaultUnits))
+	isAway := data.Disk != "" && (!data.Home.Available() || !data.Home.IsServedAt(found.farm.Now))
+	change := new(pb.Change)
+	var effect string
+	switch missing = size; {
+	case data.Observed.Complete:
+		effect = "The node knows of no missing labels."
+	case isAway:
+		change.NeedsConfirmation = true
+		effect = fmt.Sprintf("Its disk %s is unavailable, so all %s will be computed again on another disk, which can "+
+			"take days. If that disk is only unmounted, or its worker is stopped, bring it back instead.",
+			data.Place, humanize.IBytes(size))
+	case data.Used != nil:
+		missing -= min(size, data.Used.Bytes)
+		effect = fmt.Sprintf("%s of %s will be computed in %s. The other labels are kept.",
+			humanize.IBytes(missing), humanize.IBytes(size), data.Dir)
+	case size > 0:
+		effect = fmt.Sprintf("No disk has labels of this identity, so all %s will be computed.", humanize.IBytes(size))
+	default:
+		effect = "No disk has labels of this identity, so all of them will be computed."
+	}
+	change.Effects = []string{effect}
+	if data.OpenInit().Running {
+		missing = 0
+	}
+	return change, missing, nil
 }
 
 // CheckData implements ActionService.
@@ -59,14 +110,23 @@ func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act
 		return nil, err
 	}
 	description := fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, selection)
+	change := new(pb.Change)
 	if r.DryRun {
 		duration, err := s.Monitor.DescribeChecking(ctx, idsOf(identities), r.Percent/100)
-		return &pb.Action{Description: description + ". " + duration}, err
+		if err != nil {
+			return nil, err
+		}
+		change.Effects = []string{description + ". " + duration}
 	}
 	check := &contract.PostCheckInput{PerMillion: uint32(math.Round(r.Percent * 1e4))}
-	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {
-		return s.checkAll(ctx, identities, check)
+	action, err := s.applyAsAction(ctx, r, change, plan{
+		description: description, do: func(ctx context.Context) error { return s.checkAll(ctx, identities, check) },
+		goal: &contract.ActionGoal{Checked: idsOf(identities)}, page: pageOfIdentities(identities...),
 	})
+	if err == nil && r.DryRun {
+		action.Description = change.Effects[0]
+	}
+	return action, err
 }
 
 // identitiesToCheck returns the identities of a request, and their name for the audit.

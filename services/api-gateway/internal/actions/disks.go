@@ -13,7 +13,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/platform/shell"
-	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
 
@@ -44,7 +43,9 @@ func (s *Server) AddDisk(ctx context.Context, r *pb.AddDiskRequest) (*pb.Change,
 	addDoubt(change, &preview)
 	addition.DryRun = false
 	description := fmt.Sprintf("Add disk %.512q at %.512q", r.Disk, disk.Path)
-	return s.apply(ctx, change, r.DryRun, description, send(s, contract.ConfigureDisk(), addition))
+	return s.apply(ctx, r, change, plan{
+		description: description, terms: disk.FileSystem, do: send(s, contract.ConfigureDisk(), addition),
+	})
 }
 
 // addDoubt makes a change ask before it uses a file system that may have another purpose.
@@ -108,18 +109,15 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 		return nil, err
 	}
 
-	unitBytes := s.Node.Network.Post.LabelsPerUnit * post.LabelSize
-	filled := uint64(count) * uint64(r.Units)
-	duration, err := s.Monitor.DescribeComputing(ctx, snapshot, disk.Place.Worker, filled*unitBytes)
+	filled := uint64(count) * s.bytesOf(r.Units)
+	duration, err := s.Monitor.DescribeComputing(ctx, snapshot, disk.Place.Worker, filled)
 	if err != nil {
 		return nil, err
 	}
 	change := &pb.Change{NeedsConfirmation: true, Effects: []string{
-		fmt.Sprintf("%s of %s will be created, %s to %s.",
-			english.Plural(int(count), "identity", ""), english.Plural(int(r.Units), "unit", ""), names[0],
-			names[len(names)-1]),
+		describeKeys(names, r.Units),
 		fmt.Sprintf("%s will be computed, leaving space for %s.",
-			humanize.IBytes(filled*unitBytes), english.Plural(int(capacity.BySpace-count), "more such identity", "")),
+			humanize.IBytes(filled), english.Plural(int(capacity.BySpace-count), "more such identity", "")),
 		duration,
 	}}
 	if capacity.Identities < capacity.BySpace {
@@ -127,7 +125,9 @@ func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Chang
 			"the disk can prove %s in time. With more than that, some may earn only every other epoch.",
 			english.Plural(int(capacity.Identities), "new identity", "")))
 	}
-	return s.apply(ctx, change, r.DryRun, describeAddition(addition, names), s.addAll(addition, names, coinbase))
+	p := s.planAddition(addition, names, coinbase)
+	p.page = pageOfDisk(snapshot, disk)
+	return s.apply(ctx, r, change, p)
 }
 
 // capacityOf returns what GetCapacity would offer an IdentitySet on the disk.
@@ -205,7 +205,8 @@ func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.C
 		return nil, err
 	}
 	change := &pb.Change{Effects: []string{
-		"The node will no longer list the disk, unless its worker announces it again. No files on it are changed.",
+		fmt.Sprintf("The node will no longer list %.512s, unless its worker announces it again. "+
+			"No files on it are changed.", snapshot.NameOf(disk)),
 	}}
 	if snapshot.MayHaveOnlyCopies(disk, datasets) {
 		change.NeedsConfirmation = true
@@ -214,5 +215,8 @@ func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.C
 	}
 	confirmLossOfRivals(change, snapshot.RivalBytesOn(disk))
 	forget := send(s, contract.ForgetDisk(), contract.ForgetRequest{Disk: disk.Name, Place: disk.Place.String()})
-	return s.apply(ctx, change, r.DryRun, fmt.Sprintf("Forget disk %.512q", disk.Place), forget)
+	return s.apply(ctx, r, change, plan{
+		description: fmt.Sprintf("Forget disk %.512q", snapshot.NameOf(disk)),
+		terms:       []any{disk.Name, change.Effects}, do: forget,
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -38,30 +39,55 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 	if err != nil {
 		return nil, err
 	}
-	action, err := s.runAndRefresh(ctx, describeAddition(r, names), s.addAll(r, names, coinbase))
-	if err != nil {
-		return nil, err
+	change := &pb.Change{NeedsConfirmation: true, Effects: []string{describeKeys(names, r.Units)}}
+	if r.Units > 0 {
+		change.Effects = append(change.Effects, fmt.Sprintf("%s will be computed on %s.",
+			humanize.IBytes(uint64(len(names))*s.bytesOf(r.Units)), cmp.Or(r.Placement, "any disks with free space")))
 	}
-	action.Created = names
-	return action, nil
+	change.Effects = append(change.Effects, "Their rewards go to "+cmp.Or(r.Coinbase, "the node's coinbase")+".")
+	action, err := s.applyAsAction(ctx, r, change, s.planAddition(r, names, coinbase))
+	if err == nil && !r.DryRun {
+		action.Created = names
+	}
+	return action, err
 }
 
-// addAll returns the function that adds the identities of a request.
-func (s *Server) addAll(
-	r *pb.AddIdentitiesRequest, names []string, coinbase *wire.Address,
-) func(context.Context) error {
+// describeKeys says which identities an action creates. units may be 0.
+func describeKeys(names []string, units uint32) string {
+	text := english.Plural(len(names), "identity", "")
+	if units > 0 {
+		text += " of " + english.Plural(int(units), "unit", "")
+	}
+	text += " will be created, " + names[0]
+	if len(names) > 1 {
+		text += " to " + names[len(names)-1]
+	}
+	return text + "."
+}
+
+// planAddition returns the plan that adds the identities of a request. Without units they may wait for post-services,
+// so the action ends with their keys.
+func (s *Server) planAddition(r *pb.AddIdentitiesRequest, names []string, coinbase *wire.Address) plan {
 	options := &contract.IdentityOptions{
 		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule,
 	}
-	return func(ctx context.Context) error {
+	goal := new(contract.ActionGoal)
+	p := plan{description: describeAddition(r, names), do: func(ctx context.Context) error {
 		for i, name := range names {
-			if failure := statusOf(s.add(ctx, name, options)); failure != nil {
+			id, err := s.add(ctx, name, options)
+			if failure := statusOf(err); failure != nil {
 				return status.Errorf(failure.Code(), "added %d of %s; %s: %s",
 					i, english.Plural(len(names), "identity", ""), name, failure.Message())
 			}
+			goal.Initialized = append(goal.Initialized, id)
 		}
 		return nil
+	}}
+	if r.Units > 0 {
+		p.goal = goal
+		p.page = "/work"
 	}
+	return p
 }
 
 // describeAddition returns the audit's text for new identities. Generated names are shown as a range.
@@ -122,15 +148,16 @@ func nextNames(existing []activation.IdentityStep, prefix string, count uint32) 
 }
 
 // add has one activation create a key, and the others load it, so that they can take over.
-func (s *Server) add(ctx context.Context, name string, options *contract.IdentityOptions) error {
+func (s *Server) add(ctx context.Context, name string, options *contract.IdentityOptions) (wire.NodeID, error) {
 	replicas, err := activation.Replicas(ctx, s.Node.DB)
 	if err != nil || len(replicas) == 0 {
-		return cmp.Or(err, status.Error(codes.Unavailable, node.ErrNoActivation.Error()))
+		return wire.NodeID{}, cmp.Or(err, status.Error(codes.Unavailable, node.ErrNoActivation.Error()))
 	}
-	if _, err := request(ctx, s.Node, contract.AddIdentity(replicas[0]), contract.AddIdentityRequest{
+	added, err := request(ctx, s.Node, contract.AddIdentity(replicas[0]), contract.AddIdentityRequest{
 		Name: name, Create: true, Options: options,
-	}); err != nil {
-		return err
+	})
+	if err != nil {
+		return wire.NodeID{}, err
 	}
 	for _, replica := range replicas[1:] {
 		if _, err := request(ctx, s.Node, contract.AddIdentity(replica),
@@ -139,7 +166,7 @@ func (s *Server) add(ctx context.Context, name string, options *contract.Identit
 			s.Log.Warn("new key not loaded by replica", "replica", replica, "file", name, telemetry.KeyErr, err)
 		}
 	}
-	return nil
+	return added.Node, nil
 }
 
 func (s *Server) checkUnits(units uint32) error {

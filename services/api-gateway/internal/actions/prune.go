@@ -20,29 +20,45 @@ func (s *Server) PruneData(ctx context.Context, r *pb.PruneDataRequest) (*pb.Cha
 	if err != nil {
 		return nil, err
 	}
-	found, kept, err := s.planPrune(ctx, snapshot, r)
+	disks, err := snapshot.FindDisks(r.Disk)
+	if err != nil {
+		return nil, err
+	}
+	found, kept, err := s.planPrune(ctx, snapshot, disks, r)
 	if err != nil {
 		return nil, err
 	}
 	if r.Cancel {
 		return s.cancelPrune(ctx, r, found)
 	}
+	if len(found) == 0 {
+		none := fmt.Sprintf("No copy on %.512q can be deleted.", r.Disk)
+		return nothingToDo(append(monitor.Listed(kept), none)...), nil
+	}
 	deleted := describeDeletions(found, kept, "unused")
 	if err := deleted.checkConfirmed(r); err != nil {
 		return nil, err
 	}
-	change := &pb.Change{Effects: deleted.effects, Deletable: deleted.bytes, NeedsConfirmation: deleted.bytes > 0}
-	if len(found) > 0 {
-		change.Effects = append(change.Effects, snapshot.DescribePruning(found))
+	change := &pb.Change{
+		Effects: append(deleted.effects, snapshot.DescribePruning(found)), Deletable: deleted.bytes,
+		NeedsConfirmation: true,
 	}
-	description := fmt.Sprintf("Verify and delete %s on %.512q", deleted.summary, r.Disk)
 	prune := contract.PruneRequest{Deletions: deleted.copies}
-	return s.apply(ctx, change, r.DryRun, description, send(s, contract.PruneData(), prune))
+	page := "/copies"
+	if len(disks) == 1 {
+		page = pageOfDisk(snapshot, disks[0])
+	}
+	return s.apply(ctx, r, change, plan{
+		description: fmt.Sprintf("Verify and delete %s on %.512q", deleted.summary, r.Disk),
+		terms:       prune, do: send(s, contract.PruneData(), prune), goal: deleted.goal(), page: page,
+	})
 }
 
 // deletions is what a prune, a move or a drain deletes.
 type deletions struct {
-	copies  []contract.Deletion
+	copies []contract.Deletion
+	// disks has the name of each disk with such a copy.
+	disks   []string
 	bytes   uint64
 	summary string
 	effects []string
@@ -54,6 +70,9 @@ func describeDeletions(found []monitor.Prunable, kept []string, adjective string
 	for _, c := range found {
 		d.copies = append(d.copies, c.Deletion)
 		d.bytes += c.Bytes
+		if !slices.Contains(d.disks, c.Disk) {
+			d.disks = append(d.disks, c.Disk)
+		}
 		deleted = append(deleted, fmt.Sprintf("Deletes %s in %s.", humanize.IBytes(c.Bytes), c.Text))
 	}
 	d.summary = english.Plural(len(found), adjective+" copy", "") + " with " + humanize.IBytes(d.bytes)
@@ -63,14 +82,18 @@ func describeDeletions(found []monitor.Prunable, kept []string, adjective string
 	return d
 }
 
+func (d *deletions) goal() *contract.ActionGoal {
+	return &contract.ActionGoal{Deletions: d.copies, DeletedFrom: d.disks}
+}
+
 // confirmation is a request that may delete copies.
 type confirmation interface {
-	GetDryRun() bool
+	previewable
 	GetDeletable() uint64
 }
 
 func (d *deletions) checkConfirmed(r confirmation) error {
-	if !r.GetDryRun() && d.bytes > r.GetDeletable() {
+	if isUnconfirmed(r) && d.bytes > r.GetDeletable() {
 		return refused("this deletes %s, which is more than was confirmed; confirm it with %d as deletable",
 			d.summary, d.bytes)
 	}
@@ -122,12 +145,8 @@ func describeKeeping(datasets []farm.Dataset) string {
 }
 
 func (s *Server) planPrune(
-	ctx context.Context, snapshot *monitor.Snapshot, r *pb.PruneDataRequest,
-) ([]monitor.Prunable, []string, error) {
-	disks, err := snapshot.FindDisks(r.Disk)
-	if err != nil {
-		return nil, nil, err
-	}
+	ctx context.Context, snapshot *monitor.Snapshot, disks []*farm.Disk, r *pb.PruneDataRequest,
+) (_ []monitor.Prunable, kept []string, err error) {
 	var datasets []farm.Dataset
 	if len(r.Identities) == 0 {
 		datasets, err = s.Monitor.Datasets(ctx, disks)
@@ -164,9 +183,14 @@ func (s *Server) cancelPrune(
 			prune.Deletions = append(prune.Deletions, contract.Deletion{Node: c.Node, Copy: c.Copy})
 		}
 	}
+	if len(prune.Deletions) == 0 {
+		return nothingToDo(fmt.Sprintf("No copy on %.512q is to be deleted.", r.Disk)), nil
+	}
 	effect := fmt.Sprintf("%s to be deleted will be kept.",
 		english.Plural(len(prune.Deletions), "copy that was", "copies that were"))
 	change := &pb.Change{Effects: []string{effect}}
 	description := fmt.Sprintf("Cancel the deletions on %.512q", r.Disk)
-	return s.apply(ctx, change, r.DryRun, description, send(s, contract.PruneData(), prune))
+	return s.apply(ctx, r, change, plan{
+		description: description, terms: prune, do: send(s, contract.PruneData(), prune),
+	})
 }

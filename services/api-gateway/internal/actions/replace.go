@@ -27,7 +27,7 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 	isInPlace := r.Destination == ""
 	if isInPlace && old.Mounted {
 		return nil, refused(
-			"%.512s is still mounted; mount the new disk in its place, or specify another disk with --with", old.Place)
+			"%.512s is still mounted; mount the new disk in its place, or name the new disk (--with)", old.Place)
 	}
 	var added []farm.Disk
 	if isInPlace && snapshot.SuccessorOf(old) == nil {
@@ -37,7 +37,12 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 		})
 	}
 	disks := []*farm.Disk{old}
-	options := contract.DrainRequest{Destination: cmp.Or(r.Destination, old.Place.String()), Rate: r.Rate}
+	if err := checkLeaves(snapshot, disks, r.Destination); err != nil {
+		return nil, err
+	}
+	options := contract.DrainRequest{
+		Disks: namesOfDisks(disks), Destination: cmp.Or(r.Destination, old.Place.String()), Rate: r.Rate,
+	}
 	data, err := s.Monitor.MoveInput(ctx, disks)
 	if err != nil {
 		return nil, err
@@ -50,19 +55,22 @@ func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb
 		return nil, err
 	}
 
-	change := &pb.Change{
-		Effects: moves.Effects(), NeedsConfirmation: moves.NeedsConfirmation(), Initialized: moves.Initialized(),
-	}
+	change := describeMoves(moves, new(deletions))
 	options.MayCompute = moves.Computed
 	addDoubt(change, &preview)
 	description := fmt.Sprintf("Replace disk %.512q, moving its identities", old.Place) +
 		describeRoute(options.Destination, r.Rate)
-	return s.apply(ctx, change, r.DryRun, description, func(ctx context.Context) error {
+	replace := func(ctx context.Context) error {
 		// The drain comes first, so that the free space of the new disk is never on offer for other identities.
-		if err := s.drain(ctx, disks, options); err != nil || len(added) == 0 {
+		if err := send(s, contract.DrainDisk(), options)(ctx); err != nil || len(added) == 0 {
 			return err
 		}
 		return send(s, contract.ConfigureDisk(), contract.DiskRequest{Place: old.Place.String()})(ctx)
+	}
+	return s.apply(ctx, r, change, plan{
+		description: description, terms: []any{options, moves.Adopted}, do: replace,
+		goal: &contract.ActionGoal{Drained: options.Disks, Destination: options.Destination},
+		page: pageOfDisk(snapshot, old),
 	})
 }
 

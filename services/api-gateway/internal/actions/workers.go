@@ -18,12 +18,27 @@ import (
 
 // InviteWorker implements ActionService. The token is in the reply only, and neither in the audit nor in the log.
 func (s *Server) InviteWorker(ctx context.Context, r *pb.InviteWorkerRequest) (*pb.Change, error) {
-	snapshot := s.Monitor.Current(ctx) // only a hint depends on it
-	var err error
-	change := new(pb.Change)
 	role := cmp.Or(r.Role, pb.WorkerRole_WORKER_ROLE_STORAGE).Name()
-	description := fmt.Sprintf("Invite %s worker %.80q", role, r.Name)
-	change.Action, err = s.runAudited(ctx, description, func(ctx context.Context) error {
+	enrolled, err := request(ctx, s.Node, contract.ListEnrollments(), contract.None{})
+	if err != nil {
+		return nil, statusOf(err).Err()
+	}
+	var earlier contract.Enrollment
+	for _, entry := range enrolled.Workers {
+		if entry.Name == r.Name && entry.Role == role {
+			earlier = entry
+		}
+	}
+	change := new(pb.Change)
+	if !earlier.InvitedUntil.IsZero() {
+		change.Effects = append(change.Effects, "This worker has an open invitation, whose token will stop working.")
+	}
+	if !earlier.Joined.IsZero() {
+		change.Effects = append(change.Effects,
+			"A machine has joined with this name. It will be locked out when another one uses the new token.")
+	}
+	change.NeedsConfirmation = len(change.Effects) > 0
+	invite := func(ctx context.Context) error {
 		invited := contract.InviteRequest{Name: r.Name, Role: role}
 		invitation, err := request(ctx, s.Node, contract.InviteWorker(), invited)
 		if err != nil {
@@ -31,17 +46,14 @@ func (s *Server) InviteWorker(ctx context.Context, r *pb.InviteWorkerRequest) (*
 		}
 		change.Token = invitation.Token
 		change.Command = shell.Command("smeshery", "run", role+"-worker", invitation.Address, "--token", change.Token)
-		change.Effects = []string{fmt.Sprintf("The token is single-use and valid until %s. "+
-			"Run this command on the new machine.",
-			invitation.Expires.UTC().Format(time.RFC3339))}
+		change.Effects = append(change.Effects, fmt.Sprintf("The token is single-use and valid until %s. "+
+			"Run this command on the new machine.", invitation.Expires.UTC().Format(time.RFC3339)))
 		return nil
-	})
-	if role == contract.StorageRole && snapshot.IsWorkerRunning(r.Name) {
-		change.Effects = append([]string{"A worker with this name is running. It will be locked out when the new " +
-			"machine joins."},
-			change.Effects...)
 	}
-	return change, err
+	return s.apply(ctx, r, change, plan{
+		description: fmt.Sprintf("Invite %s worker %.80q", role, r.Name),
+		terms:       []time.Time{earlier.InvitedUntil, earlier.Joined}, do: invite, keepsFarm: true,
+	})
 }
 
 // RevokeWorker implements ActionService.
@@ -72,16 +84,26 @@ func (s *Server) RevokeWorker(ctx context.Context, r *pb.RevokeWorkerRequest) (*
 	}
 	description := fmt.Sprintf("Revoke server %.80q", r.Name)
 	revoke := send(s, contract.RevokeWorker(), contract.WorkerName{Name: r.Name})
-	return s.apply(ctx, change, r.DryRun, description, revoke)
+	return s.apply(ctx, r, change, plan{description: description, terms: change.Effects, do: revoke})
 }
 
 // AdmitWorker implements ActionService.
 func (s *Server) AdmitWorker(ctx context.Context, r *pb.AdmitWorkerRequest) (*pb.Change, error) {
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if snapshot.MachineState(r.Name) != pb.WorkerRevoked {
+		return nothingToDo(fmt.Sprintf("The server %.80q is not revoked.", r.Name)), nil
+	}
 	change := &pb.Change{Effects: []string{
-		"The server can be invited again, which the Kubernetes operator does automatically. Its old keys stay invalid.",
+		`Its old keys stay invalid, so it needs a new invitation: run "smeshery worker invite ` + shell.Quote(r.Name) +
+			`". The Kubernetes operator does that automatically.`,
 	}}
-	admit := send(s, contract.AdmitWorker(), contract.WorkerName{Name: r.Name})
-	return s.apply(ctx, change, r.DryRun, fmt.Sprintf("Admit server %.80q", r.Name), admit)
+	return s.apply(ctx, r, change, plan{
+		description: fmt.Sprintf("Admit server %.80q", r.Name), page: pageOfMachine(r.Name),
+		do: send(s, contract.AdmitWorker(), contract.WorkerName{Name: r.Name}),
+	})
 }
 
 // ListWorkers implements ActionService.

@@ -15,8 +15,8 @@ import (
 // Prunable is a copy for which a deletion can be confirmed, or has been.
 type Prunable struct {
 	contract.Deletion
-	// Text names its directory and its identity.
-	Text         string
+	// Disk is the name of its disk. Text names its directory and its identity.
+	Disk, Text   string
 	IsConfirmed  bool
 	verification route
 }
@@ -60,6 +60,7 @@ func (v *FarmView) PlanPrune(datasets []farm.Dataset, isChosen CopyChoice) (foun
 			}
 			found = append(found, Prunable{
 				Deletion:    contract.Deletion{Node: plan.Observed.Node, Copy: c.ID, Bytes: c.Bytes},
+				Disk:        c.Disk,
 				Text:        where + ", " + describeSuccessor(plan, c),
 				IsConfirmed: isConfirmed,
 				verification: route{

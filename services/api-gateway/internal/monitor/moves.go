@@ -20,7 +20,7 @@ import (
 
 // sameDeviceHint is for a drain whose data would fit only on other partitions or directories of its own device.
 const sameDeviceHint = "only other disks on the same physical device have free space, and a drain moves data off " +
-	"that device; add a disk, or drain with --keep-device"
+	"that device; add a disk, or keep the physical device (--keep-device)"
 
 // Moves is the dry run of a drain or a move. It counts identities.
 type Moves struct {

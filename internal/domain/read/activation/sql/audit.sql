@@ -1,9 +1,30 @@
 -- name: actions
-SELECT a.id, a.at, a.detail::json, (SELECT detail::json FROM activation.audit WHERE event = 'action_result' AND major = a.id LIMIT 1)
+-- The sum keeps the planner from searching all results by their id.
+SELECT a.id, a.at, a.detail::json AS request,
+	(SELECT detail::json
+		FROM activation.audit
+		WHERE event = 'action_result' AND major = a.id
+		ORDER BY id + 0 DESC
+		LIMIT 1) AS result,
+	EXISTS (SELECT FROM activation.running_actions WHERE action = a.id) AS running
 FROM activation.audit AS a
 WHERE a.event = 'action' AND a.id < $1
 ORDER BY a.id DESC
 LIMIT $2
+
+-- name: running_actions
+SELECT r.action, a.at, r.goal
+FROM activation.running_actions AS r
+JOIN activation.audit AS a ON a.event = 'action' AND a.id = r.action
+ORDER BY r.action
+
+-- name: requested_tasks
+-- Each identity has one initialization, and one check without a key.
+SELECT node_id, state, error, ended_at
+FROM activation.tasks
+WHERE kind = $1
+	AND node_id = ANY ($2::bytea[])
+	AND (kind = 'PostInit' OR key = '')
 
 -- name: ended_actions
 -- The highest id alone would miss a result that is committed after a later one. So it sums up the last 100, which are
