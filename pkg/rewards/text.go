@@ -15,9 +15,18 @@ func Coins(smidge uint64) string {
 	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".") + " SMH"
 }
 
+const milli = SMH / 1000
+
+// Shown returns the amount that Rounded shows.
+func Shown(smidge uint64) uint64 {
+	if smidge < milli {
+		return smidge
+	}
+	return smidge - smidge%milli
+}
+
 // Rounded is Coins with three decimals and separated thousands. An amount that three decimals would hide has all.
 func Rounded(smidge uint64) string {
-	const milli = SMH / 1000
 	if smidge < milli {
 		return Coins(smidge)
 	}

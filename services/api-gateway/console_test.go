@@ -308,7 +308,8 @@ func TestConsole_SearchAndExport(t *testing.T) {
 		require.NoError(t, err)
 		return all[1:]
 	}
-	require.Len(t, rows("/transactions.csv?account="+account), touched)
+	isOpening := func(row []string) bool { return row[3] == "opening balance" }
+	require.Len(t, slices.DeleteFunc(rows("/transactions.csv?account="+account), isOpening), touched)
 
 	// Pages of the export end within a layer.
 	coinbase := wire.Address{23: 7}

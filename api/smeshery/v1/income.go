@@ -31,12 +31,20 @@ func (i *Income) Open() uint64 { return i.GetExpected() - i.GetPaid() }
 // WithoutLosses returns the sum of what is paid, open and lost.
 func (i *Income) WithoutLosses() uint64 { return i.GetExpected() + i.GetLost() }
 
+// Shown returns the amounts without the digits that rewards.Rounded drops, so that the sums of what is shown add up.
+func (i *Income) Shown() *Income {
+	return &Income{
+		Epoch: i.GetEpoch(), Paid: rewards.Shown(i.GetPaid()), Expected: rewards.Shown(i.GetExpected()),
+		Lost: rewards.Shown(i.GetLost()), Losses: i.GetLosses(),
+	}
+}
+
 // Text returns the amounts as all clients show them, as in "9.000 SMH expected, 4.000 SMH paid, 0 SMH lost".
 func (i *Income) Text() string {
 	text := fmt.Sprintf("%s expected, %s paid, %s lost",
 		rewards.Rounded(i.GetExpected()), rewards.Rounded(i.GetPaid()), rewards.Rounded(i.GetLost()))
 	if i.GetLost() > 0 {
-		text += fmt.Sprintf(" of a possible %s (%s)", rewards.Rounded(i.WithoutLosses()), i.Causes())
+		text += fmt.Sprintf(" of a possible %s (%s)", rewards.Rounded(i.Shown().WithoutLosses()), i.Causes())
 	}
 	return text
 }

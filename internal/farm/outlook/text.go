@@ -51,7 +51,7 @@ func Short(devices []*Device, match func(*Gap) bool) (out Shortage) {
 	return Shortage{Devices: len(short), Advice: worst.Advice.Text(), Detail: fmt.Sprintf(
 		"%s is %s short for its %s in the gap of schedule %s that closes %s, at %s/s and %d nonces",
 		device.Name, Duration(-worst.Margin), english.Plural(worst.Proofs, "proof", ""), worst.Schedule,
-		worst.Closes.UTC().Format("Jan 2 15:04:05 MST"), rate, worst.Nonces)}
+		worst.Closes.UTC().Format(time.DateTime+" MST"), rate, worst.Nonces)}
 }
 
 // isMoreUrgentThan reports whether the gap closes before another, or at the same time with less margin.

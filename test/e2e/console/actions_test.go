@@ -73,10 +73,22 @@ func (o *operated) submit(action string, fields ...string) {
 		o.b.eval(fmt.Sprintf(`document.getElementById(%q).value = %q`, f[0], f[1]))
 	}
 	o.b.inspect("")
-	o.b.follow("#confirm")
+	o.previewAndConfirm()
 	// The heartbeats of activations expire on a busy machine.
 	for end := time.Now().Add(patience); time.Now().Before(end) &&
 		o.b.eval(`/no activation/i.test(window.failure?.innerText)`) == true; {
+		o.previewAndConfirm()
+	}
+}
+
+// previewAndConfirm requests a preview only from a form that offers nothing else. It stops if that fails.
+func (o *operated) previewAndConfirm() {
+	o.t.Helper()
+	const canConfirm = `!!document.getElementById("confirm")`
+	if o.b.eval(canConfirm) == false {
+		o.b.follow("#preview")
+	}
+	if o.b.eval(canConfirm) == true {
 		o.b.follow("#confirm")
 	}
 }
@@ -90,7 +102,8 @@ func (o *operated) signIn() {
 	o.b.inspect("login")
 	o.b.eval(fmt.Sprintf(`token.value = %q`, token))
 	o.b.follow("#confirm")
-	o.b.shows("#confirm", "Add identities")
+	o.b.shows("h1", "Add identities")
+	o.b.until(`window.preview && !document.getElementById("confirm")`)
 	o.b.inspect("action")
 }
 
@@ -99,14 +112,15 @@ func (o *operated) addIdentities() {
 	o.b.shows("#failure", `is "many", expected a number`)
 	o.b.until(`document.getElementById("prefix").value === "rack"`)
 	o.submit("add-identities", "count", "1", "prefix", "rack")
-	o.b.shows("#done", "rack-0001.key")
+	o.b.shows("#outcome", "Done: Add identities rack-0001.key")
 	require.FileExists(o.t, filepath.Join(o.Dir, "identities", "rack-0001.key"))
 	o.prints("100%", "identity", "list", "rack-0001")
 
+	o.prints("will be created, rack-0002.key", "identity", "create", "--prefix", "rack", "--dry-run")
 	o.prints("created rack-0002.key", "identity", "create", "--prefix", "rack")
 	o.prints("waiting for PoST data", "identity", "list", "rack-0002")
 	o.submit("initialize", "identity", "rack-0002", "units", "2")
-	o.b.shows("#done", "Initialize the PoST data of rack-0002.key")
+	o.b.shows("#outcome", "Done: Initialize the PoST data of rack-0002.key")
 	o.b.open("/identities/rack-0002")
 	o.b.shows("#data", "100%")
 	o.b.shows("#data", "initializing")
@@ -116,11 +130,16 @@ func (o *operated) changeCoinbases() {
 	all, own := address.Text("standalone", wire.Address{4: 0x5e, 12: 0xa7, 23: 1}),
 		address.Text("standalone", wire.Address{4: 0x91, 14: 0x3c, 23: 2})
 	o.submit("coinbase", "coinbase", all)
-	o.b.shows("#done", all)
+	o.b.shows("#outcome", all)
 	o.prints("done: ", "reward", "set-coinbase", own, "rack-0001")
 	o.prints(own, "identity", "info", "rack-0001")
 	o.prints(all, "identity", "info", "rack-0002")
 	o.prints(own, "reward", "summary")
+
+	// The form shows the identity's own coinbase, so confirming it untouched keeps that.
+	o.b.open("/actions/coinbase?identity=rack-0001")
+	o.b.follow("#confirm")
+	o.b.shows("#outcome", "to "+own)
 }
 
 // repairData finds a wrong label, and has its file made again.
@@ -138,24 +157,26 @@ func (o *operated) repairData() {
 	_, err = labels.WriteAt([]byte("a label is wrong"), 5*16)
 	require.NoError(o.t, errors.Join(err, labels.Close()))
 	o.submit("check-data", "identity", "rack-0001")
-	o.b.shows("#done", "Check 100%")
+	o.b.shows("#outcome", "Failed: Check 100%")
 	o.b.open("/identities/rack-0001")
 	o.b.shows("#tasks", hex.EncodeToString([]byte("a label is wrong")))
 
 	require.NoError(o.t, os.Remove(file))
 	o.b.open("/")
 	o.b.shows("#problems", "cannot be used")
-	o.prints("done: ", "identity", "initialize", "rack-0001")
+	o.prints("started: ", "identity", "initialize", "rack-0001")
 	o.b.open("/identities/rack-0001")
 	o.b.until(`/Initialization\s+rack-0001.key\s+done/.test(tasks.innerText)`)
-	o.prints("done: ", "identity", "check-data", "rack-0001", "--percent", "100")
+	o.prints("started: ", "identity", "check-data", "rack-0001", "--percent", "100")
 	o.b.until(`/Data check\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("[CPU]", "worker", "tasks")
+	o.b.open("/actions")
+	o.b.awaitTexts("#audit tr:nth-child(-n+3) .badge", "done done failed")
 }
 
 func (o *operated) setLogLevel() {
 	o.submit("log-level", "module", "hare", "level", "error")
-	o.b.shows("#done", "Set the log level of hare to error")
+	o.b.shows("#outcome", "Set the log level of hare to error")
 	for _, name := range harness.Replicas {
 		require.Eventually(o.t, func() bool {
 			return strings.Contains(o.LogOf(name), "log level changed")
@@ -165,13 +186,13 @@ func (o *operated) setLogLevel() {
 
 func (o *operated) stopAndStart() {
 	o.submit("stop")
-	o.b.shows("#done", "Stop smeshing")
+	o.b.shows("#outcome", "Stop smeshing")
 	o.prints("Smeshing is stopped", "status")
 	o.prints("stopped", "identity", "list")
 	_, err := o.node("status")
 	require.EqualError(o.t, err, "exit status 1")
 	o.submit("start")
-	o.b.shows("#done", "Start smeshing")
+	o.b.shows("#outcome", "Start smeshing")
 	o.prints("identities: 0", "identity", "list", "--state", "stopped")
 	o.b.shows("#audit", "operator (API, 127.0.0.1)")
 	o.prints("operator (console, 127.0.0.1)", "node", "audit")

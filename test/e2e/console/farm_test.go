@@ -139,6 +139,11 @@ func (f *farm) bytes(sql string) (value []byte) {
 	return value
 }
 
+func (f *farm) number(sql string) (value int64) {
+	require.NoError(f.tb, f.db.QueryRow(f.tb.Context(), sql).Scan(&value))
+	return value
+}
+
 // refresh has the gateway read all rows now, as each call of its API does.
 func (f *farm) refresh() {
 	conn, err := grpc.NewClient(f.gateway.Addr("private").String(),

@@ -3,6 +3,8 @@ package console
 import (
 	"fmt"
 	"net/url"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,14 +33,20 @@ func TestConsole_Pages(t *testing.T) {
 		b.desktop()
 	}
 	b.checkList()
+	b.checkSearch(f)
+	b.checkBalanceOnPhone()
 	b.checkMarkup(f)
+}
+
+func (b *browser) setTimeZone() {
+	_, err := chromedp.Call(b.ctx, emulation.SetTimezoneOverride,
+		emulation.SetTimezoneOverrideParams{TimezoneID: "Asia/Kolkata"})
+	require.NoError(b.tb, err)
 }
 
 // checkOverview has things go wrong while the page is open.
 func (b *browser) checkOverview(f *farm) {
-	_, err := chromedp.Call(b.ctx, emulation.SetTimezoneOverride,
-		emulation.SetTimezoneOverrideParams{TimezoneID: "Asia/Kolkata"})
-	require.NoError(b.tb, err)
+	b.setTimeZone()
 	b.open("/")
 	b.shows("h1", "All is well")
 	b.shows(".countdown", "ATX due")
@@ -94,28 +102,46 @@ func (b *browser) incomeIn(epoch int) shownIncome {
 		.find(row => parseInt(row.innerText) === %d).querySelectorAll(".number")]
 		.map(cell => parseFloat(cell.innerText.replaceAll(",", "")) || 0)`, epoch)).([]any)
 	shown := shownIncome{paid: cells[0].(float64), open: cells[1].(float64), lost: cells[2].(float64)}
-	require.InDelta(b.tb, cells[3], shown.paid+shown.open+shown.lost, 0.003, "each amount is rounded down")
+	require.InDelta(b.tb, cells[3], shown.paid+shown.open+shown.lost, 1e-6)
 	return shown
 }
 
-// checkList scrolls, filters and sorts 10,000 identities.
-func (b *browser) checkList() {
-	const first = "#above + tr"
-	visible := func(name string) {
-		b.until(fmt.Sprintf(`[...rows.querySelectorAll("td a")].some(a => {
-			const at = a.getBoundingClientRect();
-			return a.innerText === %q && document.elementFromPoint(at.x + 4, at.y + 4) === a;
-		})`, name))
+// columnOfAllPages returns the texts of a selector in a list, and follows Next to its end.
+func (b *browser) columnOfAllPages(path, selector string) (texts []string) {
+	for b.open(path); ; b.follow("a[rel=next]") {
+		shown := b.eval(fmt.Sprintf(`[...rows.querySelectorAll(%q)].map(e => e.innerText)`, selector))
+		for _, text := range shown.([]any) {
+			texts = append(texts, text.(string))
+		}
+		if b.eval(`!document.querySelector("a[rel=next]")`) == true {
+			return texts
+		}
 	}
+}
+
+// checkList pages through, filters and sorts 10,000 identities.
+func (b *browser) checkList() {
+	const first = "#rows tbody tr"
+	var expected []string
+	for n := range 99 {
+		expected = append(expected, fmt.Sprintf("rack2-%04d.key", n+1))
+	}
+	require.Equal(b.tb, expected, b.columnOfAllPages("/identities?q=rack2-00", "td:first-child a"))
+	b.shows("#matches", "rows 51–99")
+	b.until(`rows.scrollHeight === rows.clientHeight`) // Next is below all rows
+
+	var amounts []float64
+	for _, cell := range b.columnOfAllPages("/identities?q=rack2-00&sort=reward", "td:nth-child(8)") {
+		amount, _ := strconv.ParseFloat(strings.Fields(cell)[0], 64) // a dash is 0
+		amounts = append(amounts, amount)
+	}
+	require.Less(b.tb, amounts[0], amounts[len(amounts)-1])
+	require.IsNonDecreasing(b.tb, amounts)
+
 	b.open("/identities")
-	b.eval(`rows.scrollTop = 5000 * rows.dataset.height`)
-	visible("rack5-0001.key")
-	b.eval(`rows.scrollTop = rows.scrollHeight`)
-	visible("rack8-1250.key")
 	b.press("#filter input", "rack2-00")
-	b.shows("#matches", "99 of 10,000")
-	visible("rack2-0001.key")
-	b.press(".by-name a", kb.Enter)
+	b.until(`document.getElementById("matches").innerText.startsWith("99 of 10,000")`)
+	b.follow(".by-name a")
 	b.shows(first, "rack2-0099.key")
 	b.press("#filter select", "i")
 	b.shows("#matches", "2 of 10,000")
@@ -123,9 +149,40 @@ func (b *browser) checkList() {
 	b.do(chromedp.Reload())
 	b.shows(first, "rack2-0009.key")
 	b.open("/identities?offset=2500")
-	visible("rack3-0001.key")
+	b.shows(first, "rack3-0001.key")
 	b.press("#search", "rack4-0017"+kb.Enter)
 	b.shows("h1", "rack4-0017.key")
+}
+
+// checkSearch searches for each kind of shortened id, as a table shows it.
+func (b *browser) checkSearch(f *farm) {
+	for path, link := range map[string]string{
+		"/transactions": "/transactions/", "/atxs": "/atxs/", "/atxs?offset=20": "/accounts/",
+		fmt.Sprint("/layers/", f.number("SELECT max(layer) FROM state.results")): "/blocks/",
+	} {
+		b.open(path)
+		shown := b.eval(fmt.Sprintf(`(a => [a.innerText, a.pathname])(document.querySelector("a.id[href^='%s']"))`,
+			link)).([]any)
+		require.Contains(b.tb, shown[0], "…")
+		b.open("/search?q=" + url.QueryEscape(shown[0].(string)))
+		require.Equal(b.tb, shown[1], b.eval(`location.pathname`))
+	}
+	const withDigits = "SELECT id FROM farm WHERE encode(id, 'hex') ~ '^%s' ORDER BY n LIMIT 1"
+	future := fmt.Sprintf("%x", f.bytes(fmt.Sprintf(withDigits, `9\d{5}`))[:3])
+	b.open("/search?q=" + future)
+	b.shows("#rows", future)
+	past := fmt.Sprintf("%x", f.bytes(fmt.Sprintf(withDigits, `[1-9]\d{3}`))[:2])
+	b.open("/search?q=" + past)
+	b.shows("#found", "Layer")
+	b.follow("#found a")
+	b.shows("#rows", past)
+}
+
+func (b *browser) checkBalanceOnPhone() {
+	b.phone()
+	b.open("/wallet")
+	b.until(`(table => table.scrollWidth <= table.parentElement.clientWidth)(document.querySelector(".coinbases"))`)
+	b.desktop()
 }
 
 // checkMarkup sends markup and a forged event, in an update and in whole pages.

@@ -57,18 +57,19 @@ func TestConsole_InTrouble(t *testing.T) {
 	f.load("farm_broken.sql", "{name}", longName, "{error}", longError)
 	f.refresh()
 	b.run(t, "identities", (*browser).checkTroubledIdentities)
-	b.run(t, "high_rows", (*browser).checkHighRowsStayInPlace)
+	b.run(t, "states", (*browser).checkStatesAgree)
 	b.run(t, "folds", (*browser).checkFoldsStayOpen)
 	b.run(t, "proxy", (*browser).checkStreamResumesAfterProxyError)
 	paths := []string{
 		"/identities/rack1-0007", "/identities/rack1-0010", "/login", "/actions/start", "/search?q=x" + longName,
 		"/machine?name=rack2", "/machine?name=" + longName, "/disk?place=rack2:/srv/" + longName,
-		"/disk?place=rack5:/srv/post",
+		"/disk?place=rack5:/srv/post", "/search?q=1",
 	}
 	for _, p := range f.pages() {
 		paths = append(paths, p.path)
 	}
 	paths = b.crawl(paths)
+	b.setTimeZone()
 	b.checkAll(t, "broken", paths)
 
 	f.exec("REVOKE USAGE ON SCHEMA activation, consensus, state FROM " + store.ReaderRole)
@@ -120,6 +121,7 @@ func (b *browser) checkAll(t *testing.T, state string, paths []string) {
 		b.run(t, name, func(b *browser) {
 			b.open(path)
 			b.checkOnEachScreen(name)
+			require.NotRegexp(b.tb, `\d UTC|\d:\d\dZ`, b.eval(`main.innerText`), "times are in the browser's zone")
 			if b.eval(`!!document.querySelector("form#action")`) == false {
 				return
 			}
@@ -181,7 +183,7 @@ func (b *browser) checkTroubledIdentities() {
 	b.shows("#rows", longError)
 	require.NotContains(b.tb, b.eval(`rows.innerText`), "waiting for PoET")
 	underHeading := func(class string) any {
-		return b.eval(fmt.Sprintf(`above.nextElementSibling.cells[document.querySelector(%q).cellIndex].innerText`,
+		return b.eval(fmt.Sprintf(`rows.querySelector("tbody tr").cells[document.querySelector(%q).cellIndex].innerText`,
 			class))
 	}
 	require.Contains(b.tb, underHeading(".by-lost"), "SMH")
@@ -197,13 +199,19 @@ func (b *browser) checkTroubledIdentities() {
 	require.Positive(b.tb, b.incomeIn(30).lost)
 }
 
-// checkHighRowsStayInPlace scrolls until the high rows of the first racks are replaced by a spacer.
-func (b *browser) checkHighRowsStayInPlace() {
-	const position = `document.querySelector("[aria-rowindex='42']").getBoundingClientRect().top`
-	b.open("/identities")
-	before := b.eval(`(rows.scrollTop += ` + position + ` - 300, ` + position + `)`)
-	b.until(`rows.dataset.offset > 10`)
-	require.InDelta(b.tb, before, b.eval(position), 1)
+// checkStatesAgree follows each count of the overview, and sorts by the states that the list shows.
+func (b *browser) checkStatesAgree() {
+	b.open("/")
+	counts := b.eval(`[...document.querySelectorAll(".states li")]
+		.map(li => [li.querySelector("a").getAttribute("href"), li.querySelector("b").innerText])`).([]any)
+	require.Greater(b.tb, len(counts), 3)
+	for _, link := range counts {
+		b.open(link.([]any)[0].(string))
+		listed := b.eval(`document.getElementById("matches").innerText.split(" ")[0]`)
+		require.Equal(b.tb, link.([]any)[1], listed, link)
+	}
+	states := b.columnOfAllPages("/identities?sort=state", "td:nth-child(2) .badge")
+	require.Len(b.tb, slices.Compact(states), len(counts), "each state is one run of rows")
 }
 
 func (b *browser) checkFoldsStayOpen() {

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"net/url"
 	"slices"
+	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -18,7 +20,7 @@ import (
 type auditView struct {
 	Forms   []form
 	Actions []*pb.Action
-	// Done is the action that led here, Older the start of the next page; each may be 0.
+	// Done is the action that has led here, Older the start of the next page; each may be 0.
 	Done, Older int64
 }
 
@@ -36,15 +38,28 @@ func (c *Console) audit(ctx context.Context, r *request) (any, error) {
 	return v, err
 }
 
-// formOf returns the form of an address, with what the user has entered. A link can fill in only
-// the identity, the disk or the worker: it must not suggest a coinbase.
+// objectFields name what a form is for. A link can fill in only these: it must not suggest a coinbase.
+var objectFields = []string{"identity", "disk", "worker"}
+
+// formAddress returns the address of a submitted form's page, with its object.
+func formAddress(r *http.Request) *url.URL {
+	query := make(url.Values)
+	for _, name := range objectFields {
+		if value := strings.TrimSpace(r.PostFormValue(name)); value != "" {
+			query.Set(name, value)
+		}
+	}
+	return &url.URL{Path: r.URL.Path, RawQuery: query.Encode()}
+}
+
+// formOf returns the form of an address, with what the user has entered.
 func (c *Console) formOf(r *request) (form, error) {
 	for _, f := range c.forms(r.snapshot.Status) {
 		if f.Name != r.text("id") {
 			continue
 		}
 		for i, field := range f.Fields {
-			if r.Method == http.MethodPost || slices.Contains([]string{"identity", "disk", "worker"}, field.Name) {
+			if r.Method == http.MethodPost || slices.Contains(objectFields, field.Name) {
 				f.Fields[i].Value = r.text(field.Name)
 			}
 		}
@@ -60,29 +75,30 @@ type formView struct {
 	LacksCredential bool
 	// Result is that of a preview, or has a secret that the audit must not show; nil if there is none.
 	Result *pb.Change
-	// AwaitsPreview is set while a form has nothing to confirm yet.
-	AwaitsPreview bool
-	// Previewed has the entries whose effects the page shows; empty if it shows none.
-	Previewed string
+	// IsOutdated is set if Result replaces a preview that the user has confirmed.
+	IsOutdated bool
+	// IsSubmitted is set if the page answers a submission.
+	IsSubmitted bool
 }
+
+// IsPreview reports whether the page shows effects that the user can confirm.
+func (v formView) IsPreview() bool { return v.Result.GetConfirmation() != "" && v.Result.Action == nil }
+
+// CanConfirm is false while a form has nothing to confirm yet.
+func (v formView) CanConfirm() bool { return !v.NeedsPreview || v.IsPreview() }
 
 // actionPage returns the page of forms, with the result or the failure of the last attempt if there is one.
 func (c *Console) actionPage(result *pb.Change, failure error) page {
-	return page{"action", "Confirm", "Actions", func(_ context.Context, r *request) (any, error) {
+	return page{"action", "Confirm", "Actions", func(ctx context.Context, r *request) (any, error) {
 		f, err := c.formOf(r)
-		view := formView{form: f, Failure: status.Convert(failure).Message()}
+		if err == nil && f.prepare != nil {
+			err = f.prepare(ctx, r, &f)
+		}
+		view := formView{form: f, Failure: status.Convert(failure).Message(), IsSubmitted: r.Method == http.MethodPost}
 		view.LacksCredential = errors.Is(failure, errNoCredential)
 		if failure == nil {
 			view.Result = result
-		}
-		if isPreview := view.Result != nil && result.Action == nil; isPreview {
-			view.Previewed = f.entries()
-		}
-		for i := range f.Fields {
-			if f.Fields[i].IsConfirmation() {
-				f.Fields[i].Value = fmt.Sprint(f.Fields[i].confirms(view.Result))
-				view.AwaitsPreview = f.Risky && view.Result == nil
-			}
+			view.IsOutdated = r.isOutdated
 		}
 		return view, err
 	}}
@@ -114,8 +130,8 @@ func (c *Console) perform(r *request) (*pb.Change, error) {
 		return nil, status.Error(codes.PermissionDenied, "nothing was done: actions require the operator role")
 	}
 	// A field that was dropped would have its default, such as all identities instead of one.
-	if err := r.ParseForm(); err != nil {
-		return nil, status.Errorf(codes.InvalidArgument, "form: %v", err)
+	if r.formErr != nil {
+		return nil, status.Errorf(codes.InvalidArgument, "form: %v", r.formErr)
 	}
 	if r.user.Session && !c.hasCredential(r.Request) {
 		c.refused.WithLabelValues("token").Inc()
@@ -129,18 +145,25 @@ func (c *Console) perform(r *request) (*pb.Change, error) {
 	return f.confirmOrPreview(actions.WithActor(r.Context(), who), r)
 }
 
-// confirmOrPreview runs an action, unless the user has asked for its preview. It also returns only the preview if the
-// effects need a confirmation, and the user has not seen them for exactly these entries.
+// confirmOrPreview does what the user has seen in a preview, or what needs no preview. Otherwise it returns a preview.
 func (f form) confirmOrPreview(ctx context.Context, r *request) (*pb.Change, error) {
-	wantsPreview := r.text("preview") != ""
-	hasSeenEffects := r.text("previewed") == f.entries()
-	if f.HasPreview && (wantsPreview || !hasSeenEffects) {
-		r.dryRun = true
-		preview, err := f.do(ctx, r)
-		if err != nil || wantsPreview || preview.NeedsConfirmation {
-			return preview, err
-		}
-		r.dryRun = false
+	if !f.HasPreview {
+		return f.do(ctx, r)
 	}
+	wantsPreview := r.text("preview") != ""
+	if r.confirmation = r.text("confirmation"); r.confirmation != "" && !wantsPreview {
+		done, err := f.do(ctx, r)
+		if r.isOutdated = status.Code(err) == codes.Aborted; !r.isOutdated {
+			return done, err
+		}
+	}
+	r.dryRun = true
+	preview, err := f.do(ctx, r)
+	mustBeSeen := wantsPreview || r.isOutdated || f.NeedsPreview || preview.GetNeedsConfirmation()
+	if err != nil || mustBeSeen || preview.NothingToDo {
+		return preview, err
+	}
+	r.dryRun = false
+	r.confirmation = preview.Confirmation
 	return f.do(ctx, r)
 }

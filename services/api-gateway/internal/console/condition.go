@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
@@ -17,11 +19,14 @@ type condition struct {
 	Filter string
 }
 
+// otherProblem is the filter for a problem without an entry in the runbook.
+const otherProblem = "other_problem"
+
 func conditionOf(identity *pb.Identity) condition {
 	if identity.Note == "" {
 		return conditionIn(identity.State)
 	}
-	troubled := condition{Text: words(monitor.Attention), Tone: "bad", Filter: monitor.Attention}
+	troubled := condition{Text: words(otherProblem), Tone: "bad", Filter: filterOf(identity)}
 	if problem := problems.Named(identity.Problem); problem != nil {
 		troubled.Text = spellOut(problem.Name)
 		if problem.Severity != problems.Critical {
@@ -66,6 +71,48 @@ func spellOut(name string) string {
 	return strings.Join(strings.Fields(spellings.Replace(spaced)), " ")
 }
 
+// matching is Snapshot.Matching, but it filters and sorts by the conditions that the pages show as states.
+func matching(now *monitor.Snapshot, r *pb.ListIdentitiesRequest) ([]*pb.Identity, error) {
+	filter := proto.CloneOf(r)
+	if r.State == otherProblem || problems.Named(r.State) != nil {
+		filter.State = monitor.Attention
+	}
+	all, err := now.Matching(filter)
+	if r.State != "" && r.State != monitor.Attention {
+		all = slices.DeleteFunc(slices.Clone(all), func(i *pb.Identity) bool { return filterOf(i) != r.State })
+	}
+	if order, isReversed := strings.CutPrefix(r.Sort, "-"); order == "state" { // they are sorted by their steps
+		direction := 1
+		if isReversed {
+			direction = -1
+		}
+		all = slices.SortedStableFunc(slices.Values(all), func(a, b *pb.Identity) int {
+			return direction * compareProblems(a, b)
+		})
+	}
+	return all, err
+}
+
+// filterOf returns the state by which the list of identities finds those with the same condition.
+func filterOf(identity *pb.Identity) string {
+	switch {
+	case identity.Note == "":
+		return identity.State.String()
+	case problems.Named(identity.Problem) == nil:
+		return otherProblem
+	default:
+		return identity.Problem
+	}
+}
+
+// compareProblems orders identities by the names of their problems. Those without a problem come last.
+func compareProblems(a, b *pb.Identity) int {
+	if a.Note == "" || b.Note == "" {
+		return min(len(b.Note), 1) - min(len(a.Note), 1)
+	}
+	return strings.Compare(filterOf(a), filterOf(b))
+}
+
 // conditionCount is how many identities are in a condition.
 type conditionCount struct {
 	condition
@@ -80,11 +127,12 @@ func countConditions(states []*pb.StateCount, troubled []*pb.Identity) []conditi
 	positions := make(map[string]int) // by the name of the problem
 	for _, identity := range troubled {
 		troubledIn[identity.State]++
-		if _, isListed := positions[identity.Problem]; !isListed {
-			positions[identity.Problem] = len(counts)
+		filter := filterOf(identity)
+		if _, isListed := positions[filter]; !isListed {
+			positions[filter] = len(counts)
 			counts = append(counts, conditionCount{condition: conditionOf(identity)})
 		}
-		counts[positions[identity.Problem]].Identities++
+		counts[positions[filter]].Identities++
 	}
 	for _, state := range states {
 		counts = append(counts, conditionCount{conditionIn(state.State), state.Identities - troubledIn[state.State]})

@@ -20,9 +20,9 @@ func TestConditions_AProblemReplacesTheStep(t *testing.T) {
 			{State: proving, Note: "it has no entry in the runbook"},
 		})
 	require.Equal(t, []conditionCount{
-		{condition{"PoST data unavailable", "bad", "attention"}, 2},
-		{condition{"key not copied", "warn", "attention"}, 1},
-		{condition{"needs attention", "bad", "attention"}, 1},
+		{condition{"PoST data unavailable", "bad", "PostDataUnavailable"}, 2},
+		{condition{"key not copied", "warn", "KeyNotCopied"}, 1},
+		{condition{"other problem", "bad", "other_problem"}, 1},
 		{condition{"waiting for PoET", "good", "waiting_for_poet"}, 3},
 	}, counts)
 }

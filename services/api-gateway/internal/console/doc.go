@@ -9,7 +9,8 @@
 // internal/domain/read. Only GET requests are allowed without the operator's role, and none changes
 // anything.
 //
-// Texts of rows and requests are escaped by html/template. Functions that return template.HTML format
+// Texts of rows and requests are escaped by html/template. In the node's own texts, the template "advice" turns
+// commands into links to forms, and times into the browser's zone. Functions that return template.HTML format
 // numbers and times only. static/lib is written by scripts/console-assets.
 //
 // A tone is the colour of a text. Red (bad) is only for what is broken, and amber (warn) for a risk or a past loss.

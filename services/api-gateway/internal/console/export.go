@@ -11,7 +11,6 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -25,7 +24,10 @@ const (
 
 // sheet is a download of CSV, which begins with its first rows.
 type sheet struct {
-	w      http.ResponseWriter
+	w http.ResponseWriter
+	// name is that of the file, without its date and its extension.
+	name   string
+	date   string
 	header []string
 	begun  bool
 }
@@ -34,7 +36,7 @@ func (s *sheet) write(rows [][]string) error {
 	extendDeadline(s.w)
 	if !s.begun {
 		s.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
-		s.w.Header().Set("Content-Disposition", "attachment")
+		s.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="%s-%s.csv"`, s.name, s.date))
 		s.begun = true
 		rows = append([][]string{s.header}, rows...)
 	}
@@ -62,7 +64,7 @@ func (c *Console) export(fill func(*request, *sheet) error) func(http.ResponseWr
 			c.showExportError(w, r, errors.New("other exports are running; try again when they have finished"))
 			return
 		}
-		download := &sheet{w: w}
+		download := &sheet{w: w, date: c.Node.Now().UTC().Format(time.DateOnly)}
 		err := fill(r, download)
 		if err == nil {
 			return
@@ -82,10 +84,11 @@ func (c *Console) showExportError(w http.ResponseWriter, r *request, err error) 
 
 // exportIdentities writes a row for each identity that matches the request's filter.
 func exportIdentities(r *request, s *sheet) error {
-	all, err := r.snapshot.Matching(r.identityFilter())
+	all, err := matching(r.snapshot, r.identityFilter())
 	if err != nil {
 		return err
 	}
+	s.name = "identities"
 	s.header = []string{
 		"name", "id", "state", "units", "labels_done", "labels_total", "weight", "eligibilities", "rewarded", "pending",
 		"lost", "lost_for", "last_reward_layer", "last_reward_smh", "note",
@@ -114,8 +117,11 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 	var f state.RewardFilter
 	if r.text("identity") != "" {
 		f.Node = r.id("identity", len(wire.NodeID{}))
+		s.name = fmt.Sprintf("rewards-%x", f.Node)
 	} else {
-		f.Coinbase = r.address("account", c.Node)[:]
+		account := r.address("account", c.Node)
+		f.Coinbase = account[:]
+		s.name = "rewards-" + c.Node.Text(*account)
 	}
 	s.header = pb.RewardColumns()
 	if r.parseErr != nil {
@@ -128,35 +134,4 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 		f.Layers = layers
 		return state.ExportRewards(r.Context(), c.Node.DB, f, write)
 	})
-}
-
-// exportTransactions writes all executed transactions of an account.
-func (c *Console) exportTransactions(r *request, s *sheet) error {
-	ctx := r.Context()
-	account := r.address("account", c.Node)
-	s.header = []string{"time", "layer", "id", "kind", "state", "from", "to", "amount_smh", "fee_smh", "message"}
-	if r.parseErr != nil {
-		return r.parseErr
-	}
-	last := state.Transaction{Result: new(wire.TransactionResult)} // each page begins after it
-	for {
-		var rows []state.Transaction
-		err := c.Node.Snapshot(ctx, func(q store.Querier) (err error) {
-			rows, err = state.ResultsPage(ctx, q, account, last.Result.Layer, state.Latest, last.ID, exportRows)
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		err = s.write(slicesx.Map(rows, func(t *state.Transaction) []string {
-			const overtaken = false // the transaction was executed, so no other has used its nonce
-			v := c.describeTransaction(t, overtaken)
-			return cells(c.startOf(t.Result.Layer), t.Result.Layer, hexOf(t.ID), v.Kind, v.State, v.From, v.To,
-				decimal(v.Amount), decimal(t.Result.Fee), t.Result.Message)
-		}))
-		if err != nil || len(rows) < exportRows {
-			return err
-		}
-		last = rows[len(rows)-1]
-	}
 }

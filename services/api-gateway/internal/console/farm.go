@@ -56,6 +56,9 @@ func newFarmView(machines []*monitor.Machine, isCurrent bool, filter farmFilter)
 // urgency is the same for all machines that need no attention, so that they keep their places while their work changes.
 // Among those, the machines without disks come last.
 func urgency(row machineRow) int {
+	if row.IsLockedOut && row.Storage.GetIdentities() == 0 {
+		return -1
+	}
 	if worseThanBusy := compareHealth(draining, row.Health); worseThanBusy > 0 {
 		return worseThanBusy
 	}
@@ -110,19 +113,29 @@ func machineWith(now *monitor.Snapshot, place string) *monitor.Machine {
 	return nil
 }
 
-// placeView is the page of a disk. A missing disk and its replacement have the same place, so it may show both.
-type placeView struct {
-	Place   string
-	Machine machineRow
-	Disks   []diskView
-}
-
-// diskView has the beginning of each list of a disk.
+// diskView is the page of a disk, with the beginning of each of its lists.
 type diskView struct {
 	diskCell
+	Machine machineRow
+	// Others are the disks that have had the same place.
+	Others         []diskCell
 	FirstResidents []*pb.Identity
 	FirstTasks     []*pb.Task
 	FirstCopies    []*pb.Copy
+}
+
+// Target returns the name of the disk for forms. The Place of one of the node's own disks has no machine, and would
+// match the disks of that name on all machines.
+func (v diskView) Target() string {
+	if v.StorageWorker == "" {
+		return v.Machine.Name + ":" + v.Place
+	}
+	return v.Place
+}
+
+// IsLost reports whether identities miss the disk, although its worker runs.
+func (v diskView) IsLost() bool {
+	return v.Health == notAvailable && v.Machine.State == pb.WorkerDegraded && v.Drain == nil
 }
 
 // diskListRows is enough for a disk of 20 TB with identities of 1 TiB.
@@ -134,15 +147,17 @@ func diskPage(_ context.Context, r *request) (any, error) {
 	if machine == nil {
 		return nil, notFound("Unknown disk %.100q.", place)
 	}
-	view := placeView{Place: place, Machine: newMachineRow(machine, r.snapshot.HearsWorkers())}
-	for _, cell := range view.Machine.Cells {
-		if cell.Place == place {
-			view.Disks = append(view.Disks, diskView{
-				diskCell:       cell,
-				FirstResidents: monitor.Window(troubledFirst(cell.Residents), 0, diskListRows),
-				FirstTasks:     monitor.Window(cell.Tasks, 0, diskListRows),
-				FirstCopies:    monitor.Window(cell.Copies, 0, diskListRows),
-			})
+	row := newMachineRow(machine, r.snapshot.HearsWorkers())
+	cell := row.Cells[slices.IndexFunc(row.Cells, func(cell diskCell) bool { return cell.Place == place })]
+	view := diskView{
+		diskCell: cell, Machine: row,
+		FirstResidents: monitor.Window(troubledFirst(cell.Residents), 0, diskListRows),
+		FirstTasks:     monitor.Window(cell.Tasks, 0, diskListRows),
+		FirstCopies:    monitor.Window(cell.Copies, 0, diskListRows),
+	}
+	for _, other := range row.Cells {
+		if other.Name == cell.Name && other.Place != place {
+			view.Others = append(view.Others, other)
 		}
 	}
 	return view, nil

@@ -11,6 +11,9 @@ import (
 type health struct{ Text, Tone, Sign string }
 
 var (
+	revoked        = health{pb.WorkerRevoked, "bad", "⊘"}
+	uninvited      = health{pb.WorkerNeedsInvitation, "bad", "⊘"}
+	invited        = health{pb.WorkerInvited, "bad", "⊘"}
 	silent         = health{"silent", "bad", "×"}
 	notAvailable   = health{"unavailable", "bad", "×"}
 	dataUnusable   = health{"damaged", "bad", "≠"}
@@ -34,7 +37,7 @@ var (
 	idle           = health{"idle", "idle", "–"}
 
 	worstFirst = []health{
-		silent, notAvailable, dataUnusable, proofsLate,
+		revoked, uninvited, invited, silent, notAvailable, dataUnusable, proofsLate,
 		workerLost, diskRefused, outOfService, mayNotFit, hasWarning, hot,
 		notKnown, notMeasured, draining, filling, inTime, working,
 		drained, replaced, nothingToProve, empty, idle,
@@ -96,8 +99,16 @@ func needsALook(disk *monitor.Disk) bool {
 	return disk.Warning != "" || disk.DrainObstacle != "" || hasFailingTask || hasFaultyCopy
 }
 
+// lockouts has the health of the machines whose workers the node does not accept, by their state.
+var lockouts = map[string]health{
+	pb.WorkerRevoked: revoked, pb.WorkerNeedsInvitation: uninvited, pb.WorkerInvited: invited,
+}
+
 // healthOfWorkers returns the health of a machine apart from its disks.
 func healthOfWorkers(machine *monitor.Machine) health {
+	if lockout, isLockedOut := lockouts[machine.State]; isLockedOut {
+		return lockout
+	}
 	isStopped := machine.Storage != nil && !machine.Storage.Running
 	switch {
 	case isStopped && machine.Storage.Identities > 0:

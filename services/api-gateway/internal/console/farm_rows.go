@@ -17,6 +17,8 @@ type machineRow struct {
 	// Health is the worst of its workers and its disks, and Affected is how many of its disks have that health.
 	Health   health
 	Affected int
+	// IsLockedOut is set if the node accepts no worker of the machine.
+	IsLockedOut bool
 }
 
 type diskCell struct {
@@ -29,7 +31,7 @@ type diskCell struct {
 func newMachineRow(machine *monitor.Machine, isCurrent bool) machineRow {
 	row := machineRow{Machine: machine, Title: machine.Name, Health: notKnown}
 	if machine.Name == contract.SoleProcess {
-		row.Title = "this node"
+		row.Title += " (this node)"
 	}
 	if isCurrent {
 		row.Health = healthOfWorkers(machine)
@@ -40,6 +42,10 @@ func newMachineRow(machine *monitor.Machine, isCurrent bool) machineRow {
 			cell.Health = healthOfDisk(cell.Disk)
 		}
 		row.add(cell)
+	}
+	_, row.IsLockedOut = lockouts[machine.State]
+	if row.IsLockedOut && machine.Storage.GetIdentities() == 0 { // nothing is broken
+		row.Health.Tone = "idle"
 	}
 	return row
 }

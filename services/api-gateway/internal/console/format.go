@@ -17,6 +17,8 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/rewards"
@@ -56,9 +58,9 @@ func (c *Console) functions() template.FuncMap {
 		"lossCauses":  lossCauses,
 		"plural":      func(n any, noun string) string { return english.Plural(int(unsigned(n)), noun, "") },
 		"list":        func(all ...any) []any { return all },
-		"spans":       func(text string) []string { return strings.Split(text, "`") },
-		"odd":         func(i int) bool { return i%2 == 1 },
-		"sum":         func(a, b uint64) uint64 { return a + b },
+		"prose":       prose,
+		"advice":      advice, "adviceAbout": adviceAbout,
+		"sum": func(a, b uint64) uint64 { return a + b },
 	}
 }
 
@@ -118,12 +120,17 @@ func hexOf(id any) string {
 	return hex.EncodeToString(raw)
 }
 
-// short abbreviates an id or an address.
+// short abbreviates an id or an address, so that the search still finds it.
 func short(text string) string {
-	if len(text) < 20 {
+	const tail = 6
+	head := keyfile.MinIDDigits
+	if separator := strings.Index(text, "1qqqqqq"); separator >= 0 { // all addresses begin with zeros
+		head = separator + 1 + addressHead
+	}
+	if len(text) < head+2*tail {
 		return text
 	}
-	return text[:8] + "…" + text[len(text)-6:]
+	return text[:head] + "…" + text[len(text)-tail:]
 }
 
 // lossCauses names each cause of the losses in some epochs once.
@@ -147,6 +154,9 @@ func words(name string) string {
 	if name == monitor.Attention {
 		return "needs attention"
 	}
+	if problems.Named(name) != nil {
+		return spellOut(name)
+	}
 	return strings.ReplaceAll(contract.TaskTitle(name), "_", " ")
 }
 
@@ -155,7 +165,7 @@ func tone(name string) string {
 	switch name {
 	case "done", "executed":
 		return "good"
-	case "running", "pending":
+	case "running", "pending", "started":
 		return "busy"
 	case "ineffectual":
 		return "warn"

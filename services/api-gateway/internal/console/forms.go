@@ -4,13 +4,16 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/url"
+	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/dustin/go-humanize"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
@@ -24,33 +27,19 @@ type form struct {
 	Fields  []field
 	// Risky actions can cost rewards.
 	Risky bool
-	// HasPreview is set if the form can be submitted as a dry run.
-	HasPreview bool
+	// HasPreview is set if the form can be submitted as a dry run, and NeedsPreview if it must be.
+	HasPreview, NeedsPreview bool
 	// changesResources is set if Kubernetes resources own what the form changes, on a node that has an operator.
 	changesResources bool
 	do               func(context.Context, *request) (*pb.Change, error)
+	// prepare adds what is known of the form's object; may be nil.
+	prepare func(context.Context, *request, *form) error
 }
 
 type field struct {
 	Name, Label, Help, Value string
 	Optional                 bool
 	Choices                  []string
-	// confirms is set for a hidden field that the preview fills in. Until then, a risky form has only its preview.
-	confirms func(*pb.Change) uint64
-}
-
-// IsConfirmation reports whether the field is hidden, and repeats a number of the preview.
-func (f field) IsConfirmation() bool { return f.confirms != nil }
-
-// entries returns all that the user has entered, as one text.
-func (f form) entries() string {
-	entered := make(url.Values)
-	for _, field := range f.Fields {
-		if !field.IsConfirmation() {
-			entered.Set(field.Name, field.Value)
-		}
-	}
-	return entered.Encode()
 }
 
 // submit is submitChange for a method that returns only its action.
@@ -59,14 +48,12 @@ func submit[T any](
 ) func(context.Context, *request) (*pb.Change, error) {
 	return submitChange(func(ctx context.Context, in *T) (*pb.Change, error) {
 		action, err := call(ctx, in)
-		if isDryRun := err == nil && action.Id == 0; isDryRun {
-			return &pb.Change{Effects: []string{action.Description + "."}}, nil
-		}
-		return &pb.Change{Action: action}, err
+		return action.AsChange(), err
 	}, parse)
 }
 
-// submitChange calls a method of ActionService, unless a field does not parse.
+// submitChange calls a method of ActionService, unless a field does not parse. It fills in the fields that all
+// requests with a preview have.
 func submitChange[T any](
 	call func(context.Context, *T) (*pb.Change, error), parse func(*request, *T),
 ) func(context.Context, *request) (*pb.Change, error) {
@@ -77,6 +64,12 @@ func submitChange[T any](
 		}
 		if r.parseErr != nil {
 			return nil, r.parseErr
+		}
+		message := any(in).(proto.Message).ProtoReflect()
+		fields := message.Descriptor().Fields()
+		if confirmation := fields.ByName("confirmation"); confirmation != nil {
+			message.Set(confirmation, protoreflect.ValueOfString(strings.ToValidUTF8(r.confirmation, "?")))
+			message.Set(fields.ByName("dry_run"), protoreflect.ValueOfBool(r.dryRun))
 		}
 		return call(ctx, in)
 	}
@@ -131,16 +124,43 @@ func (c *Console) smeshingForms(now *pb.Status) []form {
 			in.Coinbase = r.text("coinbase")
 			in.Identity = r.text("identity")
 		}),
+		prepare: c.showOwnCoinbase,
 	}}
+}
+
+// showOwnCoinbase fills in the coinbase of the form's identity, which an empty field would remove.
+func (c *Console) showOwnCoinbase(ctx context.Context, r *request, f *form) error {
+	if r.text("identity") == "" {
+		return nil
+	}
+	identity, err := r.snapshot.Find(r.text("identity"))
+	if err != nil {
+		return nil //nolint:nilerr // the action refuses the name
+	}
+	options, err := activation.OptionsOf(ctx, c.Node.DB, identity.Node)
+	if err != nil || options.Coinbase == nil {
+		return err
+	}
+	own := c.Node.Text(*options.Coinbase)
+	f.Effects = append(f.Effects, identity.Name+" currently has its own coinbase, `"+own+"`.")
+	if r.Method != http.MethodPost {
+		f.Fields[0].Value = own
+	}
+	return nil
+}
+
+func (c *Console) unitsHelp() string {
+	p := &c.Node.Network.Post
+	return fmt.Sprintf("At least %d, of %s each.", p.MinNumUnits, humanize.IBytes(p.LabelsPerUnit*post.LabelSize))
 }
 
 func (c *Console) dataForms() []form {
 	p := &c.Node.Network.Post
 	identity := field{Name: "identity", Label: "Identity", Help: "A name or an id."}
-	units := fmt.Sprintf("At least %d, of %s each. ", p.MinNumUnits, humanize.IBytes(p.LabelsPerUnit*post.LabelSize))
+	units := c.unitsHelp() + " "
 	return []form{{
 		Name: "add-identities", Title: "Add identities", Summary: "Create keys and initialize their PoST data.",
-		changesResources: true,
+		changesResources: true, HasPreview: true, NeedsPreview: true,
 		Effects: []string{
 			"The node creates key files in its `identities` directory. The keys are never sent to this page.",
 			"Post-workers start writing the PoST data to their disks.",
@@ -167,11 +187,12 @@ func (c *Console) dataForms() []form {
 			in.Placement = r.text("placement")
 			in.Count = r.number("count")
 			in.Prefix = r.text("prefix")
-			in.Units = r.number("units")
+			in.Units = r.positive("units")
 			in.Coinbase = r.text("coinbase")
 		}),
 	}, {
 		Name: "initialize", Title: "Initialize", Summary: "Initialize missing PoST data.",
+		HasPreview: true, NeedsPreview: true,
 		Effects: []string{
 			"A post-worker computes the missing labels, which can take days. Labels on disk are kept.",
 			"If the disk is just unmounted, mount it instead. Otherwise all its data is regenerated on another disk.",
@@ -184,7 +205,7 @@ func (c *Console) dataForms() []form {
 		},
 		do: submit(c.Actions.InitializeData, func(r *request, in *pb.InitializeDataRequest) {
 			in.Identity = r.text("identity")
-			in.Units = r.number("units")
+			in.Units = r.positive("units")
 		}),
 	}, {
 		Name: "check-data", Title: "Check data", Summary: "Find damaged PoST data before a proof does.",
@@ -204,7 +225,6 @@ func (c *Console) dataForms() []form {
 			in.Identity = r.text("identity")
 			in.Disk = r.text("disk")
 			in.Percent = r.decimal("percent")
-			in.DryRun = r.dryRun
 		}),
 		HasPreview: true,
 	}}

@@ -22,11 +22,16 @@ type loginView struct {
 func (c *Console) authenticated(next func(http.ResponseWriter, *request)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		u := c.userOf(r)
+		var malformed error
+		if r.Method == http.MethodPost { // a sign-in must lead back to the form for the same object
+			malformed = r.ParseForm()
+			r.URL = formAddress(r)
+		}
 		if u.Role == "" {
 			c.showLogin(w, r, http.StatusUnauthorized, loginView{Next: r.URL.RequestURI()})
 			return
 		}
-		next(w, &request{Request: r, user: u, snapshot: c.Monitor.Current(r.Context())})
+		next(w, &request{Request: r, user: u, snapshot: c.Monitor.Current(r.Context()), formErr: malformed})
 	}
 }
 
@@ -64,7 +69,7 @@ func (c *Console) login(w http.ResponseWriter, r *http.Request) {
 }
 
 // localPath matches addresses that no browser reads as an address on another host.
-var localPath = regexp.MustCompile(`^/[a-z][\w./?&=%+*~-]*$`)
+var localPath = regexp.MustCompile(`^/[a-z][\w./?&=%+*~:,-]*$`)
 
 // logout keeps the cookie if the session could not be ended, so that the user can try again.
 func (c *Console) logout(w http.ResponseWriter, r *http.Request) {

@@ -27,8 +27,13 @@ type request struct {
 	user     user
 	snapshot *monitor.Snapshot
 	parseErr error
-	// dryRun is set while an action only returns its effects.
-	dryRun bool
+	// formErr is set if a submitted form is malformed.
+	formErr error
+	// dryRun is set while an action only returns its effects. Otherwise confirmation is that of its preview.
+	dryRun       bool
+	confirmation string
+	// isOutdated is set if the action has refused that confirmation.
+	isOutdated bool
 }
 
 func notFound(format string, args ...any) error {
@@ -56,6 +61,15 @@ func (r *request) numberUpTo(name string, most uint64) uint64 {
 }
 
 func (r *request) number(name string) uint32 { return uint32(r.numberUpTo(name, math.MaxUint32)) }
+
+// positive returns 0 only for a missing number, for which an action has a default.
+func (r *request) positive(name string) uint32 {
+	n := r.number(name)
+	if n == 0 && r.text(name) != "" {
+		r.reject(name, "at least 1")
+	}
+	return n
+}
 
 func (r *request) offset() uint32 { return uint32(r.numberUpTo("offset", maxOffset)) }
 

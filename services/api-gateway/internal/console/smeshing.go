@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/problems"
@@ -44,28 +45,17 @@ func (c *Console) overview(_ context.Context, r *request) (any, error) {
 
 func runbook(context.Context, *request) (any, error) { return problems.Catalogue(), nil }
 
-// The list of identities has only the rows around the visible ones, between two spacers.
-const (
-	windowRows = 50
-	// rowHeight is the least height of a row, in pixels. A row with a long text is higher.
-	rowHeight = 56
-)
+// identityRows is the length of a page of identities.
+const identityRows = 50
 
 type identitiesView struct {
 	pager
 	Request *pb.ListIdentitiesRequest
 	States  []string
 	Rows    []*pb.Identity
-	Total   uint32
-	// These are in pixels.
-	Above, Below, RowHeight uint32
+	// First and Last are the positions of the rows among the Total that match, from 1.
+	First, Last, Total uint32
 }
-
-// Position returns the number of a row in the whole table, for screen readers; the header is 1.
-func (v identitiesView) Position(i int) int { return int(v.Offset) + i + 2 }
-
-// RowCount returns the number of the table's last row.
-func (v identitiesView) RowCount() uint32 { return v.Total + 1 }
 
 func (r *request) identityFilter() *pb.ListIdentitiesRequest {
 	return &pb.ListIdentitiesRequest{
@@ -88,14 +78,20 @@ func onceRead(load loader) loader {
 
 func identities(_ context.Context, r *request) (any, error) {
 	filter := r.identityFilter()
-	all, err := r.snapshot.Matching(filter)
+	all, err := matching(r.snapshot, filter)
 	total := uint32(len(all))
-	from := min(r.offset(), total-min(total, windowRows)) // the list may have become shorter
-	to := min(total, from+windowRows)
+	from := r.offset()
+	if from >= total { // the list has become shorter
+		from = (max(total, 1) - 1) / identityRows * identityRows
+	}
+	to := min(total, from+identityRows)
+	states := monitor.States()
+	if filter.State != "" && !slices.Contains(states, filter.State) {
+		states = append(states, filter.State)
+	}
 	return identitiesView{
-		pager: pagerOf(from, windowRows, to < total), Request: filter, States: monitor.States(),
-		Rows: all[from:to], Total: total,
-		Above: from * rowHeight, Below: (total - to) * rowHeight, RowHeight: rowHeight,
+		pager: pagerOf(from, identityRows, to < total), Request: filter, States: states,
+		Rows: all[from:to], First: from + 1, Last: to, Total: total,
 	}, err
 }
 

@@ -35,7 +35,7 @@ func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
 	var sent [len(liveParts)][]byte
 	for c.userOf(r.Request) == r.user {
 		f := c.load(r, p)
-		events := []byte(":\n") // the comment keeps proxies from closing the stream
+		var events []byte
 		for i, part := range liveParts {
 			html, err := c.render(f, part)
 			if err != nil {
@@ -46,11 +46,12 @@ func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
 				sent[i] = html
 			}
 		}
+		pause := max(leastPause, time.Duration(c.streams.Load())*pausePerStream) // many open pages update less often
+		events = appendEvent(events, "alive", fmt.Append(nil, pause.Milliseconds()))
 		extendDeadline(w)
 		if _, err := w.Write(events); err != nil || http.NewResponseController(w).Flush() != nil {
 			return
 		}
-		pause := max(leastPause, time.Duration(c.streams.Load())*pausePerStream) // many open pages update less often
 		if actor.Sleep(r.Context(), pause) != nil {
 			return
 		}

@@ -16,7 +16,9 @@ import (
 type transactionView struct {
 	*state.Transaction
 	State, Kind, From, To string
-	Amount                uint64
+	// Vault pays the amount instead of From, if it is set.
+	Vault  string
+	Amount uint64
 }
 
 // describeTransaction returns the state, the parties and the amount of a transaction. overtaken means that another
@@ -42,6 +44,7 @@ func (c *Console) describeTransaction(t *state.Transaction, overtaken bool) tran
 		v.Kind = words(strings.TrimPrefix(strings.TrimPrefix(strings.ToLower(kind.String()), "transaction_type_"),
 			"single_sig_"))
 		v.To = cmp.Or(contents.GetSend().GetDestination(), contents.GetDrainVault().GetDestination())
+		v.Vault = contents.GetDrainVault().GetVault()
 		v.Amount = cmp.Or(contents.GetSend().GetAmount(), contents.GetDrainVault().GetAmount())
 	}
 	return v

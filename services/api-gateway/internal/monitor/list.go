@@ -37,7 +37,7 @@ var orders = map[string]func(*pb.Identity) float64{
 	"data":          func(i *pb.Identity) float64 { return float64(i.Data.Done) / float64(max(1, i.Data.Total)) },
 	"weight":        func(i *pb.Identity) float64 { return float64(i.Weight) },
 	"eligibilities": func(i *pb.Identity) float64 { return float64(i.Eligibilities.GetTotal()) },
-	"reward":        func(i *pb.Identity) float64 { return float64(i.LastReward.GetLayer()) },
+	"reward":        func(i *pb.Identity) float64 { return float64(i.LastReward.GetAmount()) },
 	"lost":          func(i *pb.Identity) float64 { return float64(pb.TotalLost(i.Income)) },
 	"deadline": func(i *pb.Identity) float64 {
 		return float64(cmp.Or(i.NextDeadline.GetTime().GetSeconds(), math.MaxInt64))

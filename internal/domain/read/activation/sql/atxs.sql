@@ -239,3 +239,20 @@ SELECT coalesce(max(publish_epoch) >= $1::bigint, false) FROM activation.atx_epo
 SELECT n.node_id
 FROM unnest($1::bytea[]) AS n (node_id)
 WHERE (SELECT true FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch LIMIT 1) IS TRUE
+
+-- name: atxs_with_prefix
+SELECT a.id
+FROM activation.atx_epochs AS e
+CROSS JOIN LATERAL (
+	SELECT id
+	FROM activation.atxs
+	WHERE publish_epoch = e.publish_epoch AND id_prefix = substr($1::bytea, 1, 2) AND id BETWEEN $1 AND $2
+	OFFSET 0
+) AS a
+LIMIT 16
+
+-- name: identities_with_prefix
+SELECT DISTINCT node_id
+FROM activation.atxs
+WHERE activation.node_key(node_id) BETWEEN activation.node_key($1) AND activation.node_key($2)
+LIMIT 16

@@ -83,3 +83,9 @@ FROM (
 ) AS k
 JOIN state.accounts a USING (address, layer)
 ORDER BY a.layer DESC, a.address
+
+-- name: accounts_with_prefix
+-- It finds the first and the last, and so reads none of the many versions between them.
+(SELECT address FROM state.accounts WHERE address BETWEEN $1 AND $2 ORDER BY address LIMIT 1)
+UNION
+(SELECT address FROM state.accounts WHERE address BETWEEN $1 AND $2 ORDER BY address DESC LIMIT 1)

@@ -29,3 +29,6 @@ ORDER BY layer, height, id
 -- name: last_block
 SELECT coalesce(max(seq), 0), coalesce(max(layer), 0)
 FROM state.blocks
+
+-- name: blocks_with_prefix
+SELECT id FROM state.blocks WHERE id BETWEEN $1 AND $2 ORDER BY id LIMIT 16

@@ -68,3 +68,6 @@ SELECT t.id, t.raw, t.received, coalesce(r.header, t.header) AS header, r.result
 FROM state.transactions t
 LEFT JOIN state.results r ON r.id = t.id
 WHERE t.id = ANY ($1::bytea[])
+
+-- name: transactions_with_prefix
+SELECT id FROM state.transactions WHERE id BETWEEN $1 AND $2 ORDER BY id LIMIT 16
