@@ -27,6 +27,8 @@ FROM (
 ) AS machines;
 
 UPDATE activation.post_data SET disk = homes.place FROM homes WHERE node_id = homes.id;
+INSERT INTO activation.placements (task, disk, place, units, obstacle)
+SELECT tasks.id, place, place, 0, '' FROM activation.tasks JOIN homes ON node_id = homes.id WHERE kind = 'PostInit';
 UPDATE activation.proof_costs SET disk = homes.place, read_rate = 2.5e8 FROM homes WHERE node_id = homes.id;
 UPDATE activation.tasks SET worker = 'worker-' || machine FROM homes WHERE node_id = homes.id AND state = 'running';
 UPDATE activation.tasks SET measured_at = heartbeat - done / 2.5e8 * interval '1 s' WHERE state = 'running' AND kind = 'PostProve';
