@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -64,7 +65,7 @@ func (n *changingNode) ImportKey(_ context.Context, r *pb.ImportKeyRequest) (*pb
 func (n *changingNode) SetUnits(_ context.Context, r *pb.SetUnitsRequest) (*pb.SetUnitsResponse, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	reply := &pb.SetUnitsResponse{Changes: []*pb.SizeChange{
+	reply := &pb.SetUnitsResponse{Confirmation: fmt.Sprint("to ", r.Units), Changes: []*pb.SizeChange{
 		{Identity: "a.key", From: 16, To: r.Units, Bytes: 512 << 30, Location: "rack1:/d1/a"},
 	}}
 	if !r.DryRun {
@@ -132,5 +133,5 @@ func TestIdentityUnits_AsksBeforeItDeletes(t *testing.T) {
 	node.mu.Lock()
 	defer node.mu.Unlock()
 	require.Len(t, node.resized, 2)
-	require.Equal(t, []bool{false, true}, []bool{node.resized[0].Shrink, node.resized[1].Shrink})
+	require.Equal(t, []string{"to 24", "to 8"}, []string{node.resized[0].Confirmation, node.resized[1].Confirmation})
 }

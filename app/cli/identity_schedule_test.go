@@ -30,7 +30,7 @@ func (s *costlySchedules) SetSchedule(_ context.Context, r *pb.SetScheduleReques
 	reply := &pb.SetScheduleResponse{Changes: []*pb.ScheduleChange{change}}
 	if !r.DryRun {
 		s.applied.Store(r)
-		reply.Action = &pb.Action{Description: "it"}
+		reply.Action = &pb.Action{Description: "it", Ended: true}
 	}
 	return reply, nil
 }

@@ -54,7 +54,7 @@ func WithChange(ui *terminal.UI, c *cobra.Command, least, most int, call ChangeM
 		}
 		return client.Print(reply, func(t *terminal.Table) {
 			render.Effects(t, reply.GetEffects())
-			if idle, ok := reply.(interface{ GetNothingToDo() bool }); ok && idle.GetNothingToDo() {
+			if hasNothingToDo(reply) {
 				terminal.Row(t, "nothing to do")
 				return
 			}
@@ -79,7 +79,7 @@ func Previewed[Reply any](
 	}
 	const maxPreviews = 5
 	for range maxPreviews {
-		if err := request(Step{DryRun: true}); err != nil || onlyDryRun {
+		if err := request(Step{DryRun: true}); err != nil || onlyDryRun || hasNothingToDo(reply) {
 			return reply, err
 		}
 		if err := accept(reply); err != nil {
@@ -88,16 +88,19 @@ func Previewed[Reply any](
 		var step Step
 		if preview, ok := any(reply).(interface{ GetConfirmation() string }); ok {
 			step.Confirmation = preview.GetConfirmation()
-			if step.Confirmation == "" { // there is nothing to do
-				return reply, nil
-			}
 		}
-		if err = request(step); !isOutdated {
+		err = request(step)
+		if !isOutdated {
 			break
 		}
 		fmt.Fprintln(client.Stderr, err)
 	}
 	return reply, err
+}
+
+func hasNothingToDo(reply any) bool {
+	change, ok := reply.(interface{ GetNothingToDo() bool })
+	return ok && change.GetNothingToDo()
 }
 
 func confirm(ui *terminal.UI, yes bool, preview Change) error {

@@ -183,8 +183,8 @@ func (b *browser) checkTroubledIdentities() {
 	b.shows("#rows", longError)
 	require.NotContains(b.tb, b.eval(`rows.innerText`), "waiting for PoET")
 	underHeading := func(class string) any {
-		return b.eval(fmt.Sprintf(`rows.querySelector("tbody tr").cells[document.querySelector(%q).cellIndex].innerText`,
-			class))
+		return b.eval(fmt.Sprintf(
+			`rows.querySelector("tbody tr").cells[document.querySelector(%q).cellIndex].innerText`, class))
 	}
 	require.Contains(b.tb, underHeading(".by-lost"), "SMH")
 	require.NotContains(b.tb, underHeading(".by-eligibilities"), "SMH")

@@ -11,9 +11,9 @@ import (
 type health struct{ Text, Tone, Sign string }
 
 var (
-	revoked        = health{pb.WorkerRevoked, "bad", "⊘"}
-	uninvited      = health{pb.WorkerNeedsInvitation, "bad", "⊘"}
-	invited        = health{pb.WorkerInvited, "bad", "⊘"}
+	revoked        = health{pb.WorkerRevoked, "bad", "×"}
+	uninvited      = health{pb.WorkerNeedsInvitation, "bad", "×"}
+	invited        = health{pb.WorkerInvited, "bad", "×"}
 	silent         = health{"silent", "bad", "×"}
 	notAvailable   = health{"unavailable", "bad", "×"}
 	dataUnusable   = health{"damaged", "bad", "≠"}

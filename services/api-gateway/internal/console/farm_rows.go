@@ -45,7 +45,7 @@ func newMachineRow(machine *monitor.Machine, isCurrent bool) machineRow {
 	}
 	_, row.IsLockedOut = lockouts[machine.State]
 	if row.IsLockedOut && machine.Storage.GetIdentities() == 0 { // nothing is broken
-		row.Health.Tone = "idle"
+		row.Health = health{row.Health.Text, idle.Tone, idle.Sign}
 	}
 	return row
 }

@@ -66,7 +66,9 @@ func TestOverview_IsWellOnlyWithoutProblemsAndNotices(t *testing.T) {
 	require.Contains(t, html, `<a class="badge busy" href="/">1 notice</a>`)
 	require.Contains(t, html, "consensus is starting")
 	trouble := regexp.MustCompile(`class="[^"]*\b(bad|warn)\b[^>]*>`)
-	require.Equal(t, []string{`class="notice bad" role="alert" hidden>`}, trouble.FindAllString(html, -1))
+	require.Equal(t, []string{
+		`class="notice bad outdated" role="alert" hidden>`, `class="notice warn outdated" role="alert" hidden>`,
+	}, trouble.FindAllString(html, -1))
 
 	starting.Problems = []*pb.Problem{{Summary: "A worker was lost"}}
 	html = show(t, "overview", starting)
