@@ -121,6 +121,14 @@ func (n *Node) obstaclesOf(r running) map[string]error {
 	return causes
 }
 
+// watchLoad has the self-check look at the queues of a service, and at its connections to Postgres.
+func watchLoad(service string, deps wiring) {
+	health.Of(deps.log).Watch(deps.bus.Backlogs)
+	if deps.db != nil {
+		health.Of(deps.log).Watch(func() []health.Finding { return checkLoad(service, deps.db.Load()) })
+	}
+}
+
 // The limits for the share of Postgres's connections that are taken, and for the age of a transaction in seconds.
 const maxConnections, maxTransaction = 0.9, 300
 

@@ -116,10 +116,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 	if err != nil {
 		return err
 	}
-	health.Of(log).Watch(deps.bus.Backlogs)
-	if deps.db != nil {
-		health.Of(log).Watch(func() []health.Finding { return checkLoad(m.name, deps.db.Load()) })
-	}
+	watchLoad(m.name, deps)
 	n.register(m.name, running{service: instance, db: deps.db, bus: deps.bus, registry: registry})
 	watch.Spawn(func() { n.markWhenReady(watching, m.name, instance) })
 	watch.Spawn(func() {
