@@ -44,19 +44,22 @@ func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest
 	if r.Units != 0 {
 		description += fmt.Sprintf(", units: %d", r.Units)
 	}
-	initialize := func(ctx context.Context) error {
-		if r.Units != 0 {
-			err := s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Units = r.Units })
-			if err != nil || isNew {
-				return err
-			}
-		}
-		return send(s, contract.RequestData(), contract.DataRequest{Node: identity.Node})(ctx)
-	}
+	initialize := func(ctx context.Context) error { return s.initialize(ctx, identity.Node, r.Units, isNew) }
 	return s.applyAsAction(ctx, r, change, plan{
 		description: description, terms: bytes, do: initialize,
 		goal: &contract.ActionGoal{Initialized: []wire.NodeID{identity.Node}}, page: pageOfIdentities(identity),
 	})
+}
+
+// initialize sets the units unless they are 0. For an identity that has waited for a post-service, that is all.
+func (s *Server) initialize(ctx context.Context, id wire.NodeID, units uint32, isNew bool) error {
+	if units != 0 {
+		err := s.configure(ctx, id, func(o *contract.IdentityOptions) { o.Units = units })
+		if err != nil || isNew {
+			return err
+		}
+	}
+	return send(s, contract.RequestData(), contract.DataRequest{Node: id})(ctx)
 }
 
 // previewInitialization also returns the bytes that are missing, or 0 if a task is adding to them already.

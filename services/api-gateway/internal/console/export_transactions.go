@@ -40,7 +40,7 @@ func (c *Console) exportTransactions(r *request, s *sheet) error {
 			if err != nil {
 				return err
 			}
-			complete = append(pending, page...)
+			complete = slices.Concat(pending, page)
 			if isLastPage = len(page) < exportRows; !isLastPage {
 				last = page[len(page)-1]
 				i := slices.IndexFunc(complete, func(t state.Transaction) bool {
@@ -96,22 +96,31 @@ func sortByExecution(ctx context.Context, q store.Querier, rows []state.Transact
 		if err != nil {
 			return err
 		}
-		for _, body := range bodies {
-			var block wire.Block
-			if err := codec.Decode(body, &block); err != nil {
-				return fmt.Errorf("decode block: %w", err)
-			}
-			for position, id := range slices.Backward(block.TxIDs) {
-				// A block may also have a transaction that was executed in another layer.
-				if layerOf[id] == block.LayerIndex {
-					positions[id] = position
-				}
-			}
+		if err := addPositions(positions, bodies, layerOf); err != nil {
+			return err
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b state.Transaction) int {
 		return cmp.Or(cmp.Compare(a.Result.Layer, b.Result.Layer), positions[a.ID]-positions[b.ID])
 	})
+	return nil
+}
+
+// addPositions adds where some blocks have the transactions that were executed in their layers.
+func addPositions(
+	positions map[wire.TransactionID]int, bodies map[wire.BlockID][]byte, layerOf map[wire.TransactionID]wire.LayerID,
+) error {
+	for _, body := range bodies {
+		var block wire.Block
+		if err := codec.Decode(body, &block); err != nil {
+			return fmt.Errorf("decode block: %w", err)
+		}
+		for position, id := range slices.Backward(block.TxIDs) {
+			if layerOf[id] == block.LayerIndex {
+				positions[id] = position
+			}
+		}
+	}
 	return nil
 }
 
