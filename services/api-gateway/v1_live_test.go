@@ -245,9 +245,8 @@ func TestEventsStream_Replay(t *testing.T) {
 	stream, err := admin.EventsStream(metadata.AppendToOutgoingContext(ctx, handlers.FromSequence, "yesterday"),
 		&v1.EventStreamRequest{})
 	require.NoError(t, err)
-	_, err = stream.Recv()
-	require.Equal(t, codes.InvalidArgument, status.Code(err))
-	require.ErrorContains(t, err, `is "yesterday"; expected the sequence number of an event, or 0`)
+	requireEnd(t, stream, codes.InvalidArgument)
+	require.ErrorContains(t, stream.RecvMsg(new(v1.Event)), `is "yesterday"; expected the sequence number of an event`)
 }
 
 // TestEventsStream_SurvivesRestarts expects that a new gateway loads past events from the
