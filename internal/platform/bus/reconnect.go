@@ -63,8 +63,8 @@ func (c *Conn) onError(nc *nats.Conn, sub *nats.Subscription, err error) {
 	isOverLimit := errors.Is(err, nats.ErrMaxSubscriptionsExceeded)
 	if isOverLimit || errors.Is(err, nats.ErrPermissionViolation) {
 		c.metrics.denied.Inc()
-		// A single denial may be the reply to a request with a forged reply subject. The window is longer than the pause
-		// between the retries of any service.
+		// A single denial may be the reply to a request with a forged reply subject. The window is longer than the
+		// pause between the retries of any service.
 		denials := health.Of(c.log).Tolerating(2).Within(2 * time.Minute)
 		denials.Event(health.Finding{Code: health.NATSDeniesAccess, Err: err})
 		if isOverLimit || errtext.SubscriptionDenied(err) {

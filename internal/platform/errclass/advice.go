@@ -137,5 +137,5 @@ var advice = map[Class]string{
 }
 
 // LostDiskAdvice is the remedy for a dead disk, whichever error has shown it.
-const LostDiskAdvice = "If the disk is lost, mount a new one in its place and run `smeshery disk replace`, or without " +
-	"a spare drive `smeshery disk drain`."
+const LostDiskAdvice = "If the disk is lost, mount a new one in its place and run `smeshery disk replace`, or " +
+	"without a spare drive `smeshery disk drain`."

@@ -77,7 +77,7 @@ var untimedRetention = map[string][]string{
 		"services/gossip/internal/db:replicas", "internal/platform/lease:lease_holders",
 		"services/activation/internal/scheduler/postservice:expire",
 		"services/activation/internal/scheduler/postservice:refusedTTL",
-		"services/api-gateway/internal/monitor:reportTTL",
+		"services/api-gateway/internal/triage:reportTTL",
 	},
 	"It deletes only what is done, repeated or replaced.": {
 		"services/activation/internal/db:atxs", "services/activation/internal/db:preserved",

@@ -36,7 +36,8 @@ func (s *story) after(passed time.Duration, faults ...func(*mainnetFarm)) string
 	for _, fault := range faults {
 		fault(f)
 	}
-	s.triage.Receive(s.now, contract.ActivationService, contract.ProblemReport{Findings: s.reported, Pending: s.pending})
+	s.triage.Receive(s.now, contract.ActivationService,
+		contract.ProblemReport{Findings: s.reported, Pending: s.pending})
 	s.health, s.farm = f.health, placedView(f.farmRows)
 	s.status, s.alerts = s.Monitor.status(s.now)
 	if len(s.status.Notices) == 0 {

@@ -120,7 +120,8 @@ func fromSequence(ctx context.Context) (uint64, bool, error) {
 	value := values[len(values)-1]
 	from, err := strconv.ParseUint(value, 10, 64)
 	if err != nil {
-		return 0, false, invalid(fmt.Sprintf("%s is %q; expected the sequence number of an event, or 0", FromSequence, value))
+		const expected = "expected the sequence number of an event, or 0"
+		return 0, false, invalid(fmt.Sprintf("%s is %.40q; %s", FromSequence, value, expected))
 	}
 	return from, true, nil
 }
