@@ -242,7 +242,7 @@ WHERE (SELECT true FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch LIM
 
 -- name: atxs_with_prefix
 SELECT a.id
-FROM activation.atx_epochs AS e
+FROM (SELECT publish_epoch FROM activation.atx_epochs ORDER BY publish_epoch DESC LIMIT 50) AS e
 CROSS JOIN LATERAL (
 	SELECT id
 	FROM activation.atxs
@@ -252,7 +252,22 @@ CROSS JOIN LATERAL (
 LIMIT 16
 
 -- name: identities_with_prefix
-SELECT DISTINCT node_id
-FROM activation.atxs
-WHERE activation.node_key(node_id) BETWEEN activation.node_key($1) AND activation.node_key($2)
-LIMIT 16
+-- It skips from one identity to the next, because each has an ATX for every epoch.
+WITH RECURSIVE found AS (
+	(SELECT node_id
+	FROM activation.atxs
+	WHERE activation.node_key(node_id) BETWEEN activation.node_key($1) AND activation.node_key($2)
+	ORDER BY activation.node_key(node_id)
+	LIMIT 1)
+	UNION ALL
+	SELECT following.node_id
+	FROM found, LATERAL (
+		SELECT node_id
+		FROM activation.atxs
+		WHERE activation.node_key(node_id) > activation.node_key(found.node_id)
+			AND activation.node_key(node_id) <= activation.node_key($2)
+		ORDER BY activation.node_key(node_id)
+		LIMIT 1
+	) AS following
+)
+SELECT node_id FROM found LIMIT 16
