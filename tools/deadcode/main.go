@@ -29,6 +29,7 @@ var exemptions = []string{
 	`services/api-gateway/internal/console\.frame\.(With|Verdict|Page|IsUnavailable)`,
 	`services/api-gateway/internal/console\.frame\.(UnknownFarm|OutageTone|CountedEpoch)`,
 	`services/api-gateway/internal/console\.(identitiesView\.(Position|RowCount)|workView\.LateProofs)`,
+	`services/api-gateway/internal/console\.(diskView\.(IsLost|Target)|formView\.(CanConfirm|IsPreview))`,
 	`services/api-gateway/internal/console\.peersView\.(Readiness|ReadyPeers)`,
 	// The generator of the reference lists the commands.
 	`app/cli\.Commands`,

@@ -39,6 +39,9 @@ func TestStatements_DoNotReadTheHistory(t *testing.T) {
 	var measured []string
 	for _, s := range allStatements(t) {
 		text := strings.ReplaceAll(s.text, "'waiting'", "") // the state of a task, and not the table
+		if path.Base(s.owner) == "activation" {
+			text = strings.ReplaceAll(text, "attempts", "") // a column of tasks, and not the table of consensus
+		}
 		if namesAgedTable.MatchString(text) {
 			measured = append(measured, s.String())
 			check(t, conn, s)

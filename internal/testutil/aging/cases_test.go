@@ -13,6 +13,7 @@ var cases = []struct {
 	{"activation:prune_bodies", arguments{"@kept_epochs": "4"}},
 	{"activation:prune_bodies", arguments{"@kept_epochs": "1440"}},
 	{"consensus:prune_ballots", arguments{"$2": "10"}},
+	{"consensus:prune_schedules", arguments{"$1": "10", "$2": "10"}},
 	{"read/activation:last_atx", arguments{"$1": "0"}},
 	{"read/activation:list_atxs", arguments{"@first_epoch": "0"}},
 	{"read/activation:list_coinbase_atxs", arguments{"@first_epoch": "0"}},
