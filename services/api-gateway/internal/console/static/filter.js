@@ -8,7 +8,7 @@
       const url = new URL(location);
       url.search = new URLSearchParams([...new FormData(filter)].filter(([, value]) => value));
       history.replaceState(null, "", url);
-      connect();
+      window.connect();
     }, 40);
   });
 }
