@@ -100,6 +100,7 @@ func (c Cluster) acceptMonitoring() {
 func (c Cluster) startRegistry(t *testing.T) string {
 	name := c.name + "-registry"
 	c.run("docker", "build", "--quiet", "--build-arg=BASE_IMAGE", "--tag="+name, testdata+"/registry")
+	c.run("docker", "rm", "--force", "--volumes", name) // an interrupted run leaves it
 	c.run("docker", "run", "--detach", "--name="+name, "--network=kind", "--publish=127.0.0.1::5000", name)
 	address := c.run("docker", "port", name, "5000")
 	t.Cleanup(func() {
