@@ -48,6 +48,13 @@ func (n testnet) upgradeRelease(t *testing.T) {
 	for _, tested := range n.tested() {
 		tested.smeshery("reward", "set-coinbase", n.addressOf("other.json"))
 	}
+	_, storedEpoch := n.split().awaitRegistration(n.identity())
+	layer := n.split().status().AppliedLayer - 2 // the tortoise has verified it
+	before := make(map[string]stored)
+	for _, tested := range n.tested() {
+		before[tested.release] = tested.stored(t, layer, storedEpoch-1)
+	}
+	// Reading has taken minutes, so the gap is chosen only now.
 	gap, epoch := n.split().awaitRegistration(n.identity())
 	n.await("the cycle gap is at least two minutes away", func() bool {
 		if time.Until(gap.Opens.AsTime()) > 2*time.Minute {
@@ -57,11 +64,6 @@ func (n testnet) upgradeRelease(t *testing.T) {
 		gap, epoch = n.split().awaitRegistration(n.identity())
 		return false
 	})
-	layer := n.split().status().AppliedLayer - 2 // the tortoise has verified it
-	before := make(map[string]stored)
-	for _, tested := range n.tested() {
-		before[tested.release] = tested.stored(t, layer, epoch-1)
-	}
 	records := n.signingRecords()
 
 	began := time.Now()
@@ -74,7 +76,7 @@ func (n testnet) upgradeRelease(t *testing.T) {
 	require.Equal(t, n.original, n.files())
 	require.Equal(t, records, n.signingRecords())
 	for _, tested := range n.tested() {
-		before[tested.release].requireKept(t, tested.stored(t, layer, epoch-1))
+		before[tested.release].requireKept(t, tested.stored(t, layer, storedEpoch-1))
 	}
 	// The workload that had volumes for NATS is gone. Its claim stays, and nothing waits for it when it is deleted.
 	require.Empty(t, n.kubectl("get", "statefulset/node-0-nats", "--ignore-not-found", "--output=name"))
