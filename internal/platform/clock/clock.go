@@ -19,6 +19,8 @@ type Clock struct {
 	Now func() time.Time
 	// Timer is the machine's if nil.
 	Timer Timer
+	// Jumps, while it is watched, spares each wait from reading the time every second; optional.
+	Jumps *Jumps
 }
 
 func system(d time.Duration) (fired <-chan time.Time, stop func()) {
@@ -32,11 +34,15 @@ func system(d time.Duration) (fired <-chan time.Time, stop func()) {
 // TimerFor returns a timer that fires at the given time or in a second, whichever is
 // earlier: then the time has to be read again.
 func (c Clock) TimerFor(at time.Time) (fired <-chan time.Time, stop func()) {
+	return c.timerWithin(at, recheck)
+}
+
+func (c Clock) timerWithin(at time.Time, longest time.Duration) (fired <-chan time.Time, stop func()) {
 	timer := c.Timer
 	if timer == nil {
 		timer = system
 	}
-	return timer(min(max(at.Sub(c.Now()), 0), recheck))
+	return timer(min(max(at.Sub(c.Now()), 0), longest))
 }
 
 // Sleep returns nil when the time has reached at, or the cause of ctx's end before.
@@ -46,7 +52,8 @@ func (c Clock) Sleep(ctx context.Context, at time.Time) error { return c.Until(c
 // nil. It returns the cause of ctx's end.
 func (c Clock) Until(ctx context.Context, at time.Time, notified <-chan struct{}) error {
 	for c.Now().Before(at) {
-		fired, stop := c.TimerFor(at)
+		longest, jumped := c.Jumps.trust(at)
+		fired, stop := c.timerWithin(at, longest)
 		if !c.Now().Before(at) {
 			// A clock that was moved meanwhile does not fire this timer.
 			stop()
@@ -60,6 +67,8 @@ func (c Clock) Until(ctx context.Context, at time.Time, notified <-chan struct{}
 			stop()
 			return nil
 		case <-fired:
+			stop()
+		case <-jumped:
 			stop()
 		}
 	}

@@ -1,7 +1,7 @@
 // Package clock waits for times of a wall clock, which a test can control.
 //
-// Invariant: a wait reads the wall clock at least every second, so that a clock that is
-// set, or a machine that was suspended, delays it by a second at most.
+// Invariant: the wall clock is read at least every second, by each wait or once for all of them (Jumps). So a clock
+// that is set, or a machine that was suspended, delays a wait by a second at most.
 //
 // Pauses are no times of the wall clock. Timer.Sleep and Timer.Every call the functions of package actor, unless a test
 // has passed its own Timer.
