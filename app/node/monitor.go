@@ -58,11 +58,17 @@ func (n *Node) awaitPassword(ctx context.Context) error {
 // failed statement. It notices a failover or a restore.
 func (n *Node) monitorDatabase(ctx context.Context) {
 	var failingSince time.Time
-	interval := pingInterval
-	if n.cfg.DatabaseURL == "" { // a private Postgres has no other replicas, so an outage may be noticed later
-		interval = pingTimeout
+	interval := func() time.Duration {
+		switch {
+		case n.cfg.DatabaseURL != "":
+			return pingInterval
+		case failingSince.IsZero(): // a private Postgres has no other replicas, so an outage may be noticed later
+			return n.cfg.soleLeaseTTL() / 5
+		default:
+			return pingTimeout
+		}
 	}
-	for range actor.Every(ctx, interval) {
+	for range new(actor.Signal).EveryVarying(ctx, interval) {
 		ping, done := context.WithTimeout(ctx, pingTimeout)
 		err := n.watch.database().check(ping, n.reader)
 		done()

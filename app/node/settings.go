@@ -103,12 +103,15 @@ func (c *Config) exclusiveID() string {
 	return ""
 }
 
-// The defaults of lease-ttl. The short one is for standbys. A sole process has none, and after a restart it does not
-// wait for its old leases.
-const (
-	sharedLeaseTTL = 3 * time.Second
-	soleLeaseTTL   = lease.DefaultTTL
-)
+// sharedLeaseTTL is the default of lease-ttl where a standby may wait for a lease.
+const sharedLeaseTTL = 3 * time.Second
+
+// soleLeaseTTL is the default of a sole process. It has no standbys, and after a restart it does not wait for its old
+// leases. So it renews them only ten times in a layer.
+func (c *Config) soleLeaseTTL() time.Duration {
+	const longest = 150 * time.Second
+	return min(max(c.Network.LayerDuration/2, lease.DefaultTTL), longest).Truncate(5 * time.Second)
+}
 
 // leaseTTL returns the TTL of all leases, which also paces what a process reads in case another one has changed it.
 func (c *Config) leaseTTL() time.Duration {
@@ -116,16 +119,16 @@ func (c *Config) leaseTTL() time.Duration {
 	case set != 0:
 		return set
 	case c.exclusiveID() != "":
-		return soleLeaseTTL
+		return c.soleLeaseTTL()
 	}
 	return sharedLeaseTTL
 }
 
-// identityLeaseTTL is the long default wherever that is at most half a layer. While identities sign, activation
-// compares all their records up to five times in a TTL, and a crash costs little more with the longer wait.
+// identityLeaseTTL is at least lease.DefaultTTL wherever that is at most half a layer. While identities sign,
+// activation compares all their records up to five times in a TTL, and a crash costs little more with the longer wait.
 func (c *Config) identityLeaseTTL() time.Duration {
-	if c.Settings.Smeshery.LeaseTTL == 0 && c.Network.LayerDuration >= 2*soleLeaseTTL {
-		return soleLeaseTTL
+	if c.Settings.Smeshery.LeaseTTL == 0 && c.Network.LayerDuration >= 2*lease.DefaultTTL {
+		return max(lease.DefaultTTL, c.leaseTTL())
 	}
 	return c.leaseTTL()
 }

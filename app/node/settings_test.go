@@ -126,11 +126,14 @@ func TestSettings_OfARestoredNetwork(t *testing.T) {
 
 func TestSettings_LeasesAreShortWhereStandbysCanExist(t *testing.T) {
 	cfg := configure(t, config.Input{})
-	require.Equal(t, soleLeaseTTL, cfg.consensus().LeaseTTL)
+	cfg.Network.LayerDuration = 15 * time.Second
+	require.Equal(t, 15*time.Second, cfg.consensus().LeaseTTL)
+	cfg.Network.LayerDuration = 5 * time.Minute
+	require.Equal(t, 150*time.Second, cfg.consensus().LeaseTTL)
+	require.Equal(t, 150*time.Second, cfg.activation().LeaseTTL)
 	cfg.DatabaseURL = "postgres://db.example/smeshery"
 	require.Equal(t, sharedLeaseTTL, cfg.consensus().LeaseTTL)
-	cfg.Network.LayerDuration = 5 * time.Minute
-	require.Equal(t, soleLeaseTTL, cfg.activation().LeaseTTL)
+	require.Equal(t, 15*time.Second, cfg.activation().LeaseTTL)
 	cfg.Network.LayerDuration = 15 * time.Second
 	require.Equal(t, sharedLeaseTTL, cfg.activation().LeaseTTL)
 	require.Equal(t, 2*time.Second, configure(t, file{"smeshery.lease-ttl": "2s"}.input(t)).activation().LeaseTTL)

@@ -173,7 +173,7 @@ func (e *Election) backOff(ctx context.Context, term Term, err error, streak *fa
 	}
 	streak.count++
 	streak.last = now
-	if streak.count%maxFailures == 0 {
+	if mayHaveStandby := e.holder.cfg.ExclusiveID == ""; mayHaveStandby && streak.count%maxFailures == 0 {
 		e.yield(ctx)
 	}
 	_ = e.holder.cfg.LeaseTimer().Sleep(ctx, retryAfter)

@@ -214,13 +214,14 @@ func (h *Holder) countRequested() int {
 // Run calls Renew every RenewInterval until ctx ends. Errors are logged and retried. It does
 // not release leases: the caller calls Resign after it has ended what they protect.
 func (h *Holder) Run(ctx context.Context) error {
-	for range h.cfg.LeaseTimer().Every(ctx, h.cfg.RenewInterval) {
+	h.cfg.Repeat(ctx, h.cfg.RenewInterval, func() error {
 		err := h.Renew(ctx)
 		health.Report(ctx, h.log, "lease renewal", err)
 		if err != nil && ctx.Err() == nil {
 			h.metrics.failed.Inc()
 		}
-	}
+		return err
+	})
 	return nil
 }
 

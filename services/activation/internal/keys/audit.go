@@ -26,12 +26,15 @@ func (h *Holder) audit(ctx context.Context, r contract.AuditRequest) (contract.A
 // auditLeaseChanges reports changes of leases to the scheduler, and writes them to the audit table.
 func (h *Holder) auditLeaseChanges(ctx context.Context) error {
 	// The interval is for retries, and for leases that are no longer trusted.
-	for range h.changes.added.Every(ctx, h.cfg.TTL()/5) {
-		h.deps.Metrics.Held.Set(float64(h.leases.Held()))
+	heldBefore := 0
+	for range h.changes.added.Every(ctx, h.cfg.ShortInterval()) {
+		held := h.leases.Held()
+		h.deps.Metrics.Held.Set(float64(held))
 		changes := h.changes.drain()
-		if len(changes) > 0 {
+		if len(changes) > 0 || held != heldBefore {
 			h.scheduler.NotifyLeases()
 		}
+		heldBefore = held
 		err := h.guard.AuditLeases(ctx, h.deps.DB, changes)
 		health.Report(ctx, h.deps.Log, "writing lease changes to the audit", err)
 		if err != nil {

@@ -21,7 +21,8 @@ type Scheduler interface {
 	CheckOptions(*contract.IdentityOptions) error
 	// SaveOptions stores the options of an identity. It changes nothing if they are nil.
 	SaveOptions(ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions) error
-	// NotifyLeases reports that leases were acquired or have ended. It does not block.
+	// NotifyLeases reports that leases were acquired, have ended, or have lost or regained their trust.
+	// It does not block.
 	NotifyLeases()
 	// StopWorkers returns when the workers of identities have ended, or when ctx has.
 	StopWorkers(context.Context, []wire.NodeID)

@@ -121,9 +121,11 @@ func leaseNames(ids []wire.NodeID) []string {
 // runRebalancing repeats one step of rebalance until ctx ends. Each step has its own loop, so that a disk that hangs
 // does not stop the leases from moving.
 func (h *Holder) runRebalancing(ctx context.Context, operation string, step func(context.Context) error) error {
-	for range h.cfg.LeaseTimer().Every(ctx, h.cfg.TTL()/5) {
-		health.Report(ctx, h.deps.Log, operation, step(ctx))
-	}
+	h.cfg.Repeat(ctx, h.cfg.TTL()/5, func() error {
+		err := step(ctx)
+		health.Report(ctx, h.deps.Log, operation, err)
+		return err
+	})
 	return nil
 }
 

@@ -147,7 +147,8 @@ func (s *Scheduler) newSmesher() (err error) {
 	s.smesher, err = smeshing.New(smeshing.Config{
 		Network: cfg.Network, Coinbase: cfg.Coinbase, Activation: cfg.Activation, Units: cfg.Units,
 		CheckCoinbase: cfg.Off, // otherwise the configuration must have one
-		RetryInterval: retry, Keys: cfg.Identities, Reconcile: cfg.TTL() / 5, Schedules: cfg.Schedules,
+		RetryInterval: retry, Keys: cfg.Identities, Schedules: cfg.Schedules,
+		Reconcile: cfg.ShortInterval(), Repair: cfg.Network.LayerDuration,
 	}, smeshing.Deps{
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,

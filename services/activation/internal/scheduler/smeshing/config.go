@@ -37,9 +37,11 @@ type Config struct {
 	Units uint32
 	// RetryInterval is the pause after all PoETs failed.
 	RetryInterval time.Duration
-	// Reconcile is how often workers are compared with leases without a Notify, since the end of a
-	// trust window causes none, and how often changes of schedules are read.
+	// Reconcile is how often the clock and the changes of schedules are read, and how often workers are compared with
+	// leases while those change.
 	Reconcile time.Duration
+	// Repair is how often they are compared otherwise, in case a Notify is missing; at least Reconcile.
+	Repair time.Duration
 	// Keys is the directory of the keys. The backups of the identities' progress are kept there.
 	Keys string
 }

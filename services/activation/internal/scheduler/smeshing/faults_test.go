@@ -269,7 +269,7 @@ func BenchmarkWaitingIdentities(b *testing.B) {
 	runtime.ReadMemStats(&after)
 	each := float64(after.HeapAlloc+after.StackInuse-before.HeapAlloc-before.StackInuse) / many
 	for b.Loop() {
-		w.reconcile(b.Context())
+		w.reconcile(b.Context(), w.deps.Held())
 	}
 	b.ReportMetric(each, "B/identity")
 }

@@ -52,36 +52,50 @@ func (s *Smesher) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { s.watchSchedules(ctx) })
+	group.Spawn(func() { s.deps.Clock.WatchJumps(ctx) })
+	group.Spawn(func() { s.restartWhenClockIsSetBack(ctx) })
 
 	// The steps still show what the identities did before this start, so the first record precedes the workers.
 	node := &missed.Node{Network: &s.cfg.Network, Schedules: s.cfg.Schedules, Started: s.now()}
 	s.recordMissedATXs(ctx, node)
 	group.Spawn(func() { s.followMissedATXs(ctx, node) })
 
-	lastRun := s.now()
-	for range s.updates.Every(ctx, s.cfg.Reconcile) {
-		now := s.now()
-		clockWasSetBack := now.UnixNano() < lastRun.Add(-time.Second).UnixNano() // Before would use the monotonic clock
-		if clockWasSetBack {
-			// The workers sleep until times that have become distant. reconcile restarts them, and they plan again.
-			s.cancelWorkers(slices.Collect(maps.Keys(s.deps.Held())))
+	var interval time.Duration
+	heldBefore := 0
+	for range s.updates.EveryVarying(ctx, func() time.Duration { return interval }) {
+		held := s.deps.Held()
+		s.reconcile(ctx, held)
+		// A short lapse of the leases causes no Notify when it ends.
+		interval = s.cfg.Reconcile
+		if isSteady := len(held) > 0 && len(held) == heldBefore; isSteady {
+			interval = max(interval, s.cfg.Repair)
 		}
-		lastRun = now
-
-		workers := s.reconcile(ctx)
-		pause := max(minReconcilePause, time.Duration(workers)*reconcilePausePerWorker)
+		heldBefore = len(held)
+		pause := max(minReconcilePause, time.Duration(len(held))*reconcilePausePerWorker)
 		_ = actor.Sleep(ctx, pause) // the loop checks ctx
 	}
 	return nil
 }
 
+// restartWhenClockIsSetBack stops the workers, which sleep until times that have become distant. Run starts them again,
+// and they make new plans.
+func (s *Smesher) restartWhenClockIsSetBack(ctx context.Context) {
+	last := s.now()
+	for range actor.Every(ctx, s.cfg.Reconcile) {
+		now := s.now()
+		if now.UnixNano() < last.Add(-time.Second).UnixNano() { // Before would use the monotonic clock
+			s.cancelWorkers(slices.Collect(maps.Keys(s.deps.Held())))
+		}
+		last = now
+	}
+}
+
 // Notify makes Run compare workers with leases. It never blocks.
 func (s *Smesher) Notify() { s.updates.Notify() }
 
-// reconcile starts and stops workers, so that each held lease has one. It returns the number of these leases. While
-// smeshing is turned off, no lease counts as held.
-func (s *Smesher) reconcile(ctx context.Context) int {
-	held := s.deps.Held()
+// reconcile starts and stops workers, so that each held lease has one. While smeshing is turned off, no lease counts as
+// held.
+func (s *Smesher) reconcile(ctx context.Context, held map[wire.NodeID]lease.Term) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	running := s.running.Load() // read under the lock, so that no worker starts after Stop has listed them
@@ -101,7 +115,6 @@ func (s *Smesher) reconcile(ctx context.Context) int {
 			s.workers[id] = s.startWorker(ctx, id, term)
 		}
 	}
-	return len(held)
 }
 
 // stopStaleWorkers stops and counts the workers whose lease is no longer held under their term. It forgets the workers

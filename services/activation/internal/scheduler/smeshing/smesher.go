@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/batcher"
+	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -92,6 +93,7 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 		return nil, err
 	}
 	deps.setDefaults()
+	deps.Clock.Jumps = new(clock.Jumps) // each identity has a wait
 	cfg.Units = cmp.Or(cfg.Units, cfg.Network.Post.MinNumUnits)
 	s := &Smesher{
 		cfg:           cfg,

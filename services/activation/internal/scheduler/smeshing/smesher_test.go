@@ -24,7 +24,7 @@ func TestSmesher_StartsNoWorkerAfterStop(t *testing.T) {
 		return map[wire.NodeID]lease.Term{{1}: 1}
 	}
 	s.running.Store(true)
-	s.reconcile(t.Context())
+	s.reconcile(t.Context(), s.deps.Held())
 	require.Empty(t, s.workers)
 }
 
