@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -17,6 +18,8 @@ type running struct {
 	mu      sync.Mutex
 	tasks   map[uint64]*job
 	stopped error
+	// added is notified of each new job.
+	added actor.Signal
 }
 
 func newRunning() *running { return &running{tasks: make(map[uint64]*job)} }
@@ -75,6 +78,7 @@ func (r *running) add(j *job) bool {
 	}
 	j.attempt.Store(j.task.Attempt)
 	r.tasks[j.task.ID] = j
+	r.added.Notify()
 	if r.stopped != nil {
 		j.stop(r.stopped)
 	}

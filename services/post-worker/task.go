@@ -29,6 +29,7 @@ func (s *Service) heartbeat(ctx context.Context) {
 	for actor.Sleep(ctx, s.cfg.Heartbeat) == nil { // with a ticker, all workers would send at the same moments
 		heartbeats := s.running.heartbeats()
 		if len(heartbeats) == 0 {
+			_ = s.running.added.Sleep(ctx, actor.Never) // the loop checks ctx
 			continue
 		}
 		sending, cancel := context.WithTimeout(ctx, 2*contract.WorkerReportInterval)

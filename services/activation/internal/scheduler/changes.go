@@ -16,16 +16,17 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
 )
 
-// Data is compared with what is requested every changesInterval, or more rarely with many identities. After requests,
-// that happens at most every changesPause.
-const changesInterval, changesPause = 10 * time.Second, 500 * time.Millisecond
+// changesPause is the least time between two comparisons of data with what is requested.
+const changesPause = 500 * time.Millisecond
 
 // followChanges has data resized and moved, until ctx ends.
 func (s *Scheduler) followChanges(ctx context.Context) {
+	// Requests and announcements take effect at once. The interval is for first ATXs, and for silent workers.
+	interval := min(max(s.cfg.Network.LayerDuration/5, 10*time.Second), time.Minute)
 	for actor.Sleep(ctx, changesPause) == nil {
 		requests := s.requests()
 		health.Report(ctx, s.deps.Log, "requesting changes of PoST data", s.tasks.Reconcile(ctx, requests))
-		_ = s.changes.Sleep(ctx, contract.ScanInterval(changesInterval, len(requests.Held)))
+		_ = s.changes.Sleep(ctx, contract.ScanInterval(interval, len(requests.Held)))
 	}
 }
 

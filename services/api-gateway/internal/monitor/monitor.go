@@ -156,7 +156,7 @@ func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	// A problem must not become due because of old rows, so they are kept for longer only while no alert is pending.
 	alertPending := slices.ContainsFunc(last.Alerts, func(a triage.Alert) bool { return a.MayBecomeDue })
 	if !alertPending {
-		policy.minTTL = contract.RepairInterval(layer) / 2
+		policy.minTTL = max(contract.RepairInterval(layer), layer) / 2
 	}
 	stretched := time.Duration(policy.ttlFactor) * interval
 	return policy, max(stretched, min(policy.minTTL, layer))

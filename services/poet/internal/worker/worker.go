@@ -103,7 +103,7 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(min(w.cfg.Schedule.RoundStart(open).Sub(w.now()), time.Second)):
+		case <-time.After(min(w.cfg.Schedule.RoundStart(open).Sub(w.now()), actor.OnBeat(time.Now(), time.Second))):
 		case err := <-state.working:
 			state.working = nil
 			if err != nil {

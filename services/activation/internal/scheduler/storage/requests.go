@@ -174,10 +174,6 @@ func (ctl *Controller) ForgetWorker(ctx context.Context, name string) error {
 
 // openDiskRequests returns the requests that wait for a worker. Nearly all reports find none, and need no other query.
 func (ctl *Controller) openDiskRequests(ctx context.Context, worker string) ([]*contract.DiskRequest, error) {
-	requests, err := store.Query[*contract.DiskRequest](ctx, ctl.db, statement("open_disk_requests"), worker).All()
-	if err != nil || len(requests) == 0 {
-		return nil, err
-	}
 	if err := ctl.WithdrawRestored(ctx); err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
@@ -29,30 +28,27 @@ func (ctl *Controller) Report(
 		}
 		batch.Queue(statement("worker_stopped"), report.Name, last)
 	} else {
-		batch.Queue(statement("store_worker"), report.Name, report)
+		batch.Queue(statement("store_worker"), report.Name, report, report.Place, maxProcessesPerWorker)
 	}
-	batch.Queue(statement("forget_other_workers"), report.Name, report.Place, maxProcessesPerWorker)
 	for _, result := range r.Results {
 		result.Error = tasks.Sanitize(result.Error)
 		result.Doubt = tasks.Sanitize(result.Doubt)
 		sanitizeStatus(&result.Status)
 		batch.Queue(statement("store_disk_result"), result.ID, report.Place, result)
 	}
+	var hasRequests bool
+	batch.Queue(statement("reply_to_report"), report.Place, maxDisksPerWorker).QueryRow(func(row pgx.Row) error {
+		return row.Scan(&hasRequests, &reply.Occupied, &reply.Guarded)
+	})
 	if err := ctl.db.SendBatch(ctx, &batch).Close(); err != nil {
 		return reply, fmt.Errorf("store report of worker: %w", err)
 	}
-	requests, err := ctl.openDiskRequests(ctx, report.Place)
-	if err != nil {
-		return reply, err
+	if !hasRequests {
+		return reply, nil
 	}
+	requests, err := ctl.openDiskRequests(ctx, report.Place)
 	for _, request := range requests {
 		reply.Requests = append(reply.Requests, *request)
 	}
-	occupied := store.Query[string](ctx, ctl.db, statement("occupied_paths"), report.Place+":", maxDisksPerWorker)
-	if reply.Occupied, err = occupied.All(); err != nil {
-		return reply, err
-	}
-	guarded := store.Query[string](ctx, ctl.db, statement("guarded_disks"), report.Place+":", maxDisksPerWorker)
-	reply.Guarded, err = guarded.All()
 	return reply, err
 }

@@ -101,6 +101,7 @@ func (q *Queue) updateGauges(ctx context.Context) error {
 	for _, kind := range contract.TaskKinds() {
 		q.metrics.setOpen(kind, open)
 	}
+	q.isIdle.Store(len(open) == 0)
 	q.reapPause.Store(int64(q.pauseWith(open)))
 	return nil
 }

@@ -48,6 +48,8 @@ type Queue struct {
 	followers followers
 	// reapPause is a time.Duration, which follows from the last count of open tasks.
 	reapPause atomic.Int64
+	// isIdle is set if that count was zero.
+	isIdle atomic.Bool
 }
 
 // Status is the current state of a task.

@@ -32,11 +32,17 @@ func (q *Queue) pauseWith(open []openTasks) time.Duration {
 	return min(contract.ScanInterval(q.busyPause(), waiting), q.cfg.WorkerTimeout)
 }
 
-// reap calls Reap until ctx ends.
+// reap calls Reap until ctx ends. While no task is open, most rounds only check that.
 func (q *Queue) reap(ctx context.Context) {
+	const maxIdleRounds = 25 // old tasks must still be deleted
 	pause := q.busyPause()
+	skippable := 0
 	for q.cfg.Timer.Sleep(ctx, pause) == nil {
-		pause = q.busyPause()
+		if skippable > 0 && q.staysIdle(ctx) {
+			skippable--
+			continue
+		}
+		pause, skippable = q.busyPause(), 0
 		clockIsWrong := q.cfg.Paused != nil && q.cfg.Paused()
 		if clockIsWrong {
 			continue
@@ -44,9 +50,14 @@ func (q *Queue) reap(ctx context.Context) {
 		err := q.Reap(ctx)
 		health.Report(ctx, q.log, "requeueing expired tasks", err)
 		if err == nil {
-			pause = time.Duration(q.reapPause.Load())
+			pause, skippable = time.Duration(q.reapPause.Load()), maxIdleRounds
 		}
 	}
+}
+
+// staysIdle reports whether no task was open at the last count, and none is now.
+func (q *Queue) staysIdle(ctx context.Context) bool {
+	return q.isIdle.Load() && q.updateGauges(ctx) == nil && q.isIdle.Load()
 }
 
 // Reap does what no request triggers: it fails tasks that have become useless, notifies workers of tasks that have
