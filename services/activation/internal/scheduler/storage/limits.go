@@ -3,6 +3,7 @@ package storage
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -48,10 +49,15 @@ func (ctl *Controller) admit(ctx context.Context, r *announcement) (isCutShort b
 	if r.Vacant { // it adds no row
 		return false, nil
 	}
+	ids := slicesx.Map(r.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
+	known, err := store.Set[wire.NodeID](ctx, ctl.db, statement("known_identities"), ids)
+	if err != nil {
+		return false, fmt.Errorf("count the rows of a worker: %w", err)
+	}
 	name := r.Worker.Name
 	used, err := store.Query[usage](ctx, ctl.db, statement("worker_usage"), pgx.StrictNamedArgs{
 		"place_prefix": name + ":", "disk": r.Disk, "place": r.Place, "worker": r.Worker.Process(),
-		"pending": r.Pending,
+		"pending": r.Pending, "has_keyless": slices.ContainsFunc(ids, func(id wire.NodeID) bool { return !known[id] }),
 	}).One()
 	switch {
 	case err != nil:
@@ -64,11 +70,6 @@ func (ctl *Controller) admit(ctx context.Context, r *announcement) (isCutShort b
 			`remove old ones with "smeshery disk forget"`, used.Disks, used.AllDisks)
 	}
 
-	ids := slicesx.Map(r.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
-	known, err := store.Set[wire.NodeID](ctx, ctl.db, statement("known_identities"), ids)
-	if err != nil {
-		return false, fmt.Errorf("count the rows of a worker: %w", err)
-	}
 	announced := len(r.Copies)
 	r.Copies = used.takeWithinLimits(r.Copies, known)
 	if len(r.Copies) == announced {

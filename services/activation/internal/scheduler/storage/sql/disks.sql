@@ -200,7 +200,8 @@ WHERE EXISTS (SELECT FROM ended)
 	AND node_id IN (SELECT node_id FROM moved)
 
 -- name: worker_usage
--- What a storage worker has in the inventory, beside the rows that its announcement replaces.
+-- What a storage worker has in the inventory, beside the rows that its announcement replaces. The counts that only
+-- limit copies without a key are expensive, and are 0 unless it has such a copy.
 WITH other_disks AS (
 	SELECT name, place, worker, present
 	FROM disks
@@ -220,9 +221,14 @@ SELECT EXISTS (SELECT FROM disks WHERE (name, place) = (@disk, @place)) AS has_d
 			AND w.seen > clock.clock_timestamp() - interval '12 s') AS name_in_use,
 	(SELECT count(*) FROM other_disks) AS disks,
 	(SELECT count(*) FROM other_copies) AS copies,
-	(SELECT count(*) FROM other_copies WHERE NOT is_known_identity(node_id)) AS keyless,
+	(SELECT count(*)
+		FROM (
+			SELECT node_id FROM other_copies AS c
+			WHERE NOT EXISTS (SELECT FROM signing_records AS r WHERE r.node_id = c.node_id)
+			OFFSET 0) AS unsigned -- OFFSET makes this cheap test come first
+		WHERE @has_keyless::boolean AND NOT is_known_identity(node_id)) AS keyless,
 	(SELECT count(*) FROM disks) AS all_disks,
-	(SELECT count(*) FROM copies WHERE (disk, place) <> (@disk, @place)) AS all_copies
+	(SELECT count(*) FROM copies WHERE @has_keyless::boolean AND (disk, place) <> (@disk, @place)) AS all_copies
 
 -- name: known_identities
 SELECT id FROM unnest($1::bytea[]) AS id WHERE is_known_identity(id)
@@ -252,26 +258,6 @@ WHERE place = $2
 
 -- name: forget_empty_place
 DELETE FROM disks WHERE name = '' AND place = $1
-
--- name: occupied_paths
--- The places with the prefix $1 that have a disk, or something that is no disk yet.
-SELECT coalesce(status->>'path', '')
-FROM disks
-WHERE starts_with(place, $1)
-	AND (present OR name = '')
-LIMIT $2
-
--- name: guarded_disks
--- The disks of the places with the prefix $1 whose data replaces a copy that is about to be deleted, or whose drained
--- disk may be removed. Their failure must be noticed at once, also while they are idle.
-SELECT DISTINCT disk
-FROM copies
-WHERE starts_with(place, $1)
-	AND id IN (
-		SELECT used_copy FROM verifications
-		UNION ALL
-		SELECT spare_for FROM copies WHERE spare_for IS NOT NULL AND disk IN (SELECT disk FROM drains))
-LIMIT $2
 
 -- name: unneeded_disks_of_worker
 -- The disks of the places with a prefix on which no identity of the node has its data.
