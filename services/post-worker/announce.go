@@ -110,12 +110,13 @@ func (w *watcher) awaitScanRequests(ctx context.Context, timer <-chan time.Time)
 }
 
 // scanPause returns the time between scans of an available disk. While the disk has proofs, scans take at most a 200th
-// of its time. At other times they may take a 20th, so that changes are noticed within 30 intervals.
-func scanPause(interval, took time.Duration, proving bool) time.Duration {
+// of its time. At other times the scans of all disks together take that much, but a disk may spend a 20th of its time,
+// so that changes are noticed within 30 intervals.
+func scanPause(interval, took time.Duration, disks int, proving bool) time.Duration {
 	if proving {
 		return max(30*interval, 200*took)
 	}
-	return max(min(30*interval, 200*took), 20*took)
+	return max(min(30*interval, 200*took*time.Duration(disks)), 20*took)
 }
 
 // update scans the disk if that is due or requested, and announces what has changed.
@@ -148,7 +149,7 @@ func (w *watcher) isScanDue() bool {
 	if w.scan == nil {
 		return true
 	}
-	pause := scanPause(w.cfg.Scan, w.scanCost, w.running.isProving(w.disk))
+	pause := scanPause(w.cfg.Scan, w.scanCost, len(w.disks.list()), w.running.isProving(w.disk))
 	// An unavailable disk should be used again as soon as possible, but one with other files should be left in peace.
 	if w.announced.Status.Error != "" && w.scan.doubt == "" {
 		pause = 20 * w.scanCost
@@ -200,6 +201,9 @@ func (w *watcher) announce(ctx context.Context, justScanned bool) (*contract.Ann
 	if ctx.Err() != nil { // the scan is not complete
 		return nil, context.Cause(ctx)
 	}
+	if !justScanned && w.isAnnouncementCurrent() {
+		return nil, nil
+	}
 	w.disk.announcing.Lock()
 	defer w.disk.announcing.Unlock()
 	request := w.disk.announcementOf(w.scan)
@@ -222,10 +226,21 @@ func (w *watcher) announce(ctx context.Context, justScanned bool) (*contract.Ann
 	return &reply, nil
 }
 
+// isAnnouncementCurrent reports whether only another scan could change the announcement.
+func (w *watcher) isAnnouncementCurrent() bool {
+	return time.Now().Before(w.repeatAt) && len(w.announced.Pending) == 0 &&
+		!isLaterRead(w.disk.usage.lastRead.Load(), w.announced.Status.LastRead)
+}
+
+// isLaterRead reports whether the last read of a disk is worth an announcement. The arguments are Unix times.
+func isLaterRead(last, announced uint64) bool {
+	return last >= announced+uint64(announceInterval.Seconds())
+}
+
 // similar reports whether announcements differ at most by a thousandth of the disk in its free space, and by less
 // than announceInterval in its last read.
 func similar(a, b contract.AnnounceRequest) bool {
-	if a.Status.LastRead < b.Status.LastRead+uint64(announceInterval.Seconds()) {
+	if !isLaterRead(a.Status.LastRead, b.Status.LastRead) {
 		a.Status.LastRead = b.Status.LastRead
 	}
 	near := func(x, y uint64) bool { return max(x, y)-min(x, y) <= a.Status.Size/1000 }

@@ -157,10 +157,11 @@ func BenchmarkScan(b *testing.B) {
 
 func TestScanPause_LeavesProofsTheirDisk(t *testing.T) {
 	const interval = 10 * time.Second
-	require.Less(t, scanPause(interval, time.Millisecond, false), interval)
-	require.Equal(t, 5*time.Minute, scanPause(interval, 3*time.Second, false))
-	require.Equal(t, 5*time.Minute, scanPause(interval, time.Millisecond, true))
-	require.Equal(t, 10*time.Minute, scanPause(interval, 3*time.Second, true))
+	require.Less(t, scanPause(interval, time.Millisecond, 1, false), interval)
+	require.Equal(t, 5*time.Minute, scanPause(interval, 3*time.Second, 1, false))
+	require.Equal(t, 50*time.Second, scanPause(interval, time.Millisecond, 250, false), "disks share the time")
+	require.Equal(t, 5*time.Minute, scanPause(interval, time.Millisecond, 1, true))
+	require.Equal(t, 10*time.Minute, scanPause(interval, 3*time.Second, 1, true))
 }
 
 func sampleTask(id uint64, n byte) contract.Task {

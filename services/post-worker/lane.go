@@ -20,6 +20,19 @@ type lane struct {
 	notified actor.Signal
 	// failures counts the requests that have failed since the last reply. Only runLane uses it.
 	failures int
+	// isFull is the last result of awaitsRoom. Only runLane uses it.
+	isFull bool
+}
+
+// awaitsRoom reports whether a lane of proofs has been full, and has not got rid of an eighth of them since. It would
+// otherwise ask for each further proof alone.
+func (l *lane) awaitsRoom(held int) bool {
+	limit := l.maxJobs
+	if l.isFull {
+		limit -= l.maxJobs / 8
+	}
+	l.isFull = l.kind == contract.PostProve && held >= limit
+	return l.isFull
 }
 
 // noteJobEnded makes the lane ask for the task that may have waited for that job. No proof waits for another one,
@@ -80,6 +93,10 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 func (s *Service) poll(ctx context.Context, l *lane, held []*job) []*job {
 	if l.kind.OnDisk() && len(s.disks.list()) == 0 {
 		l.idle.Store(true)
+		return nil
+	}
+	if l.awaitsRoom(len(held)) {
+		l.idle.Store(false)
 		return nil
 	}
 	free := s.offerOf(l, held)

@@ -47,3 +47,16 @@ func TestLane_AsksOnlyAfterANoticeOrAFailure(t *testing.T) {
 		require.Equal(t, 4, requestsAfter(time.Minute), "once in a layer")
 	})
 }
+
+func TestLane_AsksForManyProofsAtOnceAfterItWasFull(t *testing.T) {
+	l := newLanes([]contract.TaskKind{contract.PostProve})[0]
+	held, requests := 0, 0
+	for open := 20_000; open > 0; held-- { // each proof that ends wakes the lane
+		if !l.awaitsRoom(held) {
+			taken := min(open, l.maxJobs-held)
+			open, held, requests = open-taken, held+taken, requests+1
+			l.awaitsRoom(held)
+		}
+	}
+	require.Equal(t, 13, requests)
+}
