@@ -46,6 +46,9 @@ const (
 // All checks every index: for local and initial proofs, and in a certifier.
 func All() Selection { return Selection{} }
 
+// IsAll reports whether the selection is All.
+func (s Selection) IsAll() bool { return s.mode == selectAll }
+
 // One checks only the index at an ordinal: for malfeasance proofs. An ordinal past the
 // end checks no index and succeeds.
 func One(ordinal int) Selection { return Selection{mode: selectOne, ordinal: ordinal} }

@@ -19,16 +19,45 @@ func (p *Pool) Local() LocalVerifier { return LocalVerifier{p.verifier, p} }
 func (v LocalVerifier) Verify(task *post.Task) error {
 	result := make(chan error, 1)
 	v.pool.verify([]job{{task: *task, result: result}})
-	return <-result
+	err := <-result
+	if err == nil && isComplete(task) {
+		v.pool.valid.Add(keyOf(task), struct{}{})
+	}
+	return err
 }
 
-// rememberedHashes suffices for the proofs that a large farm makes at once.
-const rememberedHashes = 1 << 14
+// proofKey has all that the verification of a proof depends on.
+type proofKey struct {
+	statement post.Statement
+	nonce     uint32
+	pow       uint64
+	indices   string
+}
+
+func keyOf(task *post.Task) proofKey {
+	proof := &task.Proof
+	return proofKey{statement: task.Statement, nonce: proof.Nonce, pow: proof.Pow, indices: string(proof.Indices)}
+}
+
+func isComplete(task *post.Task) bool { return task.Select.IsAll() && !task.PowVerified }
+
+// isKnownValid reports whether a task repeats a verification of Local. An identity checks each proof that the queue has
+// accepted.
+func (p *Pool) isKnownValid(task *post.Task) bool {
+	if !isComplete(task) {
+		return false
+	}
+	_, found := p.valid.Get(keyOf(task))
+	return found
+}
+
+// rememberedProofs suffices for the proofs that a large farm makes at once.
+const rememberedProofs = 1 << 14
 
 // Remembering returns a hasher that computes recent hashes only once. A local proof is verified when its worker returns
-// it, before its identity uses it, and as a part of the ATX. Its hash is most of that work.
+// it, and in part with its ATX. Its hash is most of the second verification.
 func Remembering(hasher post.PowHasher) post.PowHasher {
-	return rememberingHasher{hasher, cache.New[string, [32]byte](rememberedHashes)}
+	return rememberingHasher{hasher, cache.New[string, [32]byte](rememberedProofs)}
 }
 
 type rememberingHasher struct {

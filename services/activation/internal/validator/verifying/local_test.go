@@ -36,6 +36,41 @@ func TestLocal_HashesAProofOnce(t *testing.T) {
 	require.Equal(t, 3, verified)
 }
 
+func TestPool_SkipsOnlyWhatLocalHasVerified(t *testing.T) {
+	v, err := post.NewVerifier(params(2), new(countingPow), 1)
+	require.NoError(t, err)
+	verified := 0
+	pool := New(v, Config{Workers: 1, Verified: func(proofs int, _ time.Duration) { verified += proofs }})
+	defer pool.Close()
+	isVerified := func(task post.Task) bool {
+		before := verified
+		pool.Verify(t.Context(), Local, []post.Task{task})
+		return verified > before
+	}
+	accepted := proofs(2, 1)[0]
+	accepted.Select, accepted.PowVerified = post.All(), false
+	require.True(t, isVerified(accepted))
+	require.NoError(t, pool.Local().Verify(&accepted))
+	require.False(t, isVerified(accepted))
+	for name, change := range map[string]func(*post.Task){
+		"identity":   func(task *post.Task) { task.Statement.NodeID[0]++ },
+		"commitment": func(task *post.Task) { task.Statement.CommitmentATX[0]++ },
+		"challenge":  func(task *post.Task) { task.Statement.Challenge[0]++ },
+		"units":      func(task *post.Task) { task.Statement.NumUnits++ },
+		"nonce":      func(task *post.Task) { task.Proof.Nonce++ },
+		"pow":        func(task *post.Task) { task.Proof.Pow++ },
+		"indices":    func(task *post.Task) { task.Proof.Indices = nil },
+	} {
+		other := accepted
+		change(&other)
+		require.True(t, isVerified(other), name)
+	}
+	refused := accepted
+	refused.Proof.Indices = nil
+	require.Error(t, pool.Local().Verify(&refused))
+	require.True(t, isVerified(refused))
+}
+
 func TestRemembering_ForgetsErrors(t *testing.T) {
 	pow := &countingPow{err: errors.New("out of memory")}
 	hasher := Remembering(pow)

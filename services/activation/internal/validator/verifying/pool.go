@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/cache"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -44,6 +45,8 @@ type Pool struct {
 	verifier *post.Verifier
 	queues   [Sync + 1]chan job
 	running  actor.Group
+	// valid has the proofs that Local has found valid in all their indices.
+	valid cache.LRU[proofKey, struct{}]
 
 	mu      sync.Mutex // also for receiving from queues
 	workers int
@@ -58,7 +61,7 @@ type job struct {
 
 // New returns a pool. The verifier should allow cfg.Workers callers.
 func New(verifier *post.Verifier, cfg Config) *Pool {
-	p := &Pool{cfg: cfg, verifier: verifier}
+	p := &Pool{cfg: cfg, verifier: verifier, valid: cache.New[proofKey, struct{}](rememberedProofs)}
 	for i := range p.queues {
 		p.queues[i] = make(chan job, queueLength)
 	}
@@ -70,6 +73,10 @@ func (p *Pool) Verify(ctx context.Context, priority Priority, tasks []post.Task)
 	results := make([]chan error, len(tasks))
 	for i := range tasks {
 		results[i] = make(chan error, 1)
+		if p.isKnownValid(&tasks[i]) {
+			results[i] <- nil
+			continue
+		}
 		select {
 		case p.queues[priority] <- job{ctx, tasks[i], results[i]}:
 			p.startWorkerIfAllowed()
