@@ -141,7 +141,8 @@ func (f *farm) transfer(p *importer.Packed) contract.IdentityOptions {
 	require.True(f.t, ask(f, f.api, contract.ImportKey("one"), r).Imported)
 	for _, pause := range []time.Duration{0, 2 * f.params.LayerDuration} {
 		f.clock.Set(f.clock.Now().Add(pause))
-		ask(f, f.api, contract.AddIdentity("one"), contract.AddIdentityRequest{Name: r.Name}) // it checks the records
+		// This checks the records.
+		ask(f, f.api, contract.AddIdentities("one"), contract.AddIdentitiesRequest{Names: []string{r.Name}})
 	}
 	return r.Options
 }

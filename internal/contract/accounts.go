@@ -69,7 +69,7 @@ func contracts() map[string]contract {
 		APIService: {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
-				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
+				Smeshing("*"), AddIdentities("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
 				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(), CreateBackup(),
 				SaveKeys("*"), DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
 				InviteWorker(), RevokeWorker(), AdmitWorker(), ListEnrollments(), ConfirmDeparture(),
@@ -83,7 +83,7 @@ func contracts() map[string]contract {
 		SupervisorAccount: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportLayer(), ProcessLayer(), GossipStatus(), Host(),
-				AddIdentity("*"), Smeshing("*"),
+				AddIdentities("*"), Smeshing("*"),
 				ConfigureIdentity("*"),
 			}),
 			subscribes: []subject{LayerTick()},

@@ -1,10 +1,10 @@
 package contract
 
-// AddIdentity adds an identity to an activation. A repeat without Create changes nothing.
-func AddIdentity(replica string) Endpoint[AddIdentityRequest, IdentityReply] {
-	return Endpoint[AddIdentityRequest, IdentityReply]{
+// AddIdentities adds identities to an activation. A repeat without Create changes nothing.
+func AddIdentities(replica string) Endpoint[AddIdentitiesRequest, AddIdentitiesReply] {
+	return Endpoint[AddIdentitiesRequest, AddIdentitiesReply]{
 		subject: "activation.identity.add." + replica, owner: ActivationService,
-		Request: message[AddIdentityRequest](), Reply: message[IdentityReply](),
+		Request: message[AddIdentitiesRequest](), Reply: message[AddIdentitiesReply](),
 	}
 }
 

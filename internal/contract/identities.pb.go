@@ -8,30 +8,33 @@ import (
 	"time"
 )
 
-// AddIdentityRequest names a key file in the activation's directory.
-type AddIdentityRequest struct {
-	Name string `json:"name,omitzero"`
-	// Create creates the key file, which must not exist; otherwise it must.
+// AddIdentitiesRequest names key files in the activation's directory.
+type AddIdentitiesRequest struct {
+	Names []string `json:"names,omitzero"`
+	// Create creates the key files, which must not exist; otherwise they must.
 	Create bool `json:"create,omitzero"`
-	// Options are stored before the identity starts; nil changes none.
+	// Options are stored before the identities start; nil changes none.
 	Options *IdentityOptions `json:"options,omitzero"`
 }
 
+// MaxAddedIdentities limits AddIdentitiesRequest.Names.
+const MaxAddedIdentities = 100
+
 // Fields implements protobuf.Message.
-func (m *AddIdentityRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "name"}, &m.Name, protobuf.String)
+func (m *AddIdentitiesRequest) Fields(c *protobuf.Coder) {
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "names", MaxCount: 100}, &m.Names, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "create"}, &m.Create, protobuf.Bool)
 	protobuf.Optional(c, protobuf.Field{Number: 3, Name: "options"}, &m.Options, protobuf.Nested)
 }
 
-// IdentityReply names an identity.
-type IdentityReply struct {
-	Node wire.NodeID `json:"node,omitzero"`
+// AddIdentitiesReply has the identities in the order of their names.
+type AddIdentitiesReply struct {
+	Nodes []wire.NodeID `json:"nodes,omitzero"`
 }
 
 // Fields implements protobuf.Message.
-func (m *IdentityReply) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node"}, &m.Node, protobuf.ID)
+func (m *AddIdentitiesReply) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "nodes", MaxCount: 100}, &m.Nodes, protobuf.IDs)
 }
 
 // ExportIdentityRequest names an identity that moves to another node.

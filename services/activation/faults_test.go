@@ -144,8 +144,8 @@ func TestAddIdentity_FailureLeavesNoKeyFile(t *testing.T) {
 	dir, _ := identities(t, 1)
 	w := start(t, network.Fastnet(), func(s *setup) { s.config.Identities = dir })
 	fails := func(create bool, why string) {
-		_, err := bus.Request(t.Context(), w.supervisor, contract.AddIdentity(w.cfg.Replica),
-			contract.AddIdentityRequest{Name: "new.key", Create: create})
+		_, err := bus.Request(t.Context(), w.supervisor, contract.AddIdentities(w.cfg.Replica),
+			contract.AddIdentitiesRequest{Names: []string{"new.key"}, Create: create})
 		require.ErrorContains(t, err, why)
 		require.NoFileExists(t, filepath.Join(dir, "new.key"))
 	}

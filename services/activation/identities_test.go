@@ -76,14 +76,34 @@ func TestReplicas_ShareIdentities(t *testing.T) {
 	require.Equal(t, 20, w.heldBy(t)[own])
 }
 
+func TestIdentities_ABatchWithATakenNameCreatesNothing(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), keyfile.Dir)
+	w := start(t, network.Fastnet(), func(s *setup) { s.config.Identities, s.config.InitKeys = dir, noInitKeys })
+	create := func(names ...string) (contract.AddIdentitiesReply, error) {
+		return bus.Request(t.Context(), w.supervisor, contract.AddIdentities(w.cfg.Replica),
+			contract.AddIdentitiesRequest{Names: names, Create: true})
+	}
+	created, err := create("b.key", "a.key")
+	require.NoError(t, err)
+	_, err = create("c.key", "a.key")
+	require.ErrorContains(t, err, "a.key already exists")
+	_, err = create("c.key", "c.key")
+	require.ErrorContains(t, err, "c.key already exists")
+
+	files, err := keyfile.Load(dir)
+	require.NoError(t, err)
+	require.Len(t, files, 2)
+	require.Equal(t, []wire.NodeID{files[1].Key.NodeID(), files[0].Key.NodeID()}, created.Nodes)
+}
+
 func TestIdentities_AddExportImport(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), keyfile.Dir)
 	params := network.Fastnet()
 	w := start(t, params, func(s *setup) { s.config.Identities, s.config.InitKeys = dir, noInitKeys })
 	holder := w.cfg.Replica
-	add := func(name string, create bool) (contract.IdentityReply, error) {
-		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(holder),
-			contract.AddIdentityRequest{Name: name, Create: create})
+	add := func(name string, create bool) (contract.AddIdentitiesReply, error) {
+		return bus.Request(t.Context(), w.supervisor, contract.AddIdentities(holder),
+			contract.AddIdentitiesRequest{Names: []string{name}, Create: create})
 	}
 	t.Run("a malformed name is refused", func(t *testing.T) {
 		for _, bad := range []string{"", ".key", "a", "../a.key", "x/y.key"} {
@@ -116,7 +136,7 @@ func TestIdentities_AddExportImport(t *testing.T) {
 		body := codec.MustEncode(&wire.BallotMetadata{Layer: layer, MsgHash: wire.Hash32{what}})
 		r, err := bus.Request(t.Context(), w.consensus, contract.Sign(holder),
 			contract.SignRequest{Items: []contract.SignItem{
-				{NodeID: made.Node, Domain: uint8(signing.Ballot), Body: body},
+				{NodeID: made.Nodes[0], Domain: uint8(signing.Ballot), Body: body},
 			}})
 
 		require.NoError(t, err)
@@ -125,7 +145,8 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	require.Equal(t, contract.Signed, ballot(t, 5, 1).Outcome)
 
 	gateway := connect(t, w.server, contract.APIService)
-	doc, err := bus.Request(t.Context(), gateway, contract.ExportIdentity(holder), contract.ExportIdentityRequest(made))
+	doc, err := bus.Request(t.Context(), gateway, contract.ExportIdentity(holder),
+		contract.ExportIdentityRequest{Node: made.Nodes[0]})
 	require.NoError(t, err)
 	t.Run("an exported identity is retired", func(t *testing.T) {
 		require.NotEqual(t, contract.Signed, ballot(t, 5, 1).Outcome, "it was exported")
@@ -155,7 +176,7 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	})
 	t.Run("an imported identity signs only new slots", func(t *testing.T) {
 		require.NoError(t, transfer.Import(t.Context(), grown))
-		w.listen(t, made.Node)
+		w.listen(t, made.Nodes[0])
 		holds(t, w, 1)
 		require.Equal(t, contract.SignRefused, ballot(t, 5, 2).Outcome)
 		require.Equal(t, contract.SignRefused, ballot(t, 6, 1).Outcome)

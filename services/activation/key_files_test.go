@@ -68,7 +68,7 @@ func TestKeyFiles_AreWatchedAndSavedFromMemory(t *testing.T) {
 	require.Equal(t, before[:3], after)
 
 	require.NoError(t, os.Remove(filepath.Join(dir, "a.key")))
-	_, err = bus.Request(t.Context(), gateway, contract.AddIdentity(w.cfg.Replica),
-		contract.AddIdentityRequest{Name: "a.key", Create: true})
+	_, err = bus.Request(t.Context(), gateway, contract.AddIdentities(w.cfg.Replica),
+		contract.AddIdentitiesRequest{Names: []string{"a.key"}, Create: true})
 	require.ErrorContains(t, err, "save-keys", "a new key must not take the name")
 }

@@ -31,10 +31,9 @@ func TestIdentityOptions_UnitsAndPlacement(t *testing.T) {
 	w := start(t, params, func(s *setup) {
 		s.config.Identities, s.config.InitKeys = dir, keyfile.Patterns{keyfile.LocalName}
 	})
-	add := func(o contract.IdentityOptions) (contract.IdentityReply, error) {
-		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(w.cfg.Replica), contract.AddIdentityRequest{
-			Name: "new.key", Create: true, Options: &o,
-		})
+	add := func(o contract.IdentityOptions) (contract.AddIdentitiesReply, error) {
+		return bus.Request(t.Context(), w.supervisor, contract.AddIdentities(w.cfg.Replica),
+			contract.AddIdentitiesRequest{Names: []string{"new.key"}, Create: true, Options: &o})
 	}
 	configure := func(id wire.NodeID, o contract.IdentityOptions) error {
 		_, err := bus.Request(t.Context(), w.supervisor, contract.ConfigureIdentity(w.cfg.Replica),
@@ -63,16 +62,16 @@ func TestIdentityOptions_UnitsAndPlacement(t *testing.T) {
 		options := contract.IdentityOptions{Units: 3, Coinbase: &wire.Address{9: 1}, Placement: "rack7"}
 		added, err := add(options)
 		require.NoError(t, err)
-		require.EqualValues(t, 3, units(t, added.Node))
+		require.EqualValues(t, 3, units(t, added.Nodes[0]))
 		options.Units = 4
-		require.NoError(t, configure(added.Node, options))
+		require.NoError(t, configure(added.Nodes[0], options))
 		require.Eventually(t, func() bool { // no disk has begun the data
 			var n uint32
 			err := w.db.QueryRow(t.Context(), "SELECT units FROM tasks WHERE kind = 'PostInit' AND node_id = $1",
-				added.Node[:]).Scan(&n)
+				added.Nodes[0][:]).Scan(&n)
 			return err == nil && n == 4
 		}, 20*time.Second, 10*time.Millisecond)
-		stored, err := read.OptionsOf(t.Context(), w.db, added.Node)
+		stored, err := read.OptionsOf(t.Context(), w.db, added.Nodes[0])
 		require.NoError(t, err)
 		require.Equal(t, options, stored)
 	})

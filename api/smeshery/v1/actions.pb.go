@@ -593,7 +593,7 @@ func (*StopSmeshingRequest) Descriptor() ([]byte, []int) {
 
 type AddIdentitiesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 100.
+	// 1 to 10,000.
 	Count uint32 `protobuf:"varint,1,opt,name=count,proto3" json:"count,omitempty"`
 	// Key files are PREFIX-0001.key and so on, after the highest existing number.
 	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`

@@ -43,7 +43,7 @@ const (
 func identityCreate(ui *terminal.UI) *cobra.Command {
 	f := newIdentityFlags("create [NAME.key …] [flags]", "create identities",
 		`Creates key files in go-spacemesh's format, with the given names or the next unused ones. A
-running node creates up to 100 at a time and starts using them immediately. If the node is stopped, the
+running node creates up to 10,000 at a time and starts using them immediately. If the node is stopped, the
 files are written to the data directory for its next start.`).withJSON()
 	client := nodeapi.NewClient(ui, f.set, f.dir)
 	request := new(pb.AddIdentitiesRequest)

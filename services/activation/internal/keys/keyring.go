@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -127,12 +125,6 @@ func (k *Keyring) Name(id wire.NodeID) string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.names[id]
-}
-
-func (k *Keyring) hasName(name string) bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return slices.Contains(slices.Collect(maps.Values(k.names)), name)
 }
 
 // Terms returns the identities that may sign now, with the terms of their leases.

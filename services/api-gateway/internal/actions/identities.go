@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -24,7 +25,7 @@ import (
 )
 
 // maxAdded is how many identities an action adds at most.
-const maxAdded = 100
+const maxAdded = 10_000
 
 var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
 
@@ -73,13 +74,13 @@ func (s *Server) planAddition(r *pb.AddIdentitiesRequest, names []string, coinba
 	}
 	goal := new(contract.ActionGoal)
 	p := plan{description: describeAddition(r, names), do: func(ctx context.Context) error {
-		for i, name := range names {
-			id, err := s.add(ctx, name, options)
+		for batch := range slices.Chunk(names, contract.MaxAddedIdentities) {
+			ids, err := s.add(ctx, batch, options)
 			if failure := statusOf(err); failure != nil {
-				return status.Errorf(failure.Code(), "added %d of %s; %s: %s",
-					i, english.Plural(len(names), "identity", ""), name, failure.Message())
+				return status.Errorf(failure.Code(), "added at least %d of %s: %s",
+					len(goal.Initialized), english.Plural(len(names), "identity", ""), failure.Message())
 			}
-			goal.Initialized = append(goal.Initialized, id)
+			goal.Initialized = append(goal.Initialized, ids...)
 		}
 		return nil
 	}}
@@ -90,10 +91,11 @@ func (s *Server) planAddition(r *pb.AddIdentitiesRequest, names []string, coinba
 	return p
 }
 
-// describeAddition returns the audit's text for new identities. Generated names are shown as a range.
+// describeAddition returns the audit's text for new identities. Generated names, and very many, are shown as a range.
 func describeAddition(r *pb.AddIdentitiesRequest, names []string) string {
 	text := "Add identities "
-	if len(r.Names) > 0 || len(names) == 1 {
+	const maxListed = 100
+	if len(r.Names) > 0 && len(names) <= maxListed || len(names) == 1 {
 		text += strings.Join(names, ", ")
 	} else {
 		text += names[0] + " to " + names[len(names)-1]
@@ -147,26 +149,26 @@ func nextNames(existing []activation.IdentityStep, prefix string, count uint32) 
 	return names
 }
 
-// add has one activation create a key, and the others load it, so that they can take over.
-func (s *Server) add(ctx context.Context, name string, options *contract.IdentityOptions) (wire.NodeID, error) {
+// add has one activation create keys, and the others load them, so that they can take over.
+func (s *Server) add(ctx context.Context, names []string, options *contract.IdentityOptions) ([]wire.NodeID, error) {
 	replicas, err := activation.Replicas(ctx, s.Node.DB)
 	if err != nil || len(replicas) == 0 {
-		return wire.NodeID{}, cmp.Or(err, status.Error(codes.Unavailable, node.ErrNoActivation.Error()))
+		return nil, cmp.Or(err, status.Error(codes.Unavailable, node.ErrNoActivation.Error()))
 	}
-	added, err := request(ctx, s.Node, contract.AddIdentity(replicas[0]), contract.AddIdentityRequest{
-		Name: name, Create: true, Options: options,
+	added, err := request(ctx, s.Node, contract.AddIdentities(replicas[0]), contract.AddIdentitiesRequest{
+		Names: names, Create: true, Options: options,
 	})
 	if err != nil {
-		return wire.NodeID{}, err
+		return nil, err
 	}
 	for _, replica := range replicas[1:] {
-		if _, err := request(ctx, s.Node, contract.AddIdentity(replica),
-			contract.AddIdentityRequest{Name: name}); err != nil {
+		if _, err := request(ctx, s.Node, contract.AddIdentities(replica),
+			contract.AddIdentitiesRequest{Names: names}); err != nil {
 			// This is no failure, because the replica may have another directory of keys.
-			s.Log.Warn("new key not loaded by replica", "replica", replica, "file", name, telemetry.KeyErr, err)
+			s.Log.Warn("new keys not loaded by replica", "replica", replica, "first", names[0], telemetry.KeyErr, err)
 		}
 	}
-	return added.Node, nil
+	return added.Nodes, nil
 }
 
 func (s *Server) checkUnits(units uint32) error {

@@ -166,7 +166,7 @@ func (c *Console) dataForms() []form {
 			"Post-workers start writing the PoST data to their disks.",
 		},
 		Fields: []field{
-			{Name: "count", Label: "Number", Help: "1 to 100.", Value: "1"},
+			{Name: "count", Label: "Number", Help: "1 to 10,000.", Value: "1"},
 			{
 				Name: "prefix", Label: "Name", Help: "A number is appended: rack7 becomes rack7-0001.key.",
 				Value: "identity",
