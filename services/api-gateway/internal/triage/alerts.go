@@ -122,6 +122,7 @@ func (t *Triage) collect(now time.Time, own []Problem, farm Farm) []Problem {
 // arrange folds problems into trees. Those that are over are returned apart. They explain nothing else, so that no
 // fault can hide below them.
 func (t *Triage) arrange(now time.Time, all []Problem, standalone bool) (present, ending []tree) {
+	t.past.forget(all, now)
 	present, over := fold(all, standalone, func(p *Problem) bool { return t.past.isOver(p, now, standalone) })
 	ending, _ = fold(over, standalone, func(*Problem) bool { return false })
 	for _, each := range present {

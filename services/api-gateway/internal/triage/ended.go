@@ -2,6 +2,7 @@ package triage
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -41,6 +42,25 @@ func (c *pastCauses) note(p Problem, now time.Time) {
 		lastSeen[object] = now
 	}
 	c.byKey[p.key()] = pastCause{Problem: p, lastSeen: lastSeen}
+}
+
+// forget drops what has ended too long ago to explain any of the current problems, or one that is reported late.
+func (c *pastCauses) forget(current []Problem, now time.Time) {
+	const latestReport = 24 * time.Hour
+	oldest := now.Add(-latestReport)
+	for i := range current {
+		for _, o := range current[i].occurrences() {
+			if !o.at.IsZero() && o.at.Before(oldest) {
+				oldest = o.at
+			}
+		}
+	}
+	for key, cause := range c.byKey {
+		maps.DeleteFunc(cause.lastSeen, func(_ string, seen time.Time) bool { return oldest.Sub(seen) >= c.eventLag })
+		if len(cause.lastSeen) == 0 {
+			delete(c.byKey, key)
+		}
+	}
 }
 
 // isOver reports whether a problem has not happened to any of its objects since the end of something that can cause it.
