@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -218,7 +219,7 @@ func TestConsole_BadInput(t *testing.T) {
 		"GET /identities.csv?state=%3Cb%3E": "&lt;b&gt;", "GET /rewards.csv": "account is",
 		"GET /accounts?offset=999999999": "from 0 to 200000",
 
-		"POST /actions/add-identities count=101&prefix=a":   "expected 1 to 100",
+		"POST /actions/add-identities count=10001&prefix=a": "expected 1 to 10000",
 		"POST /actions/add-identities count=1&prefix=../a":  "prefix is",
 		"POST /actions/schedule schedule=late":              "expected default or auto",
 		"POST /actions/coinbase":                            "coinbase is missing",
@@ -322,6 +323,11 @@ func TestConsole_SearchAndExport(t *testing.T) {
 
 	v.addIdentity("=formula.key")
 	require.Equal(t, "'=formula.key", rows("/identities.csv")[0][0])
+	epochs := rows("/epochs.csv?identity=%3Dformula.key")
+	for i, row := range epochs {
+		require.Equal(t, strconv.Itoa(len(epochs)+1-i), row[0], "each epoch once, down to the first that pays")
+	}
+	require.NotEmpty(t, epochs)
 }
 
 func (v *visitor) addIdentity(name string) {

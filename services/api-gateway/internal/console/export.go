@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -104,6 +105,34 @@ func exportIdentities(r *request, s *sheet) error {
 			decimal(pb.IncomeOf(i.Income, epoch).GetExpected()), decimal(pb.IncomeOf(i.Income, epoch+1).GetExpected()),
 			decimal(pb.TotalLost(i.Income)))
 	}))
+}
+
+// exportEpochs writes a row for each epoch of an identity, the newest first.
+func (c *Console) exportEpochs(r *request, s *sheet) error {
+	s.header = []string{
+		"epoch", "atx", "weight", "missed_for", "eligibilities", "rewarded", "pending", "lost", "lost_for",
+		"rewards_smh",
+	}
+	for page := (&pb.GetIdentityRequest{Identity: r.text("identity")}); ; {
+		history, err := c.Monitor.History(r.Context(), r.snapshot, page)
+		if err != nil {
+			return err
+		}
+		s.name = "epochs-" + history.Identity.Id
+		var rows [][]string
+		for _, epoch := range slices.Backward(history.Epochs) {
+			counts := []any{"", "", "", "", ""} // unknown is not zero
+			if e := epoch.Eligibilities; e != nil {
+				counts = []any{e.Total, e.Rewarded, e.Pending, e.Lost, e.Reasons()}
+			}
+			rows = append(rows, slices.Concat(cells(epoch.Epoch, epoch.Atx, epoch.Weight, epoch.Missed),
+				cells(counts...), cells(decimal(epoch.Rewards))))
+		}
+		page.Epoch = epochBefore(history)
+		if err := s.write(rows); err != nil || page.Epoch == 0 {
+			return err
+		}
+	}
 }
 
 func decimal(smidge uint64) string { return strings.TrimSuffix(rewards.Coins(smidge), " SMH") }

@@ -174,6 +174,7 @@ func (c *Console) routes() http.Handler {
 	}
 	mux.Handle("GET /search", c.authenticated(c.search))
 	mux.Handle("GET /identities.csv", c.authenticated(c.export(exportIdentities)))
+	mux.Handle("GET /epochs.csv", c.authenticated(c.export(c.exportEpochs)))
 	mux.Handle("GET /rewards.csv", c.authenticated(c.export(c.exportRewards)))
 	mux.Handle("GET /transactions.csv", c.authenticated(c.export(c.exportTransactions)))
 	mux.Handle("POST /actions/{id}", c.authenticated(c.action))

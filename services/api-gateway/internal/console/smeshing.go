@@ -109,11 +109,15 @@ func (c *Console) identity(ctx context.Context, r *request) (any, error) {
 	if h == nil {
 		return nil, err
 	}
-	v := identityView{IdentityHistory: h, Missing: err}
+	return identityView{IdentityHistory: h, Earlier: epochBefore(h), Missing: err}, nil
+}
+
+// epochBefore returns the last epoch that precedes a history; 0 if no earlier one can pay.
+func epochBefore(h *pb.IdentityHistory) uint32 {
 	if len(h.Epochs) > 0 && h.Epochs[0].Epoch > 2 {
-		v.Earlier = h.Epochs[0].Epoch - 1
+		return h.Epochs[0].Epoch - 1
 	}
-	return v, nil
+	return 0
 }
 
 type workView struct {
