@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/smeshery/smeshery/pkg/address"
@@ -59,6 +60,14 @@ func TestEpoch(t *testing.T) {
 	require.NoError(t, os.Rename(w.dir+"/away", data))
 	w.awaitReason(i, api.Ready)
 	w.await(storage, func() bool { return storage.UID == permanent })
+
+	// So does a server that was drained, and stays cordoned.
+	server := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "rack"}}
+	w.patch(server, `{"spec": {"unschedulable": true}}`)
+	w.remove(storage)
+	w.awaitReason(i, "DataUnavailable")
+	w.patch(server, `{"spec": {"unschedulable": false}}`)
+	w.awaitReason(i, api.Ready)
 
 	w.remove(pool)
 	w.await(device, func() bool { return len(device.Labels) == 1 })

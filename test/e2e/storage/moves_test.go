@@ -109,6 +109,31 @@ func drainReadOnlyDisk(s *site) {
 	s.awaitAllOn(target)
 }
 
+// turnReadOnlyWhileHidden has a disk whose files keep their hidden names, because it fails during their verification.
+func turnReadOnlyWhileHidden(s *site) {
+	failing := smalldisk.New(s.T, 8)
+	source := s.add(s.plug(s.join("a"), "d1", failing.Dir))
+	s.fill(source, 1)
+	target := s.addNew(s.join("b"), "d1")
+	s.move("disk", "drain", source.place(), "--to", target.place())
+	s.Every(glance).Await("files are hidden", func() bool {
+		s.repeatIfAdvised()
+		return len(source.find(hiddenFiles)) > 0
+	})
+	source.machine.Kill()
+	require.NoError(s, remountReadOnly(failing.Dir))
+	require.NotEmpty(s, source.find(hiddenFiles))
+	source.machine.Launch()
+
+	s.followAdvice("the node asks for an unmount", func() bool {
+		return strings.Contains(s.statusOf(source).GetDrainObstacle(), "unmount its disk")
+	})
+	source.unplug()
+	failing.ReadOnly(false) // so that it can be wiped
+	s.followAdvice("the disk is removed", func() bool { return source.removed })
+	s.awaitAllOn(target)
+}
+
 func remountReadOnly(root string) error {
 	return unix.Mount("", root, "", unix.MS_REMOUNT|unix.MS_RDONLY, "")
 }

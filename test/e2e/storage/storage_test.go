@@ -104,6 +104,7 @@ func TestStorage(t *testing.T) {
 		{"source_unmounted", unmountSource},
 		{"wrong_bits", flipBits},
 		{"new_worker_killed", killNewWorker},
+		{"read_only_while_hidden", turnReadOnlyWhileHidden},
 	}
 	for i, scenario := range scenarios {
 		t.Run(scenario.name, func(t *testing.T) {

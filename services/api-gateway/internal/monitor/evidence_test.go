@@ -119,6 +119,22 @@ func TestEvidence_NewDataThatFailsLacksNoWorker(t *testing.T) {
 	require.Equal(t, []string{"TaskFailing"}, namesOf(s.status.Problems))
 }
 
+func TestEvidence_DiskWithFreeBytesMayLackInodes(t *testing.T) {
+	s := newStory()
+	s.lasting(taskFailsWith(errclass.NoSpace))
+	require.Contains(t, s.status.Problems[0].Resolution, "`df -i`")
+}
+
+func TestEvidence_FailingWorkHasItsErrorAndEndsWithItsReport(t *testing.T) {
+	s := newStory()
+	s.reported = []contract.ProblemFinding{findingOf("WorkFailing", "state: renewing the lease", errclass.Timeout)}
+	require.Equal(t, "WorkFailing", s.after(0))
+	require.Contains(t, s.status.Problems[0].Detail, "the error")
+	require.NotEmpty(t, s.status.Problems[0].Resolution)
+	s.reported = nil
+	require.Empty(t, s.after(time.Minute))
+}
+
 func TestEvidence_CrawlingDiskIsTheCauseOfItsMissedATX(t *testing.T) {
 	disk := farmAt(midRound).disks[0].Place
 	crawls := []contract.ProblemFinding{{Problem: "DiskCrawling", Subject: disk.String()}}
